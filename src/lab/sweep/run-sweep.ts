@@ -233,7 +233,7 @@ class SweepRunner {
       if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
       if (answer.trial.id !== trial.id) {
         throw new UserError(
-          `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, and --no-cache after changing a package or file that the agent reads`,
+          `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, keep nothing on globalThis, and use --no-cache after changing a package or file that the agent reads`,
         );
       }
       assert(answer.record !== undefined, "the record was asked for");

@@ -47,6 +47,7 @@ export class SweepThread {
   /** The limit of the next thread's heap, and the most that it may be raised to. */
   #heapBytes: number;
   readonly #heapBytesMax: number;
+  readonly #threads: number;
   #runs = 0;
   #losses = 0;
 
@@ -54,6 +55,7 @@ export class SweepThread {
   constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1) {
     this.#inputs = inputs;
     this.#signal = signal;
+    this.#threads = threads;
     this.#env = environmentFor(inputs);
     const givenBytes = givenHeapBytes();
     const usualBytes = STRATEGY_MIB_MAX * MIB + heapBytesOf(jobSizeOf(JOB_COUNTS));
@@ -107,8 +109,11 @@ export class SweepThread {
 
   /** How many fills a run makes shows only when it runs. @throws {UserError} if there is no more */
   #runWithMoreMemory(task: RunTask, size: JobSize): Promise<RunAnswer> {
-    if (this.#heapBytes === this.#heapBytesMax)
-      throw new UserError(`${tooLargeForHeapText(size, this.#heapBytes)} Each of the --workers takes that much.`);
+    if (this.#heapBytes === this.#heapBytesMax) {
+      const shared = this.#threads > 1 ? " Each of the --workers takes that much." : "";
+      const variant = parametersText({ ...task.parameters, seed: task.seed });
+      throw new UserError(`${tooLargeForHeapText(size, this.#heapBytes)} It was the run with ${variant}.${shared}`);
+    }
     this.#heapBytes = this.#heapBytesMax;
     return this.run(task);
   }

@@ -2,6 +2,8 @@
 
 const KIB = 2 ** 10;
 const MIB = 2 ** 20;
+/** What the program takes of a heap, whatever the job. */
+export const PROGRAM_BYTES: number = 30 * MIB;
 const Word = { symbols: 0, bars: 1, fills: 2, plotted: 3 } as const;
 
 /** As far as it is known. All are 0 until the data has been read. */
@@ -36,7 +38,7 @@ export function jobSizeOf(counts: Float64Array): JobSize {
 
 /** An estimate of the engine's own objects. A fill takes about 400 bytes, and as much again in a rerun or the report. */
 export function heapBytesOf({ symbols, fills }: JobSize): number {
-  return 30 * MIB + 64 * KIB * symbols + 800 * fills;
+  return PROGRAM_BYTES + 64 * KIB * symbols + 800 * fills;
 }
 
 /** An upper estimate of the engine's columns, which are outside of the heap. */

@@ -1,8 +1,8 @@
 // What to say when a backtest or a sweep has run out of memory.
-import { heapBytesOf, type JobSize } from "./job-size.ts";
+import { heapBytesOf, type JobSize, PROGRAM_BYTES } from "./job-size.ts";
 
 const MIB = 2 ** 20;
-/** The estimate of a job's heap is rough, so this share of the limit is enough to explain a full heap. */
+/** The estimate of a job's heap is rough, so this share of what the program leaves is enough to explain a full heap. */
 const EXPLAINING_SHARE = 0.6;
 const HEAP_FLAG = /--max[-_]old[-_]space[-_]size=(\d+)/g;
 
@@ -15,7 +15,7 @@ export function givenHeapBytes(): number | undefined {
 
 /** Whether the job would fill a heap of this size with any strategy that trades as often. */
 export function fillsHeap(size: JobSize, heapBytes: number): boolean {
-  return heapBytesOf(size) >= EXPLAINING_SHARE * heapBytes;
+  return heapBytesOf(size) - PROGRAM_BYTES >= EXPLAINING_SHARE * (heapBytes - PROGRAM_BYTES);
 }
 
 export function tooLargeForHeapText(size: JobSize, heapBytes: number): string {
