@@ -1,3 +1,4 @@
+import { ok } from "node:assert";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 
@@ -6,6 +7,8 @@ export const CHECKOUT: string = join(import.meta.dirname, "../..");
 const PRINT_USAGE =
   'data:text/javascript,import{isMainThread}from"node:worker_threads";if(isMainThread)process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
 const USAGE = /\{"userCPUTime.*\}/g;
+/** What `times` prints: a line for the shell, and one for all that it has waited for. */
+const TIMES = /^\d+m[\d.]+s \d+m[\d.]+s\n(\d+)m([\d.]+)s (\d+)m([\d.]+)s\n$/m;
 
 export interface Cost {
   /** Of CPU time, in all threads and processes. */
@@ -16,20 +19,20 @@ export interface Cost {
 
 /** Runs `tradeswarm` in a new process. */
 export function costOf(args: readonly string[], checkout: string = CHECKOUT): Cost & { readonly output: string } {
-  const output = execFileSync(
-    process.execPath,
-    ["--import", PRINT_USAGE, join(checkout, "bin/tradeswarm.js"), ...args],
-    {
-      encoding: "utf8",
-      maxBuffer: 2 ** 28,
-    },
-  );
-  const cost = { seconds: 0, mib: 0, output: output.replaceAll(USAGE, "") };
+  const command = [process.execPath, "--import", PRINT_USAGE, join(checkout, "bin/tradeswarm.js"), ...args];
+  // Only a shell can tell the time of a strategy's Python processes.
+  const printed = execFileSync("sh", ["-c", '"$@" && times', "sh", ...command], {
+    encoding: "utf8",
+    maxBuffer: 2 ** 28,
+  });
+  const times = TIMES.exec(printed);
+  ok(times !== null, "the shell printed no times");
+  const [userMinutes, userSeconds, systemMinutes, systemSeconds] = times.slice(1).map(Number);
   // The command and its supervisor print one each.
-  for (const [usage] of output.matchAll(USAGE)) {
-    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(usage) as NodeJS.ResourceUsage;
-    cost.seconds += (userCPUTime + systemCPUTime) / 1e6;
-    cost.mib = Math.max(cost.mib, maxRSS / 1024);
-  }
-  return cost;
+  const peaks = Array.from(printed.matchAll(USAGE), ([usage]) => (JSON.parse(usage) as NodeJS.ResourceUsage).maxRSS);
+  return {
+    seconds: 60 * (userMinutes + systemMinutes) + userSeconds + systemSeconds,
+    mib: Math.max(...peaks) / 1024,
+    output: printed.slice(0, times.index).replaceAll(USAGE, ""),
+  };
 }

@@ -18,10 +18,14 @@ interface Job {
   readonly name: string;
   /** Writes its data into a folder. @returns the arguments of its command */
   readonly prepare: (folder: string) => string[];
-  /** The most that it may take, as a multiple of release 2c63eb4. */
+  /** The most that it may take, as a multiple of release 2c63eb4. Without it, the two are not compared. */
   readonly timesBaselineMax?: number;
   /** Set where that release has other results, which later ones have corrected. */
   readonly wasCorrected?: boolean;
+  /** Another job, and the most that this one may take as a multiple of that. */
+  readonly beside?: { readonly job: Job; readonly timesMax: number };
+  /** Set where one turn takes minutes. */
+  readonly turnsMax?: number;
 }
 
 const strategy = (file: string): string => join(import.meta.dirname, file);
@@ -53,8 +57,8 @@ const onShares = (count: number): Job => ({
   },
 });
 
-/** Each is compared with an earlier checkout. */
 const JOBS: readonly Job[] = [
+  onHours("dip.ts", 100),
   {
     name: "walk-forward of 100",
     prepare: (folder) => {
@@ -63,7 +67,7 @@ const JOBS: readonly Job[] = [
     },
     timesBaselineMax: 0.55,
   },
-  { ...onMinutes(3_000_000), timesBaselineMax: 0.55 },
+  { ...onMinutes(3_000_000), timesBaselineMax: 0.55, beside: { job: onMinutes(300_000), timesMax: 12 } },
   {
     name: "rotation, 20 of 500",
     prepare: (folder) => {
@@ -91,13 +95,10 @@ const JOBS: readonly Job[] = [
     timesBaselineMax: 1,
     wasCorrected: true,
   },
+  { ...onShares(5_000), beside: { job: onShares(500), timesMax: 12 }, turnsMax: 1 },
 ];
 
-/** The first of each pair may take so many times the second. */
-const PAIRS: readonly (readonly [Job, Job, number])[] = [
-  [onMinutes(3_000_000), onMinutes(300_000), 12],
-  [onShares(5_000), onShares(500), 12],
-];
+const PYTHON_JOB: Job = { ...onHours("dip.py"), beside: { job: onHours("dip.ts"), timesMax: 5 } };
 
 interface Options {
   /** A built checkout of an earlier release. */
@@ -113,38 +114,36 @@ export function benchCommands(
   const hasPython = spawnSync("python3", ["--version"]).status === 0;
   if (baseline === undefined) say("skipped the earlier release: name its checkout in TRADESWARM_BENCH_BASELINE");
   if (!hasPython) say("skipped Python: it is not installed");
-  const pairs = hasPython ? [[onHours("dip.py"), onHours("dip.ts"), 5] as const, ...PAIRS] : PAIRS;
-  return [
-    ...againstBaseline(onHours("dip.ts", 100), undefined, turns),
-    ...JOBS.flatMap((job) => againstBaseline(job, baseline, turns)),
-    ...pairs.flatMap(([job, other, timesMax]) => againstJob(job, other, timesMax, turns)),
-  ];
+  return [...(hasPython ? [PYTHON_JOB] : []), ...JOBS].flatMap((job) => {
+    const rows = jobRows(job, baseline, Math.min(turns, job.turnsMax ?? turns));
+    say(`${job.name}: ${rows[0].value.toFixed(1)} CPU s`);
+    return rows;
+  });
 }
 
-function againstBaseline(job: Job, baseline: string | undefined, turns: number): BenchRow[] {
-  const checkouts = baseline === undefined ? [CHECKOUT] : [CHECKOUT, baseline];
-  const [ours, theirs] = inTurns(
-    checkouts.map((checkout) => ({ job, checkout })),
-    turns,
-  );
-  if (baseline === undefined) return rowsOf(job, ours);
-  if (job.wasCorrected !== true) deepStrictEqual(ours.trades, theirs.trades, `${job.name}: the trades differ`);
-  const target = `<= ${job.timesBaselineMax}`;
-  const times = { bench, case: job.name, value: ours.seconds / theirs.seconds, unit: "times the baseline", target };
-  return [...rowsOf(job, ours), times];
+/** @throws {Error} unless the baseline makes the same trades */
+function jobRows(job: Job, baseline: string | undefined, turns: number): BenchRow[] {
+  const { name, beside, timesBaselineMax } = job;
+  const own = { job, checkout: CHECKOUT };
+  const earlier = baseline === undefined || timesBaselineMax === undefined ? undefined : { job, checkout: baseline };
+  const other = beside && { job: beside.job, checkout: CHECKOUT };
+  const entries = [own, earlier, other].filter((entry) => entry !== undefined);
+  const measured = inTurns(entries, turns);
+  const [ours] = measured;
+  const rows = costRows(name, ours);
+  const compare = (label: string, theirs: Measured, timesMax: number | undefined): void => {
+    const times = { bench, case: name, value: ours.seconds / theirs.seconds, unit: `times ${label}` };
+    rows.push(...costRows(label, theirs), { ...times, target: `<= ${timesMax}` });
+  };
+  if (earlier !== undefined) {
+    if (job.wasCorrected !== true) deepStrictEqual(ours.trades, measured[1].trades, `${name}: the trades differ`);
+    compare("the baseline", measured[1], timesBaselineMax);
+  }
+  if (beside !== undefined) compare(beside.job.name, measured[measured.length - 1], beside.timesMax);
+  return rows;
 }
 
-function againstJob(job: Job, other: Job, timesMax: number, turns: number): BenchRow[] {
-  const [one, another] = inTurns(
-    [job, other].map((each) => ({ job: each, checkout: CHECKOUT })),
-    turns,
-  );
-  const value = one.seconds / another.seconds;
-  const times = { bench, case: job.name, value, unit: `times ${other.name}`, target: `<= ${timesMax}` };
-  return [...rowsOf(job, one), ...rowsOf(other, another), times];
-}
-
-function rowsOf({ name }: Job, { seconds, mib }: Cost): BenchRow[] {
+function costRows(name: string, { seconds, mib }: Cost): BenchRow[] {
   return [
     { bench, case: name, value: seconds, unit: "CPU s" },
     { bench, case: name, value: mib, unit: "MiB" },

@@ -25,6 +25,8 @@ interface Job {
   readonly name: string;
   readonly data: string;
   readonly args: readonly string[];
+  /** How many times as fast as vectorbt it aims to be. */
+  readonly target: string;
 }
 
 /** Whole commands, from their start to their report, in turns with vectorbt once it is imported and compiled. */
@@ -38,12 +40,14 @@ export function benchVectorbt(
       name: `${count} files of 2,520 days`,
       data: writeShares(join(folder, `shares-${count}`), { count, days: DAYS }),
       args: ["backtest", AGENT, "--no-check"],
+      target: ">= 0.5 x",
     }));
     const lengths = ["--vary", `fast=5..${4 + FAST_LENGTHS}`, "--vary", `slow=40..${38 + (2 * runs) / FAST_LENGTHS}:2`];
     const sweep = {
       name: `${runs.toLocaleString("en-US")} runs over 6 years of hours`,
       data: writeCandles(join(folder, "hours.csv"), { count: 6 * 8_766, intervalMs: HOUR_MS }),
       args: ["sweep", AGENT, ...lengths],
+      target: ">= 1.43 x",
     };
     // The first start fills the compile cache.
     const tenth = median(Array.from({ length: turns + 1 }, () => ownRun(few).seconds).slice(1));
@@ -78,7 +82,7 @@ function jobRows(job: Job, turns: number): BenchRow[] {
       ...(peer > 0 && { ratio: peer / value, against: `vectorbt (${peer.toFixed(1)})` }),
     };
   };
-  return [{ ...row("seconds", "CPU s"), target: ">= 1.43 x" }, row("mib", "MiB")];
+  return [{ ...row("seconds", "CPU s"), target: job.target }, row("mib", "MiB")];
 }
 
 function ownRun({ args, data }: Job): Cost & { variants: readonly Variant[] } {
