@@ -7,7 +7,7 @@ export default defineAgent<{ fast?: number; slow?: number }>(
     let isLong = false;
     return {
       onBar(agent) {
-        if (isLong === fastSma.value > slowSma.value + 1e-6) return;
+        if (isLong === fastSma.value > slowSma.value + 1e-6 || agent.isWarmingUp) return;
         isLong = !isLong;
         agent.submit(market, { side: isLong ? "buy" : "sell", qty: "1", orderType: "market" });
       },

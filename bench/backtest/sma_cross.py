@@ -16,9 +16,11 @@ CASH, FEE = 1_000_000, 0.001
 COLUMNS_MAX = 50
 
 
-def simulate(close, opening, fast, slow, **account):
+def simulate(close, opening, fast, slow, first, **account):
     is_long = np.zeros(fast.shape, bool)
     is_long[1:] = (fast > slow + 1e-6)[:-1]
+    # All variants of a sweep start together, once the longest average has a value.
+    is_long[:first] = False
     portfolio = vbt.Portfolio.from_signals(close, is_long, ~is_long, price=opening, size=1, fees=FEE, init_cash=CASH, **account)
     portfolio.sharpe_ratio(), portfolio.max_drawdown()
     return np.column_stack([portfolio.trades.closed.count(), portfolio.orders.fees.sum(), portfolio.total_profit()]).tolist()
@@ -32,7 +34,7 @@ def run(files, pairs, rows=None):
     results = []
     for start in range(0, len(pairs), COLUMNS_MAX):
         fast, slow = (np.hstack([means[n] for n in lengths]) for lengths in zip(*pairs[start : start + COLUMNS_MAX]))
-        results += simulate(close, opening, fast, slow, **account)
+        results += simulate(close, opening, fast, slow, max(means), **account)
     return results
 
 
