@@ -8,7 +8,7 @@ import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
 import type { BarCalendar } from "./bar-calendar.ts";
 import type { Learner } from "../../learning/learner.ts";
-import type { BarsAhead } from "./indicators/formula-feed.ts";
+import type { BarsAhead } from "./indicators/bars-ahead.ts";
 import type { OpenColumn } from "./own-column.ts";
 
 /** All that the strategy layer needs of a host besides orders. Money is in the account's currency. */

@@ -1,6 +1,6 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
-import type { BarsAhead, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/formula-feed.ts";
+import type { BarsAhead, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/bars-ahead.ts";
 import type { Bars } from "../data/bar-types.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import type { Sleeve } from "./sleeve.ts";

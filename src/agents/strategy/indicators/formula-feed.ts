@@ -1,37 +1,14 @@
 import { assert } from "../../../core/assert.ts";
 import type { Bar } from "../../bar.ts";
 import type { BarReader } from "../bar-series.ts";
+import type { BarsAhead, Block, ColumnStore, SharedColumn } from "./bars-ahead.ts";
 import type { FormulaIndicator } from "./formula-indicator.ts";
-import type { Column, Curtain, Timeline } from "./series-values.ts";
+import type { Curtain, Timeline } from "./series-values.ts";
 
 /** Formulas are computed for this many bars at a time, so that a wide portfolio seldom visits their state. */
 const BLOCK_BARS = 32;
 /** Whole columns are computed in blocks of this many. */
 const COLUMN_BLOCK_BARS = 1_024;
-
-/** The bars of one market that a backtest is still to play. */
-export interface BarsAhead {
-  /** Up to `countMax` that follow the bar with this opening, as far as they are sure to come as they are. */
-  after(openMs: number, countMax: number): readonly Bar[];
-  /** Given where other runs have the same bars, from any first one to the end. */
-  readonly columns: ColumnStore | undefined;
-}
-
-export interface ColumnStore {
-  readonly hasRoom: boolean;
-  get(key: string): SharedColumn | undefined;
-  set(key: string, column: SharedColumn): void;
-}
-
-/** The bars after a first one for which formulas have been computed. */
-interface Block {
-  readonly count: number;
-  readonly sumOfCloses: number;
-}
-
-export interface SharedColumn extends Block {
-  readonly values: Column;
-}
 
 /**
  * Computes one market's formulas ahead of its bars, or takes their columns from an earlier run. A strategy sees none of

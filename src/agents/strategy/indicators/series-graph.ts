@@ -1,7 +1,8 @@
 import type { Bar } from "../../bar.ts";
 import type { BarSeries } from "../bar-series.ts";
 import type { DeclaredIndicator } from "./declared-indicator.ts";
-import { type BarsAhead, FormulaFeed } from "./formula-feed.ts";
+import type { BarsAhead } from "./bars-ahead.ts";
+import { FormulaFeed } from "./formula-feed.ts";
 import { FormulaIndicator } from "./formula-indicator.ts";
 import type { Market } from "../../market.ts";
 import { SampledSeries } from "./sampled-series.ts";
