@@ -6,7 +6,7 @@ import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
 import { useRealStderr } from "./shell/heap-dump.ts";
 import { logFormat, writeAsRecords } from "./shell/json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
-import { keepPausesShort } from "./shell/short-pauses.ts";
+import { keepPausesShort } from "./shell/collector-flags.ts";
 
 /** Commands that can start over, or resume from their journal. */
 const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);

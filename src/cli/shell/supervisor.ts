@@ -19,6 +19,7 @@ import {
   tooLargeForHeapText,
   tooLargeForMachineText,
 } from "../../runs/watchdog/out-of-memory.ts";
+import { collectorFlagsFor } from "./collector-flags.ts";
 import { DumpFilter } from "./heap-dump.ts";
 
 const RESTARTS_MAX = 20;
@@ -125,8 +126,9 @@ async function runChild(
 ): Promise<Ending> {
   // The market of `paper` reports its address, and outlives `paper` until the desks have canceled their orders.
   const relays = args[0] === "serve" && process.connected;
+  const nodeFlags = [...collectorFlagsFor(args[0]), ...process.execArgv];
   // In a process group of its own, the child gets each signal once, and its own children can be ended with it.
-  const child = spawn(process.execPath, [...process.execArgv, process.argv[1], ...args], {
+  const child = spawn(process.execPath, [...nodeFlags, process.argv[1], ...args], {
     detached: true,
     env: { ...process.env, TRADESWARM_CULPRITS: JSON.stringify(culprits) },
     stdio: hidesDump

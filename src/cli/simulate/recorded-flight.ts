@@ -23,7 +23,7 @@ import type { OperatorJournal } from "../../runs/journal-recorder.ts";
 import type { World } from "../../world/world.ts";
 import type { FaultConsole } from "./fault-console.ts";
 import { ProgressBar, showRun } from "../shell/progress.ts";
-import { keepYoungGenerationSmall } from "../shell/short-pauses.ts";
+import { keepYoungGenerationSmall } from "../shell/collector-flags.ts";
 import type { RunDashboard } from "./run-dashboard.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import type { AgentStop } from "../../agents/guard/isolation.ts";

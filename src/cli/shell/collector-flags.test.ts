@@ -1,11 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { collectorFlagsFor } from "./collector-flags.ts";
 
-const MODULE = JSON.stringify(new URL("./short-pauses.ts", import.meta.url));
+const MODULE = JSON.stringify(new URL("./collector-flags.ts", import.meta.url));
 const HAS_FLAGS = process.versions.node.startsWith("24.");
 
-function outputOf(program: string) {
-  const child = spawnSync(process.execPath, ["--input-type=module", "--eval", program], { encoding: "utf8" });
+function outputOf(program: string, flags: string[] = []) {
+  const child = spawnSync(process.execPath, [...flags, "--input-type=module", "--eval", program], { encoding: "utf8" });
   expect(child.stderr).toBe("");
   return child.stdout;
 }
@@ -20,6 +21,19 @@ test("V8 knows the flag, and gets it only after the delay", () => {
     console.log(tag() !== before);
     setTimeout(() => console.log(tag() !== before), 2);`;
   expect(outputOf(program)).toBe(`false\n${HAS_FLAGS}\n`);
+});
+
+test("with a sweep's flags, a heap of 60 MiB has had no full collection", () => {
+  const program = `
+    import { GCProfiler } from "node:v8";
+    const profiler = new GCProfiler();
+    profiler.start();
+    const kept = [];
+    while (process.memoryUsage().heapUsed < 60 * 2 ** 20) kept.push(Array.from({ length: 1e4 }, (_, id) => ({ id })));
+    console.log(profiler.stop().statistics.some(({ gcType }) => gcType === "MarkSweepCompact"));`;
+  const hasCollected = (command: string) =>
+    outputOf(program, ["--max-semi-space-size=2", ...collectorFlagsFor(command)]) === "true\n";
+  expect([hasCollected("backtest"), hasCollected("sweep")]).toEqual([true, !HAS_FLAGS]);
 });
 
 test("the young generation stops growing, however much survives", () => {
