@@ -175,6 +175,25 @@ describe("RollingHash", () => {
   });
 });
 
+test.each([0, 7, 8, 4_095, 4_096, 4_104, 8_192, 20_003])(
+  "a text of %i code units hashes as stored journals have it",
+  (length) => {
+    const random = RandomStream.named(length, "testing", "text");
+    // Halves of surrogate pairs come alone here, and must stay what they are.
+    const text = Array.from({ length }, () => String.fromCharCode(random.int32() & 0xffff)).join("");
+    const pairAt = (at: number): number => text.charCodeAt(at) | (text.charCodeAt(at + 1) << 16);
+    const expected = new RollingHash();
+    let at = 0;
+    for (; at + 8 <= length; at += 8) expected.four(pairAt(at), pairAt(at + 2), pairAt(at + 4), pairAt(at + 6));
+    expected.text(text.slice(at));
+    expected.four(length, -1, -1, -1);
+
+    const hash = new RollingHash();
+    hash.longText(text);
+    expect(hash.digest()).toBe(expected.digest());
+  },
+);
+
 test("the hash of a long text depends on each character and its position", () => {
   const digestOf = (text: string): string => {
     const hash = new RollingHash();
