@@ -16,10 +16,8 @@ import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/comman
 import type { Shape } from "./shape.ts";
 
 export const TEXT = valueThat("a text", (value) => typeof value === "string");
-export const TAG = valueThat(
-  "a text of up to 100 characters",
-  (value) => typeof value === "string" && value.length <= 100,
-);
+export const isTag = (value: unknown): boolean => typeof value === "string" && value.length <= 100;
+export const TAG = valueThat("a text of up to 100 characters", isTag);
 export const INT32 = numberThat("a whole number of at most 2^31 - 1", (value) => value === (value | 0));
 export const DURATION = numberThat("0 or more nanoseconds", (value) => value >= 0);
 

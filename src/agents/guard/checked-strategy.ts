@@ -5,7 +5,7 @@ import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
 import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
 import type { AccountCalls, BarCalls, CloseOptions, TargetOptions } from "../strategy/strategy-calls.ts";
-import { NUMBER, SHARE, TAG, TIMING } from "./argument-shapes.ts";
+import { NUMBER, SHARE, TAG, isTag, TIMING } from "./argument-shapes.ts";
 import { checkedExitChange, notAStrategy } from "./checked-exits.ts";
 import { checkTiming } from "./checked-timing.ts";
 import { checkedTrade } from "./checked-trade.ts";
@@ -116,13 +116,13 @@ export function checkedStrategyCalls(
         check("target: options", TARGET, options);
         asStrategy("target", agent).target(weights, options);
       }),
-    plot: (name, given) =>
-      gate.query(() => {
-        const value = plainValue(given) as number;
-        check("plot: name", TAG, name);
-        check("plot: value", NUMBER, value);
-        onBars("plot", agent).plot(name, value);
-      }),
+    plot: (name, given) => {
+      const value = plainValue(given) as number;
+      // Strategies plot at every bar, where `check` would cost more than the plot.
+      if (!isTag(name)) check("plot: name", TAG, name);
+      if (typeof value !== "number") check("plot: value", NUMBER, value);
+      gate.query(() => onBars("plot", agent).plot(name, value));
+    },
   };
 }
 

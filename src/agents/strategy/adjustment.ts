@@ -5,9 +5,19 @@ export interface Adjustment {
   readonly split: number;
 }
 
-type Prices = Readonly<Record<"open" | "high" | "low" | "close" | "volume", number>>;
+type Prices = Record<"open" | "high" | "low" | "close" | "volume", number>;
 
-export function adjusted<Given extends Prices>(bar: Given, { factor, shift, split }: Adjustment): Given {
-  const [open, high, low, close] = [bar.open, bar.high, bar.low, bar.close].map((price) => price * factor + shift);
-  return { ...bar, open, high, low, close, volume: bar.volume * split };
+export function adjusted<Given extends Readonly<Prices>>(bar: Given, adjustment: Adjustment): Given {
+  const copy = { ...bar };
+  adjustInPlace(copy, adjustment);
+  return copy;
+}
+
+/** Only for a bar that no strategy has been given. */
+export function adjustInPlace(bar: Prices, { factor, shift, split }: Adjustment): void {
+  bar.open = bar.open * factor + shift;
+  bar.high = bar.high * factor + shift;
+  bar.low = bar.low * factor + shift;
+  bar.close = bar.close * factor + shift;
+  bar.volume *= split;
 }

@@ -27,24 +27,33 @@ export function targetBehind(exits: ExitChange, direction: Direction, priceTicks
 }
 
 /** What is suspicious about the prices among these exits, for the user. */
-export function* doubtsAbout(
-  exits: ExitChange,
-  market: Market,
-  direction: Direction,
-  priceTicks: Ticks,
-): Iterable<string> {
+export function doubtsAbout(exits: ExitChange, market: Market, direction: Direction, priceTicks: Ticks): string[] {
   const { stopTicks, trailTicks } = exits;
-  const isFar = (ticks: Ticks): boolean =>
-    priceTicks > 0 && (ticks * PLAUSIBLE_FACTOR < priceTicks || ticks > priceTicks * PLAUSIBLE_FACTOR);
-  if (typeof stopTicks === "number" && isFar(stopTicks))
-    yield `a stop price of ${priceOf(market, stopTicks)} is far from the price of ${market.symbol}: for a per cent, write stopLoss: "2%"`;
+  const doubts: string[] = [];
+  if (typeof stopTicks === "number" && isFar(stopTicks, priceTicks))
+    doubts.push(
+      `a stop price of ${priceOf(market, stopTicks)} is far from the price of ${market.symbol}: for a per cent, write stopLoss: "2%"`,
+    );
   if (typeof trailTicks === "number" && priceOf(market, trailTicks) < 1 && trailTicks <= TRAIL_MIN * priceTicks)
-    yield `a trail of ${priceOf(market, trailTicks)} is an amount, and tiny for ${market.symbol}: for a per cent, write it as "1%"`;
-  const targets = [exits, ...(exits.partials ?? [])].flatMap(({ profitTicks }) => profitTicks ?? []);
-  for (const [at, ticks] of targets.entries()) {
-    if (isFar(ticks) && ticks < priceTicks)
-      yield `a take-profit at ${priceOf(market, ticks)} is far from the price of ${market.symbol}: for a per cent, write it as "4%"`;
-    if (at > 0 && direction * (ticks - targets[at - 1]) < 0)
-      yield `a target in ${market.symbol} is nearer than the one before it, and waits for that: list the nearest first`;
+    doubts.push(
+      `a trail of ${priceOf(market, trailTicks)} is an amount, and tiny for ${market.symbol}: for a per cent, write it as "1%"`,
+    );
+  let earlierTicks = NaN;
+  for (const { profitTicks: ticks } of exits.partials ? [exits, ...exits.partials] : [exits]) {
+    if (typeof ticks !== "number") continue;
+    if (isFar(ticks, priceTicks) && ticks < priceTicks)
+      doubts.push(
+        `a take-profit at ${priceOf(market, ticks)} is far from the price of ${market.symbol}: for a per cent, write it as "4%"`,
+      );
+    if (direction * (ticks - earlierTicks) < 0)
+      doubts.push(
+        `a target in ${market.symbol} is nearer than the one before it, and waits for that: list the nearest first`,
+      );
+    earlierTicks = ticks;
   }
+  return doubts;
+}
+
+function isFar(ticks: Ticks, priceTicks: Ticks): boolean {
+  return priceTicks > 0 && (ticks * PLAUSIBLE_FACTOR < priceTicks || ticks > priceTicks * PLAUSIBLE_FACTOR);
 }

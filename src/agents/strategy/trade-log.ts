@@ -27,10 +27,13 @@ export interface TradeStep {
 
 /** A strategy's trades from flat to flat: the open ones for `holding`, and the last closed ones for `trades`. */
 export class TradeLog {
-  readonly open = new Map<Market, OpenTrade>();
-  /** False only if `open` is empty. */
+  /** Whether any trade is open. */
   isHolding = false;
   hasChanges = false;
+  readonly #open = new Map<Market, OpenTrade>();
+  /** The market that was last asked for, and its trade. Each bar asks several times. */
+  #askedMarket: Market | undefined;
+  #askedTrade: OpenTrade | undefined;
   readonly #closed = new Map<Market, ClosedTrade[]>();
   /** Undefined where nothing is saved. */
   #unsaved: SavedTrades["closed"][number][] | undefined;
@@ -38,26 +41,42 @@ export class TradeLog {
   restore(saved: SavedTrades | undefined, markets: readonly Market[]): void {
     for (const { trade, ...name } of saved?.open ?? []) {
       const market = marketSavedAs(name, markets);
-      if (market !== undefined) this.open.set(market, { ...trade });
+      if (market !== undefined) this.setOpen(market, { ...trade });
     }
     for (const { trade, ...name } of saved?.closed ?? []) {
       const market = marketSavedAs(name, markets);
       if (market !== undefined) this.#keep(market, trade);
     }
-    this.isHolding = this.open.size > 0;
     this.#unsaved = [];
     this.hasChanges = saved === undefined;
   }
 
   /** All open trades, and those that have closed since the last call. */
   changes(): SavedTrades {
-    const open = Array.from(this.open, ([{ venue, symbol }, trade]) => ({ venue, symbol, trade: { ...trade } }));
+    const open = Array.from(this.#open, ([{ venue, symbol }, trade]) => ({ venue, symbol, trade: { ...trade } }));
     this.hasChanges = false;
     return { open, closed: this.#unsaved?.splice(0) ?? [] };
   }
 
+  openIn(market: Market): OpenTrade | undefined {
+    if (market !== this.#askedMarket) {
+      this.#askedMarket = market;
+      this.#askedTrade = this.#open.get(market);
+    }
+    return this.#askedTrade;
+  }
+
+  /** @param trade undefined once the market is flat */
+  setOpen(market: Market, trade: OpenTrade | undefined): void {
+    if (trade === undefined) this.#open.delete(market);
+    else this.#open.set(market, trade);
+    this.#askedMarket = market;
+    this.#askedTrade = trade;
+    this.isHolding = this.#open.size > 0;
+  }
+
   heldQty(market: Market): number {
-    return this.open.get(market)?.qty ?? 0;
+    return this.openIn(market)?.qty ?? 0;
   }
 
   /** Oldest first. */
@@ -77,7 +96,7 @@ export class TradeLog {
       return this.add({ ...step, fee: fee - exitFee });
     }
     if (beforeQty === heldQty) return;
-    const trade = this.open.get(market) ?? openedBy(step);
+    const trade = this.openIn(market) ?? openedBy(step);
     const tradedQty = heldQty - beforeQty;
     if (Math.abs(heldQty) > Math.abs(beforeQty)) {
       trade.entryPrice += ((price - trade.entryPrice) * tradedQty) / heldQty;
@@ -90,18 +109,15 @@ export class TradeLog {
     trade.profit -= fee;
     trade.qty = heldQty;
     this.hasChanges = true;
-    this.open.set(market, trade);
-    this.isHolding = true;
+    this.setOpen(market, heldQty === 0 ? undefined : trade);
     if (heldQty !== 0) return;
     const { entryMs, profit, exitReason, tag } = trade;
     const side = beforeQty > 0 ? "long" : "short";
-    this.open.delete(market);
-    this.isHolding = this.open.size > 0;
     this.#keep(market, { side, entryMs, exitMs: Math.max(entryMs, timeMs), profit, exitReason, tag });
   }
 
   onBar({ market, openMs, closeMs, high, low }: Bar): void {
-    const trade = this.open.get(market);
+    const trade = this.openIn(market);
     if (trade === undefined || closeMs <= trade.seenMs) return;
     // After a night or a weekend, the bar of the entry opens later than the last one closed.
     if (trade.barsHeld++ === 0) trade.entryMs = Math.max(trade.entryMs, openMs);
@@ -112,12 +128,12 @@ export class TradeLog {
 
   /** @param heldQty the position in the new terms */
   adjust(market: Market, { factor, shift, split }: Adjustment, heldQty: number): void {
-    const trade = this.open.get(market);
+    const trade = this.openIn(market);
     if (trade === undefined) return;
     trade.qty = heldQty;
     trade.entryPrice = trade.entryPrice / split + shift;
     trade.bestPrice = trade.bestPrice * factor + shift;
-    if (heldQty === 0) this.open.delete(market);
+    if (heldQty === 0) this.setOpen(market, undefined);
   }
 
   #keep(market: Market, trade: ClosedTrade): void {

@@ -35,7 +35,7 @@ export class BarCursor implements Row {
   constructor(bars: Bars, fromMs: number) {
     this.intervalMs = bars.intervalMs;
     this.hasVolume = bars.hasVolume;
-    this.#chunks = bars.chunks()[Symbol.iterator]();
+    this.#chunks = bars.chunks(fromMs)[Symbol.iterator]();
     this.next();
     while (this.openMs < fromMs) this.moveTo(firstRowFrom(this.chunk, fromMs));
   }
@@ -63,6 +63,11 @@ export class BarCursor implements Row {
     this.volume = this.hasVolume ? chunk.volume[at] : NaN;
     this.side = chunk.side === undefined ? 0 : chunk.side[at];
   }
+}
+
+/** The same series with its rows from outside of the chosen period. */
+export function withAllRows(bars: Bars): Bars {
+  return { ...bars, chunks: (fromMs) => bars.allChunks?.(fromMs) ?? bars.chunks(fromMs) };
 }
 
 /** The first that opens at or after a time; the number of rows if none does. */

@@ -2,7 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BarsAhead, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/bars-ahead.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { BarCursor } from "./bar-cursor.ts";
+import { BarCursor, withAllRows } from "./bar-cursor.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 
@@ -82,7 +82,7 @@ class RowsAhead implements BarsAhead {
   #openAt(timeMs: number): BarCursor {
     const bars = this.#bars;
     this.#isInPast = timeMs < this.#startMs;
-    const rows = this.#isInPast ? { ...bars, chunks: () => bars.allChunks?.() ?? bars.chunks() } : bars;
+    const rows = this.#isInPast ? withAllRows(bars) : bars;
     this.#cursor = new BarCursor(rows, timeMs);
     return this.#cursor;
   }

@@ -1,7 +1,6 @@
 import type { Bar } from "../../agents/bar.ts";
-import { withFundingRate } from "../../agents/strategy/paid-rates.ts";
+import type { RateCursor } from "../../agents/strategy/paid-rates.ts";
 import type { QuietBars } from "../../agents/strategy/strategy-port.ts";
-import type { Funding } from "../data/bar-types.ts";
 import { type BarCursor, closeOfRow } from "./bar-cursor.ts";
 import type { BarHost } from "./bar-host.ts";
 import type { Sleeve } from "./sleeve.ts";
@@ -18,7 +17,7 @@ export class Stretch implements QuietBars {
   readonly #cursor: BarCursor;
   readonly #ticker: Ticker;
   readonly #host: BarHost;
-  readonly #rates: Funding | undefined;
+  readonly #rates: RateCursor | undefined;
   /** Whether each row is a bar, and nobody needs the equity at each close. */
   readonly #isPossible: boolean;
   /** The row after the last one that has closed; -1 between stretches. */
@@ -63,7 +62,7 @@ export class Stretch implements QuietBars {
     ticker.setClock(bar.closeMs);
     ticker.closeTicks = ticker.ticksOf(bar.close);
     const due = this.#host.onQuietBar(bar);
-    return this.#rates === undefined ? due : withFundingRate(due, this.#rates);
+    return this.#rates?.withRate(due) ?? due;
   }
 
   /** See `StrategyPort.quietBars`. */
@@ -72,7 +71,7 @@ export class Stretch implements QuietBars {
     const mayCancel = desk.isWatched && desk.ticker.mayTrade;
     if (!this.#isPossible || mayCancel || !this.#isCalm) return [];
     const { plan } = desk.venue.orders.exits;
-    const entryMs = host.agent.strategy?.trades.open.get(desk.market)?.entryMs ?? Infinity;
+    const entryMs = host.agent.strategy?.trades.openIn(desk.market)?.entryMs ?? Infinity;
     const first = this.#row < 0 ? this.#cursor.row + 1 : this.#row;
     const bars = host.delayedBars;
     let handledMs = host.handledMs;
@@ -86,7 +85,7 @@ export class Stretch implements QuietBars {
       closedMs = bar.closeMs;
       handledMs = bars[count++].closeMs;
     }
-    return bars.slice(0, count).map((bar) => withFundingRate(bar, this.#rates));
+    return bars.slice(0, count).map((bar) => this.#rates?.withRate(bar) ?? bar);
   }
 
   /** Whether nothing is pending that would call the agent or change its orders. */

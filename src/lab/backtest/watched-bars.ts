@@ -7,7 +7,7 @@ import { makesBars, intervalText } from "../../core/bar-interval.ts";
 import type { Market } from "../../agents/market.ts";
 import { type MarketTerms, adjustmentOf } from "./instruments/market-terms.ts";
 import { UserError } from "../../core/errors.ts";
-import { BarCursor } from "./bar-cursor.ts";
+import { BarCursor, withAllRows } from "./bar-cursor.ts";
 
 /** @throws {UserError} if a watched market's rows cannot make the strategy's bars */
 export function checkWatchedRows({ symbol, intervalMs }: Bars, barMs: number): void {
@@ -33,7 +33,7 @@ export class WatchedBars {
     const { bars, periodOf, actions } = terms;
     this.market = market;
     this.#terms = terms;
-    this.#cursor = new BarCursor({ ...bars, chunks: () => bars.allChunks?.() ?? bars.chunks() }, fromMs);
+    this.#cursor = new BarCursor(withAllRows(bars), fromMs);
     this.#applied = actions.filter(({ timeMs }) => timeMs <= this.#cursor.openMs).length;
     if (intervalMs !== bars.intervalMs)
       this.#gatherer = new BarGatherer(intervalMs, (bar) => void this.due.push(bar), -Infinity, periodOf);

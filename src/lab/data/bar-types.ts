@@ -5,10 +5,13 @@ import type { FurtherTables, OwnTable } from "./own/table-types.ts";
 
 /** Candles or trades of one instrument, in time order. A trade is a bar with one price. */
 export interface Bars extends BarFacts {
-  /** Can be called many times. A chunk is valid until the next is taken, and must not be changed. */
-  chunks(): Iterable<BarChunk>;
+  /**
+   * Can be called many times. A chunk is valid until the next is taken, and must not be changed.
+   * @param fromMs rows that open earlier are not needed, and may be left out
+   */
+  chunks(fromMs?: number): Iterable<BarChunk>;
   /** The same with the rows outside of the chosen period. */
-  allChunks?(): Iterable<BarChunk>;
+  allChunks?(fromMs?: number): Iterable<BarChunk>;
   /** Leads to the user's own columns. Left out for bars that were not read from a table. */
   readonly source?: BarSource;
 }

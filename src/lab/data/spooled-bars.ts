@@ -13,11 +13,13 @@ export interface SpooledBars extends Bars {
 
 export function spooledBars(source: SpooledBars["source"]): SpooledBars {
   const { facts, spool } = source;
+  const within = (fromMs: number, toMs: number): Iterable<BarChunk> =>
+    chunksOf(blocksWithin(spool, { fromMs, toMs }, BAR_COLUMNS));
   return {
     ...facts,
     source,
-    allChunks: () => chunksOf(blocksWithin(spool, { fromMs: -Infinity, toMs: Infinity }, BAR_COLUMNS)),
-    chunks: () => chunksOf(blocksWithin(spool, { fromMs: facts.firstMs, toMs: facts.lastMs + 1 }, BAR_COLUMNS)),
+    allChunks: (fromMs = -Infinity) => within(fromMs, Infinity),
+    chunks: (fromMs = -Infinity) => within(Math.max(fromMs, facts.firstMs), facts.lastMs + 1),
   };
 }
 

@@ -20,10 +20,10 @@ export function comingAccount(agent: HostedAgent, { qty, entryPrice }: PlainHold
   const rate = port.rate(market);
   const feeRate = port.feeRate(market);
   const { multiplier = 1 } = market.instrument;
-  const open = agent.strategy?.trades.open.get(market);
+  const open = agent.strategy?.trades.openIn(market);
   const trade = open && { ...open };
   const trades = new TradeLog();
-  if (trade !== undefined) trades.open.set(market, trade);
+  trades.setOpen(market, trade);
   return bars.map((bar) => {
     trades.onBar(bar);
     const value = qty * bar.close * rate * multiplier;
