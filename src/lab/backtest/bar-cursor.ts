@@ -1,4 +1,5 @@
 import type { BarChunk, Bars } from "../data/bar-types.ts";
+import { firstFrom } from "../data/spooled-bars.ts";
 
 /** One candle or trade of the data. */
 export interface Row {
@@ -37,7 +38,7 @@ export class BarCursor implements Row {
     this.hasVolume = bars.hasVolume;
     this.#chunks = bars.chunks(fromMs)[Symbol.iterator]();
     this.next();
-    while (this.openMs < fromMs) this.moveTo(firstRowFrom(this.chunk, fromMs));
+    while (this.openMs < fromMs) this.moveTo(firstFrom(this.chunk.openMs, fromMs));
   }
 
   next(): void {
@@ -68,18 +69,6 @@ export class BarCursor implements Row {
 /** The same series with its rows from outside of the chosen period. */
 export function withAllRows(bars: Bars): Bars {
   return { ...bars, chunks: (fromMs) => bars.allChunks?.(fromMs) ?? bars.chunks(fromMs) };
-}
-
-/** The first that opens at or after a time; the number of rows if none does. */
-export function firstRowFrom({ openMs }: BarChunk, timeMs: number): number {
-  let low = 0;
-  let high = openMs.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (openMs[middle] < timeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Months, and days on which the clocks change, can be shorter than the usual interval. */

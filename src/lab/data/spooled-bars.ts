@@ -38,11 +38,23 @@ export function* blocksWithin(
     const [times] = block;
     if (times[0] >= toMs) return;
     if (times[times.length - 1] < fromMs) continue;
-    const start = times.findIndex((ms) => ms >= fromMs);
-    const end = times.findLastIndex((ms) => ms < toMs) + 1;
+    const start = firstFrom(times, fromMs);
+    const end = firstFrom(times, toMs);
     if (end - start === times.length) yield block;
     else if (start < end) yield block.map((column) => column.subarray(start, end));
   }
+}
+
+/** The place of the first of these sorted times that is not before one; their number if all are. */
+export function firstFrom(times: ArrayLike<number>, timeMs: number): number {
+  let low = 0;
+  let high = times.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (times[middle] < timeMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function extentOf(blocks: Iterable<Block>): Pick<BarFacts, "count" | "firstMs" | "lastMs"> {

@@ -96,7 +96,8 @@ export class MarginAccount {
   /** The most that can be bought (sign 1) or sold (-1), fees included. A position can always be closed. */
   affordableLots(sign: number, priceTicks: Ticks, feeMillionths: number, fees: FixedFees): Lots {
     const { leverage } = this.terms;
-    const [value, ofLot] = [this.#sizeOfLot(priceTicks), this.exposureOfLot(priceTicks)];
+    const value = this.#sizeOfLot(priceTicks);
+    const ofLot = this.exposureOfLot(priceTicks);
     const room =
       this.equityAt(priceTicks) * leverage - this.otherExposureUnits - (sign * this.lots + this.dustLots) * ofLot;
     const millionths = 1e6 * (ofLot / value) + (Math.max(0, feeMillionths) + (1e6 * fees.lotUnits) / value) * leverage;

@@ -34,7 +34,8 @@ export function bands(middle: Formula, width: Formula, factor: number): Lines<"u
 export function channel(length: number): Lines<"upper" | "lower"> {
   const [highs, lows] = [highest(length), lowest(length)];
   return (_, { high, low }) => {
-    const [upper, lower] = [highs(high), lows(low)];
+    const upper = highs(high);
+    const lower = lows(low);
     return { value: (upper + lower) / 2, upper, lower };
   };
 }
@@ -80,7 +81,9 @@ export function kama(length: number): Formula {
   const [net, path, before] = [change(length), chain(change(1), Math.abs, sum(length)), ago(1)];
   let level = NaN;
   return (source) => {
-    const [moved, travelled, last] = [Math.abs(net(source)), path(source), before(source)];
+    const moved = Math.abs(net(source));
+    const travelled = path(source);
+    const last = before(source);
     const speed = (travelled === 0 ? 1 : moved / travelled) * (2 / 3 - 2 / 31) + 2 / 31;
     if (Number.isNaN(level)) level = last;
     return (level += speed * speed * (source - level));
@@ -91,7 +94,9 @@ export function adx(length: number): Lines<"plus" | "minus"> {
   const [rise, fall, range, mean] = [change(1), change(1), trueRange(), wilder(length)];
   let [count, ups, downs, ranges, value] = [0, 0, 0, 0, NaN];
   return (source, bar) => {
-    const [up, down, span] = [rise(bar.high), -fall(bar.low), range(source, bar)];
+    const up = rise(bar.high);
+    const down = -fall(bar.low);
+    const span = range(source, bar);
     const kept = count++ < length ? 1 : 1 - 1 / length;
     ups = kept * ups + (up > down && up > 0 ? up : 0);
     downs = kept * downs + (down > up && down > 0 ? down : 0);
@@ -113,7 +118,8 @@ export function ultimate(...lengths: number[]): Formula {
   const [before, range] = [ago(1), trueRange()];
   const sums = lengths.map((length) => [sum(length), sum(length)]);
   return (source, bar) => {
-    const [pressure, span] = [bar.close - Math.min(bar.low, before(bar.close)), range(source, bar)];
+    const pressure = bar.close - Math.min(bar.low, before(bar.close));
+    const span = range(source, bar);
     const [short, medium, long] = sums.map(([pressures, spans]) => ratio(pressures(pressure), spans(span)));
     return (100 * (4 * short + 2 * medium + long)) / 7;
   };

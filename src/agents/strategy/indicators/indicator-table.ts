@@ -90,7 +90,8 @@ export const INDICATORS = {
   }),
   ultimate: recent("Ultimate oscillator", { short: 7, medium: 14, long: 28 }, formulas.ultimate),
   awesome: recent("Awesome oscillator", { fast: 5, slow: 34 }, (fast, slow): Formula => {
-    const [quick, calm] = [sma(fast), sma(slow)];
+    const quick = sma(fast);
+    const calm = sma(slow);
     return (_, { high, low }) => (quick(high + low) - calm(high + low)) / 2;
   }),
   adx: fading("Average directional index, +DI and -DI", { length: 14 }, formulas.adx),
@@ -99,7 +100,8 @@ export const INDICATORS = {
       streams.windowed(n + 1, (all) => (100 * streams.extremeAt(all, sign)) / n),
     );
     return (_, { high, low }) => {
-      const [up, down] = [highs(high), lows(low)];
+      const up = highs(high);
+      const down = lows(low);
       return { value: up - down, up, down };
     };
   }),
@@ -141,7 +143,8 @@ export type IndicatorName = keyof typeof INDICATORS;
 /** In a flat market the spread is rounding error, and must not be divided by. */
 function scoreOf(mean: streams.Stream, spread: streams.Stream): streams.Stream {
   return (value) => {
-    const [distance, unit] = [value - mean(value), spread(value)];
+    const distance = value - mean(value);
+    const unit = spread(value);
     return unit <= 1e-12 * Math.abs(value) ? 0 : distance / unit;
   };
 }
