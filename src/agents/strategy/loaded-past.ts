@@ -1,5 +1,6 @@
+import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
-import { PAST_BARS_MAX, type Past, type StrategyPort } from "./strategy-port.ts";
+import { PAST_BARS_MAX, type Past, type PastOf, type StrategyPort } from "./strategy-port.ts";
 import type { Universe } from "./universe.ts";
 
 /** Divides the bars before a start into the warm-up, which handlers get, and the older ones for history and series. */
@@ -23,6 +24,24 @@ export class LoadedPast {
     return this.#count;
   }
 
+  /** See `BarListener.preload`. Each market's last older bar is left to `onPast`, which so ends the older bars as usual. */
+  preload(pastOf: PastOf, closeMs: number): Bar[] | undefined {
+    const universe = this.#universe;
+    if (universe.watched.length > 0 || universe.graph.spansMarkets || this.#count <= this.#warmUpBars) return undefined;
+    let untilMs = closeMs;
+    for (const market of this.#warmUpBars === 0 ? [] : universe.markets)
+      untilMs = Math.min(untilMs, (pastOf(market, this.#warmUpBars).at(0)?.closeMs ?? Infinity) - 1);
+
+    return universe.markets.flatMap((market) => {
+      const own = pastOf(market, this.#count);
+      this.#noteCut(market, own, closeMs);
+      const taken = Math.max(0, own.findLastIndex((bar) => bar.closeMs <= untilMs));
+      for (let at = 0; at < taken; at++) universe.add(own[at]);
+      if (taken > 0) universe.close();
+      return own.slice(taken);
+    });
+  }
+
   /** @returns the close of the last of the older bars */
   onLoaded({ bars, closeMs, isMadeUp }: Past): number {
     const { markets, watched, intervalMs } = this.#universe;
@@ -31,12 +50,16 @@ export class LoadedPast {
     let untilMs = isMadeUp === true ? closeMs - this.#warmUpBars * intervalMs : closeMs;
     for (const market of [...markets, ...watched]) {
       const own = (byMarket.get(market) ?? []).sort((a, b) => a.closeMs - b.closeMs);
-      if (own.length >= this.#count) this.#cutsMs.set(market, own.at(0)?.openMs ?? closeMs);
+      this.#noteCut(market, own, closeMs);
       const firstOfWarmUp = own.at(Math.max(0, own.length - this.#warmUpBars));
       if (firstOfWarmUp !== undefined && !watched.includes(market))
         untilMs = Math.min(untilMs, firstOfWarmUp.closeMs - 1);
     }
     return this.#count > this.#warmUpBars ? untilMs : -Infinity;
+  }
+
+  #noteCut(market: Market, own: readonly Bar[], closeMs: number): void {
+    if (own.length >= this.#count) this.#cutsMs.set(market, own.at(0)?.openMs ?? closeMs);
   }
 
   /** Names a call that reaches further back than the bars that were loaded, unless there are no earlier ones. */

@@ -157,6 +157,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     notices,
     readable: stage.readable,
     funding: shown,
+    staysAwake: options.staysAwake === true,
   };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);

@@ -41,6 +41,8 @@ export class SeriesGraph {
   /** How far back bars are needed for every chain to forget where it began. */
   readonly spanMs: number;
   runner = AT_ONCE;
+  /** Whether anything waits for all bars of a close, so that markets must get their bars close by close. */
+  spansMarkets = false;
   /** Hears that a value is missing which more past bars would give. */
   onShort: ((market: Market, call: string, spanMs: number) => void) | undefined;
   readonly #placements = new Map<DeclaredIndicator, Placement>();
@@ -124,6 +126,7 @@ export class SeriesGraph {
       this.#due.push({ rank, bar, run });
       this.timeline.hasDueSeries = true;
     };
+    this.spansMarkets = true;
     bars.follow({ add });
   }
 
