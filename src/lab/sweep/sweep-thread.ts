@@ -33,8 +33,6 @@ const LOSSES_IN_A_ROW_MAX = 3;
 const MIB = 2 ** 20;
 /** What a strategy may take beyond the job's own needs: of a thread's heap, and again of buffers during one run. */
 const STRATEGY_MIB_MAX = 1_024;
-/** For new objects. A run on one instrument gains nothing from the 192 MiB that V8 would take, while a portfolio does. */
-const YOUNG_MIB_MAX = 48;
 const TERMINATE_MS = 1_000;
 /** Threads that wait in a system call, where they cannot be terminated. */
 const blocked = new Set<Worker>();
@@ -125,11 +123,7 @@ export class SweepThread {
   }
 
   #start(): Worker {
-    const isPortfolio = (this.#inputs.others?.length ?? 0) > 0;
-    const resourceLimits = {
-      maxOldGenerationSizeMb: Math.floor(this.#heapBytes / MIB),
-      ...(!isPortfolio && { maxYoungGenerationSizeMb: YOUNG_MIB_MAX }),
-    };
+    const resourceLimits = { maxOldGenerationSizeMb: Math.floor(this.#heapBytes / MIB) };
     // An error between two runs belongs to neither; the next one starts a new thread.
     return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits, env: this.#env }).on(
       "error",
