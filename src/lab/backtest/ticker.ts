@@ -85,6 +85,11 @@ export class Ticker {
     return isInTime && Math.min(open, low) >= this.#lowPrice && Math.max(open, high) <= this.#highPrice;
   }
 
+  /** Whether it has no orders, and only a long pause would wake it. */
+  get sleepsAtAnyPrice(): boolean {
+    return !this.mayTrade && this.#wakeMs === Infinity && this.#lowPrice === -Infinity && this.#highPrice === Infinity;
+  }
+
   /** Has the venue take the next row. Call it after any change to the market's orders or position. */
   wake(): void {
     this.mayTrade = true;

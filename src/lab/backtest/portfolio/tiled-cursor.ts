@@ -1,3 +1,6 @@
+import type { Bar } from "../../../agents/bar.ts";
+import type { Market } from "../../../agents/market.ts";
+import { assert } from "../../../core/assert.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { BarCursor, closeOfRow, type Row } from "../bar-cursor.ts";
 
@@ -44,6 +47,35 @@ export class TiledCursor implements Row {
     this.close = tile[at + 5];
     this.volume = tile[at + 6];
     this.side = tile[at + 7];
+  }
+
+  /** Whether the next row will take the place of this one and those before it. */
+  get isAtEndOfTile(): boolean {
+    return this.#next === this.#end;
+  }
+
+  /** Goes back within the tile. */
+  rewind(rows: number): void {
+    if (rows === 0) return;
+    this.#next -= (rows + 1) * ROW_NUMBERS;
+    assert(this.#next >= 0, "the rows are still in the tile");
+    this.next();
+  }
+
+  /** The row before this one, which must be in the tile. */
+  lastBar(market: Market): Bar {
+    const tile = this.#tile;
+    const at = this.#next - 2 * ROW_NUMBERS;
+    return {
+      market,
+      openMs: tile[at],
+      closeMs: tile[at + 1],
+      open: tile[at + 2],
+      high: tile[at + 3],
+      low: tile[at + 4],
+      close: tile[at + 5],
+      volume: tile[at + 6] || 0,
+    };
   }
 
   #fill(): void {

@@ -1,0 +1,64 @@
+import { assert } from "../../../core/assert.ts";
+import { STALE_MS } from "../ticker.ts";
+import type { Holding } from "./holding.ts";
+
+// A market without orders, whose agent trades nothing else, dozes: the account values it and the agent gets its bars, but its
+// ticker, books and host are not visited. They are told of the rows when it wakes. In a wide portfolio each visit is a cache miss.
+
+/** Whether nothing but orders would make a market's rows count for more than their prices. */
+export function isFitToDoze({ sleeve, hasMembership, hasCarry }: Holding): boolean {
+  const { host, desk, rate } = sleeve;
+  return host.port.lanes.length === 1 && !hasMembership && !hasCarry && rate === undefined && !desk.isWatched;
+}
+
+/** Its agent has had the last bar. */
+export function dozeIfIdle(holding: Holding): void {
+  const { ticker, sleeve } = holding;
+  if (holding.wakeUp === undefined || !ticker.sleepsAtAnyPrice || holding.cursor.openMs === Infinity) return;
+  const { host } = sleeve;
+  const { listener } = host.port;
+  if (!host.needsOnlyBars || listener?.isSteady !== true) return;
+  holding.dozer = listener;
+  holding.closedMs = ticker.closedMs;
+  host.port.catchUp = holding.wakeUp;
+}
+
+/** Whether a dozing market can doze on through the row that opens, and still find it when it wakes. */
+export function dozesThroughRow({ cursor, closeMs, closedMs, actionMs }: Holding): boolean {
+  const { openMs } = cursor;
+  return !cursor.isAtEndOfTile && cursor.closeMs === closeMs && actionMs > openMs && openMs - closedMs <= STALE_MS;
+}
+
+/** Hands a dozing market's agent the bar that has just closed. */
+export function deliverToDozer(holding: Holding): void {
+  const { dozer, cursor, market } = holding;
+  assert(dozer?.onQuietBar !== undefined, "a steady listener takes quiet bars");
+  const bar = cursor.lastBar(market);
+  holding.isBarDue = false;
+  const hasOnlyRead = dozer.onQuietBar(bar, false);
+  if (hasOnlyRead) return;
+  wakeUp(holding);
+  holding.sleeve.host.afterQuietBars(bar);
+}
+
+/** Leaves a market as it would be if it had not dozed. Its agent may be in the middle of a handler. */
+export function wakeUp(holding: Holding): void {
+  if (holding.dozer === undefined) return;
+  const { cursor, ticker, loop, dozedRows, isBarDue } = holding;
+  const { host } = holding.sleeve;
+  holding.dozer = undefined;
+  holding.dozedRows = 0;
+  holding.isBarDue = false;
+  host.port.catchUp = undefined;
+
+  cursor.rewind(dozedRows);
+  for (let left = dozedRows; left > 0; left--) {
+    assert(ticker.canSleep(cursor), "a market dozes only through rows that it would sleep through");
+    if (left === 1 && isBarDue) loop.pass(cursor);
+    else loop.skip(cursor);
+    ticker.markedMs = cursor.closeMs;
+    ticker.onClose(holding.ticksOf(cursor.close));
+    cursor.next();
+  }
+  ticker.isInRow = holding.closeMs < Infinity;
+}
