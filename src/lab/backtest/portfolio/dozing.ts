@@ -8,7 +8,8 @@ import type { Holding } from "./holding.ts";
 /** Whether nothing but orders would make a market's rows count for more than their prices. */
 export function isFitToDoze({ sleeve, hasMembership, hasCarry }: Holding): boolean {
   const { host, desk, rate } = sleeve;
-  return host.port.lanes.length === 1 && !hasMembership && !hasCarry && rate === undefined && !desk.isWatched;
+  const isValuedPlainly = rate === undefined && desk.account.terms.initial === undefined;
+  return host.port.lanes.length === 1 && !hasMembership && !hasCarry && isValuedPlainly && !desk.isWatched;
 }
 
 /** Its agent has had the last bar. */
@@ -18,6 +19,13 @@ export function dozeIfIdle(holding: Holding): void {
   const { host } = sleeve;
   const { listener } = host.port;
   if (!host.needsOnlyBars || listener?.isSteady !== true) return;
+  const { account, stake } = holding;
+  stake.lots = account.lots;
+  stake.dustLots = account.dustLots;
+  stake.earnedUnits = account.earnedUnits;
+  stake.tickLotUnits = account.terms.tickLotUnits;
+  stake.marginRate = account.terms.maintenance.rate;
+  stake.marginUnits = account.terms.maintenance.lotUnits;
   holding.dozer = listener;
   holding.closedMs = ticker.closedMs;
   host.port.catchUp = holding.wakeUp;
