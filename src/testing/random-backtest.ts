@@ -6,17 +6,20 @@ import { randomStrategy } from "./random-strategy.ts";
 
 const ROWS = 240;
 
-/** A random strategy on random markets, with random settings. The same seed gives the same again. */
-export function randomBacktest(seed: number): { options: BacktestOptions; seen: () => string } {
+/**
+ * A random strategy on random markets, with random settings. The same seed gives the same again.
+ * @param mayDoze makes it a portfolio with an agent for each market, mostly with settings under which markets doze
+ */
+export function randomBacktest(seed: number, mayDoze = false): { options: BacktestOptions; seen: () => string } {
   const random = RandomStream.named(seed, "testing", "backtest");
   const pick = <Item>(...items: Item[]): Item => items[random.integer(0, items.length - 1)];
   const happens = (chance: number): boolean => random.uniform() < chance;
   const intervalMs = pick(HOUR_MS, HOUR_MS, DAY_MS);
   const step = pick(0.002, 0.01, 0.03);
   // Only an instrument that is alone on its account sleeps in stretches.
-  const isAlone = happens(0.5);
-  const count = isAlone ? 1 : pick(1, 2, 4);
-  const rarely = isAlone ? 0.1 : 0.3;
+  const isAlone = happens(0.5) && !mayDoze;
+  const count = isAlone ? 1 : pick(mayDoze ? 3 : 1, 2, 4);
+  const rarely = isAlone || mayDoze ? 0.1 : 0.3;
   const isStaggered = intervalMs === HOUR_MS && happens(0.2);
   const hasActions = !isAlone && happens(0.4);
   const shapes = Array.from({ length: count }, (_, at) => ({
@@ -32,10 +35,11 @@ export function randomBacktest(seed: number): { options: BacktestOptions; seen: 
   const barMs = intervalMs * (!isStaggered && happens(rarely) ? 2 : 1);
   const leverage = pick(1, 1, 3, 20);
   const { agent, seen } = randomStrategy({
-    activity: pick(0.02, 0.08, 0.3),
+    activity: mayDoze ? pick(0.01, 0.03, 0.1) : pick(0.02, 0.08, 0.3),
+    curiosity: mayDoze ? pick(0.05, 0.3) : 1,
     reach: step * pick(3, 10),
     size: leverage / pick(1, count),
-    kind: isAlone ? pick("strategy", "strategy", "bare") : pick("strategy", "portfolio"),
+    kind: isAlone || mayDoze ? pick("strategy", "strategy", "bare") : pick("strategy", "portfolio"),
     series: pick("none", "none", "function", "chain"),
     hours: barMs / HOUR_MS,
   });
@@ -49,15 +53,15 @@ export function randomBacktest(seed: number): { options: BacktestOptions; seen: 
     leverage,
     cash: 100_000,
     intervalMs: barMs,
-    delayBars: pick(0, 0, 0, 1, 2),
-    borrow: pick(0, 0, 0.1),
+    delayBars: mayDoze ? Number(happens(0.1)) : pick(0, 0, 0, 1, 2),
+    borrow: mayDoze ? 0 : pick(0, 0, 0.1),
     cashRate: happens(rarely) ? 0.05 : undefined,
     slippage: pick(0, 0.0005),
     intrabar: pick("worst", "best"),
     limits: happens(2 * rarely)
       ? pick<BacktestOptions["limits"]>({ dailyLossMax: "2%" }, { grossExposureMax: 150_000 })
       : {},
-    funding: happens(0.3) ? randomFunding(random, shapes[0]) : undefined,
+    funding: happens(mayDoze ? 0.1 : 0.3) ? randomFunding(random, shapes[0]) : undefined,
     fromMs: pick(undefined, HISTORY_START_MS + 40 * intervalMs),
     currency: "USD",
     fixedRates: { EUR: 1.1 },

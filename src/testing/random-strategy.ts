@@ -9,6 +9,8 @@ import { NS_PER_HOUR } from "../core/units.ts";
 export interface StrategyShape {
   /** The chance that it acts on a bar. */
   readonly activity: number;
+  /** The chance that it looks at the time and its account on a bar. */
+  readonly curiosity: number;
   /** How far its orders and exits lie from the price at most, as a share. */
   readonly reach: number;
   /** The most that one order takes, as a multiple of equity. */
@@ -36,7 +38,15 @@ export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<neve
     ]);
     const onBar = (self: RunningAgent, bar: { market: Market; close: number }): void => {
       const random = self.random("calls");
-      see(named(bar), self.nowNs, self.holding(bar.market), self.equity, self.cash, self.orders.map(named), self.late);
+      const looks = [
+        () => self.nowNs,
+        () => self.holding(bar.market),
+        () => [self.equity, self.cash, self.orders.map(named), self.late],
+      ];
+      see(
+        named(bar),
+        looks.map((look) => (shape.curiosity === 1 || random.uniform() < shape.curiosity) && look()),
+      );
       self.plot("close", bar.close);
       if (random.uniform() < 0.1)
         see(

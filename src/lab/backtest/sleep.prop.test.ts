@@ -12,8 +12,8 @@ const SEEDS = Array.from({ length: extent({ suite: 80, soak: 10_000 }) }, (_, se
 
 afterEach(() => void vi.restoreAllMocks());
 
-function outcomeOf(seed: number, staysAwake: boolean) {
-  const { options, seen } = randomBacktest(seed);
+function outcomeOf(seed: number, staysAwake: boolean, mayDoze = false) {
+  const { options, seen } = randomBacktest(seed, mayDoze);
   const tape = new OrderTape();
   const record = runBacktest({ ...options, staysAwake, onCommand: tape.onCommand });
   return { seed, result: resultHash(record), orders: tape.digest, seen: seen(), record };
@@ -35,6 +35,20 @@ test("random strategies see, send and earn the same, whether or not their market
   expect(totals.slept / totals.rows).toBeGreaterThan(0.4);
   expect(stretches.mock.calls.length).toBeGreaterThan(1_000);
   expect(totals.fills / SEEDS.length).toBeGreaterThan(20);
+}, 120_000);
+
+test("nor does it matter whether the markets of a portfolio doze", () => {
+  const dozed = vi.spyOn(BarLoop.prototype, "skip");
+  const totals = { rows: 0, fills: 0 };
+  // In these, one market's loss ends the account within a row.
+  for (const seed of [...SEEDS, 954, 1_466]) {
+    const awake = outcomeOf(seed, true, true);
+    expect(outcomeOf(seed, false, true)).toEqual(awake);
+    totals.rows += awake.record.counts.bars;
+    totals.fills += awake.record.fills.length;
+  }
+  expect(dozed.mock.calls.length / totals.rows).toBeGreaterThan(0.2);
+  expect(totals.fills / SEEDS.length).toBeGreaterThan(10);
 }, 120_000);
 
 test("the bars that are promised to be quiet are the next ones, and leave the account as it is", () => {
