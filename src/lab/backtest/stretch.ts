@@ -1,11 +1,16 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { RateCursor } from "../../agents/strategy/paid-rates.ts";
 import type { QuietBars } from "../../agents/strategy/strategy-port.ts";
+import { MARK_NUMBERS } from "../../runs/performance/track-recorder.ts";
 import { type BarCursor, closeOfRow } from "./bar-cursor.ts";
 import type { BarHost } from "./bar-host.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 import type { Ticker } from "./ticker.ts";
+
+const MARKS_MAX = 128;
+/** On their way to the record. The only instrument has no lead price. */
+const MARKS = new Float64Array(MARK_NUMBERS * MARKS_MAX).fill(NaN);
 
 /**
  * Rows of one chunk that an account's only instrument sleeps through. At each, only the clock and the price move, and the
@@ -119,13 +124,22 @@ export class Stretch implements QuietBars {
     const { chunk, intervalMs } = cursor;
     let high = -Infinity;
     let low = Infinity;
+    let marks = 0;
     for (let row = cursor.row; row < end; row++) {
       const close = chunk.close[row];
       high = Math.max(high, chunk.high[row]);
       low = Math.min(low, chunk.low[row]);
       ticker.setClock(closeOfRow(chunk, row, intervalMs));
       ticker.onClose(ticker.ticksOf(close));
-      if (books.mark(ticker.nowMs, ticker.closeTicks, close) <= 0) loop.isRuined = true;
+      const equity = books.equityAt(ticker.closeTicks);
+      if (equity <= 0) loop.isRuined = true;
+      const at = MARK_NUMBERS * marks++;
+      MARKS[at] = ticker.nowMs;
+      MARKS[at + 1] = equity;
+      MARKS[at + 2] = close;
+      if (marks < MARKS_MAX && row < end - 1) continue;
+      this.#stage.recorder.markEach(MARKS, marks);
+      marks = 0;
     }
     ticker.rows += end - 1 - cursor.row;
     cursor.moveTo(end - 1);
