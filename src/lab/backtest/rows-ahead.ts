@@ -2,7 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BarsAhead, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/bars-ahead.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { BarCursor, withAllRows } from "./bar-cursor.ts";
+import { BarCursor, closeOfRow, withAllRows } from "./bar-cursor.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 
@@ -62,21 +62,39 @@ class RowsAhead implements BarsAhead {
   }
 
   after(lastMs: number, countMax: number): Bar[] {
-    const market = this.#market;
     const bars: Bar[] = [];
     if (lastMs < this.#fromMs) return bars;
     let cursor = this.#cursor === undefined || lastMs < this.#passedMs ? this.#openAt(lastMs) : this.#cursor;
     this.#passedMs = lastMs;
-    for (; bars.length < countMax; cursor.next()) {
+    while (bars.length < countMax) {
       if (this.#isInPast && cursor.openMs >= this.#startMs) cursor = this.#openAt(this.#startMs);
-      const { openMs, closeMs, open, high, low, close, volume } = cursor;
-      if (openMs === Infinity) break;
-      // A strategy's series ignore a bar that they have had.
-      if (openMs <= this.#passedMs) continue;
-      this.#passedMs = openMs;
-      bars.push({ market, openMs, closeMs, open, high, low, close, volume: volume || 0 });
+      if (cursor.openMs === Infinity) break;
+      this.#readChunk(cursor, bars, countMax);
     }
     return bars;
+  }
+
+  /** Adds bars from the cursor's chunk, at most up to the end of the past, and moves the cursor behind them. */
+  #readChunk(cursor: BarCursor, bars: Bar[], countMax: number): void {
+    const { chunk, intervalMs, hasVolume } = cursor;
+    const untilMs = this.#isInPast ? this.#startMs : Infinity;
+    let { row } = cursor;
+    for (; bars.length < countMax && row < chunk.openMs.length && chunk.openMs[row] < untilMs; row++) {
+      // A strategy's series ignore a bar that they have had.
+      if (chunk.openMs[row] <= this.#passedMs) continue;
+      this.#passedMs = chunk.openMs[row];
+      bars.push({
+        market: this.#market,
+        openMs: chunk.openMs[row],
+        closeMs: closeOfRow(chunk, row, intervalMs),
+        open: chunk.open[row],
+        high: chunk.high[row],
+        low: chunk.low[row],
+        close: chunk.close[row],
+        volume: hasVolume ? chunk.volume[row] || 0 : 0,
+      });
+    }
+    cursor.moveTo(row);
   }
 
   #openAt(timeMs: number): BarCursor {
