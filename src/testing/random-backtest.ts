@@ -8,7 +8,7 @@ const ROWS = 240;
 
 /**
  * A random strategy on random markets, with random settings. The same seed gives the same again.
- * @param mayDoze makes it a portfolio with an agent for each market, mostly with settings under which markets doze
+ * @param mayDoze makes it a portfolio, mostly with settings under which markets doze
  */
 export function randomBacktest(seed: number, mayDoze = false): { options: BacktestOptions; seen: () => string } {
   const random = RandomStream.named(seed, "testing", "backtest");
@@ -39,7 +39,11 @@ export function randomBacktest(seed: number, mayDoze = false): { options: Backte
     curiosity: mayDoze ? pick(0.05, 0.3) : 1,
     reach: step * pick(3, 10),
     size: leverage / pick(1, count),
-    kind: isAlone || mayDoze ? pick("strategy", "strategy", "bare") : pick("strategy", "portfolio"),
+    kind: isAlone
+      ? pick("strategy", "strategy", "bare")
+      : mayDoze
+        ? pick("strategy", "portfolio", "strategy", "bare")
+        : pick("strategy", "portfolio"),
     series: pick("none", "none", "function", "chain"),
     hours: barMs / HOUR_MS,
   });

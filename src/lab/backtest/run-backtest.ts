@@ -130,7 +130,7 @@ export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
     const stage = stageOf(speltAsBars(options));
     const started = start(stage, options);
     const { sleeves, portfolio } = started;
-    yield* portfolio?.play() ?? play(sleeves[0], stage);
+    yield* portfolio?.play(options.accountOf !== undefined) ?? play(sleeves[0], stage);
     return recordOf(stage, started);
   } finally {
     remoteOf(options.agent)?.close();

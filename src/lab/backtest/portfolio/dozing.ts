@@ -2,23 +2,24 @@ import { assert } from "../../../core/assert.ts";
 import { STALE_MS } from "../ticker.ts";
 import type { Holding } from "./holding.ts";
 
-// A market without orders, whose agent trades nothing else, dozes: the account values it and the agent gets its bars, but its
-// ticker, books and host are not visited. They are told of the rows when it wakes. In a wide portfolio each visit is a cache miss.
+// A market without orders dozes: the account values it and the agent gets its bars, but its ticker and books are not
+// visited. They are told of the rows when it wakes. In a wide portfolio each visit is a cache miss.
 
 /** Whether nothing but orders would make a market's rows count for more than their prices. */
 export function isFitToDoze({ sleeve, hasMembership, hasCarry }: Holding): boolean {
-  const { host, desk, rate } = sleeve;
+  const { desk, rate } = sleeve;
   const isValuedPlainly = rate === undefined && desk.account.terms.initial === undefined;
-  return host.port.lanes.length === 1 && !hasMembership && !hasCarry && isValuedPlainly && !desk.isWatched;
+  return !hasMembership && !hasCarry && isValuedPlainly && !desk.isWatched;
 }
 
-/** Its agent has had the last bar. */
+/** Its last bar has gone to the host. */
 export function dozeIfIdle(holding: Holding): void {
   const { ticker, sleeve } = holding;
   if (holding.wakeUp === undefined || !ticker.sleepsAtAnyPrice || holding.cursor.openMs === Infinity) return;
   const { host } = sleeve;
   const { listener } = host.port;
-  if (!host.needsOnlyBars || listener?.isSteady !== true) return;
+  const isAlone = host.port.lanes.length === 1;
+  if (!host.needsOnlyBars || (isAlone && listener?.isSteady !== true)) return;
   const { account, stake } = holding;
   stake.lots = account.lots;
   stake.dustLots = account.dustLots;
@@ -26,9 +27,10 @@ export function dozeIfIdle(holding: Holding): void {
   stake.tickLotUnits = account.terms.tickLotUnits;
   stake.marginRate = account.terms.maintenance.rate;
   stake.marginUnits = account.terms.maintenance.lotUnits;
-  holding.dozer = listener;
+  holding.isDozing = true;
+  holding.dozer = isAlone ? listener : undefined;
   holding.closedMs = ticker.closedMs;
-  host.port.catchUp = holding.wakeUp;
+  holding.lane.catchUp = holding.wakeUp;
 }
 
 /** Whether a dozing market can doze on through the row that opens, and still find it when it wakes. */
@@ -40,9 +42,13 @@ export function dozesThroughRow({ cursor, closeMs, closedMs, actionMs }: Holding
 /** Hands a dozing market's agent the bar that has just closed. */
 export function deliverToDozer(holding: Holding): void {
   const { dozer, cursor, market } = holding;
-  assert(dozer?.onQuietBar !== undefined, "a steady listener takes quiet bars");
   const bar = cursor.lastBar(market);
   holding.isBarDue = false;
+  if (dozer === undefined) {
+    holding.sleeve.host.onBar(bar, holding.lane);
+    return;
+  }
+  assert(dozer.onQuietBar !== undefined, "a steady listener takes quiet bars");
   const hasOnlyRead = dozer.onQuietBar(bar, false);
   if (hasOnlyRead) return;
   wakeUp(holding);
@@ -51,19 +57,23 @@ export function deliverToDozer(holding: Holding): void {
 
 /** Leaves a market as it would be if it had not dozed. Its agent may be in the middle of a handler. */
 export function wakeUp(holding: Holding): void {
-  if (holding.dozer === undefined) return;
+  if (!holding.isDozing) return;
   const { cursor, ticker, loop, dozedRows, isBarDue } = holding;
   const { host } = holding.sleeve;
+  const hasPassedHost = holding.dozer === undefined;
+  holding.isDozing = false;
   holding.dozer = undefined;
   holding.dozedRows = 0;
   holding.isBarDue = false;
-  host.port.catchUp = undefined;
+  holding.lane.catchUp = undefined;
 
   cursor.rewind(dozedRows);
   for (let left = dozedRows; left > 0; left--) {
     assert(ticker.canSleep(cursor), "a market dozes only through rows that it would sleep through");
-    if (left === 1 && isBarDue) loop.pass(cursor);
-    else loop.skip(cursor);
+    const isDelivered = left > 1 || !isBarDue;
+    if (isDelivered) loop.skip(cursor);
+    else loop.pass(cursor);
+    if (isDelivered && !hasPassedHost) host.countBar(cursor.closeMs, cursor.volume || 0);
     ticker.markedMs = cursor.closeMs;
     ticker.onClose(holding.ticksOf(cursor.close));
     cursor.next();
