@@ -1,8 +1,13 @@
 import { afterEach, expect, test, vi } from "vitest";
 import type { Bar } from "../../agents/bar.ts";
+import { defineAgent } from "../../agents/define-agent.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import { LoadedPast } from "../../agents/strategy/loaded-past.ts";
+import { HOUR_MS } from "../../core/bar-interval.ts";
+import { RandomStream } from "../../core/random.ts";
 import { extent } from "../../testing/extent.ts";
 import { randomBacktest } from "../../testing/random-backtest.ts";
+import { HISTORY_START_MS, randomBars } from "../../testing/random-history.ts";
 import { BarHost } from "./bar-host.ts";
 import { BarLoop } from "./bar-loop.ts";
 import { OrderTape, resultHash } from "./order-tape.ts";
@@ -49,6 +54,47 @@ test("nor does it matter whether the markets of a portfolio doze", () => {
   }
   expect(dozed.mock.calls.length / totals.rows).toBeGreaterThan(0.2);
   expect(totals.fills / SEEDS.length).toBeGreaterThan(10);
+}, 120_000);
+
+test("a late start shows the same history and series, whether its past comes market by market or close by close", () => {
+  const preloads = vi.spyOn(LoadedPast.prototype, "preload");
+  const seenWith = (seed: number, staysAwake: boolean) => {
+    const random = RandomStream.named(seed, "testing", "past");
+    const shape = {
+      intervalMs: HOUR_MS,
+      step: 0.01,
+      isRagged: seed % 2 === 0,
+      hasActions: seed % 3 === 0,
+      offsetMs: 0,
+    };
+    const [bars, ...others] = ["A", "B", "C"].map((symbol) => randomBars(random, { ...shape, symbol, rows: 900 }));
+    const seen: unknown[] = [];
+    const agent = defineAgent(({ markets, indicators }) => {
+      const lines = markets.flatMap((market) => [
+        indicators.ema(9, { market }),
+        indicators.obv({ market }),
+        indicators.sma(3, { market, interval: "4h" }),
+      ]);
+      return {
+        onBars(self) {
+          const crossings = lines.map((line) => line.crossedAbove(lines[0]));
+          seen.push([
+            self.isWarmingUp,
+            lines.map(Number),
+            crossings,
+            markets.map((market) => self.history(market).length),
+          ]);
+        },
+      };
+    });
+    runBacktest({ agent, bars, others, fromMs: HISTORY_START_MS + 650 * HOUR_MS, staysAwake });
+    return seen;
+  };
+  for (const seed of SEEDS.slice(0, 12)) expect(seenWith(seed, false)).toEqual(seenWith(seed, true));
+  // Some left little more than the 301 bars of each market's warm-up.
+  expect(
+    preloads.mock.results.filter(({ value }) => Array.isArray(value) && value.length < 3 * 400).length,
+  ).toBeGreaterThan(5);
 }, 120_000);
 
 test("the bars that are promised to be quiet are the next ones, and leave the account as it is", () => {
