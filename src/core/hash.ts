@@ -6,11 +6,6 @@ const PRIME_B = 0x85ebca77 | 0;
 const PRIME_C = 0xc2b2ae3d | 0;
 const PRIME_D = 0x27d4eb2f | 0;
 
-/** A long text is copied here in pieces. That is faster than `charCodeAt`, which asks each time how the text is stored. */
-const PIECE_UNITS = 4_096;
-const PIECE = new DataView(new ArrayBuffer(2 * PIECE_UNITS));
-const PIECE_BYTES = Buffer.from(PIECE.buffer);
-
 /**
  * A rolling 128-bit hash in four parallel lanes, so that a 16-word record costs four steps and not sixteen. It proves
  * that two runs emitted the same words; it is not cryptographic, so collisions can be made on purpose. The primes are
@@ -69,16 +64,13 @@ export class RollingHash {
   /** Adds a long text, eight UTF-16 code units at a time. The result differs from that of `text`. */
   longText(text: string): void {
     const whole = text.length & ~7;
-    for (let from = 0; from < whole; from += PIECE_UNITS) {
-      const units = Math.min(PIECE_UNITS, whole - from);
-      PIECE_BYTES.write(from === 0 ? text : text.slice(from, from + units), 0, 2 * units, "utf16le");
-      for (let at = 0; at < 2 * units; at += 16)
-        this.four(
-          PIECE.getInt32(at, true),
-          PIECE.getInt32(at + 4, true),
-          PIECE.getInt32(at + 8, true),
-          PIECE.getInt32(at + 12, true),
-        );
+    for (let i = 0; i < whole; i += 8) {
+      this.four(
+        text.charCodeAt(i) | (text.charCodeAt(i + 1) << 16),
+        text.charCodeAt(i + 2) | (text.charCodeAt(i + 3) << 16),
+        text.charCodeAt(i + 4) | (text.charCodeAt(i + 5) << 16),
+        text.charCodeAt(i + 6) | (text.charCodeAt(i + 7) << 16),
+      );
     }
     // The remaining characters, and their number.
     this.text(text.slice(whole));

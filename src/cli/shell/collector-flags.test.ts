@@ -31,8 +31,9 @@ test("with a sweep's flags, a heap of 60 MiB has had no full collection", () => 
     const kept = [];
     while (process.memoryUsage().heapUsed < 60 * 2 ** 20) kept.push(Array.from({ length: 1e4 }, (_, id) => ({ id })));
     console.log(profiler.stop().statistics.some(({ gcType }) => gcType === "MarkSweepCompact"));`;
-  const hasCollected = (command: string) =>
-    outputOf(program, ["--max-semi-space-size=2", ...collectorFlagsFor(command)]) === "true\n";
+  // Marking in the background could outlast the loop.
+  const prompt = ["--max-semi-space-size=2", "--no-incremental-marking"];
+  const hasCollected = (command: string) => outputOf(program, [...prompt, ...collectorFlagsFor(command)]) === "true\n";
   expect([hasCollected("backtest"), hasCollected("sweep")]).toEqual([true, !HAS_FLAGS]);
 });
 

@@ -1,6 +1,7 @@
 import { assert } from "../../../core/assert.ts";
 import { STALE_MS } from "../ticker.ts";
 import type { Holding } from "./holding.ts";
+import type { SharedAccount } from "./shared-account.ts";
 
 // A market without orders dozes: the account values it and the agent gets its bars, but its ticker and books are not
 // visited. They are told of the rows when it wakes. In a wide portfolio each visit is a cache miss.
@@ -37,6 +38,13 @@ export function dozeIfIdle(holding: Holding): void {
 export function dozesThroughRow({ cursor, closeMs, closedMs, actionMs }: Holding): boolean {
   const { openMs } = cursor;
   return !cursor.isAtEndOfTile && cursor.closeMs === closeMs && actionMs > openMs && openMs - closedMs <= STALE_MS;
+}
+
+export function closeDozedRow(holding: Holding, account: SharedAccount): void {
+  account.mark(holding, holding.cursor.close);
+  holding.closedMs = holding.closeMs;
+  holding.dozedRows++;
+  holding.isBarDue = true;
 }
 
 /** Hands a dozing market's agent the bar that has just closed. */

@@ -47,7 +47,8 @@ function openAccount(settings: Partial<BacktestSettings> = {}) {
       isFlat: true,
       sleeve: { desk },
       unitsPerMoney: 100,
-      ticksPerUnit: 10,
+      bearsInterest,
+      ticksOf: (price: number) => Math.round(10 * price),
     } as unknown as Holding;
     shared.mark(holding, 10);
     return { holding, account, desk, lane, ticker };
