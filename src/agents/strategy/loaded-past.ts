@@ -35,10 +35,8 @@ export class LoadedPast {
     return universe.markets.flatMap((market) => {
       const own = pastOf(market, this.#count);
       this.#noteCut(market, own, closeMs);
-      const taken = Math.max(
-        0,
-        own.findLastIndex((bar) => bar.closeMs <= untilMs),
-      );
+      const lastOlder = own.findLastIndex((bar) => bar.closeMs <= untilMs);
+      const taken = Math.max(0, lastOlder);
       for (let at = 0; at < taken; at++) universe.add(own[at]);
       if (taken > 0) universe.close();
       return own.slice(taken);

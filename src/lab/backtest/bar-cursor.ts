@@ -1,3 +1,5 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { Market } from "../../agents/market.ts";
 import type { BarChunk, Bars } from "../data/bar-types.ts";
 import { firstFrom } from "../data/spooled-bars.ts";
 
@@ -64,6 +66,20 @@ export class BarCursor implements Row {
     this.volume = this.hasVolume ? chunk.volume[at] : NaN;
     this.side = chunk.side === undefined ? 0 : chunk.side[at];
   }
+}
+
+/** A row of the cursor's chunk, as a strategy gets it. */
+export function barOfRow({ chunk, intervalMs, hasVolume }: BarCursor, row: number, market: Market): Bar {
+  return {
+    market,
+    openMs: chunk.openMs[row],
+    closeMs: closeOfRow(chunk, row, intervalMs),
+    open: chunk.open[row],
+    high: chunk.high[row],
+    low: chunk.low[row],
+    close: chunk.close[row],
+    volume: hasVolume ? chunk.volume[row] || 0 : 0,
+  };
 }
 
 /** The same series with its rows from outside of the chosen period. */

@@ -2,7 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BarsAhead, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/bars-ahead.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { BarCursor, closeOfRow, withAllRows } from "./bar-cursor.ts";
+import { BarCursor, barOfRow, withAllRows } from "./bar-cursor.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 
@@ -76,23 +76,14 @@ class RowsAhead implements BarsAhead {
 
   /** Adds bars from the cursor's chunk, at most up to the end of the past, and moves the cursor behind them. */
   #readChunk(cursor: BarCursor, bars: Bar[], countMax: number): void {
-    const { chunk, intervalMs, hasVolume } = cursor;
+    const { chunk } = cursor;
     const untilMs = this.#isInPast ? this.#startMs : Infinity;
     let { row } = cursor;
     for (; bars.length < countMax && row < chunk.openMs.length && chunk.openMs[row] < untilMs; row++) {
       // A strategy's series ignore a bar that they have had.
       if (chunk.openMs[row] <= this.#passedMs) continue;
       this.#passedMs = chunk.openMs[row];
-      bars.push({
-        market: this.#market,
-        openMs: chunk.openMs[row],
-        closeMs: closeOfRow(chunk, row, intervalMs),
-        open: chunk.open[row],
-        high: chunk.high[row],
-        low: chunk.low[row],
-        close: chunk.close[row],
-        volume: hasVolume ? chunk.volume[row] || 0 : 0,
-      });
+      bars.push(barOfRow(cursor, row, this.#market));
     }
     cursor.moveTo(row);
   }

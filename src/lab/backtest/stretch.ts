@@ -2,7 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { RateCursor } from "../../agents/strategy/paid-rates.ts";
 import type { QuietBars } from "../../agents/strategy/strategy-port.ts";
 import { MARK_NUMBERS } from "../../runs/performance/track-recorder.ts";
-import { type BarCursor, closeOfRow } from "./bar-cursor.ts";
+import { type BarCursor, barOfRow, closeOfRow } from "./bar-cursor.ts";
 import type { BarHost } from "./bar-host.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
@@ -101,18 +101,8 @@ export class Stretch implements QuietBars {
 
   /** @param closedMs the end of the row before it */
   #quietBarAt(row: number, closedMs: number): Bar | undefined {
-    const { chunk, intervalMs, hasVolume } = this.#cursor;
-    if (row >= chunk.openMs.length) return undefined;
-    const bar = {
-      market: this.#ticker.market,
-      openMs: chunk.openMs[row],
-      closeMs: closeOfRow(chunk, row, intervalMs),
-      open: chunk.open[row],
-      high: chunk.high[row],
-      low: chunk.low[row],
-      close: chunk.close[row],
-      volume: hasVolume ? chunk.volume[row] || 0 : 0,
-    };
+    if (row >= this.#cursor.chunk.openMs.length) return undefined;
+    const bar = barOfRow(this.#cursor, row, this.#ticker.market);
     return bar.openMs < this.#stage.toMs && this.#ticker.canSleep(bar, closedMs) ? bar : undefined;
   }
 

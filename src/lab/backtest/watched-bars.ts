@@ -7,7 +7,7 @@ import { makesBars, intervalText } from "../../core/bar-interval.ts";
 import type { Market } from "../../agents/market.ts";
 import { type MarketTerms, adjustmentOf } from "./instruments/market-terms.ts";
 import { UserError } from "../../core/errors.ts";
-import { BarCursor, withAllRows } from "./bar-cursor.ts";
+import { BarCursor, barOfRow, withAllRows } from "./bar-cursor.ts";
 
 /** @throws {UserError} if a watched market's rows cannot make the strategy's bars */
 export function checkWatchedRows({ symbol, intervalMs }: Bars, barMs: number): void {
@@ -41,7 +41,7 @@ export class WatchedBars {
 
   advanceTo(timeMs: number): void {
     const cursor = this.#cursor;
-    const { actions, bars } = this.#terms;
+    const { actions } = this.#terms;
     for (; cursor.closeMs <= timeMs && cursor.openMs < timeMs; cursor.next()) {
       this.#gatherer?.closeBy(cursor.openMs);
       for (; this.#applied < actions.length && actions[this.#applied].timeMs <= cursor.openMs; this.#applied++) {
@@ -49,18 +49,7 @@ export class WatchedBars {
         this.#gatherer?.adjust(adjustment);
         this.due.push(adjustment);
       }
-      const { chunk, row, openMs, closeMs } = cursor;
-      const volume = bars.hasVolume ? chunk.volume[row] || 0 : 0;
-      const bar = {
-        market: this.market,
-        openMs,
-        closeMs,
-        open: chunk.open[row],
-        high: chunk.high[row],
-        low: chunk.low[row],
-        close: chunk.close[row],
-        volume,
-      };
+      const bar = barOfRow(cursor, cursor.row, this.market);
       this.#lastClose = bar.close;
       if (this.#gatherer === undefined) this.due.push(bar);
       else this.#gatherer.add(bar);
