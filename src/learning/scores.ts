@@ -3,7 +3,9 @@ import { ln } from "../core/portable-math.ts";
 type Numbers = readonly number[];
 
 export function mean(values: Numbers): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
+  let sum = 0;
+  for (let at = 0; at < values.length; at++) sum += values[at];
+  return sum / values.length;
 }
 
 /** The chance that a row with label 1 has a higher forecast than one with label 0. A tie counts half. */

@@ -4,8 +4,9 @@
  */
 export function makeReadOnly(data: unknown): void {
   if (typeof data !== "object" || data === null) return;
-  for (const [key, field] of Object.entries(Object.getOwnPropertyDescriptors(data))) {
-    if (field.writable !== true) continue;
+  for (const key of Object.getOwnPropertyNames(data)) {
+    const field = Object.getOwnPropertyDescriptor(data, key);
+    if (field?.writable !== true) continue;
     Object.defineProperty(data, key, { writable: false, configurable: false });
     makeReadOnly(field.value);
   }

@@ -90,5 +90,7 @@ export function withAllRows(bars: Bars): Bars {
 /** Months, and days on which the clocks change, can be shorter than the usual interval. */
 export function closeOfRow({ openMs, closeMs }: BarChunk, row: number, intervalMs: number): number {
   if (closeMs !== undefined) return closeMs[row];
-  return Math.min(openMs[row] + intervalMs, row + 1 < openMs.length ? openMs[row + 1] : Infinity);
+  const usualMs = openMs[row] + intervalMs;
+  const nextMs = row + 1 < openMs.length ? openMs[row + 1] : Infinity;
+  return nextMs < usualMs ? nextMs : usualMs;
 }

@@ -40,7 +40,8 @@ interface Supplies {
 export class BarFeatures {
   /** Until a feature is declared, bars need not be added. */
   isUsed = false;
-  readonly #store = new FeatureStore(1);
+  /** Made on first use, because most strategies declare no feature and a portfolio has one for each market. */
+  #made: FeatureStore | undefined;
   readonly #delayBars: number;
   readonly #supplies: Supplies;
   /** The features' values at the last closes. The agent sees the oldest. */
@@ -49,6 +50,11 @@ export class BarFeatures {
   constructor(delayBars: number, supplies: Supplies) {
     this.#supplies = supplies;
     this.#delayBars = delayBars;
+  }
+
+  get #store(): FeatureStore {
+    this.#made ??= new FeatureStore(1);
+    return this.#made;
   }
 
   onClose(nowNs: Nanos): void {

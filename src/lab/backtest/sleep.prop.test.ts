@@ -8,7 +8,7 @@ import { RandomStream } from "../../core/random.ts";
 import { extent } from "../../testing/extent.ts";
 import { randomBacktest } from "../../testing/random-backtest.ts";
 import { HISTORY_START_MS, randomBars } from "../../testing/random-history.ts";
-import { BarHost } from "./bar-host.ts";
+import { Stretch } from "./stretch.ts";
 import { BarLoop } from "./bar-loop.ts";
 import { OrderTape, resultHash } from "./order-tape.ts";
 import { runBacktest } from "./run-backtest.ts";
@@ -26,7 +26,7 @@ function outcomeOf(seed: number, staysAwake: boolean, mayDoze = false) {
 
 test("random strategies see, send and earn the same, whether or not their markets sleep", () => {
   const openings = vi.spyOn(BarLoop.prototype, "open");
-  const stretches = vi.spyOn(BarHost.prototype, "onQuietBar");
+  const stretches = vi.spyOn(Stretch.prototype, "next");
   const totals = { rows: 0, slept: 0, fills: 0 };
   for (const seed of SEEDS) {
     const awake = outcomeOf(seed, true);

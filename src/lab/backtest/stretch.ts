@@ -27,6 +27,10 @@ export class Stretch implements QuietBars {
   readonly #isPossible: boolean;
   /** The row after the last one that has closed; -1 between stretches. */
   #row = -1;
+  readonly #isDelayed: boolean;
+  /** The bar that the agent got last, if its bars are delayed. */
+  #delayed: Bar | undefined;
+  mayHaveExits = true;
 
   constructor(sleeve: Sleeve, cursor: BarCursor, stage: Stage) {
     const { desk, host } = sleeve;
@@ -36,6 +40,7 @@ export class Stretch implements QuietBars {
     this.#ticker = desk.ticker;
     this.#host = host;
     this.#rates = host.port.ratesOf(desk.market);
+    this.#isDelayed = stage.settings.delayBars > 0;
     this.#isPossible =
       stage.barMs === cursor.intervalMs &&
       stage.interest === undefined &&
@@ -49,13 +54,15 @@ export class Stretch implements QuietBars {
     if (!this.#isPossible || !ticker.canSleep(cursor) || this.#sleeve.desk.isWatched || !this.#isCalm) return false;
     const { closeTicks } = ticker;
     this.#row = cursor.row;
+    this.mayHaveExits = ticker.mayTrade;
     this.#host.port.listener?.onQuietBars?.(this);
     const end = this.#row;
     this.#row = -1;
     if (end === cursor.row) return false;
     ticker.closeTicks = closeTicks;
+    const last = this.#delayed ?? barOfRow(cursor, end - 1, ticker.market);
     this.#catchUp(end);
-    this.#host.afterQuietBars();
+    this.#host.afterQuietBars(last);
     return true;
   }
 
@@ -66,8 +73,15 @@ export class Stretch implements QuietBars {
     this.#row++;
     ticker.setClock(bar.closeMs);
     ticker.closeTicks = ticker.ticksOf(bar.close);
-    const due = this.#host.onQuietBar(bar);
-    return this.#rates?.withRate(due) ?? due;
+    const due = this.#isDelayed ? this.#delay(bar) : bar;
+    return this.#rates === undefined ? due : this.#rates.withRate(due);
+  }
+
+  #delay(closed: Bar): Bar {
+    const due = this.#host.delayQuietBar(closed);
+    this.#host.countBar(due.closeMs, due.volume);
+    this.#delayed = due;
+    return due;
   }
 
   /** See `StrategyPort.quietBars`. */
@@ -79,7 +93,8 @@ export class Stretch implements QuietBars {
     const entryMs = host.agent.strategy?.trades.openIn(desk.market)?.entryMs ?? Infinity;
     const first = this.#row < 0 ? this.#cursor.row + 1 : this.#row;
     const bars = host.delayedBars;
-    let handledMs = host.handledMs;
+    // The host hears of a stretch's bars when it ends, unless it delays them.
+    let handledMs = this.#row < 0 || this.#isDelayed ? host.handledMs : desk.ticker.nowMs;
     let closedMs = desk.ticker.nowMs;
     let count = 0;
     // Exits that go by age change after the handler of a bar.
@@ -111,7 +126,7 @@ export class Stretch implements QuietBars {
     const { books, loop } = this.#sleeve;
     const cursor = this.#cursor;
     const ticker = this.#ticker;
-    const { chunk, intervalMs } = cursor;
+    const { chunk, intervalMs, hasVolume } = cursor;
     let high = -Infinity;
     let low = Infinity;
     let marks = 0;
@@ -121,6 +136,7 @@ export class Stretch implements QuietBars {
       low = Math.min(low, chunk.low[row]);
       ticker.setClock(closeOfRow(chunk, row, intervalMs));
       ticker.onClose(ticker.ticksOf(close));
+      if (!this.#isDelayed) this.#host.countBar(ticker.nowMs, hasVolume ? chunk.volume[row] || 0 : 0);
       const equity = books.equityAt(ticker.closeTicks);
       if (equity <= 0) loop.isRuined = true;
       const at = MARK_NUMBERS * marks++;

@@ -82,7 +82,9 @@ export class Ticker {
   /** @param closedMs the end of the row before it */
   canSleep({ openMs, closeMs, open, high, low }: Omit<Row, "side">, closedMs: number = this.closedMs): boolean {
     const isInTime = openMs - closedMs <= STALE_MS && openMs < this.#wakeMs && closeMs <= this.#wakeMs;
-    return isInTime && Math.min(open, low) >= this.#lowPrice && Math.max(open, high) <= this.#highPrice;
+    const lowPrice = this.#lowPrice;
+    const highPrice = this.#highPrice;
+    return isInTime && low >= lowPrice && open >= lowPrice && high <= highPrice && open <= highPrice;
   }
 
   /** Whether it has no orders, and only a long pause would wake it. */

@@ -40,6 +40,8 @@ class AgentWatch implements Watch {
   readonly #onSlow: (() => void) | undefined;
   readonly #isOnDesk: boolean;
   readonly #timeoutFactor: number;
+  /** Whether a call needs nothing around it, as at each bar of a backtest. */
+  readonly #isPlain: boolean;
   #taken: readonly { readonly code: CodeOwner; readonly tookNs: number }[] = [];
 
   constructor(name: string, onSlow: (() => void) | undefined, options: WatchOptions) {
@@ -51,12 +53,25 @@ class AgentWatch implements Watch {
     this.#onSlow = onSlow;
     this.#isOnDesk = isOnDesk;
     this.#timeoutFactor = timeoutFactor;
+    this.#isPlain = this.#culprit === undefined && onSlow === undefined && timeoutFactor === 1;
   }
 
   run(timeoutNs: Nanos, code: AgentCode, self?: unknown, first?: unknown, second?: unknown): unknown {
     const owner = this.#owner;
-    const culprit = this.#culprit;
     owner.turns++;
+    const isUsual = this.#isPlain && owner.failure === undefined && owner.timeoutNs === timeoutNs;
+    if (!isUsual) return this.#runWithCare(timeoutNs, code, self, first, second);
+    try {
+      return runAs(owner, code, self, first, second);
+    } finally {
+      // The guard reports it.
+      if (owner.failure !== undefined) owner.isReported = true;
+    }
+  }
+
+  #runWithCare(timeoutNs: Nanos, code: AgentCode, self: unknown, first: unknown, second: unknown): unknown {
+    const owner = this.#owner;
+    const culprit = this.#culprit;
     // A run repeats the calls before the fatal one. A desk resumes after it.
     if (culprit !== undefined && (this.#isOnDesk || owner.turns >= culprit.turn))
       throw new AgentStopped(culprit.message);

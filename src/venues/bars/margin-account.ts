@@ -41,8 +41,11 @@ export class MarginAccount {
   dustCostUnits: Units = 0;
   /** What 1 of its currency is worth in the account's. */
   rate = 1;
-  /** Where several instruments share the cash: the profit of the others, and the buying power and margin that they use. */
-  otherProfitUnits: Units = 0;
+  /**
+   * Where several instruments share the cash: the profit of the others, and the buying power and margin that they use.
+   * With -0, V8 expects large numbers from the start. Otherwise it compiles the path of orders anew when the first comes.
+   */
+  otherProfitUnits: Units = -0;
   otherExposureUnits: Units = 0;
   otherMaintenanceUnits: Units = 0;
   /** The value of their positions that bear interest. */

@@ -9,21 +9,11 @@ const ROW_NUMBERS = 8;
 
 /** The row that an instrument of a portfolio is at. It copies a few at a time, since each column would cost a cache miss at each row. */
 export class TiledCursor implements Row {
-  /** Infinity at the end. */
-  openMs = NaN;
-  /** A portfolio may end the row earlier. */
-  closeMs = NaN;
-  open = NaN;
-  high = NaN;
-  low = NaN;
-  close = NaN;
-  volume = NaN;
-  side = NaN;
   readonly intervalMs: number;
   readonly #tile = new Float64Array(TILE_ROWS * ROW_NUMBERS);
-  /** The place of the next row in the tile, and the end of its rows. */
-  #next = 0;
-  #end = 0;
+  /** The places in the tile of its row, and of the last one. */
+  #at = 0;
+  #last = 0;
   readonly #source: BarCursor;
   readonly #hasVolume: boolean;
 
@@ -31,41 +21,67 @@ export class TiledCursor implements Row {
     this.intervalMs = bars.intervalMs;
     this.#source = new BarCursor(bars, fromMs);
     this.#hasVolume = bars.hasVolume;
-    this.next();
+    this.#fill();
+  }
+
+  /** Infinity at the end. */
+  get openMs(): number {
+    return this.#tile[this.#at];
+  }
+
+  get closeMs(): number {
+    return this.#tile[this.#at + 1];
+  }
+
+  /** A portfolio may end the row earlier. */
+  set closeMs(closeMs: number) {
+    this.#tile[this.#at + 1] = closeMs;
+  }
+
+  get open(): number {
+    return this.#tile[this.#at + 2];
+  }
+
+  get high(): number {
+    return this.#tile[this.#at + 3];
+  }
+
+  get low(): number {
+    return this.#tile[this.#at + 4];
+  }
+
+  get close(): number {
+    return this.#tile[this.#at + 5];
+  }
+
+  get volume(): number {
+    return this.#tile[this.#at + 6];
+  }
+
+  get side(): number {
+    return this.#tile[this.#at + 7];
   }
 
   next(): void {
-    if (this.#next === this.#end) this.#fill();
-    const tile = this.#tile;
-    const at = this.#next;
-    this.#next = at + ROW_NUMBERS;
-    this.openMs = tile[at];
-    this.closeMs = tile[at + 1];
-    this.open = tile[at + 2];
-    this.high = tile[at + 3];
-    this.low = tile[at + 4];
-    this.close = tile[at + 5];
-    this.volume = tile[at + 6];
-    this.side = tile[at + 7];
+    if (this.isAtEndOfTile) this.#fill();
+    else this.#at += ROW_NUMBERS;
   }
 
   /** Whether the next row will take the place of this one and those before it. */
   get isAtEndOfTile(): boolean {
-    return this.#next === this.#end;
+    return this.#at === this.#last;
   }
 
   /** Goes back within the tile. */
   rewind(rows: number): void {
-    if (rows === 0) return;
-    this.#next -= (rows + 1) * ROW_NUMBERS;
-    assert(this.#next >= 0, "the rows are still in the tile");
-    this.next();
+    this.#at -= rows * ROW_NUMBERS;
+    assert(this.#at >= 0, "the rows are still in the tile");
   }
 
   /** The row before this one, which must be in the tile. */
   lastBar(market: Market): Bar {
     const tile = this.#tile;
-    const at = this.#next - 2 * ROW_NUMBERS;
+    const at = this.#at - ROW_NUMBERS;
     return {
       market,
       openMs: tile[at],
@@ -81,8 +97,8 @@ export class TiledCursor implements Row {
   #fill(): void {
     const tile = this.#tile;
     const source = this.#source;
-    this.#next = 0;
-    this.#end = ROW_NUMBERS;
+    this.#at = 0;
+    this.#last = 0;
     if (source.openMs === Infinity) return void tile.fill(Infinity, 0, 2);
     const { chunk, row: first } = source;
     const { openMs, open, high, low, close, volume, side } = chunk;
@@ -97,7 +113,7 @@ export class TiledCursor implements Row {
       tile[at + 6] = this.#hasVolume ? volume[row] : NaN;
       tile[at + 7] = side === undefined ? 0 : side[row];
     }
-    this.#end = (end - first) * ROW_NUMBERS;
+    this.#last = (end - first - 1) * ROW_NUMBERS;
     source.moveTo(end);
     return undefined;
   }

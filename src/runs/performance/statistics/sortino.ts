@@ -5,7 +5,8 @@ import { DEVIATION_MIN, mean } from "./moments.ts";
  * Undefined without a loss, or for fewer than two returns.
  */
 export function sortino(returns: readonly number[], periodsPerYear: number): number | null {
-  const lossSquares = returns.reduce((total, each) => (each < 0 ? total + each * each : total), 0);
+  let lossSquares = 0;
+  for (const each of returns) if (each < 0) lossSquares += each * each;
   const downside = Math.sqrt(lossSquares / returns.length);
   return returns.length < 2 || downside < DEVIATION_MIN ? null : (mean(returns) / downside) * Math.sqrt(periodsPerYear);
 }
