@@ -45,6 +45,8 @@ export class SeriesGraph {
   spansMarkets = false;
   /** Hears that a value is missing which more past bars would give. */
   onShort: ((market: Market, call: string, spanMs: number) => void) | undefined;
+  /** Called before older values are looked for among the bars. */
+  onLookBack: (() => void) | undefined;
   readonly #placements = new Map<DeclaredIndicator, Placement>();
   readonly #byValues = new Map<SeriesValues, DeclaredIndicator>();
   readonly #byMarket: ReadonlyMap<Market, readonly DeclaredIndicator[]>;
@@ -189,6 +191,7 @@ export class SeriesGraph {
   #onMissing(values: SeriesValues, back: number): void {
     const indicator = this.#byValues.get(values);
     if (indicator === undefined) return;
+    this.onLookBack?.();
     if (this.#shallow.has(indicator.root)) this.#rebuild(indicator.root, true);
     const { bars, lengthMs } = this.#placeOf(indicator);
     if (bars.count < indicator.needs + back)

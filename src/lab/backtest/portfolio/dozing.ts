@@ -49,15 +49,15 @@ export function closeDozedRow(holding: Holding, account: SharedAccount): void {
 
 /** Hands a dozing market's agent the bar that has just closed. */
 export function deliverToDozer(holding: Holding): void {
-  const { dozer, cursor, market } = holding;
-  const bar = cursor.lastBar(market);
+  const { dozer, cursor } = holding;
+  const bar = cursor.closedBar(1);
   holding.isBarDue = false;
   if (dozer === undefined) {
     holding.sleeve.host.onBar(bar, holding.lane);
     return;
   }
-  assert(dozer.onQuietBar !== undefined, "a steady listener takes quiet bars");
-  const hasOnlyRead = dozer.onQuietBar(bar, false);
+  assert(dozer.onDozedBar !== undefined, "a steady listener takes quiet bars");
+  const hasOnlyRead = dozer.onDozedBar(bar, holding);
   if (hasOnlyRead) return;
   wakeUp(holding);
   holding.sleeve.host.afterQuietBars(bar);
@@ -69,6 +69,7 @@ export function wakeUp(holding: Holding): void {
   const { cursor, ticker, loop, dozedRows, isBarDue } = holding;
   const { host } = holding.sleeve;
   const hasPassedHost = holding.dozer === undefined;
+  holding.dozer?.catchUp?.();
   holding.isDozing = false;
   holding.dozer = undefined;
   holding.dozedRows = 0;

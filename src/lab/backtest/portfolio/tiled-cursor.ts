@@ -14,10 +14,12 @@ export class TiledCursor implements Row {
   /** The places in the tile of its row, and of the last one. */
   #at = 0;
   #last = 0;
+  readonly #market: Market;
   readonly #source: BarCursor;
   readonly #hasVolume: boolean;
 
-  constructor(bars: Bars, fromMs: number) {
+  constructor(market: Market, bars: Bars, fromMs: number) {
+    this.#market = market;
     this.intervalMs = bars.intervalMs;
     this.#source = new BarCursor(bars, fromMs);
     this.#hasVolume = bars.hasVolume;
@@ -78,12 +80,12 @@ export class TiledCursor implements Row {
     assert(this.#at >= 0, "the rows are still in the tile");
   }
 
-  /** The row before this one, which must be in the tile. */
-  lastBar(market: Market): Bar {
+  /** A row so far before this one, which must be in the tile. */
+  closedBar(back: number): Bar {
     const tile = this.#tile;
-    const at = this.#at - ROW_NUMBERS;
+    const at = this.#at - back * ROW_NUMBERS;
     return {
-      market,
+      market: this.#market,
       openMs: tile[at],
       closeMs: tile[at + 1],
       open: tile[at + 2],
