@@ -1,3 +1,4 @@
+import type { Mutable } from "../../core/mutable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { HostedAgent } from "../hosted-agent.ts";
 import { type Attempt, type OrderRequest, requestOf } from "../order-request.ts";
@@ -13,7 +14,7 @@ interface Sending {
 export function requestToSend(agent: HostedAgent, own: OwnOrder, { exits, attempt, isAtClose }: Sending): OrderRequest {
   const { id, order, isTarget, isFitted, goal, expiresMs } = own;
   const { store, originMs } = agent.host.port;
-  const request: { -readonly [Key in keyof OrderRequest]: OrderRequest[Key] } = requestOf(agent.name, order, id);
+  const request: Mutable<OrderRequest> = requestOf(agent.name, order, id);
   request.exits = exits;
   request.label = { orderId: id, tag: order.tag, joins: order.exits === undefined ? "nearest" : "equal" };
   request.isTarget = isFitted === true || isTarget;

@@ -1,8 +1,10 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
-import type { BarsAhead, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/bars-ahead.ts";
+import type { BarReader } from "../../agents/strategy/bar-series.ts";
+import type { BarsAhead, Block, ColumnStore, SharedColumn } from "../../agents/strategy/indicators/bars-ahead.ts";
+import type { Mutable } from "../../core/mutable.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { BarCursor, barOfRow, withAllRows } from "./bar-cursor.ts";
+import { BarCursor, barOfRow, closeOfRow, withAllRows } from "./bar-cursor.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 
@@ -61,29 +63,39 @@ class RowsAhead implements BarsAhead {
     this.columns = columns;
   }
 
-  after(lastMs: number, countMax: number): Bar[] {
-    const bars: Bar[] = [];
-    if (lastMs < this.#fromMs) return bars;
+  feed(lastMs: number, countMax: number, readers: readonly BarReader[]): Block {
+    const fed = { count: 0, sumOfCloses: 0 };
+    if (lastMs < this.#fromMs) return fed;
     let cursor = this.#cursor === undefined || lastMs < this.#passedMs ? this.#openAt(lastMs) : this.#cursor;
     this.#passedMs = lastMs;
-    while (bars.length < countMax) {
+    while (fed.count < countMax) {
       if (this.#isInPast && cursor.openMs >= this.#startMs) cursor = this.#openAt(this.#startMs);
       if (cursor.openMs === Infinity) break;
-      this.#readChunk(cursor, bars, countMax);
+      this.#feedChunk(cursor, fed, countMax, readers);
     }
-    return bars;
+    return fed;
   }
 
-  /** Adds bars from the cursor's chunk, at most up to the end of the past, and moves the cursor behind them. */
-  #readChunk(cursor: BarCursor, bars: Bar[], countMax: number): void {
-    const { chunk } = cursor;
+  /** Feeds bars from the cursor's chunk, at most up to the end of the past, and moves the cursor behind them. */
+  #feedChunk(cursor: BarCursor, fed: Mutable<Block>, countMax: number, readers: readonly BarReader[]): void {
+    const { chunk, intervalMs, hasVolume } = cursor;
+    const bar: Mutable<Bar> = barOfRow(cursor, cursor.row, this.#market);
     const untilMs = this.#isInPast ? this.#startMs : Infinity;
     let { row } = cursor;
-    for (; bars.length < countMax && row < chunk.openMs.length && chunk.openMs[row] < untilMs; row++) {
+    for (; fed.count < countMax && row < chunk.openMs.length && chunk.openMs[row] < untilMs; row++) {
       // A strategy's series ignore a bar that they have had.
       if (chunk.openMs[row] <= this.#passedMs) continue;
       this.#passedMs = chunk.openMs[row];
-      bars.push(barOfRow(cursor, row, this.#market));
+      bar.openMs = chunk.openMs[row];
+      bar.closeMs = closeOfRow(chunk, row, intervalMs);
+      bar.open = chunk.open[row];
+      bar.high = chunk.high[row];
+      bar.low = chunk.low[row];
+      bar.close = chunk.close[row];
+      bar.volume = hasVolume ? chunk.volume[row] || 0 : 0;
+      fed.count++;
+      fed.sumOfCloses += bar.close;
+      for (let at = 0; at < readers.length; at++) readers[at].add(bar);
     }
     cursor.moveTo(row);
   }

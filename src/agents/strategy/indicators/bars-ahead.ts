@@ -1,10 +1,13 @@
-import type { Bar } from "../../bar.ts";
+import type { BarReader } from "../bar-series.ts";
 import type { Column } from "./series-values.ts";
 
 /** The bars of one market that a backtest is still to play. */
 export interface BarsAhead {
-  /** Up to `countMax` that follow the bar with this opening, as far as they are sure to come as they are. */
-  after(openMs: number, countMax: number): readonly Bar[];
+  /**
+   * Gives the readers up to `countMax` bars that follow the one with this opening, as far as they are sure to come as they
+   * are. It is one object each time, which a reader must not keep.
+   */
+  feed(openMs: number, countMax: number, readers: readonly BarReader[]): Block;
   /** Given where other runs have the same bars, from any first one to the end. */
   readonly columns: ColumnStore | undefined;
 }

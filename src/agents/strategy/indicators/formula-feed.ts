@@ -7,8 +7,6 @@ import type { Curtain, Timeline } from "./series-values.ts";
 
 /** Formulas are computed for this many bars at a time, so that a wide portfolio seldom visits their state. */
 const BLOCK_BARS = 32;
-/** Whole columns are computed in blocks of this many. */
-const COLUMN_BLOCK_BARS = 1_024;
 
 /**
  * Computes one market's formulas ahead of its bars, or takes their columns from an earlier run. A strategy sees none of
@@ -55,7 +53,7 @@ export class FormulaFeed implements BarReader, Curtain {
     const { hidden } = this;
     this.hidden = 0;
     compute();
-    if (hidden > 0) for (const bar of this.#ahead.after(lastOpenMs, hidden)) root.add(bar);
+    if (hidden > 0) this.#ahead.feed(lastOpenMs, hidden, [root]);
     this.hidden = hidden;
   }
 
@@ -75,12 +73,8 @@ export class FormulaFeed implements BarReader, Curtain {
   }
 
   #computeBlock(first: Bar): Block {
-    const bars = this.#ahead.after(first.openMs, BLOCK_BARS - 1);
-    for (const root of this.#roots) {
-      root.add(first);
-      for (const bar of bars) root.add(bar);
-    }
-    return { count: bars.length, sumOfCloses: bars.reduce((sum, { close }) => sum + close, 0) };
+    for (const root of this.#roots) root.add(first);
+    return this.#ahead.feed(first.openMs, BLOCK_BARS - 1, this.#roots);
   }
 
   /** A chain is not shared, because its titles do not tell which line each link follows. */
@@ -102,20 +96,10 @@ export class FormulaFeed implements BarReader, Curtain {
   }
 
   #computeColumn(root: FormulaIndicator, first: Bar): SharedColumn {
-    let count = 0;
-    let sumOfCloses = 0;
-    let bars = this.#ahead.after(first.openMs, COLUMN_BLOCK_BARS);
     root.values.depth = Infinity;
     root.add(first);
-    while (bars.length > 0) {
-      for (const bar of bars) {
-        root.add(bar);
-        sumOfCloses += bar.close;
-      }
-      count += bars.length;
-      bars = this.#ahead.after(bars[bars.length - 1].openMs, COLUMN_BLOCK_BARS);
-    }
-    return { count, sumOfCloses, values: root.values.column };
+    const block = this.#ahead.feed(first.openMs, Infinity, [root]);
+    return { ...block, values: root.values.column };
   }
 }
 

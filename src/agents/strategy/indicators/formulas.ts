@@ -1,7 +1,7 @@
 import type { Bar } from "../../bar.ts";
 import { type Stream, ago, chain, change, ema, highest, lowest, ratio, skip, sma, sum, wilder } from "./streams.ts";
 
-/** Takes the next bar, and its close or whatever other source was chosen. */
+/** Takes the next bar, which it must not keep, and its close or whatever other source was chosen. */
 export type Formula<Result = number> = (source: number, bar: Bar) => Result;
 export type Lines<Name extends string> = Formula<Record<"value" | Name, number>>;
 
@@ -125,15 +125,17 @@ export function ultimate(...lengths: number[]): Formula {
   };
 }
 
+type Range = Pick<Bar, "high" | "low">;
+
 /** Wilder's parabolic stop. Prices are negated while it is short, so that one rule serves both sides. */
 export function sar(step: number, stepMax: number): Formula {
-  let last: Bar | undefined;
+  let last: Range | undefined;
   let [sign, stop, extreme, speed] = [0, NaN, NaN, step];
-  const best = (bar: Bar): number => (sign > 0 ? bar.high : -bar.low);
-  const worst = (bar: Bar): number => (sign > 0 ? bar.low : -bar.high);
+  const best = (bar: Range): number => (sign > 0 ? bar.high : -bar.low);
+  const worst = (bar: Range): number => (sign > 0 ? bar.low : -bar.high);
   return (_, bar) => {
     let before = last;
-    last = bar;
+    last = { high: bar.high, low: bar.low };
     if (before === undefined) return NaN;
     if (sign === 0) {
       sign = before.low - bar.low > Math.max(0, bar.high - before.high) ? -1 : 1;
