@@ -17,6 +17,7 @@ import type { ManifestFile } from "../../runs/manifest.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { DashboardAddress } from "../../server/dashboard/dashboard-server.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
+import { withYoungObjects } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { stepAfterBacktest } from "../shell/next-step.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -72,13 +73,15 @@ export async function backtestCommand(
     const book = inputs.book && { ...inputs.book, isPlayedOnce: !checks.isChecked && !checks.isCompared };
     const checked =
       options.queueUrl === undefined
-        ? await runChecked({
-            ...checks,
-            file,
-            inputs: { ...inputs, book },
-            settings,
-            show: (share, text) => bar.update(share, text),
-          })
+        ? await withYoungObjects(() =>
+            runChecked({
+              ...checks,
+              file,
+              inputs: { ...inputs, book },
+              settings,
+              show: (share, text) => bar.update(share, text),
+            }),
+          )
         : await runQueued(
             options.queueUrl,
             (await import("../../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),

@@ -22,6 +22,21 @@ export function collectorFlagsFor(command: string): string[] {
 }
 
 /**
+ * A portfolio's past and its setup last for a while, from which V8 concludes that all later bars and orders will, and makes
+ * them where only a full collection finds them. That costs a backtest of 500 files up to a twentieth of its time. The flag is
+ * taken back because the compile cache of later imports depends on it.
+ */
+export async function withYoungObjects<Result>(work: () => Promise<Result>): Promise<Result> {
+  if (!HAS_FLAGS) return work();
+  setFlagsFromString("--no-allocation-site-pretenuring");
+  try {
+    return await work();
+  } finally {
+    setFlagsFromString("--allocation-site-pretenuring");
+  }
+}
+
+/**
  * For a run by the clock. V8 would let the young generation grow to 64 MB, and stop the run for 15 ms to collect it.
  * At the size that it has after start-up, that takes 2 to 6 ms.
  */
