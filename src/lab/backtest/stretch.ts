@@ -2,7 +2,8 @@ import type { Bar } from "../../agents/bar.ts";
 import type { RateCursor } from "../../agents/strategy/paid-rates.ts";
 import type { QuietBars } from "../../agents/strategy/strategy-port.ts";
 import { MARK_NUMBERS } from "../../runs/performance/track-recorder.ts";
-import { type BarCursor, barOfRow, closeOfRow } from "./bar-cursor.ts";
+import type { BarChunk } from "../data/bar-types.ts";
+import { type Row, type BarCursor, barOfRow, closeOfRow } from "./bar-cursor.ts";
 import type { BarHost } from "./bar-host.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
@@ -79,7 +80,7 @@ export class Stretch implements QuietBars {
 
   #delay(closed: Bar): Bar {
     const due = this.#host.delayQuietBar(closed);
-    this.#host.countBar(due.closeMs, due.volume);
+    this.#host.countBars(1, due.closeMs, this.#sleeve.lane.volume + due.volume);
     this.#delayed = due;
     return due;
   }
@@ -123,34 +124,58 @@ export class Stretch implements QuietBars {
 
   /** Gives the books the rows from the cursor up to this one, and moves the cursor there. */
   #catchUp(end: number): void {
-    const { books, loop } = this.#sleeve;
+    const { books } = this.#sleeve;
     const cursor = this.#cursor;
     const ticker = this.#ticker;
-    const { chunk, intervalMs, hasVolume } = cursor;
-    let high = -Infinity;
-    let low = Infinity;
-    let marks = 0;
-    for (let row = cursor.row; row < end; row++) {
-      const close = chunk.close[row];
-      high = Math.max(high, chunk.high[row]);
-      low = Math.min(low, chunk.low[row]);
-      ticker.setClock(closeOfRow(chunk, row, intervalMs));
-      ticker.onClose(ticker.ticksOf(close));
-      if (!this.#isDelayed) this.#host.countBar(ticker.nowMs, hasVolume ? chunk.volume[row] || 0 : 0);
-      const equity = books.equityAt(ticker.closeTicks);
-      if (equity <= 0) loop.isRuined = true;
-      const at = MARK_NUMBERS * marks++;
-      MARKS[at] = ticker.nowMs;
-      MARKS[at + 1] = equity;
-      MARKS[at + 2] = close;
-      if (marks < MARKS_MAX && row < end - 1) continue;
-      this.#stage.recorder.markEach(MARKS, marks);
-      marks = 0;
-    }
-    ticker.rows += end - 1 - cursor.row;
+    const { chunk, row: first } = cursor;
+    for (let row = first; row < end; row += MARKS_MAX) this.#mark(row, Math.min(end, row + MARKS_MAX));
+    ticker.rows += end - 1 - first;
     cursor.moveTo(end - 1);
     ticker.onRow(cursor);
-    books.extremes.leaveRow({ high, low, close: cursor.close }, books.pointValue);
+    if (!this.#isDelayed) this.#host.countBars(end - first, cursor.closeMs, this.#volumeWith(first, end));
+    if (books.extremes.trade !== undefined) books.extremes.leaveRow(rangeOf(chunk, first, end), books.pointValue);
     cursor.next();
   }
+
+  /** Tells the ticker and the record of these rows' closes. */
+  #mark(first: number, end: number): void {
+    const { books, loop } = this.#sleeve;
+    const { chunk, intervalMs } = this.#cursor;
+    const ticker = this.#ticker;
+    const closes = chunk.close;
+    const marks = MARKS;
+    for (let row = first, at = 0; row < end; row++, at += MARK_NUMBERS) {
+      const closeMs = closeOfRow(chunk, row, intervalMs);
+      const closeTicks = ticker.ticksOf(closes[row]);
+      const equity = books.equityAt(closeTicks);
+      ticker.setClock(closeMs);
+      ticker.onClose(closeTicks);
+      if (equity <= 0) loop.isRuined = true;
+      marks[at] = closeMs;
+      marks[at + 1] = equity;
+      marks[at + 2] = closes[row];
+    }
+    this.#stage.recorder.markEach(marks, end - first);
+  }
+
+  /** The volume that the agent has been shown, once it has had these rows. */
+  #volumeWith(first: number, end: number): number {
+    const { chunk, hasVolume } = this.#cursor;
+    const volumes = chunk.volume;
+    let { volume } = this.#sleeve.lane;
+    if (hasVolume) for (let row = first; row < end; row++) volume += volumes[row] || 0;
+    return volume;
+  }
+}
+
+/** These rows as one. */
+function rangeOf(chunk: BarChunk, first: number, end: number): Pick<Row, "high" | "low" | "close"> {
+  const { high: highs, low: lows, close: closes } = chunk;
+  let high = -Infinity;
+  let low = Infinity;
+  for (let row = first; row < end; row++) {
+    if (highs[row] > high) high = highs[row];
+    if (lows[row] < low) low = lows[row];
+  }
+  return { high, low, close: closes[end - 1] };
 }

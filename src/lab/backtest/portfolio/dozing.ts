@@ -82,7 +82,7 @@ export function wakeUp(holding: Holding): void {
     const isDelivered = left > 1 || !isBarDue;
     if (isDelivered) loop.skip(cursor);
     else loop.pass(cursor);
-    if (isDelivered && !hasPassedHost) host.countBar(cursor.closeMs, cursor.volume || 0);
+    if (isDelivered && !hasPassedHost) host.countBars(1, cursor.closeMs, holding.lane.volume + (cursor.volume || 0));
     ticker.markedMs = cursor.closeMs;
     ticker.onClose(holding.ticksOf(cursor.close));
     cursor.next();
