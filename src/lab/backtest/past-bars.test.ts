@@ -51,3 +51,30 @@ test("the bars before a start are whole and the last ones, also just after a lon
     { seed: 57 },
   );
 });
+
+test("they are adjusted for the splits and dividends that follow them, and for no earlier one", () => {
+  const actions = Array.from({ length: 400 }, (_, at) => ({
+    timeMs: OPENINGS[45 * at + 1],
+    split: at % 5 === 0 ? 2 : 1,
+    dividend: at % 2,
+  }));
+  const terms = { bars, actions, periodOf: periodInUtc } as unknown as MarketTerms;
+  const closeAt = (row: number) => 100 + (row % 97);
+  fc.assert(
+    fc.property(fc.integer({ min: 100, max: 17_999 }), fc.integer({ min: 1, max: 100 }), (end, count) => {
+      const expected = Array.from({ length: count }, (_, at) => {
+        const row = end - count + at;
+        let close = closeAt(row);
+        for (const [index, { split, dividend }] of actions.entries()) {
+          const exRow = 45 * index + 1;
+          if (exRow > row && exRow < end) close *= 1 / split - dividend / closeAt(exRow - 1);
+        }
+        return expect.closeTo(close, 9) as number;
+      });
+
+      const past = pastBars(terms, market, { intervalMs: HOUR_MS, count, startMs: OPENINGS[end] });
+      expect(past.slice(-count).map(({ close }) => close)).toEqual(expected);
+    }),
+    { seed: 57, examples: [[8_200, 50]] },
+  );
+});

@@ -27,6 +27,7 @@ export class PlotRecorder {
   #block: PlotBlock = emptyBlock(0);
   /** How many rows of the last block are filled. */
   #rows = 0;
+  #lastLine = -1;
 
   add(agent: string, name: string, timeMs: number, value: number): void {
     if (this.#rows === this.#block.line.length) {
@@ -36,7 +37,7 @@ export class PlotRecorder {
       this.#rows = 0;
     }
     const row = this.#rows++;
-    this.#block.line[row] = this.#lineIndexes.get(agent)?.get(name) ?? this.#addLine(agent, name);
+    this.#block.line[row] = this.#lineOf(agent, name);
     this.#block.timeMs[row] = timeMs;
     this.#block.value[row] = value;
   }
@@ -46,6 +47,14 @@ export class PlotRecorder {
     const rows = this.#rows;
     const last = { line: line.slice(0, rows), timeMs: timeMs.slice(0, rows), value: value.slice(0, rows) };
     return { lines: [...this.#lines], blocks: rows === 0 ? [] : [...this.#blocks.slice(0, -1), last] };
+  }
+
+  /** A strategy mostly plots the same lines in the same order, so the one after the last is tried first. */
+  #lineOf(agent: string, name: string): number {
+    const next = this.#lastLine + 1 < this.#lines.length ? this.#lastLine + 1 : 0;
+    const isNext = this.#lines.length > 0 && this.#lines[next].name === name && this.#lines[next].agent === agent;
+    this.#lastLine = isNext ? next : (this.#lineIndexes.get(agent)?.get(name) ?? this.#addLine(agent, name));
+    return this.#lastLine;
   }
 
   #addLine(agent: string, name: string): number {
