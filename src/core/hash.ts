@@ -61,13 +61,10 @@ export class RollingHash {
     this.four(text.length, -1, -1, -1);
   }
 
-  /**
-   * Adds a long text, eight UTF-16 code units at a time. The result differs from that of `text`.
-   * @param from how many of them the caller has added with `record`, two in a word
-   */
-  longText(text: string, from = 0): void {
+  /** Adds a long text, eight UTF-16 code units at a time. The result differs from that of `text`. */
+  longText(text: string): void {
     const whole = text.length & ~7;
-    for (let i = from; i < whole; i += 8) {
+    for (let i = 0; i < whole; i += 8) {
       this.four(
         text.charCodeAt(i) | (text.charCodeAt(i + 1) << 16),
         text.charCodeAt(i + 2) | (text.charCodeAt(i + 3) << 16),

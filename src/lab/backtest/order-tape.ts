@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { RECORD_WORDS, RollingHash } from "../../core/hash.ts";
+import { RollingHash } from "../../core/hash.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import type { BarCommand } from "./bar-host.ts";
 
@@ -11,10 +11,6 @@ export const DENSE_CHECKPOINTS = 50;
 
 /** Stored tapes lack this field of an order's label. Its effect shows in the fills. */
 const JOINS = /,"joins":"\w+"/;
-
-/** Room for the start of a command's text, which is all of it for nearly every order. */
-const WORDS = new Int32Array(32 * RECORD_WORDS);
-const BYTES = Buffer.from(WORDS.buffer);
 
 /** Hashes an agent's orders, so that two runs can be compared without keeping them. */
 export class OrderTape {
@@ -32,15 +28,8 @@ export class OrderTape {
       this.#nextCheckpoint += Math.ceil(this.#nextCheckpoint / DENSE_CHECKPOINTS);
     }
     this.#timeMs = timeMs;
-    this.#add(JSON.stringify([timeMs, command]).replace(JOINS, ""));
+    this.#hash.longText(JSON.stringify([timeMs, command]).replace(JOINS, ""));
   };
-
-  /** Gives the hash of `longText`, which takes three times as long to read the text. */
-  #add(text: string): void {
-    const records = Math.floor(BYTES.write(text, "utf16le") / (4 * RECORD_WORDS));
-    for (let record = 0; record < records; record++) this.#hash.record(WORDS, record * RECORD_WORDS);
-    this.#hash.longText(text, 2 * RECORD_WORDS * records);
-  }
 
   get digest(): string {
     return this.#hash.digest();
