@@ -9,9 +9,6 @@ export type Checkpoint = readonly [timeMs: number, digest: string];
 /** Each of the first instants with an order has a checkpoint. Later ones thin out geometrically. */
 export const DENSE_CHECKPOINTS = 50;
 
-/** Stored tapes lack this field of an order's label. Its effect shows in the fills. */
-const JOINS = /,"joins":"\w+"/;
-
 /** Hashes an agent's orders, so that two runs can be compared without keeping them. */
 export class OrderTape {
   readonly #hash = new RollingHash();
@@ -28,7 +25,7 @@ export class OrderTape {
       this.#nextCheckpoint += Math.ceil(this.#nextCheckpoint / DENSE_CHECKPOINTS);
     }
     this.#timeMs = timeMs;
-    this.#hash.longText(JSON.stringify([timeMs, command]).replace(JOINS, ""));
+    this.#hash.longText(JSON.stringify([timeMs, withoutJoins(command)]));
   };
 
   get digest(): string {
@@ -39,6 +36,13 @@ export class OrderTape {
   get checkpoints(): readonly Checkpoint[] {
     return this.#instants === 0 ? [] : [...this.#checkpoints, [this.#timeMs, this.digest]];
   }
+}
+
+/** Stored tapes lack this field of an order's label. Its effect shows in the fills. */
+function withoutJoins(command: BarCommand): BarCommand {
+  if (command.kind !== "submit" || command.request.label?.joins === undefined) return command;
+  const label = { ...command.request.label, joins: undefined };
+  return { ...command, request: { ...command.request, label } };
 }
 
 /** The time by which two runs had sent different orders; undefined if they never did. */
