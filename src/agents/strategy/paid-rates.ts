@@ -1,3 +1,4 @@
+import { firstFrom } from "../../core/first-from.ts";
 import type { Bar } from "../bar.ts";
 
 /** One funding payment: the share of a position's value that longs paid to shorts. */
@@ -14,14 +15,8 @@ export interface PaidRates {
 
 /** A payment that is due at the very close does not count yet, since no exchange has published it by then. */
 export function ratePaidBefore({ timeMs, rate }: PaidRates, closeMs: number): number | undefined {
-  let low = 0;
-  let high = timeMs.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (timeMs[middle] < closeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low === 0 ? undefined : rate[low - 1];
+  const count = firstFrom(timeMs, closeMs);
+  return count === 0 ? undefined : rate[count - 1];
 }
 
 export function withFundingRate(bar: Bar, paid: PaidRates | undefined): Bar {

@@ -1,7 +1,7 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BarChunk, Bars } from "../data/bar-types.ts";
-import { firstFrom } from "../data/spooled-bars.ts";
+import { firstFrom } from "../../core/first-from.ts";
 
 /** One candle or trade of the data. */
 export interface Row {

@@ -1,3 +1,4 @@
+import { firstFrom } from "../../core/first-from.ts";
 import type { BarChunk, BarFacts, Bars, BarSource } from "./bar-types.ts";
 import { type Block, blocksOf, type Needs, RowSlot, type Spool } from "./row-spool.ts";
 
@@ -43,18 +44,6 @@ export function* blocksWithin(
     if (end - start === times.length) yield block;
     else if (start < end) yield block.map((column) => column.subarray(start, end));
   }
-}
-
-/** The place of the first of these sorted times that is not before one; their number if all are. */
-export function firstFrom(times: ArrayLike<number>, timeMs: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (times[middle] < timeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 export function extentOf(blocks: Iterable<Block>): Pick<BarFacts, "count" | "firstMs" | "lastMs"> {

@@ -1,3 +1,4 @@
+import type { Mutable } from "../../core/mutable.ts";
 import { UserError } from "../../core/errors.ts";
 import { newColumn } from "./column.ts";
 import { DatasetError } from "./dataset-error.ts";
@@ -9,8 +10,6 @@ import { areRecordingColumns, columnsOfRecording } from "./recording-columns.ts"
 
 /** Most rows that `readDataset` takes into memory at once: 47 bytes each, so about 2.4 GB. */
 export const ROWS_IN_MEMORY_MAX = 50_000_000;
-
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Reads a market recording chunk by chunk. */
 export class RecordingReader {

@@ -1,3 +1,4 @@
+import type { Mutable } from "../../core/mutable.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { FeedMessage } from "../../desk/ingest/feed-message.ts";
 import type { InstrumentStatus, LevelUpdate, OrderUpdate, PriceLevel } from "../../desk/model/market-event.ts";
@@ -18,7 +19,6 @@ import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { readStatistics } from "./statistics-records.ts";
 
-type Mutable<Message> = { -readonly [Key in keyof Message]: Message[Key] };
 type MessageOf<Kind extends FeedMessage["kind"]> = Mutable<FeedMessage & { readonly kind: Kind }>;
 
 /** By number of the phase. */
