@@ -24,8 +24,6 @@ interface Job {
   readonly wasCorrected?: boolean;
   /** Another job, and the most that this one may take as a multiple of that. */
   readonly beside?: { readonly job: Job; readonly timesMax: number };
-  /** Set where one turn takes minutes. */
-  readonly turnsMax?: number;
 }
 
 const strategy = (file: string): string => join(import.meta.dirname, file);
@@ -95,7 +93,7 @@ const JOBS: readonly Job[] = [
     timesBaselineMax: 1,
     wasCorrected: true,
   },
-  { ...onShares(5_000), beside: { job: onShares(500), timesMax: 12 }, turnsMax: 1 },
+  { ...onShares(5_000), beside: { job: onShares(500), timesMax: 12 } },
 ];
 
 const PYTHON_JOB: Job = { ...onHours("dip.py"), beside: { job: onHours("dip.ts"), timesMax: 5 } };
@@ -115,7 +113,7 @@ export function benchCommands(
   if (baseline === undefined) say("skipped the earlier release: name its checkout in TRADESWARM_BENCH_BASELINE");
   if (!hasPython) say("skipped Python: it is not installed");
   return [...(hasPython ? [PYTHON_JOB] : []), ...JOBS].flatMap((job) => {
-    const rows = jobRows(job, baseline, Math.min(turns, job.turnsMax ?? turns));
+    const rows = jobRows(job, baseline, turns);
     say(`${job.name}: ${rows[0].value.toFixed(1)} CPU s`);
     return rows;
   });

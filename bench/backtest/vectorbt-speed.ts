@@ -32,7 +32,7 @@ interface Job {
 /** Whole commands, from their start to their report, in turns with vectorbt once it is imported and compiled. */
 export function benchVectorbt(
   say: (text: string) => void,
-  { symbols = 500, runs = 1_000, turns = 3 } = {},
+  { symbols = 500, runs = 1_000, turns = 5 } = {},
 ): BenchRow[] {
   const folder = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
   try {
