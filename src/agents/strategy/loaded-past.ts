@@ -28,12 +28,15 @@ export class LoadedPast {
   preload(pastOf: PastOf, closeMs: number): Bar[] | undefined {
     const universe = this.#universe;
     if (universe.watched.length > 0 || universe.graph.spansMarkets || this.#count <= this.#warmUpBars) return undefined;
+    const only = universe.markets.length === 1 ? pastOf(universe.markets[0], this.#count) : undefined;
     let untilMs = closeMs;
-    for (const market of this.#warmUpBars === 0 ? [] : universe.markets)
-      untilMs = Math.min(untilMs, (pastOf(market, this.#warmUpBars).at(0)?.closeMs ?? Infinity) - 1);
+    for (const market of this.#warmUpBars === 0 ? [] : universe.markets) {
+      const warmUp = only?.slice(-this.#warmUpBars) ?? pastOf(market, this.#warmUpBars);
+      untilMs = Math.min(untilMs, (warmUp.at(0)?.closeMs ?? Infinity) - 1);
+    }
 
     return universe.markets.flatMap((market) => {
-      const own = pastOf(market, this.#count);
+      const own = only ?? pastOf(market, this.#count);
       this.#noteCut(market, own, closeMs);
       const lastOlder = own.findLastIndex((bar) => bar.closeMs <= untilMs);
       const taken = Math.max(0, lastOlder);
