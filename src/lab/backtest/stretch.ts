@@ -1,7 +1,6 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { RateCursor } from "../../agents/strategy/paid-rates.ts";
 import type { QuietBars } from "../../agents/strategy/strategy-port.ts";
-import { firstFrom } from "../../core/first-from.ts";
 import { MARK_NUMBERS } from "../../runs/performance/track-recorder.ts";
 import type { BarChunk } from "../data/bar-types.ts";
 import { type Row, type BarCursor, barOfRow, closeOfRow } from "./bar-cursor.ts";
@@ -15,8 +14,8 @@ const MARKS_MAX = 128;
 const MARKS = new Float64Array(MARK_NUMBERS * MARKS_MAX).fill(NaN);
 
 /**
- * Rows of one chunk that an account's only instrument sleeps through. At each, only the agent is called. The clock and the
- * price catch up when it asks for them, and what it cannot read, such as the equity curve, when the stretch ends.
+ * Rows of one chunk that an account's only instrument sleeps through. At each, only the clock and the price move, and the
+ * agent is called. What it cannot read, such as the equity curve, catches up when the stretch ends.
  */
 export class Stretch implements QuietBars {
   readonly #sleeve: Sleeve;
@@ -29,9 +28,6 @@ export class Stretch implements QuietBars {
   readonly #isPossible: boolean;
   /** The row after the last one that has closed; -1 between stretches. */
   #row = -1;
-  /** When that row closed, and the first row of the chunk that lies beyond the period. */
-  #closedMs = NaN;
-  #endRow = 0;
   readonly #isDelayed: boolean;
   /** The bar that the agent got last, if its bars are delayed. */
   #delayed: Bar | undefined;
@@ -58,16 +54,11 @@ export class Stretch implements QuietBars {
     const ticker = this.#ticker;
     if (!this.#isPossible || !ticker.canSleep(cursor) || this.#sleeve.desk.isWatched || !this.#isCalm) return false;
     const { closeTicks } = ticker;
-    const { lane } = this.#sleeve;
     this.#row = cursor.row;
-    this.#closedMs = ticker.nowMs;
-    this.#endRow = this.#rowsInPeriod;
-    lane.catchUp = this.#showClose;
     this.mayHaveExits = ticker.mayTrade;
     this.#host.port.listener?.onQuietBars?.(this);
     const end = this.#row;
     this.#row = -1;
-    lane.catchUp = undefined;
     if (end === cursor.row) return false;
     ticker.closeTicks = closeTicks;
     const last = this.#delayed ?? barOfRow(cursor, end - 1, ticker.market);
@@ -78,27 +69,13 @@ export class Stretch implements QuietBars {
 
   next(): Bar | undefined {
     const ticker = this.#ticker;
-    if (this.#row >= this.#endRow) return undefined;
-    const bar = barOfRow(this.#cursor, this.#row, ticker.market);
-    if (!ticker.canSleep(bar, this.#closedMs)) return undefined;
+    const bar = this.#quietBarAt(this.#row, ticker.nowMs);
+    if (bar === undefined) return undefined;
     this.#row++;
-    this.#closedMs = bar.closeMs;
+    ticker.setClock(bar.closeMs);
+    ticker.closeTicks = ticker.ticksOf(bar.close);
     const due = this.#isDelayed ? this.#delay(bar) : bar;
     return this.#rates === undefined ? due : this.#rates.withRate(due);
-  }
-
-  /** Moves the clock and the price to the last close, for an agent that asks for them or acts. */
-  readonly #showClose = (): void => {
-    const ticker = this.#ticker;
-    ticker.setClock(this.#closedMs);
-    ticker.closeTicks = ticker.ticksOf(this.#cursor.chunk.close[this.#row - 1]);
-  };
-
-  /** Of the cursor's chunk. */
-  get #rowsInPeriod(): number {
-    const { openMs } = this.#cursor.chunk;
-    const { toMs } = this.#stage;
-    return toMs === Infinity ? openMs.length : firstFrom(openMs, toMs);
   }
 
   #delay(closed: Bar): Bar {
@@ -110,8 +87,7 @@ export class Stretch implements QuietBars {
 
   /** See `StrategyPort.quietBars`. */
   ahead(countMax: number): Bar[] {
-    const { desk, host, lane } = this.#sleeve;
-    lane.catchUp?.();
+    const { desk, host } = this.#sleeve;
     const mayCancel = desk.isWatched && desk.ticker.mayTrade;
     if (!this.#isPossible || mayCancel || !this.#isCalm) return [];
     const { plan } = desk.venue.orders.exits;
@@ -122,11 +98,10 @@ export class Stretch implements QuietBars {
     let handledMs = this.#row < 0 || this.#isDelayed ? host.handledMs : desk.ticker.nowMs;
     let closedMs = desk.ticker.nowMs;
     let count = 0;
-    const end = Math.min(first + countMax, this.#rowsInPeriod);
     // Exits that go by age change after the handler of a bar.
-    while (first + count < end && !plan.changesAt(handledMs - entryMs)) {
-      const bar = barOfRow(this.#cursor, first + count, desk.market);
-      if (!desk.ticker.canSleep(bar, closedMs)) break;
+    while (count < countMax && !plan.changesAt(handledMs - entryMs)) {
+      const bar = this.#quietBarAt(first + count, closedMs);
+      if (bar === undefined) break;
       bars.push(bar);
       closedMs = bar.closeMs;
       handledMs = bars[count++].closeMs;
@@ -138,6 +113,13 @@ export class Stretch implements QuietBars {
   get #isCalm(): boolean {
     const host = this.#host;
     return host.isIdle && this.#stage.mail.isEmpty && host.agent.strategy?.orders.isPending !== true;
+  }
+
+  /** @param closedMs the end of the row before it */
+  #quietBarAt(row: number, closedMs: number): Bar | undefined {
+    if (row >= this.#cursor.chunk.openMs.length) return undefined;
+    const bar = barOfRow(this.#cursor, row, this.#ticker.market);
+    return bar.openMs < this.#stage.toMs && this.#ticker.canSleep(bar, closedMs) ? bar : undefined;
   }
 
   /** Gives the books the rows from the cursor up to this one, and moves the cursor there. */
