@@ -3,7 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import type { BarChunk, Bars } from "../data/bar-types.ts";
 import { firstFrom } from "../../core/first-from.ts";
 
-/** One candle or trade of the data. */
+/** One candle or trade of the data. Its fields may be getters, so it cannot be spread. */
 export interface Row {
   readonly openMs: number;
   readonly closeMs: number;

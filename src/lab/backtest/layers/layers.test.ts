@@ -3,6 +3,7 @@ import { defineAgent } from "../../../agents/define-agent.ts";
 import type { NewOrder } from "../../../agents/port.ts";
 import { RandomStream } from "../../../core/random.ts";
 import { MadeUpRows, RecordedMarket } from "../../../testing/recorded-market.ts";
+import { randomBars } from "../../../testing/random-history.ts";
 import type { Step } from "../../../testing/scripted-backtest.ts";
 import { barsOf, scriptedBacktest } from "../../../testing/scripted-backtest.ts";
 import type { Bars } from "../../data/bar-types.ts";
@@ -331,4 +332,27 @@ describe("the comparison", () => {
     expect(rows[1]).toMatchObject({ layer: "bars", change: -15 });
     expect(() => runBacktest({ agent, bars, marketModel: model({ layer: "queue" }) })).toThrow("found candles");
   });
+});
+
+test("in a portfolio, own impact moves a bar's prices, and leaves its times and its volume", () => {
+  const shape = { intervalMs: 3_600_000, rows: 200, step: 0.01, isRagged: false, hasActions: false, offsetMs: 0 };
+  const random = RandomStream.named(1, "testing", "reactive");
+  const [bars, ...others] = ["A", "B"].map((symbol) => randomBars(random, { ...shape, symbol }));
+  const seenIn = (layer: MarketModel["layer"]) => {
+    const closes: number[] = [];
+    const rest: number[][] = [];
+    const agent = defineAgent(({ market }) => ({
+      onBar(self, { openMs, closeMs, close, volume }) {
+        closes.push(close);
+        rest.push([openMs, closeMs, volume]);
+        self.buy(market, { qty: 40 });
+      },
+    }));
+    runBacktest({ agent, bars, others, cash: 1e8, marketModel: model({ layer }) });
+    return { closes, rest };
+  };
+  const plain = seenIn("bars");
+  const reactive = seenIn("reactive");
+  expect(reactive.closes).not.toEqual(plain.closes);
+  expect(reactive.rest).toEqual(plain.rest);
 });

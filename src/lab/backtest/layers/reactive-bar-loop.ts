@@ -30,6 +30,7 @@ export class ReactiveBarLoop extends BarLoop {
       low: moved(ticks.low),
       close: moved(ticks.close),
     };
-    return super.gather({ ...row, ...prices }, ticks);
+    const { openMs, closeMs, volume, side } = row;
+    return super.gather({ openMs, closeMs, ...prices, volume, side }, ticks);
   }
 }
