@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { defineAgent } from "../../agents/define-agent.ts";
+import { BarSeries } from "../../agents/strategy/bar-series.ts";
 import { FormulaIndicator } from "../../agents/strategy/indicators/formula-indicator.ts";
 import { INDICATORS, type IndicatorName } from "../../agents/strategy/indicators/indicator-table.ts";
 import type { Indicator, Indicators } from "../../agents/strategy/indicators/series-types.ts";
@@ -99,7 +100,11 @@ test("a portfolio computes series ahead, and shows none of it early, also across
   };
   const barByBar = readings(declare, { ...options, staysAwake: true });
   const computed = vi.spyOn(FormulaIndicator.prototype, "add");
+  const added = vi.spyOn(BarSeries.prototype, "add");
   expect(readings(declare, options)).toEqual(barByBar);
-  const times = computed.mock.calls.flatMap(([bar]) => (bar.market.symbol === "B" ? [bar.openMs] : []));
-  expect(times.slice(0, 3)).toEqual([0, 1, 2].map((hours) => HISTORY_START_MS + hours * HOUR_MS));
+  const turnsOfB = ({ mock }: typeof added | typeof computed) =>
+    mock.invocationCallOrder.filter((_, call) => mock.calls[call][0].market.symbol === "B");
+  const [, secondBar] = turnsOfB(added);
+  // Three formulas have had a block of 32 bars, and the fourth those of them that have an average.
+  expect(turnsOfB(computed).filter((turn) => turn < secondBar)).toHaveLength(3 * 32 + 29);
 });
