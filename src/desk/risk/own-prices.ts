@@ -1,3 +1,4 @@
+import { firstFrom } from "../../core/first-from.ts";
 import { assert } from "../../core/assert.ts";
 import type { Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
@@ -17,7 +18,7 @@ class PriceCounts {
   }
 
   add(priceTicks: Ticks): void {
-    const place = firstNotBelow(this.#prices, priceTicks);
+    const place = firstFrom(this.#prices, priceTicks);
     if (this.#prices[place] === priceTicks) {
       this.#orders[place]++;
       return;
@@ -27,7 +28,7 @@ class PriceCounts {
   }
 
   remove(priceTicks: Ticks): void {
-    const place = firstNotBelow(this.#prices, priceTicks);
+    const place = firstFrom(this.#prices, priceTicks);
     assert(this.#prices[place] === priceTicks, "only a working order's price is taken away");
     if (--this.#orders[place] > 0) return;
     removeAt(this.#prices, place);
@@ -72,15 +73,4 @@ function insertAt(list: number[], place: number, value: number): void {
 function removeAt(list: number[], place: number): void {
   if (place === list.length - 1) list.pop();
   else list.splice(place, 1);
-}
-
-function firstNotBelow(rising: readonly Ticks[], priceTicks: Ticks): number {
-  let from = 0;
-  let to = rising.length;
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if (rising[middle] < priceTicks) from = middle + 1;
-    else to = middle;
-  }
-  return from;
 }
