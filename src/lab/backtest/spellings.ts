@@ -34,7 +34,7 @@ export function namedAsWanted(
 }
 
 /** Spells the symbols of a backtest's descriptions and of its benchmark as its bars do. */
-export function speltAsBars<Options extends BacktestOptions>(options: Options): Options {
+export function speltAsBars<Options extends Omit<BacktestOptions, "agent">>(options: Options): Options {
   const { bars, others = [], instruments, benchmark, rules, legacyInstruments } = options;
   if (legacyInstruments === true || !followsRules(rules, Rules.tradingDays)) return options;
   const symbols = [bars, ...others].map(({ symbol }) => symbol);

@@ -47,6 +47,7 @@ export interface MarketTerms {
 }
 
 const known = new WeakMap<Bars, { readonly key: readonly unknown[]; readonly terms: MarketTerms }>();
+const inherited = new WeakMap<Bars, MarketTerms>();
 
 /**
  * The runs of a sweep share the answer.
@@ -54,14 +55,22 @@ const known = new WeakMap<Bars, { readonly key: readonly unknown[]; readonly ter
  * @throws {UserError}
  */
 export function termsOf(bars: Bars, settings: BacktestSettings, session = bars.session): MarketTerms {
-  const { instruments, tick, lot, minNotional, timeZone, legacyInstruments, cash, leverage, rules } = settings;
+  const ofOriginal = inherited.get(bars);
+  if (ofOriginal !== undefined) return ofOriginal;
+  const { instruments = [], tick, lot, minNotional, timeZone, legacyInstruments, cash, leverage, rules } = settings;
   const hours = JSON.stringify(session);
-  const key = [instruments, tick, lot, minNotional, timeZone, legacyInstruments, cash * leverage, rules, hours];
+  const layers = [instruments.length, ...instruments];
+  const key = [...layers, tick, lot, minNotional, timeZone, legacyInstruments, cash * leverage, rules, hours];
   const last = known.get(bars);
   if (last?.key.every((part, at) => part === key[at]) === true) return last.terms;
   const terms = legacyInstruments ? legacyTerms(bars, settings) : inferTerms(bars, settings, session);
   known.set(bars, { key, terms });
   return terms;
+}
+
+/** Makes another history of an instrument the same instrument, whatever its own prices and days would suggest. */
+export function inheritTerms(original: MarketTerms, copy: Pick<MarketTerms, "bars" | "tick" | "actions">): void {
+  inherited.set(copy.bars, { ...original, ...copy });
 }
 
 export function isMemberAt({ membership }: MarketTerms, timeMs: number): boolean {
