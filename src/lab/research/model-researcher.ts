@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { jsonSchemaOf, mismatchText, objectIn } from "../../agents/ai/closed-schema.ts";
+import { readAnswer } from "../../agents/ai/answers/read-answer.ts";
+import { jsonSchemaOf } from "../../agents/ai/closed-schema.ts";
 import { FAILURES, NO_USAGE } from "../../agents/ai/model-protocol.ts";
 import type { ModelAnswer, ModelRequest, TokenUsage } from "../../agents/ai/model-protocol.ts";
 import { knownCostMicroUsd, worstUsage } from "../../agents/ai/prices.ts";
@@ -47,12 +48,9 @@ export async function modelTrial(search: Search, researcher: ModelResearcher): P
   for (let retries = 0; ; retries++) {
     const answer = await askWithinBudget(search, request, researcher);
     if ("reply" in answer) {
-      const { data, error } = PROPOSAL.strip().safeParse(objectIn(answer.reply.text));
-      if (data !== undefined) return search.runTrial(data);
-      return unusable(
-        `the answer needs hypothesis, refutation and code: ${mismatchText(answer.reply.text, error)}`,
-        answer.reply.text,
-      );
+      const reading = readAnswer(answer.reply.text, PROPOSAL.strip());
+      if ("answer" in reading) return search.runTrial(reading.answer);
+      return unusable(`the answer needs hypothesis, refutation and code: ${reading.problem}`, answer.reply.text);
     }
     const { kind, message, retryAfterMs = 1_000 << retries } = answer.failure;
     if (FAILURES[kind] === "single" && answer.usage !== null) return unusable(message);
