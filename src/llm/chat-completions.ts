@@ -1,6 +1,7 @@
 import { z } from "zod";
 
-import { objectIn } from "../agents/ai/closed-schema.ts";
+import { JsonSpans } from "../agents/ai/answers/json-spans.ts";
+import { readAnswer } from "../agents/ai/answers/read-answer.ts";
 import type { ModelAnswer, ModelMessage, ModelRequest } from "../agents/ai/model-protocol.ts";
 import type { Connection } from "./endpoint.ts";
 import { boundedFetch, cachedTokens, headersOf, httpFailure, stopFailure, tokens, usageOf } from "./endpoint.ts";
@@ -54,7 +55,8 @@ export async function ask(request: ModelRequest, connection: Connection, signal:
   const response = await boundedFetch(`${connection.baseUrl}/chat/completions`, init);
   const text = await response.text();
   // Gemini wraps its errors in an array, and OpenRouter sends some with status 200.
-  const error = apiError.safeParse(objectIn(text)).data?.error;
+  const reading = readAnswer(text, apiError);
+  const error = "answer" in reading ? reading.answer.error : undefined;
   if (response.ok && error === undefined) return answerOf(completion.parse(JSON.parse(text)), request);
   const code = Number(error?.code);
   return httpFailure(request.model, {
@@ -137,5 +139,6 @@ function billOf(used: z.output<typeof counts>): Pick<ModelAnswer, "usage" | "bil
 }
 
 function isJson(text: string): boolean {
-  return /^\s*\{.*\}\s*$/s.test(text) && objectIn(text) !== undefined;
+  const trimmed = text.trim();
+  return trimmed.startsWith("{") && new JsonSpans(trimmed).endOf(0) === trimmed.length;
 }

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { z } from "zod";
 
-import { jsonSchemaOf, objectIn } from "../agents/ai/closed-schema.ts";
+import { readAnswer } from "../agents/ai/answers/read-answer.ts";
+import { jsonSchemaOf } from "../agents/ai/closed-schema.ts";
 import type { ModelAnswer, ModelFailure, ModelMessage, ModelRequest } from "../agents/ai/model-protocol.ts";
 import { FAILURES, NO_USAGE } from "../agents/ai/model-protocol.ts";
 import { tokensOf } from "../agents/ai/prices.ts";
@@ -110,8 +111,9 @@ async function contextFailure(model: ModelSettings, signal: AbortSignal): Promis
   const text = await boundedFetch(url, { signal: briefly(signal) })
     .then(({ body }) => boundedText(body, BytesMax.note, url))
     .catch(() => "");
-  const loaded = loadedModels.safeParse(objectIn(text)).data?.models;
-  const tokens = loaded?.find(({ name }) => name === model.name || name === `${model.name}:latest`)?.context_length;
+  const reading = readAnswer(text, loadedModels);
+  const loaded = "answer" in reading ? reading.answer.models : [];
+  const tokens = loaded.find(({ name }) => name === model.name || name === `${model.name}:latest`)?.context_length;
   if (tokens === undefined || tokens >= CONTEXT_TOKENS_MIN) return undefined;
   const message = `Ollama's context of ${tokens} tokens is too small for a decision: start it with OLLAMA_CONTEXT_LENGTH=32768`;
   return { kind: "badRequest", message };

@@ -1,4 +1,4 @@
-import { objectIn } from "../agents/ai/closed-schema.ts";
+import { replyParts } from "../agents/ai/answers/reply-parts.ts";
 import type { ToolDescription } from "../agents/ai/model-protocol.ts";
 import type { Facts } from "../agents/decision-event.ts";
 
@@ -31,8 +31,11 @@ export function formatOf(answerSchema: Facts): { name: string; schema: Facts; st
 
 /** Null means left out. Broken arguments stay text, which the tool refuses with a message that the model can act on. */
 export function inputOf(text: string): unknown {
-  const input = text.trim() === "" ? {} : objectIn(text);
-  return input === undefined ? text : JSON.parse(JSON.stringify(input, (_, value: unknown) => value ?? undefined));
+  if (text.trim() === "") return {};
+  const { objects, prose } = replyParts(text);
+  // After a brace that opens no valid object, the object found may be one field of the arguments.
+  if (objects.length !== 1 || /[{}]/.test(prose)) return text;
+  return JSON.parse(JSON.stringify(objects[0], (_, value: unknown) => value ?? undefined));
 }
 
 /** A strict function has no optional fields: they are required, and may be null. */

@@ -48,6 +48,8 @@ export function earlierAnswers(path: string, manifests: readonly Manifest[]): (f
   };
 }
 
+/** Leaves out `answerReader`, which older runs lack: their paid answers stay usable as long as the questions are the same. */
 function courseOf({ scenario, files }: Manifest): string {
-  return JSON.stringify([scenario, files.map(({ sha256 }) => sha256)]);
+  const course = [scenario, files.map(({ sha256 }) => sha256)];
+  return JSON.stringify(course, (key, value: unknown) => (key === "answerReader" ? undefined : value));
 }

@@ -141,7 +141,7 @@ class DecisionLoop {
     session.scores.follow(decision);
     if (restriction !== "outsideText") session.heard.length = 0;
     const onEnd = (end: string | ModelFailure): void =>
-      this.#end(turn, typeof end === "string" ? conclusionIn(end, conclusionSchema(session)) : end);
+      this.#end(turn, typeof end === "string" ? conclusionIn(end, conclusionSchema(session), session.settings) : end);
     const converse = (facts: Facts): void =>
       new Conversation({
         session,

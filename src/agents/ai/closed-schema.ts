@@ -27,18 +27,3 @@ export function issuesText({ issues }: z.ZodError): string {
     .join("; ")
     .slice(0, 500);
 }
-
-/** The JSON object in a model's text, which may stand in a code fence or behind a sentence; undefined if there is none. */
-export function objectIn(text: string): unknown {
-  try {
-    return JSON.parse(text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));
-  } catch {
-    return undefined;
-  }
-}
-
-/** Why a model's text does not meet a schema. */
-export function mismatchText(text: string, error: z.ZodError): string {
-  if (objectIn(text) !== undefined) return issuesText(error);
-  return `expected a JSON object, found ${text.includes("{") ? "broken JSON" : text.trim() === "" ? "nothing" : "prose"}`;
-}

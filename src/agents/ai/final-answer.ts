@@ -1,42 +1,82 @@
-import type { z } from "zod";
+import { z } from "zod";
 
 import type { Conclusion, Facts } from "../decision-event.ts";
-import { mismatchText, objectIn } from "./closed-schema.ts";
+import { answerAmong, JSON_START, mismatchText } from "./answers/read-answer.ts";
+import { objectBetweenBraces, readBetweenBraces, type ReaderChoice } from "./answers/reader-versions.ts";
+import { replyParts } from "./answers/reply-parts.ts";
 import type { ModelFailure } from "./model-protocol.ts";
 import { TOOL_NAMES } from "./tools/tool.ts";
 
 const TOOL = `(?:${TOOL_NAMES.join("|")})`;
+/** A call that fails the decision even beside a whole answer, which would report an order that was never sent. */
+const CALL_AS_JSON = new RegExp(`"(?:name|tool|function)"\\s*:\\s*"${TOOL}"|"${TOOL}"\\s*:\\s*\\{`);
 /** How models write a call where the server does not parse it. */
 const CALL_AS_TEXT = new RegExp(
-  `<tool_call|<function[=_]|\\[TOOL_CALLS\\]|tool▁call|invoke name=|"(?:name|tool|function)"\\s*:\\s*"${TOOL}"|^\\W*${TOOL}\\s*[({]`,
+  `<tool_call|<function[=_]|\\[TOOL_CALLS\\]|tool▁call|invoke name=|"(?:name|tool|function)"\\s*:\\s*"${TOOL}"|^[^\\w\\n\\r\\u2028\\u2029]*${TOOL}\\s*[({]`,
   "m",
 );
+const CALL_DID_NOT_RUN: ModelFailure = {
+  kind: "brokenAnswer",
+  message: "a tool call arrived as text, and did not run: check the server's chat template",
+};
+
+const ALL_FIELDS = z.object({ observation: z.string(), reason: z.string(), expectations: z.array(z.unknown()) });
+const ANY_FIELDS = z.record(z.string(), z.unknown());
 
 /** Takes what is sound in a final answer, since not every server can hold a model to a schema. The record keeps the whole text. */
-export function conclusionIn(said: string, schema: z.ZodType<Conclusion>): Conclusion | ModelFailure {
+export function conclusionIn(
+  said: string,
+  schema: z.ZodType<Conclusion>,
+  { answerReader }: ReaderChoice,
+): Conclusion | ModelFailure {
+  if (answerReader !== 2) return conclusionBetweenBraces(said, schema);
+  const reply = replyParts(said);
+  if (CALL_AS_JSON.test(reply.text)) return CALL_DID_NOT_RUN;
+  const toSound = (fields: Facts): Conclusion | undefined => soundPart(fields, schema);
+
+  const whole = answerAmong(reply, ALL_FIELDS.transform(toSound));
+  if ("answer" in whole) return whole.answer;
+  if (whole.isAmbiguous) return broken(whole.problem);
+  if (CALL_AS_TEXT.test(reply.text)) return CALL_DID_NOT_RUN;
+
+  // Beside broken JSON, an object with only some fields may be a fragment of the answer.
+  if (JSON_START.test(reply.prose)) return broken(whole.problem);
+  const partial = answerAmong(reply, ANY_FIELDS.transform(toSound));
+  if ("answer" in partial) return partial.answer;
+  if (partial.isAmbiguous) return broken(partial.problem);
+
+  const hasWords = reply.prose.replaceAll(/```\w*/g, "").trim() !== "";
+  if (hasWords && !JSON_START.test(reply.text)) return { observation: "", reason: reply.text, expectations: [] };
+  return broken(mismatchText(reply, schema));
+}
+
+/** The conclusion under `answerReader: 1`. */
+function conclusionBetweenBraces(said: string, schema: z.ZodType<Conclusion>): Conclusion | ModelFailure {
   const text = said.replace(/^\s*<think>.*?<\/think>/s, "").trim();
-  const found = objectIn(text) as Facts | undefined;
-  const whole = schema.safeParse(found);
-  if (whole.success) return whole.data;
-  if (CALL_AS_TEXT.test(text))
-    return {
-      kind: "brokenAnswer",
-      message: "a tool call arrived as text, and did not run: check the server's chat template",
-    };
-  if (found === undefined && text !== "" && !/\{\s*"/.test(text))
+  const whole = readBetweenBraces(text, schema);
+  if ("answer" in whole) return whole.answer;
+  if (CALL_AS_TEXT.test(text)) return CALL_DID_NOT_RUN;
+  const found = objectBetweenBraces(text);
+  if (found === undefined && text !== "" && !JSON_START.test(text))
     return { observation: "", reason: text, expectations: [] };
-  const { expectations, ...fields } = found ?? {};
-  const least = schema.safeParse({
-    observation: "",
-    reason: fields["reason"] ?? fields["observation"],
-    expectations: [],
-  });
-  if (!least.success)
-    return { kind: "brokenAnswer", message: `the final answer breaks its schema: ${mismatchText(text, whole.error)}` };
-  let sound = least.data;
+  return soundPart(found ?? {}, schema) ?? broken(whole.problem);
+}
+
+/** The fields and expectations that fit. @returns undefined without a reason or an observation */
+function soundPart(
+  { observation, reason, expectations }: Facts,
+  schema: z.ZodType<Conclusion>,
+): Conclusion | undefined {
+  const stated = reason ?? observation;
+  if (typeof stated !== "string") return undefined;
+  let sound: Conclusion = { observation: "", reason: stated, expectations: [] };
   const add = (more: Facts): void => void (sound = schema.safeParse({ ...sound, ...more }).data ?? sound);
-  for (const [key, value] of Object.entries(fields)) add({ [key]: value });
+  add({ observation });
   for (const each of [expectations].flat() as (Facts | null)[])
     add({ expectations: [...sound.expectations, { symbol: each?.["symbol"], direction: each?.["direction"] }] });
   return sound;
+}
+
+function broken(problem: string): ModelFailure {
+  return { kind: "brokenAnswer", message: `the final answer breaks its schema: ${problem}` };
 }

@@ -3,7 +3,8 @@ import { z } from "zod";
 import { isoTimeAfter, unixMsOf } from "../../core/iso-time.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Conclusion, Facts } from "../decision-event.ts";
-import { jsonSchemaOf, mismatchText, objectIn } from "./closed-schema.ts";
+import { readerOf } from "./answers/reader-versions.ts";
+import { jsonSchemaOf } from "./closed-schema.ts";
 import type { ModelFailure, ModelRequest } from "./model-protocol.ts";
 import { EPOCH } from "./notation.ts";
 import type { Lesson, LessonSettings } from "./settings.ts";
@@ -74,9 +75,10 @@ export class Lessons {
         lessons: this.texts.map((text, at) => ({ number: at + 1, text })),
       },
       conclude: (answer) => {
-        const { data, error } = ANSWER.safeParse(objectIn(answer));
-        if (data === undefined)
-          return { kind: "brokenAnswer", message: `the review breaks its schema: ${mismatchText(answer, error)}` };
+        const reading = readerOf(session.settings)(answer, ANSWER);
+        if ("problem" in reading)
+          return { kind: "brokenAnswer", message: `the review breaks its schema: ${reading.problem}` };
+        const data = reading.answer;
         const known = isoTimeAfter(EPOCH, notation.trueMs(session.nowMs));
         const kept = shown.filter((_, at) => !data.retire.includes(at + 1));
         const added = [...new Set(data.add.map((text) => shortened(text.trim(), LESSON_CHARS_MAX)))]

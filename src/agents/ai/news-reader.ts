@@ -3,7 +3,8 @@ import { z } from "zod";
 import { exactJson } from "../../core/exact-json.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Facts } from "../decision-event.ts";
-import { jsonSchemaOf, objectIn, oneOf } from "./closed-schema.ts";
+import { readerOf } from "./answers/reader-versions.ts";
+import { jsonSchemaOf, oneOf } from "./closed-schema.ts";
 import { Conversation } from "./conversation.ts";
 import type { MeteredModel } from "./metered-model.ts";
 import type { ModelFailure } from "./model-protocol.ts";
@@ -58,12 +59,11 @@ export class NewsReader {
     });
     const onEnd = (end: string | ModelFailure): void => {
       if (typeof end !== "string") return done(end);
-      const reading = schema.safeParse(objectIn(end)).data;
-      done(
-        reading === undefined
-          ? { kind: "brokenAnswer", message: "the reader's answer is not from its closed lists" }
-          : { reading },
-      );
+      const reading = readerOf(session.settings)(end, schema);
+      if ("answer" in reading) return done({ reading: reading.answer });
+      // Any other problem could quote the outside text.
+      const message = reading.isAmbiguous ? reading.problem : "the reader's answer is not from its closed lists";
+      done({ kind: "brokenAnswer", message });
     };
     const prompt = { system: SYSTEM, tools: [], answerSchema: jsonSchemaOf(schema) };
     new Conversation({ session, model: this.#model, decision, prompt, onEnd }).start({

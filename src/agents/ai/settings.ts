@@ -12,6 +12,8 @@ export interface TraderSettings {
   readonly timeframes: readonly Nanos[];
   /** Missing in older runs, like `lessons`. */
   readonly barsShown?: number;
+  /** Missing in older runs, which used version 1. */
+  readonly answerReader?: number;
   readonly lessons?: LessonSettings;
   readonly indicators: readonly IndicatorName[];
   readonly indicatorsFrom?: "trades" | "mid" | undefined;

@@ -118,6 +118,12 @@ export const aiTraderParameters = z.strictObject({
     .optional()
     .describe("Columns of your own data that each snapshot shows, with their age"),
   riskPer: z.enum(["position", "order"]).optional().describe("What tradeRiskMax binds; the position if left out"),
+  answerReader: z
+    .int()
+    .min(1)
+    .max(2)
+    .default(2)
+    .describe("2 takes the object in a reply that fits; 1 takes all from the first brace to the last"),
   tools: z
     .array(z.enum(TOOL_NAMES))
     .max(TOOL_NAMES.length)

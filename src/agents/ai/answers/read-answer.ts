@@ -14,8 +14,8 @@ export function readAnswer<Answer>(said: string, schema: z.ZodType<Answer>): Rea
   return answerAmong(replyParts(said), schema);
 }
 
-/** `readAnswer` for a reply that has been split already. */
-export function answerAmong<Answer>(reply: ReplyParts, schema: z.ZodType<Answer>): Reading<Answer> {
+/** `readAnswer` for a reply that has been split already. A schema may also refuse an object by giving undefined. */
+export function answerAmong<Answer>(reply: ReplyParts, schema: z.ZodType<Answer | undefined>): Reading<Answer> {
   const answers = new Map<string, Answer>();
   for (const object of reply.objects) {
     const answer = fitted(object, schema);
