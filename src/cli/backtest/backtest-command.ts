@@ -25,6 +25,9 @@ import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
+import { checkRequest, type LuckRequest } from "../../lab/luck/luck-request.ts";
+import { CONFIRM_COST } from "./luck-options.ts";
+import { luckLines, withoutLuck } from "./luck-text.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
@@ -33,7 +36,8 @@ import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
-export interface BacktestCommandOptions extends BacktestFlags, MarketFlags, PythonFlags {
+export interface BacktestCommandOptions extends BacktestFlags, LuckRequest, MarketFlags, PythonFlags {
+  readonly workers?: number;
   readonly check?: boolean;
   readonly cache?: boolean;
   readonly dashboard?: boolean;
@@ -64,14 +68,16 @@ export async function backtestCommand(
     bar.clear();
     const notices = new DataNotices(terminal, options);
     notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)]);
+    checkRequest(options, { file, inputs, runs: 1, option: CONFIRM_COST });
     const checks = {
       isChecked: options.check !== false,
       isThorough: options.check === true,
       isCompared: options.compare === true,
+      isCostConfirmed: options.confirmCost === true,
       outsideTests: await outsideTestsOf(options),
     };
     const book = inputs.book && { ...inputs.book, isPlayedOnce: !checks.isChecked && !checks.isCompared };
-    const checked =
+    let checked =
       options.queueUrl === undefined
         ? await withYoungObjects(() =>
             runChecked({
@@ -89,6 +95,13 @@ export async function backtestCommand(
             { ...options, bar },
           );
     bar.clear();
+    const { luck } = options;
+    if (luck !== undefined) {
+      const { withLuck } = await import("../../lab/luck/backtest-luck.ts");
+      const { withWorkers } = await import("./with-workers.ts");
+      const job = { sources, inputs, settings, bar };
+      checked = await withWorkers(job, options, (workers) => withLuck(checked, luck, workers));
+    }
     const command = commandLine(args);
     const { directory, results } = storeBacktest(checked, {
       runs: options.runs,
@@ -104,8 +117,8 @@ export async function backtestCommand(
     notices.notes(record.findings);
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
     else {
-      const summary = resultsText(notices.withoutRepeats(results), layers && layersText(layers));
-      terminal.out(`${summary}Report: ${directory.report}`);
+      const summary = resultsText(notices.withoutRepeats(withoutLuck(results)), layers && layersText(layers));
+      terminal.out(`${summary}${luckLines(checked.luck)}Report: ${directory.report}`);
     }
     const symbols = record.instruments.map(({ symbol }) => symbol);
     const ofData =
@@ -172,7 +185,7 @@ export function periodWarnings({ bars, others }: BacktestInputs, { reading }: Ba
   ];
 }
 
-function warningsOf(
+export function warningsOf(
   { warnings, funding }: BacktestInputs,
   code: readonly ManifestFile[],
   settings: BacktestSettings,

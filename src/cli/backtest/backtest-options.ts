@@ -103,6 +103,18 @@ export function addBacktestFlags(command: Command): Command {
     .option("--timeout <duration>", "real time that one handler may take (default: 5s)", milliseconds);
 }
 
+/** The options that choose an AI trader and cap its cost. */
+export function addTraderFlags(command: Command): Command {
+  return command
+    .option("--trader <group>", "which AI trader, if the scenario has several")
+    .option("--max-cost <usd>", "most that its answers may cost, cached ones included (default: 10)", positive)
+    .option("--max-tokens <count>", "the same in tokens (default: 5000000 if the price is unknown)", wholeNumber);
+}
+
+export function isScenarioFile(path: string): boolean {
+  return /\.(?:ya?ml|json)$/i.test(path);
+}
+
 export function extraDataOption(): Option {
   const option = new Option("--extra-data <file>", "a table of your own, for indicators.column; may be repeated");
   return usedAs("input", option).argParser((file, files?: string[]) => collect(file, files ?? []));

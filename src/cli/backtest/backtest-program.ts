@@ -1,8 +1,9 @@
 import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
-import { collect, positive, wholeNumber } from "../shell/option-values.ts";
+import { aboveZero, collect } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
-import { addBacktestFlags } from "./backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, isScenarioFile } from "./backtest-options.ts";
+import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
 import { portOption } from "../start/dashboard-program.ts";
@@ -17,6 +18,7 @@ export const BACKTEST_EXAMPLES = [
     "tradeswarm backtest my-agent.ts --data btc-1h.csv --set fast=10 --limit drawdownMax=2000",
     "another parameter, behind a risk limit",
   ],
+  ["tradeswarm backtest my-agent.ts --data btc-1h.csv --luck 99", "how often luck alone does as well"],
   ["tradeswarm backtest my-agent.ts --data btcusdt.tsd --compare", "what spread, queue and impact cost"],
   ["tradeswarm backtest scenarios/ai/trader.yaml --data btc-1h.csv --max-cost 50", "tests an AI trader"],
 ] as const;
@@ -34,7 +36,8 @@ const STRATEGY_FLAGS = [
 ];
 
 export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {
-  addMarketFlags(addBacktestFlags(addPythonFlags(command)))
+  addMarketFlags(addBacktestFlags(addPythonFlags(command)));
+  addTraderFlags(addLuckFlags(command, "the strategy"))
     .description("test a strategy on candles or trades, and report how far the result can be trusted")
     .argument("<agent>", "file with the agent as default export, or a scenario with an AI trader")
     .option("--dashboard", "then show the run and its trades in a browser, until Ctrl-C")
@@ -42,20 +45,18 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .option("--compare", "show how much profit each layer takes away")
     .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
+    .option("--workers <count>", "threads for --luck (default and most: one for each core)", aboveZero)
     .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
-    .option("--trader <group>", "which AI trader, if the scenario has several")
     .option(
       "--against <other>",
       "compare the AI trader with another scenario, group or setting, such as lessons.enabled=false; may be repeated",
       (text, texts?: string[]) => collect(text, texts ?? []),
     )
     .option("--anonymise", "compare it with a twin that sees other names, dates and prices")
-    .option("--max-cost <usd>", "most that its answers may cost, cached ones included (default: 10)", positive)
-    .option("--max-tokens <count>", "the same in tokens (default: 5000000 if the price is unknown)", wholeNumber)
     .option("--dry-run", "print its settings and expected cost, and ask no model")
     .action(async (file: string, options: TraderCommandOptions) => {
       const args = command.parent?.args ?? [];
-      const isScenario = /\.(?:ya?ml|json)$/i.test(file);
+      const isScenario = isScenarioFile(file);
       const foreign = (isScenario ? STRATEGY_FLAGS : TRADER_FLAGS).find((flag) =>
         args.some((arg) => arg.split("=")[0] === flag),
       );

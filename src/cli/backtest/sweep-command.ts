@@ -1,26 +1,26 @@
-import { availableParallelism } from "node:os";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { withConsole } from "../../lab/backtest/agent-console.ts";
 import { loadInputs } from "../../lab/backtest/backtest-inputs.ts";
 import { judgeSweep, type JudgedSweep } from "../../lab/sweep/judge-sweep.ts";
-import { checkSearch, runSweep, type SweepPlan } from "../../lab/sweep/run-sweep.ts";
-import { sweepInputsOf } from "../../lab/sweep/run-variant.ts";
+import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../lab/sweep/run-sweep.ts";
 import { parseSpace } from "../../lab/sweep/space.ts";
 import { storeSweep } from "../../lab/sweep/sweep-output.ts";
 import { rankingRows, sweepHeadline, sweepSubtitle } from "../../lab/sweep/sweep-tables.ts";
-import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
-import { openFleet } from "./open-fleet.ts";
+import { luckLines, withoutLuck } from "./luck-text.ts";
+import { checkRequest, type LuckRequest } from "../../lab/luck/luck-request.ts";
+import { CONFIRM_COST } from "./luck-options.ts";
+import { withWorkers } from "./with-workers.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA } from "../../lab/backtest/extra-data.ts";
 import { DataNotices } from "./data-notices.ts";
 
-/** The options with a value that `backtest` does not take. */
+/** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
   "--vary",
   "--where",
@@ -30,11 +30,13 @@ const SEARCH_OPTIONS = [
   "--objective",
   "--walk-forward",
   "--workers",
+  "--luck",
 ];
 
 export interface SweepCommandOptions
   extends
     BacktestFlags,
+    LuckRequest,
     MarketFlags,
     PythonFlags,
     Pick<SweepPlan, "search" | "seeds" | "objective" | "walkForward" | "runs" | "cache"> {
@@ -54,8 +56,6 @@ export async function sweepCommand(
 ): Promise<number> {
   const [{ settings: given, sources }, space] = [await requestOfFlags(file, options), parseSpace(options)];
   checkSearch(options, space, Object.keys(given.parameters));
-  if (options.workers !== undefined && options.queueUrl !== undefined)
-    throw new UserError("with --queue, give --workers to tradeswarm worker");
   const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
@@ -67,47 +67,26 @@ export async function sweepCommand(
   const settings = { ...given, marketModel: marketModelOf(options, { bars, book }) };
   const notices = new DataNotices(terminal, options);
   notices.beforeRun(inputs, warnings);
-  const { signal, release } = onInterrupt();
+  const plan = { ...options, space, trials: options.trials ?? 100 };
+  checkRequest(options, { file, inputs, runs: runsOfSearch(plan), option: CONFIRM_COST });
   try {
-    const fleet =
-      options.queueUrl === undefined
-        ? undefined
-        : await openFleet(
-            options.queueUrl,
-            (await import("../../lab/fleet/pack-work.ts")).packAgent({ ...sources, readsBook }, inputs, settings),
-            { ...options, bar, signal },
-          );
-    const plan: SweepPlan = {
-      ...options,
-      remote: fleet && { run: (task) => fleet.run({ kind: "sweep", ...task }) },
-      inputs: sweepInputsOf(file, inputs, settings),
-      space,
-      trials: options.trials ?? 100,
-      workers: fleet?.lanes ?? Math.min(options.workers ?? Infinity, availableParallelism()),
-      signal,
-      onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
-    };
-    let sweep: JudgedSweep;
-    try {
-      sweep = judgeSweep(await runSweep(plan), outsideTests);
-    } finally {
-      bar.clear();
-      await fleet?.[Symbol.asyncDispose]();
-    }
+    const job = { sources: { ...sources, readsBook }, inputs, settings, bar };
+    const searched = await withWorkers(job, options, (workers) => runSweep({ ...plan, ...workers }));
+    const sweep = judgeSweep(searched, outsideTests);
     notices.notes(sweep.best.findings);
     const { directory, summary } = storeSweep(sweep, commandLine(args));
     if (options.json === true) terminal.outJson(summary);
     else {
       const text = sweepText({ ...sweep, results: notices.withoutRepeats(sweep.results) });
-      terminal.out(`${text}\nRepeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`);
+      terminal.out(
+        `${text}\n${luckLines(sweep.luck)}Repeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`,
+      );
     }
     return ExitCode.ok;
   } catch (error) {
-    if (!signal.aborted) throw error;
+    if (!(error instanceof UserError) || error.exitCode !== ExitCode.interrupted) throw error;
     terminal.log("interrupted: finished runs are cached, so the same command resumes");
     return ExitCode.interrupted;
-  } finally {
-    release();
   }
 }
 
@@ -122,7 +101,7 @@ function backtestOfBest({ variants, start }: JudgedSweep, args: readonly string[
 }
 
 function sweepText(sweep: JudgedSweep): string {
-  const doubts = sweep.results.findings.filter(
+  const doubts = withoutLuck(sweep.results).findings.filter(
     ({ severity, check }) => check === "history" || (severity !== "note" && severity !== "passed"),
   );
   const wrapped = (text: string): string =>

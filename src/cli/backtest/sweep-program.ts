@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Windows } from "../../lab/sweep/walk-forward.ts";
 import { addBacktestFlags } from "./backtest-options.ts";
+import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
 import { aboveZero, collect } from "../shell/option-values.ts";
@@ -40,7 +41,7 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
     .option("--walk-forward <train:test>", "trading days to choose on and then to trade, such as 365:90", windows)
     .option("--workers <count>", "threads (default and most: one for each core)", aboveZero)
     .option("--no-cache", "repeat runs that are already in the cache");
-  addMarketFlags(addBacktestFlags(addPythonFlags(command))).action(
+  addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search")))).action(
     async (file: string, options: SweepCommandOptions) => {
       const { sweepCommand } = await import("./sweep-command.ts");
       exitWith(await sweepCommand(file, options, command.parent?.args ?? []));

@@ -5,6 +5,8 @@ import { baselinesOf, comparisonOf, regimesOf } from "../../lab/backtest/trader/
 import { randomBaselines } from "../../lab/backtest/trader/random-baseline.ts";
 import { storeTrader } from "../../lab/backtest/trader/stored-trader.ts";
 import { costUsd, failedDecisions, pairingTable, reportedRecord } from "../../lab/backtest/trader/trader-report.ts";
+import { checkCandles } from "../../lab/histories/other-history.ts";
+import { withLuck } from "../../lab/luck/backtest-luck.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import type { ReportTable } from "../../runs/performance/track-record.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
@@ -12,6 +14,7 @@ import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings } from "./backtest-command.ts";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
+import { luckLines, withoutLuck } from "./luck-text.ts";
 import { marketModelOf } from "./market-options.ts";
 import { planTraders } from "./trader-plan.ts";
 import type { TraderFlags, TraderPlan } from "./trader-plan.ts";
@@ -32,12 +35,13 @@ export async function traderCommand(
   args: readonly string[],
 ): Promise<number> {
   const [terminal, started] = [createTerminal(options), new Date()];
-  const plan = await planTraders(file, options);
+  const { plan, traders } = await openTraders(file, options);
   const { sources, inputs, settings, entrants, usdMax, tokensMax } = plan;
-  if (options.queueUrl !== undefined || (marketModelOf(options, inputs)?.layer ?? "bars") !== "bars")
-    throw new UserError("an AI trader's backtest runs here, on plain bars: leave out --queue and --market");
-  const isDry = options.dryRun === true;
-  const traders = new TraderRuns(plan, join(options.runs, CACHE_FILE), terminal);
+  const { luck, dryRun: isDry = false } = options;
+  if (luck !== undefined) {
+    checkCandles([inputs.bars, ...inputs.others], "the luck test");
+    traders.checkCostConfirmed(luck + 1, options);
+  }
   const cached = await traders.rehearse();
   terminal[isDry && options.json !== true ? "out" : "log"](planText(plan, cached));
   for (const warning of [...periodWarnings(inputs, sources), ...inputs.warnings]) terminal.log(`warning: ${warning}`);
@@ -49,6 +53,8 @@ export async function traderCommand(
   }
 
   const { runs, stop } = await traders.finish();
+  if (luck !== undefined && stop === undefined)
+    runs[0] = await traders.lend((workers) => withLuck(runs[0], luck, workers));
   const store = (at: number, tables: readonly ReportTable[]): ReturnType<typeof storeTrader> & { summary: object } => {
     const randoms = randomBaselines(runs[at].record, inputs, settings);
     const evaluation = {
@@ -99,7 +105,12 @@ export async function traderCommand(
       ({ title, remark, head, rows }) => `${title} (${remark})\n${table([head, ...rows], { indent: "  " })}\n`,
     );
     terminal.out(
-      [resultsText(results), ...tables, ...rivals.map(({ line }) => line), `Report: ${directory.report}`].join("\n"),
+      [
+        resultsText(withoutLuck(results)) + luckLines(runs[0].luck).slice(0, -1),
+        ...tables,
+        ...rivals.map(({ line }) => line),
+        `Report: ${directory.report}`,
+      ].join("\n"),
     );
     if (!terminal.isQuiet) terminal.out(`Next: ${commandLine(["decisions", directory.path])}`);
   }
@@ -111,6 +122,17 @@ export async function traderCommand(
   return options.dashboard === true
     ? (await import("../start/dashboard-command.ts")).showBacktest(directory.path, options)
     : ExitCode.ok;
+}
+
+/** Reads and checks everything before anything is paid. @throws {UserError} */
+export async function openTraders(
+  file: string,
+  options: TraderCommandOptions,
+): Promise<{ plan: TraderPlan; traders: TraderRuns }> {
+  const plan = await planTraders(file, options);
+  if (options.queueUrl !== undefined || (marketModelOf(options, plan.inputs)?.layer ?? "bars") !== "bars")
+    throw new UserError("an AI trader's backtest runs here, on plain bars: leave out --queue and --market");
+  return { plan, traders: new TraderRuns(plan, join(options.runs, CACHE_FILE), createTerminal(options)) };
 }
 
 function planText({ entrants, usdMax, tokensMax }: TraderPlan, cached: CacheReach): string {

@@ -1,13 +1,20 @@
 import { existsSync } from "node:fs";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
+import { UserError } from "../../core/errors.ts";
+import type { BacktestRecord } from "../../lab/backtest/run-backtest.ts";
 import { CappedModel, ModelStop } from "../../lab/backtest/trader/capped-model.ts";
 import { runTrader } from "../../lab/backtest/trader/run-trader.ts";
 import type { TraderRun } from "../../lab/backtest/trader/run-trader.ts";
+import { modelFindings } from "../../lab/backtest/trader/trader-report.ts";
 import { timeText } from "../../lab/data/bar-time.ts";
-import { moneyText } from "../../runs/performance/figure-text.ts";
+import type { LuckRequest } from "../../lab/luck/luck-request.ts";
+import type { Workers } from "../../lab/sweep/lanes.ts";
+import { runTask, type SharedOptions, sweepInputsOf } from "../../lab/sweep/run-variant.ts";
+import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import type { createTerminal } from "../shell/terminal.ts";
+import { CONFIRM_COST } from "./luck-options.ts";
 import type { Entrant, TraderPlan } from "./trader-plan.ts";
 
 export interface CacheReach {
@@ -58,15 +65,10 @@ export class TraderRuns {
   }
 
   /** @returns the runs that ended before a stop, if there is one */
-  async finish(): Promise<{ runs: TraderRun[]; stop?: ModelStop }> {
-    const { entrants } = this.#plan;
-    const { signal, release } = onInterrupt();
-    signal.addEventListener("abort", () => this.#interrupt.abort());
-    // With no answer to wait for, Ctrl-C may end the process at once.
-    if (!entrants.some(isPaid)) release();
-    const runs: TraderRun[] = [];
-    try {
-      for (const entrant of entrants) {
+  finish(): Promise<{ runs: TraderRun[]; stop?: ModelStop }> {
+    return this.#paying(async () => {
+      const runs: TraderRun[] = [];
+      for (const entrant of this.#plan.entrants) {
         const end = this.#finished.get(entrant) ?? (await this.#run(entrant, this.#model));
         if (end instanceof ModelStop) {
           this.#log(this.#stopText(runs.length));
@@ -75,9 +77,53 @@ export class TraderRuns {
         runs.push(end);
       }
       return { runs };
+    });
+  }
+
+  /** @throws {UserError} unless the user has agreed to pay for so many runs of the first trader */
+  checkCostConfirmed(runs: number, { confirmCost = false }: LuckRequest): void {
+    const { entrants, usdMax, tokensMax } = this.#plan;
+    const [{ trader, expected }] = entrants;
+    if (confirmCost || !isPaid(entrants[0])) return;
+    const cost =
+      expected.usd === null
+        ? `at an unknown price, and stops at ${plural(tokensMax, "token")} (--max-tokens)`
+        : `for up to about ${moneyText(runs * Math.max(...expected.usd))} USD, and stops at ${moneyText(usdMax)} USD (--max-cost)`;
+    throw new UserError(
+      `this takes up to ${plural(runs, "run")} with ${trader.settings.model.name} ${cost}. Nothing has been run: add ${CONFIRM_COST} to go ahead`,
+    );
+  }
+
+  /** Lets a luck or stress test run the first trader, one history at a time and under the same cap. @throws {UserError} */
+  lend<Result>(work: (workers: Workers) => Promise<Result>): Promise<Result> {
+    const { entrants, inputs, settings } = this.#plan;
+    const shared = { ...settings, ...inputs };
+    const run = async (variant: SharedOptions): Promise<BacktestRecord> => {
+      const ended = await runTrader(entrants[0].trader, { inputs, settings, variant, model: this.#model });
+      return { ...ended.record, findings: [...(ended.record.findings ?? []), ...modelFindings(ended)] };
+    };
+    return this.#paying(() =>
+      work({
+        inputs: sweepInputsOf(undefined, inputs, settings),
+        workers: 1,
+        remote: { run: (task) => runTask(task, shared, run) },
+        onProgress: (done, total) => this.#bar.update(done / total, `${done} of ${total} runs`),
+      }),
+    );
+  }
+
+  async #paying<Result>(work: () => Promise<Result>): Promise<Result> {
+    const paysModel = this.#plan.entrants.some(isPaid);
+    const { signal, release } = onInterrupt();
+    signal.addEventListener("abort", () => this.#interrupt.abort());
+    // With no answer to wait for, Ctrl-C may end the process at once.
+    if (!paysModel) release();
+    try {
+      return await work();
     } finally {
       release();
-      if (entrants.some(isPaid)) this.#log(`${this.#model.spending}; answers are kept in ${this.#cacheFile}`);
+      this.#bar.clear();
+      if (paysModel) this.#log(`${this.#model.spending}; answers are kept in ${this.#cacheFile}`);
     }
   }
 

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { checkCostConfirmed } from "../../lab/backtest/paid-calls.ts";
 import { CALM, conditionOf, DEFAULT_STRESSES } from "../../lab/stress/conditions.ts";
 import { stressFindings } from "../../lab/stress/stress-findings.ts";
 import { stressPage, stressSections, stressTitle, worstDayText } from "../../lab/stress/stress-report.ts";
@@ -8,6 +9,7 @@ import { type Day, dayOf, type StressResult, summarizeConditions, worstDayOf } f
 import { modelUsersOf } from "../../runs/inputs/scenario-models.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { reportsOf } from "../../world/scenario/check-desks.ts";
+import { CONFIRM_COST } from "../backtest/luck-options.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { readMarket, scenarioInMarket } from "../trade/market-scenario.ts";
@@ -24,6 +26,7 @@ export interface StressCommandOptions extends StrategyFlags {
   readonly days: number;
   readonly seed: number;
   readonly workers?: number | undefined;
+  readonly confirmCost?: boolean | undefined;
   readonly runs: string;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -37,9 +40,19 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   const market = readMarket(options.market);
   const strategy = await openStrategy(file, options, market.symbols);
   const names = [...new Set([CALM, ...stress])];
+  checkCostConfirmed({
+    file,
+    runs: days * names.length,
+    isConfirmed: options.confirmCost === true,
+    option: CONFIRM_COST,
+  });
   // A mistake in any condition shows before the first day is flown.
   const [{ scenario, lines }] = names.map((name) => scenarioInMarket(strategy, market, { ...options, stress: [name] }));
   terminal.log(lines.join("\n"));
+  if (strategy.intervalMs !== undefined)
+    terminal.log(
+      "warning: a twin's day starts flat, so it understates what a strategy on bars can lose. With --data and your candles, stress strikes its largest position",
+    );
   if (modelUsersOf(scenario).length > 0) terminal.log(costText([scenario], days * names.length));
 
   const commands = Array.from({ length: days }, (_, day) =>

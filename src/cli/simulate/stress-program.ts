@@ -1,22 +1,102 @@
-import type { Command } from "commander";
+import { Command, Option } from "commander";
+import { UserError } from "../../core/errors.ts";
+import { MARKET_LAYERS } from "../../lab/backtest/layers/market-layers.ts";
+import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
+import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
+import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";
+import { addMarketFlags } from "../backtest/market-options.ts";
 import { aboveZero, wholeNumber } from "../shell/option-values.ts";
+import { usedAs, useOf } from "../shell/path-use.ts";
 import { addStrategyFlags } from "../trade/strategy-options.ts";
 import type { StressCommandOptions } from "./stress-command.ts";
 
 export const STRESS_EXAMPLES = [
-  ["tradeswarm stress dip.ts --market amzn.yaml", "10 days each: calm, a crash, a dry book, an outage"],
+  ["tradeswarm stress dip.ts --data data/", "a gap, an outage, the worst real days, and redrawn histories"],
+  ["tradeswarm stress dip.ts --data data/ --stress gap=30%", "a larger gap against its largest position"],
+  ["tradeswarm stress dip.ts --market amzn.yaml", "on a twin, 10 days each: calm, a crash, a dry book, an outage"],
   ["tradeswarm stress dip.ts --market amzn.yaml --stress crash=20%+outage", "cut off while the price falls"],
 ] as const;
 
+const TWIN_ONLY = ["days", "duration", "latency"];
+const DEFAULT_HISTORIES = 40;
+/** Options that mean more here than in `run`. */
+const DESCRIPTIONS: Partial<Record<string, string>> = {
+  "--market": "a twin from calibrate; with --data, how realistic the market is, as for a backtest",
+  "--stress":
+    "gap=10% (with --data), dry=10% (on a twin), crash=10%, rally=10% or outage=4h; sizes are optional, and + combines them; may be repeated (default: gap and outage; on a twin crash, dry and outage)",
+  "--fee": "fee on each fill, such as 0.05% or 5bp (default: 0.1% with --data, else the twin's)",
+  "--leverage": "largest position as a multiple of equity; above 1 it needs --data",
+  "--time-zone": "zone of trading days and of times written without one (default: UTC)",
+  "--date-order": "how to read 01/02/2024",
+  "--duration": "on a twin: how long a day lasts (default: that of --market)",
+};
+
+type StressFlags = Partial<StressCommandOptions> & { readonly data?: readonly string[]; readonly queue?: string };
+
 export function addStressCommand(command: Command, exitWith: (code: number) => void): void {
   addStrategyFlags(command)
-    .description("fly a strategy through many calm and stressed days of a twin, and show the spread of its results")
-    .argument("<strategy>", "a strategy's file (.ts, .js or .py)")
-    .option("--days <count>", "how many days under each condition", aboveZero, 10)
-    .option("--seed <number>", "the first day's seed", wholeNumber, 1)
-    .option("--workers <count>", "days at a time; one for each core if left out", aboveZero)
-    .action(async (file: string, options: StressCommandOptions) => {
-      const { stressCommand } = await import("./stress-command.ts");
-      exitWith(await stressCommand(file, options));
-    });
+    .description("find out how much a strategy can lose, on your candles or on a market's twin")
+    .argument("<strategy>", "a strategy's file (.ts, .js or .py); with --data, also a scenario with an AI trader")
+    .option("--days <count>", "on a twin: how many days under each condition", aboveZero, 10)
+    .option("--seed <number>", "seed of the histories, or of a twin's first day", wholeNumber, 1)
+    .option("--workers <count>", "runs at a time; one for each core if left out", aboveZero)
+    .addOption(confirmCostOption());
+  for (const option of command.options) option.description = DESCRIPTIONS[option.long ?? ""] ?? option.description;
+  const dataOnly = addDataFlags(command);
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) === "cli";
+
+  command.action(async (file: string, flags: StressFlags) => {
+    if (flags.data !== undefined) {
+      const foreign = TWIN_ONLY.find((name) => isGiven(name));
+      if (foreign !== undefined)
+        throw new UserError(`--${foreign} is for a twin: with --data, use --histories, --from, --to or --delay`);
+      const { candleStressCommand } = await import("../backtest/candle-stress-command.ts");
+      return exitWith(await candleStressCommand(file, asBacktestFlags(flags), command.parent?.args ?? []));
+    }
+    if (flags.market === undefined) throw new UserError("expected --data with candles, or --market with a twin");
+    const foreign = dataOnly.find((option) => isGiven(option.attributeName()));
+    if (foreign !== undefined) throw new UserError(`${foreign.long} needs --data, found --market ${flags.market}`);
+    const { stressCommand } = await import("./stress-command.ts");
+    return exitWith(await stressCommand(file, flags as StressCommandOptions));
+  });
+}
+
+/** Adds those options of `backtest` that a twin does not have. @returns them */
+function addDataFlags(command: Command): Option[] {
+  const [data, ...ofBacktest] = addTraderFlags(addMarketFlags(addBacktestFlags(new Command()))).options;
+  const own = [
+    new Option("--histories <count>", "how many histories to redraw")
+      .argParser(historyCount)
+      .default(DEFAULT_HISTORIES),
+    new Option("--queue <url>", "redis://… to run on workers"),
+  ];
+  const added: Option[] = [];
+  for (const option of [data.makeOptionMandatory(false), ...own, ...ofBacktest]) {
+    const present = command.options.find(({ long }) => long === option.long);
+    const use = useOf(option);
+    if (present === undefined) {
+      command.addOption(option.helpGroup("With --data:"));
+      added.push(option);
+    } else if (use !== undefined) usedAs(use, present);
+  }
+  return added;
+}
+
+/** @throws {UserError} */
+function asBacktestFlags({
+  symbol = [],
+  market,
+  queue,
+  set = [],
+  limit = [],
+  ...rest
+}: StressFlags): CandleStressOptions {
+  if (symbol.length > 1)
+    throw new UserError(
+      "--symbol chooses one instrument of --data: for a portfolio, leave it out and give their files",
+    );
+  const layer = MARKET_LAYERS.find((name) => name === market);
+  if (layer !== market)
+    throw new UserError(`--market: with --data, expected one of ${MARKET_LAYERS.join(", ")}, found ${market}`);
+  return { ...rest, set, limit, symbol: symbol.at(0), market: layer, queueUrl: queue } as CandleStressOptions;
 }

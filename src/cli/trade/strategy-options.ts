@@ -76,15 +76,15 @@ export function addStrategyFlags(command: Command): Command {
     "have the exchange cancel all orders of the account, also other people's, if the desk dies",
   ).choices(["unlessStops", "always", "never"]);
   const simulated = [
-    new Option("--market <scenario>", "where it trades, such as a twin from calibrate").makeOptionMandatory(isStress),
+    new Option("--market <scenario>", "where it trades, such as a twin from calibrate"),
     new Option(
       "--stress <condition>",
-      `crash=10%, rally=10%, dry=10% or outage=15m; sizes are optional, and + combines them${isStress ? "; may be repeated (default: crash, dry, outage)" : ""}`,
+      "crash=10%, rally=10%, dry=10% or outage=15m; sizes are optional, and + combines them",
     ).argParser(append),
     ...fees,
     new Option("--latency <time>", "one way to the venue, in place of the network of --market").argParser(milliseconds),
   ];
-  const simulatedLength = `that of --market${isStress ? "" : ", or 200 bars, at most 3d"}`;
+  const simulatedLength = "that of --market, or 200 bars, at most 3d";
   const options = [
     ...(isSimulated ? simulated : atExchange),
     ...(command.name() === "live" ? [deadMan] : []),
@@ -115,6 +115,8 @@ export function addStrategyFlags(command: Command): Command {
   ];
   for (const option of options) command.addOption(option.helpGroup(GROUP));
   return command.hook("preAction", ({ args: [file] }) => {
+    // On candles, they also set up an AI trader's account.
+    if (isStress && command.getOptionValue("data") !== undefined) return;
     const given = options.find((option) => command.getOptionValue(option.attributeName()) !== undefined);
     if (given !== undefined && !isStrategyFile(file))
       throw new UserError(

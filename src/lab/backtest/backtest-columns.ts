@@ -12,6 +12,13 @@ import { furtherNames } from "../data/own/further-values.ts";
 import { columnNames, extraNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
 import { ownFinding } from "./extra-data.ts";
 
+export interface ColumnOptions {
+  /** The user's own data as a session has recorded it, in place of the files'. */
+  readonly openColumn?: OpenColumn | undefined;
+  /** Moves a column's values to the days that they have in another history. */
+  readonly moveColumn?: ((column: OwnColumn, symbol: string) => OwnColumn) | undefined;
+}
+
 /** The user's own data in one backtest: it opens the columns, and reports on those that were stale, empty or unused. */
 export class BacktestColumns {
   readonly #sources: readonly BarSource[];
@@ -20,9 +27,11 @@ export class BacktestColumns {
   readonly #startMs: number;
   readonly #opened = new Map<string, WatchedColumn>();
   readonly #recorded: OpenColumn | undefined;
+  readonly #moveColumn: ColumnOptions["moveColumn"];
 
-  constructor(series: readonly Bars[], startMs: number, recorded?: OpenColumn) {
-    this.#recorded = recorded;
+  constructor(series: readonly Bars[], startMs: number, { openColumn, moveColumn }: ColumnOptions = {}) {
+    this.#recorded = openColumn;
+    this.#moveColumn = moveColumn;
     this.#sources = series.flatMap(({ source }) => source ?? []);
     // A benchmark's file may repeat a traded symbol.
     this.#bySymbol = new Map(this.#sources.toReversed().map((source) => [source.facts.symbol, source]));
@@ -52,7 +61,7 @@ export class BacktestColumns {
     const id = JSON.stringify([name, market.symbol, staleAfterMs]);
     const column = this.#opened.get(id) ?? new WatchedColumn(marketColumn(source, name), request, this.#startMs);
     this.#opened.set(id, column);
-    return column;
+    return this.#moveColumn?.(column, market.symbol) ?? column;
   };
 
   *findings(): Generator<Finding> {

@@ -31,11 +31,17 @@ export interface BacktestSummary
   readonly to: string;
   readonly instruments: readonly InstrumentSummary[];
   readonly layers: CheckedBacktest["layers"];
+  /** If it was asked for. */
+  readonly luck?: CheckedBacktest["luck"];
   /** Its folder, if it was stored. */
   readonly run: string | undefined;
 }
 
-export function backtestSummary({ record, layers }: CheckedBacktest, results: Results, run?: string): BacktestSummary {
+export function backtestSummary(
+  { record, layers, luck }: CheckedBacktest,
+  results: Results,
+  run?: string,
+): BacktestSummary {
   const { benchmarkReturn, findings, checklist, portfolio } = results;
   const { instrument: benchmark, currency, costs, counts, instruments } = record;
   const [from, to] = [record.startMs, record.endMs].map((timeMs) => new Date(timeMs).toISOString());
@@ -55,6 +61,7 @@ export function backtestSummary({ record, layers }: CheckedBacktest, results: Re
     findings,
     checklist,
     layers,
+    ...(luck && { luck }),
     run,
   };
 }
@@ -70,7 +77,7 @@ interface Storing extends Pick<BacktestManifest, "command" | "code" | "settings"
 
 /** Writes a backtest's folder, and counts it among the trials on its data. */
 export function storeBacktest(
-  { record, orders, answers }: CheckedBacktest,
+  { record, orders, answers, luck }: CheckedBacktest,
   storing: Storing,
 ): { directory: RunDirectory; results: Results } {
   const { runs, started, command, code, sources, inputs, settings } = storing;
@@ -110,6 +117,6 @@ export function storeBacktest(
     trials,
     assumptions: [...(record.assumptions ?? []), ["Command", command]],
   });
-  directory.writeJson("performance.json", resultFigures(results));
+  directory.writeJson("performance.json", { ...resultFigures(results), luck });
   return { directory, results };
 }

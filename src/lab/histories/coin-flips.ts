@@ -1,8 +1,8 @@
-import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { exp, ln } from "../../core/portable-math.ts";
 import type { RandomStream } from "../../core/random.ts";
 import { MOVE_SLOTS, Moves, MoveSlot } from "./moves.ts";
-import type { RealSeries } from "./real-series.ts";
+import { dateLeadMs, type RealSeries } from "./real-series.ts";
 
 /** Two coins for each moment, one for the gap and one for the candle. All instruments get the same. */
 export class Coins {
@@ -44,10 +44,9 @@ export function flippedMoves(real: RealSeries, fromMs: number, coins: Coins): Mo
 }
 
 function mirror({ real, numbers, count }: Moves, coins: Coins, drift: ByPart): void {
-  // Daily rows of one date open at different times around the world, up to 14 hours before it begins in UTC.
-  const aheadMs = real.terms.bars.intervalMs >= DAY_MS ? 14 * HOUR_MS : 0;
+  const leadMs = dateLeadMs(real.terms.bars.intervalMs);
   for (let at = 0; at < MOVE_SLOTS * count; at += MOVE_SLOTS) {
-    const tossed = coins.at(numbers[at + MoveSlot.openMs] + aheadMs);
+    const tossed = coins.at(numbers[at + MoveSlot.openMs] + leadMs);
     const gap = numbers[at + MoveSlot.gap];
     if ((tossed & 1) !== 0 && gap !== 1) numbers[at + MoveSlot.gap] = (drift.gap * drift.gap) / gap;
     if ((tossed & 2) === 0) continue;

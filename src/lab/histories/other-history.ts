@@ -1,4 +1,3 @@
-import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random.ts";
@@ -8,12 +7,11 @@ import { speltAsBars } from "../backtest/spellings.ts";
 import type { BacktestOptions } from "../backtest/stage.ts";
 import type { BarFacts } from "../data/bar-types.ts";
 import { sharedSessions } from "../data/market-calendar.ts";
-import { marketColumn } from "../data/own/market-columns.ts";
 import { Coins, flippedMoves } from "./coin-flips.ts";
 import { movedColumn } from "./day-draw.ts";
 import type { Moves } from "./moves.ts";
 import { fittingTick, pricedBars } from "./priced-bars.ts";
-import { RealSeries } from "./real-series.ts";
+import { longestRowMs, RealSeries } from "./real-series.ts";
 import { RedrawnDays } from "./redrawn-days.ts";
 import { type Strike, struckMoves } from "./strike.ts";
 
@@ -31,7 +29,7 @@ interface Draw {
 export type HistoryRecipe = Draw | ({ readonly kind: "struck" } & Strike);
 
 /** The options of a backtest that make up its history. */
-export type History = Pick<BacktestOptions, "bars" | "others" | "funding" | "openColumn">;
+export type History = Pick<BacktestOptions, "bars" | "others" | "funding" | "moveColumn">;
 
 /** What happens to all that is not a price, in the words of the reports. */
 export const HISTORY_RULES = {
@@ -60,7 +58,7 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
   };
   if (kind === "struck") return historyOf(struckMoves(all, recipe).map(priced), { funding });
 
-  const rowMs = Math.max(...all.map(({ terms: { bars } }) => (bars.role === undefined ? bars.intervalMs : 0)));
+  const rowMs = longestRowMs(all);
   if (kind === "flipped") {
     const coins = new Coins(streamFor("coins"), rowMs);
     const flipped = all.map((each) => priced(flippedMoves(each, fromMs, coins)));
@@ -72,13 +70,13 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
     const { moves, realTimeOf } = days.seriesOf(each);
     return { bars: priced(moves), realTimeOf };
   });
-  const openColumn: OpenColumn = ({ name, market }) => {
-    const found = redrawn.find(({ bars }) => bars.symbol === market.symbol);
-    assert(found?.bars.source !== undefined, "the real run has opened this column");
-    return movedColumn(marketColumn(found.bars.source, name), found.realTimeOf);
+  const moveColumn: History["moveColumn"] = (column, symbol) => {
+    const found = redrawn.find(({ bars }) => bars.symbol === symbol);
+    assert(found !== undefined, "a column belongs to one of the instruments");
+    return movedColumn(column, found.realTimeOf);
   };
   const series = redrawn.map(({ bars }) => bars);
-  return historyOf(series, { funding: funding && days.draw.fundingOf(funding), openColumn });
+  return historyOf(series, { funding: funding && days.draw.fundingOf(funding), moveColumn });
 }
 
 /** The instruments as a backtest with these settings sees them. */

@@ -1,3 +1,4 @@
+import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { firstFrom } from "../../core/first-from.ts";
 import { withAllRows } from "../backtest/bar-cursor.ts";
 import { adjustmentOf, type MarketTerms } from "../backtest/instruments/market-terms.ts";
@@ -75,6 +76,16 @@ export class RealSeries {
     for (const name of COLUMNS) room[name].set(this.rows[name].subarray(0, kept));
     return room;
   }
+}
+
+/** Added to their openings, it puts the daily rows of one date into that date in UTC, wherever in the world they open. */
+export function dateLeadMs(rowMs: number): number {
+  return rowMs >= DAY_MS ? 14 * HOUR_MS : 0;
+}
+
+/** The length of the longest rows that are traded. */
+export function longestRowMs(all: readonly RealSeries[]): number {
+  return Math.max(...all.map(({ terms: { bars } }) => (bars.role === undefined ? bars.intervalMs : 0)));
 }
 
 export function rowsFrom({ openMs, open, high, low, close, volume }: BarChunk, first: number): BarChunk {

@@ -7,11 +7,14 @@ import { codeFiles } from "../backtest/backtest-manifest.ts";
 import { backtestSummary, storeBacktest } from "../backtest/backtest-output.ts";
 import type { BacktestSummary } from "../backtest/backtest-output.ts";
 import { runChecked } from "../backtest/checked-backtest.ts";
+import { withLuck } from "../luck/backtest-luck.ts";
+import { checkRequest, type LuckRequest } from "../luck/luck-request.ts";
 import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
+import { CONFIRM_COST, LUCK_SHAPE, workersFor } from "./workers.ts";
 import { type DatedTrade, RecordDays } from "../../runs/performance/record-days.ts";
 
-export interface BacktestCall extends LabOptions {
+export interface BacktestCall extends LabOptions, LuckRequest {
   /** `false` skips the reruns, as `--no-check` does; `true` adds those of `--check`. */
   readonly check?: boolean;
 }
@@ -43,23 +46,26 @@ export function backtest(options: BacktestCall): Promise<BacktestResult> {
 
 async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   const started = new Date();
-  const { sources, inputs, settings } = await prepare("backtest", options, { check: z.boolean() });
-  const { strategy, runs, check } = options;
+  const { sources, inputs, settings } = await prepare("backtest", options, { check: z.boolean(), ...LUCK_SHAPE });
+  const { strategy, runs, check, luck } = options;
   const file = typeof strategy === "string" ? strategy : undefined;
   const data = sources.data.filter((source) => typeof source === "string");
   const hasArrays =
     data.length < sources.data.length || (sources.extraData ?? []).some((each) => each.data !== undefined);
   if (runs !== undefined && (file === undefined || hasArrays))
     throw new UserError("backtest: runs: a stored run must be repeatable, so its strategy and data must be files");
-  const checked = await runChecked({
+  checkRequest(options, { file, inputs, runs: 1, option: CONFIRM_COST });
+  const real = await runChecked({
     file,
     inputs,
     settings,
     isChecked: check !== false,
     isThorough: check === true,
     isCompared: false,
+    isCostConfirmed: options.confirmCost,
     keepsConsole: true,
   });
+  const checked = luck === undefined ? real : await withLuck(real, luck, workersFor({ file, inputs, settings }));
   const stored =
     runs === undefined || file === undefined
       ? undefined

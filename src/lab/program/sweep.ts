@@ -1,13 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import * as z from "zod";
+import { checkRequest, type LuckRequest } from "../luck/luck-request.ts";
 import { judgeSweep } from "../sweep/judge-sweep.ts";
-import { checkSearch, runSweep } from "../sweep/run-sweep.ts";
+import { checkSearch, runsOfSearch, runSweep } from "../sweep/run-sweep.ts";
 import type { SweepPlan } from "../sweep/run-sweep.ts";
-import { runVariant, sweepInputsOf } from "../sweep/run-variant.ts";
-import type { RunAnswer, RunTask } from "../sweep/run-variant.ts";
 import { parseSpace } from "../sweep/space.ts";
 import type { Value } from "../sweep/space.ts";
 import { storeSweep, sweepSummary } from "../sweep/sweep-output.ts";
@@ -16,11 +14,13 @@ import { tradingOf } from "./backtest.ts";
 import type { Trading } from "./backtest.ts";
 import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
+import { CONFIRM_COST, LUCK_SHAPE, workersFor } from "./workers.ts";
 import { throwDescribed } from "../../core/errors.ts";
 
 export interface SweepCall
   extends
     LabOptions,
+    LuckRequest,
     Partial<
       Pick<
         SweepPlan,
@@ -38,6 +38,7 @@ export type SweepResult = SweepSummary & Trading;
 
 const count = z.int().min(1);
 const SHAPE: Record<Exclude<keyof SweepCall, keyof LabOptions>, z.ZodType> = {
+  ...LUCK_SHAPE,
   vary: z.record(
     z.string(),
     z.union(
@@ -75,7 +76,7 @@ async function runSweepCall(options: SweepCall): Promise<SweepResult> {
     seeds = 1,
     objective = "sharpe",
     cache = true,
-    workers = Infinity,
+    trials = 100,
   } = options;
   const vary = Object.entries({ ...options.vary }).map(([name, values]) =>
     typeof values === "string" ? `${name}=${values}` : { name, values: [...new Set(values)] },
@@ -83,14 +84,8 @@ async function runSweepCall(options: SweepCall): Promise<SweepResult> {
   const space = parseSpace({ vary, where: [where].flat() });
   checkSearch({ ...options, search, seeds }, space, Object.keys(settings.parameters));
   const file = typeof strategy === "string" ? strategy : undefined;
+  checkRequest(options, { file, inputs, runs: runsOfSearch({ space, search, trials, seeds }), option: CONFIRM_COST });
   const runs = options.runs ?? mkdtempSync(join(tmpdir(), "tradeswarm-sweep-"));
-  const runHere = async (task: RunTask): Promise<RunAnswer> => {
-    // Lets the caller's timers run, and so abort it.
-    await setImmediate(undefined, { signal: options.signal });
-    return runVariant(task, { ...settings, ...inputs }, () =>
-      Promise.resolve({ create: inputs.agent, services: inputs.services }),
-    );
-  };
   try {
     const judged = judgeSweep(
       await runSweep({
@@ -101,10 +96,8 @@ async function runSweepCall(options: SweepCall): Promise<SweepResult> {
         objective,
         cache,
         runs,
-        inputs: sweepInputsOf(file, inputs, settings),
-        trials: options.trials ?? 100,
-        workers: file === undefined ? 1 : Math.min(workers, availableParallelism()),
-        remote: file === undefined ? { run: runHere } : undefined,
+        trials,
+        ...workersFor({ ...options, file, inputs, settings }),
       }),
     );
     const summary =

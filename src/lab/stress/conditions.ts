@@ -49,7 +49,7 @@ export function conditionOf(text: string, day: { readonly seed: number; readonly
       outages.push({ at, for: length });
       return `the strategy is cut off for ${length} (its orders stay, its stops wait)`;
     }
-    const percent = percentOf(kind as keyof typeof PERCENT_MAX, size);
+    const percent = percentOf(kind, PERCENT_MAX[kind as keyof typeof PERCENT_MAX], size);
     if (kind === "dry") {
       shocks.push({ kind, at, for: lasting(30), depth: percent / 100 });
       return `the book thins to ${percent}% of its depth for ${lasting(30)}`;
@@ -60,10 +60,11 @@ export function conditionOf(text: string, day: { readonly seed: number; readonly
   return { atNs, shocks, outages, meaning: meanings.join(", and ") || "the market as its file describes it" };
 }
 
-function percentOf(kind: keyof typeof PERCENT_MAX, size = "10%"): number {
+/** Reads the size of a stress. @throws {UserError} */
+export function percentOf(kind: string, percentMax: number, size = "10%"): number {
   const percent = Number(/^(\d*\.?\d+)%$/.exec(size)?.[1]);
-  if (percent > 0 && percent <= PERCENT_MAX[kind]) return percent;
+  if (percent > 0 && percent <= percentMax) return percent;
   throw new UserError(
-    `--stress: expected a percentage above 0 and up to ${PERCENT_MAX[kind]}, such as ${kind}=5%, found ${kind}=${size}`,
+    `--stress: expected a percentage above 0 and up to ${percentMax}, such as ${kind}=5%, found ${kind}=${size}`,
   );
 }

@@ -7,6 +7,8 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { countTrials } from "../../runs/performance/trials.ts";
 import { withOutsideTests } from "../backtest/checks/look-ahead.ts";
 import type { OutsideTest } from "../backtest/checks/outside-tests.ts";
+import { derivedColumnFindings } from "../luck/backtest-luck.ts";
+import { luckFinding } from "../luck/luck.ts";
 import type { Sweep } from "./run-sweep.ts";
 import { parametersText } from "./space.ts";
 
@@ -40,8 +42,9 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
   };
 }
 
-function* searchFindings({ plan, variants, failures, walkForward, start, best }: Sweep): Generator<Finding> {
+function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {
   const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
+  if (luck !== undefined) yield* [luckFinding(luck), ...derivedColumnFindings(best.ownColumns)];
   const cold = variants.filter(({ runs }) => runs[0].lacksHistory);
   if (cold.length > 0) {
     const named = `${cold[0] === variants[0] ? "the best, " : ""}${parametersText(cold[0].parameters)}`;

@@ -1,69 +1,19 @@
-import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
-import type { Performance } from "../../runs/performance/performance.ts";
-import { deviation, mean } from "../../runs/performance/statistics/moments.ts";
+import { mean } from "../../runs/performance/statistics/moments.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
-import type { Trial } from "../../runs/performance/trials.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
+import type { BacktestRecord } from "../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import { DAY_MS } from "../data/bar-time.ts";
-import { spooledBars } from "../data/spooled-bars.ts";
-import { RunCache } from "./run-cache.ts";
-import type { LateStart, RunTask, SweepInputs } from "./run-variant.ts";
-import { SEARCHES } from "./searches.ts";
-import { parametersAt, parametersText, RUNS_MAX } from "./space.ts";
-import type { Point, Space } from "./space.ts";
-import { SweepThread } from "./sweep-thread.ts";
-import { joinFolds, trainingScores } from "./walk-forward.ts";
-import type { Objective, WalkForward, Windows } from "./walk-forward.ts";
+import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
+import { type Achieved, type Luck, type LuckOutcome, testLuck } from "../luck/luck.ts";
+import { inParallel, type Lane, Lanes } from "./lanes.ts";
+import { endOfData, factsOf, openInputs } from "./run-variant.ts";
+import { parametersText, RUNS_MAX, type Space } from "./space.ts";
+import { type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
+import { joinFolds, type WalkForward } from "./walk-forward.ts";
 
-/** One is enough, unless a strategy warms up anew wherever it starts. */
-const ALIGNMENTS_MAX = 2;
-
-/** Where a backtest runs: on a thread or on another machine. */
-type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
-
-export interface SweepPlan {
-  readonly inputs: SweepInputs;
-  readonly space: Space;
-  readonly search: keyof typeof SEARCHES;
-  readonly trials: number;
-  /** Each variant runs on this many seeds, counted from the settings' seed. */
-  readonly seeds: number;
-  readonly objective: Objective;
-  readonly walkForward?: Windows | undefined;
-  readonly workers: number;
-  /** Replaces the threads, and gets `workers` tasks at a time. */
-  readonly remote?: Lane | undefined;
-  /** The runs folder, which holds the cache. */
-  readonly runs: string;
-  /** False runs everything again, and renews the cache. */
-  readonly cache: boolean;
-  readonly signal?: AbortSignal;
-  readonly onProgress?: (done: number, total: number) => void;
-}
-
-export interface SweepRun extends RunTask {
-  readonly performance: Performance;
-  readonly trial: Trial;
-  readonly lacksHistory: boolean;
-  readonly lateStart: LateStart | undefined;
-  readonly isCached: boolean;
-  readonly trainingScores: readonly number[];
-}
-export type FailedRun = RunTask & { readonly failure: string };
-type Outcome = SweepRun | FailedRun;
-
-/** One choice of parameters, with a run for each seed. */
-export interface Variant extends Pick<RunTask, "parameters"> {
-  readonly point: Point;
-  readonly runs: readonly SweepRun[];
-  /** Means over the seeds; null where any seed's figure is undefined. */
-  readonly performance: Performance;
-  readonly score: number | null;
-  /** The score's standard deviation over the seeds. */
-  readonly spread: number | null;
-}
+export type { SweepPlan, Variant } from "./sweep-runner.ts";
 
 export interface Sweep {
   readonly plan: SweepPlan;
@@ -73,49 +23,99 @@ export interface Sweep {
   readonly runs: number;
   readonly cached: number;
   /** Where all variants start and whose warm-up ends there, if that is later than the data begins. */
-  readonly start: (LateStart & Pick<RunTask, "parameters">) | undefined;
+  readonly start: SweepRunner["start"];
   /** The best variant on the first seed. */
-  readonly best: TrackRecord;
+  readonly best: BacktestRecord;
   readonly walkForward: WalkForward | undefined;
+  readonly luck?: Luck;
 }
 
 /** Searches an agent's parameters. The result does not depend on the threads or on what was cached. @throws {UserError} */
 export async function runSweep(plan: SweepPlan): Promise<Sweep> {
-  const { settings, bars, others = [] } = plan.inputs;
-  const series = [bars, ...others].map((source) => spooledBars(source)).filter(({ role }) => role === undefined);
+  const series = factsOf(plan.inputs);
   beginJob(series);
   const spanMs = Math.max(...series.map(({ lastMs }) => lastMs)) - Math.min(...series.map(({ firstMs }) => firstMs));
-  const windows = plan.walkForward;
-  const tooShort = new UserError(
-    `--walk-forward: the runs have no trading day left after the first ${windows?.trainDays}`,
-  );
-  if (windows !== undefined && spanMs < windows.trainDays * DAY_MS) throw tooShort;
-  const runner = new SweepRunner(plan);
-  try {
-    await SEARCHES[plan.search]({ ...plan, seed: settings.seed, evaluate: (points) => runner.evaluate(points) });
-    await runner.align();
-    const { outcomes, start, variants: searched } = runner;
-    const failures = outcomes.filter((outcome) => "failure" in outcome);
-    const runs = outcomes.length;
-    const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
-    if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
-    if (searched.length === 0) {
-      throw new UserError(
-        `every variant failed, first ${parametersText({ ...failures[0].parameters, seed: failures[0].seed })}: ${failures[0].failure}`,
-      );
-    }
-    const variants = searched.toSorted((a, b) => (b.score ?? -Infinity) - (a.score ?? -Infinity) || 0);
-    // In the order of the search: ties must not be broken by a ranking that knows the future.
-    const chosen = chooseByWindow(searched);
-    if (windows !== undefined && chosen.length === 0) throw tooShort;
-    const needed = [...new Set([variants[0], ...chosen])];
-    const records = await runner.recordsOf(needed);
-    const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
-    const walkForward = windows && joinFolds(choices, windows, costRateOf(records[0], settings), series);
-    return { plan, variants, failures, runs, cached, start, best: records[0], walkForward };
-  } finally {
-    await runner.close();
-  }
+  if (spanMs < (plan.walkForward?.trainDays ?? 0) * DAY_MS) throw tooShort(plan);
+  await using lanes = new Lanes(plan);
+  const runner = new SweepRunner(plan, lanes.all);
+  await runner.search();
+  const { outcomes, start, failures, ranked: variants } = runner;
+  const runs = outcomes.length;
+  const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
+  if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
+  if (variants.length === 0) throw new UserError(allFailedText(failures));
+  const { best, walkForward } = await recordsOf(plan, runner, openInputs(plan.inputs));
+  if (plan.walkForward !== undefined && walkForward === undefined) throw tooShort(plan);
+  const sweep = { plan, variants, failures, runs, cached, start, best, walkForward };
+  return plan.luck === undefined ? sweep : { ...sweep, luck: await luckOf(sweep, plan.luck, lanes.all) };
+}
+
+/** How many backtests a search takes on one history, at most. */
+export function runsOfSearch({
+  space,
+  search,
+  trials,
+  seeds,
+}: Pick<SweepPlan, "space" | "search" | "trials" | "seeds">): number {
+  return (search === "grid" ? space.size : Math.min(trials, space.size)) * seeds;
+}
+
+/** Runs the best variant again for its record, and joins those that a walk-forward chooses. */
+async function recordsOf(
+  plan: SweepPlan,
+  runner: SweepRunner,
+  history: History,
+): Promise<Pick<Sweep, "best" | "walkForward">> {
+  // In the order of the search: ties must not be broken by a ranking that knows the future.
+  const chosen = chooseByWindow(runner.variants);
+  const needed = [...new Set([runner.ranked[0], ...chosen])];
+  const records = await runner.recordsOf(needed);
+  const [best] = records;
+  if (plan.walkForward === undefined || chosen.length === 0) return { best, walkForward: undefined };
+  const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
+  const series = [history.bars, ...(history.others ?? [])].filter(({ role }) => role === undefined);
+  return { best, walkForward: joinFolds(choices, plan.walkForward, costRateOf(best, plan.inputs.settings), series) };
+}
+
+/** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
+function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
+  const { plan, start, best } = sweep;
+  const real = openInputs(plan.inputs);
+  const total = histories * sweep.runs;
+  let done = 0;
+  const onProgress = (): void => plan.onProgress?.(Math.min(++done, total), total);
+  const searchOn = async (history: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> => {
+    const runner = new SweepRunner({ ...plan, onProgress }, own, { history, start });
+    await runner.search();
+    if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
+    const walked = plan.walkForward && (await recordsOf(plan, runner, otherHistory(real, history)));
+    return achievedBy(runner.ranked[0], walked?.walkForward);
+  };
+  // A thread that stays with one history makes it, and its indicators, only once.
+  const teams = [...Map.groupBy(lanes, (_, at) => at % histories).values()];
+  return testLuck({
+    subject: "search",
+    real: achievedBy(sweep.variants[0], sweep.walkForward),
+    period: { startMs: best.startMs, endMs: endOfData(plan.inputs) },
+    barMs: best.barMs,
+    histories,
+    seed: plan.inputs.settings.seed,
+    runAll: (recipes) => inParallel(teams, recipes, searchOn),
+  });
+}
+
+/** A walk-forward is judged by what it has traded out of sample. */
+function achievedBy({ score, performance }: Variant, walkForward: WalkForward | undefined): Achieved {
+  if (walkForward === undefined) return { score, totalReturn: performance.totalReturn };
+  return { score: walkForward.sharpe, totalReturn: walkForward.totalReturn };
+}
+
+function tooShort({ walkForward }: SweepPlan): UserError {
+  return new UserError(`--walk-forward: the runs have no trading day left after the first ${walkForward?.trainDays}`);
+}
+
+function allFailedText([{ parameters, seed, failure }]: readonly FailedRun[]): string {
+  return `every variant failed, first ${parametersText({ ...parameters, seed })}: ${failure}`;
 }
 
 /** @param fixed the parameters that are set @throws {UserError} if the options do not fit together */
@@ -138,166 +138,6 @@ export function checkSearch(
   if (walkForward !== undefined && search === "direct") {
     throw new UserError("--walk-forward needs --search grid or random: the optimiser would have seen the test days");
   }
-}
-
-class SweepRunner {
-  start: Sweep["start"];
-  /** In the order of the search. */
-  readonly #outcomes = new Map<Point, readonly Outcome[]>();
-  #done = 0;
-  #total = 0;
-  readonly #plan: SweepPlan;
-  readonly #cache: RunCache | undefined;
-  readonly #lanes: readonly Lane[];
-  readonly #closing = new AbortController();
-
-  constructor(plan: SweepPlan) {
-    const signal = AbortSignal.any([this.#closing.signal, plan.signal ?? this.#closing.signal]);
-    this.#plan = plan;
-    const { agentPath } = plan.inputs;
-    this.#cache = agentPath === undefined ? undefined : new RunCache(plan.runs, { ...plan.inputs, agentPath });
-    this.#lanes = Array.from(
-      { length: plan.workers },
-      () => plan.remote ?? new SweepThread(plan.inputs, signal, plan.workers),
-    );
-  }
-
-  get variants(): Variant[] {
-    return Array.from(this.#outcomes.keys(), (point) => this.#variantAt(point) ?? []).flat();
-  }
-
-  get outcomes(): Outcome[] {
-    return [...this.#outcomes.values()].flat();
-  }
-
-  async evaluate(points: readonly Point[]): Promise<(number | null)[]> {
-    const { space, seeds, search, trials } = this.#plan;
-    this.#total = (search === "direct" ? Math.min(trials, space.size) : points.length) * seeds;
-    if (this.#total > RUNS_MAX) throw new UserError(`the sweep has ${this.#total} runs, expected at most ${RUNS_MAX}`);
-    for (const point of points) this.#outcomes.set(point, []);
-    await this.#runPoints(likelySlowest(points, space));
-    await this.#runPoints(points.filter((point) => this.#isDue(point)));
-    return points.map((point) => this.#variantAt(point)?.score ?? null);
-  }
-
-  /** Repeats the runs that began before the longest warm-up was known, so that all cover the same days. */
-  async align(): Promise<void> {
-    for (let round = 0; round < ALIGNMENTS_MAX; round++)
-      await this.#runPoints([...this.#outcomes.keys()].filter((point) => this.#isDue(point)));
-  }
-
-  #isDue(point: Point): boolean {
-    const outcomes = this.#outcomes.get(point) ?? [];
-    return outcomes.every((outcome) => "trial" in outcome && outcome.fromMs !== this.start?.fromMs);
-  }
-
-  #variantAt(point: Point): Variant | undefined {
-    const runs = (this.#outcomes.get(point) ?? []).filter((outcome) => "trial" in outcome);
-    return runs.length < this.#plan.seeds ? undefined : variantOf(point, runs, this.#plan.objective);
-  }
-
-  /** The start moves only between calls, so that it does not depend on which thread is faster. */
-  async #runPoints(points: readonly Point[]): Promise<void> {
-    const { space, seeds, inputs, onProgress } = this.#plan;
-    const tasks = points.flatMap((point) =>
-      Array.from({ length: seeds }, (_, i) => ({
-        parameters: parametersAt(space, point),
-        seed: inputs.settings.seed + i,
-        ...(this.start && { fromMs: this.start.fromMs }),
-      })),
-    );
-    for (const point of points) this.#done -= this.#outcomes.get(point)?.length ?? 0;
-    const outcomes = await this.#inParallel(tasks, async (task, lane) => {
-      const outcome = await this.#run(task, lane);
-      this.#done++;
-      onProgress?.(this.#done, this.#total);
-      return outcome;
-    });
-    for (const [at, point] of points.entries()) this.#outcomes.set(point, outcomes.slice(at * seeds, (at + 1) * seeds));
-    for (const { lateStart, parameters } of outcomes.filter((outcome) => "trial" in outcome))
-      if (lateStart !== undefined && lateStart.fromMs > (this.start?.fromMs ?? -Infinity))
-        this.start = { ...lateStart, parameters };
-  }
-
-  /** Runs variants again for their trades, which also shows whether their results repeat. Only the first gets a report. */
-  recordsOf(variants: readonly Variant[]): Promise<TrackRecord[]> {
-    return this.#inParallel(variants, async (variant, lane) => {
-      const [{ parameters, seed, fromMs, trial }] = variant.runs;
-      const answer = await lane.run({
-        parameters,
-        seed,
-        fromMs,
-        needsRecord: true,
-        isReported: variant === variants[0],
-      });
-      if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
-      if (answer.trial.id !== trial.id) {
-        throw new UserError(
-          `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, keep nothing on globalThis, and use --no-cache after changing a package or file that the agent reads`,
-        );
-      }
-      assert(answer.record !== undefined, "the record was asked for");
-      return answer.record;
-    });
-  }
-
-  async close(): Promise<void> {
-    this.#closing.abort();
-    await Promise.all(this.#lanes.map(async (lane) => lane.close?.()));
-  }
-
-  async #run(task: RunTask, lane: Lane): Promise<Outcome> {
-    const { cache, walkForward, objective } = this.#plan;
-    const known = cache ? this.#cache?.read(task) : undefined;
-    const answer = known ?? (await lane.run(task));
-    if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
-    if (known === undefined) this.#cache?.write(task, answer);
-    const { performance, trial, equity, cashGrowth, lateStart, lacksHistory = false } = answer;
-    return {
-      ...task,
-      performance,
-      trial,
-      lacksHistory,
-      lateStart,
-      isCached: known !== undefined,
-      trainingScores: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
-    };
-  }
-
-  async #inParallel<Item, Result>(
-    items: readonly Item[],
-    work: (item: Item, lane: Lane) => Promise<Result>,
-  ): Promise<Result[]> {
-    const results = new Array<Result>(items.length);
-    const queue = items.entries();
-    await Promise.all(
-      this.#lanes.map(async (lane) => {
-        for (const [i, item] of queue) results[i] = await work(item, lane);
-      }),
-    );
-    return results;
-  }
-}
-
-/** The points with the largest value of each parameter. Running them first usually finds the longest warm-up, and saves repeats. */
-function likelySlowest(points: readonly Point[], { axes }: Space): Point[] {
-  if (points.length === 0) return [];
-  const largest = axes.map(({ values }, axis) =>
-    points.reduce((best, point) => (values[point[axis]] >= values[best[axis]] ? point : best)),
-  );
-  return [...new Set(largest)];
-}
-
-function variantOf(point: Point, runs: readonly SweepRun[], objective: Objective): Variant {
-  const valuesOf = (name: keyof Performance): number[] => runs.map(({ performance }) => performance[name] ?? NaN);
-  const defined = (value: number): number | null => (Number.isNaN(value) ? null : value);
-  const names = Object.keys(runs[0].performance) as (keyof Performance)[];
-  const performance = {
-    ...runs[0].performance,
-    ...Object.fromEntries(names.map((name) => [name, defined(mean(valuesOf(name)))])),
-  };
-  const spread = defined(deviation(valuesOf(objective)));
-  return { point, parameters: runs[0].parameters, runs, performance, score: performance[objective], spread };
 }
 
 function chooseByWindow(variants: readonly Variant[]): Variant[] {

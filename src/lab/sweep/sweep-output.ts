@@ -16,7 +16,7 @@ type Row = Pick<Variant, "parameters" | "score" | "spread" | "performance">;
 /** What `sweep --json` prints. */
 export interface SweepSummary extends Pick<
   JudgedSweep,
-  "runs" | "cached" | "trials" | "deflatedSharpe" | "overfitting" | "failures"
+  "runs" | "cached" | "trials" | "deflatedSharpe" | "overfitting" | "failures" | "luck"
 > {
   readonly best: Row;
   /** Where all variants start, if a warm-up has moved that. A backtest with this `from` repeats any of them. */
@@ -64,6 +64,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     deflatedSharpe,
     overfitting,
     walkForward: walkForward === undefined ? null : { ...walkForward, record: undefined },
+    ...(sweep.luck && { luck: sweep.luck }),
     findings: sweep.results.findings,
     failures,
     variants,

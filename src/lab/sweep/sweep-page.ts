@@ -5,6 +5,7 @@ import { ReportClock } from "../../runs/report/results/clock.ts";
 import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../runs/report/results/results-assets.ts";
 import { findingsHtml, type Panel, panelHtml } from "../../runs/report/results/results-page.ts";
 import { equityChart } from "../../runs/report/results/time-charts.ts";
+import { luckTables } from "../luck/backtest-luck.ts";
 import { HEAT_MAP_STYLE, heatMap } from "./heat-map.ts";
 import type { JudgedSweep } from "./judge-sweep.ts";
 import { parametersText } from "./space.ts";
@@ -23,6 +24,7 @@ export function sweepPage(sweep: JudgedSweep, command: string): string {
       `<div><span>${name}</span><strong>${value}</strong><span>${escapeHtml(remark)}</span></div>`,
   );
   const panels: Panel[] = [
+    ...luckPanels(sweep),
     ...mapPanels(sweep),
     ...(walkForward === undefined ? [] : walkForwardPanels(walkForward)),
     { title: "Ranking", remark: "all runs are in sweep.csv", isEssential: true, html: tableOf(head, rows) },
@@ -36,6 +38,12 @@ ${panels.map(panelHtml).join("\n")}
 </article>
 <script>${RESULTS_SCRIPT}</script>`;
   return pageOf({ title: `${best.name}: sweep`, style: REPORT_STYLE + RESULTS_STYLE + HEAT_MAP_STYLE, body });
+}
+
+function luckPanels({ luck, plan, walkForward }: JudgedSweep): Panel[] {
+  const scoreName = walkForward === undefined ? `Best ${FIGURES[plan.objective].title}` : "Walk-forward Sharpe";
+  const tables = luck === undefined ? [] : luckTables(luck, scoreName);
+  return tables.map(({ title, remark, head, rows }) => ({ title, remark, html: tableOf(head, rows) }));
 }
 
 function mapPanels(sweep: JudgedSweep): Panel[] {

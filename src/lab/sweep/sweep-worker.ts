@@ -3,8 +3,7 @@ import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
-import { spooledBars } from "../data/spooled-bars.ts";
-import { runVariant } from "./run-variant.ts";
+import { openInputs, runVariant } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 
 /** The memory in which the parent follows a run. */
@@ -17,14 +16,14 @@ export interface Watched {
 export type WorkerMessage = Watched | RunAnswer;
 
 parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies Watched);
-const { agentPath = "", settings, ...sources } = workerData as SweepInputs;
-const [bars, ...others] = [sources.bars, ...(sources.others ?? [])].map((source) => spooledBars(source));
+const inputs = workerData as SweepInputs;
+const { agentPath = "" } = inputs;
+const shared = openInputs(inputs);
 // What an agent logs would be repeated for every run.
 for (const stream of [process.stdout, process.stderr]) stream.write = (): boolean => true;
 parentPort?.on(
   "message",
-  (task: RunTask) =>
-    void runVariant(task, { ...settings, ...sources, bars, others }, () => loadFreshModule(agentPath)).then(post),
+  (task: RunTask) => void runVariant(task, shared, () => loadFreshModule(agentPath)).then(post),
 );
 
 function post(answer: RunAnswer): void {

@@ -7,7 +7,7 @@ import type { RecordedAnswer } from "../answers.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { OrderTape } from "../order-tape.ts";
-import { backtest } from "../run-backtest.ts";
+import { backtest, type BacktestOptions } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { CappedModel } from "./capped-model.ts";
 import { withTrader } from "./cast-trader.ts";
@@ -25,6 +25,8 @@ export interface TraderRun extends CheckedBacktest {
 interface TraderJob {
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
+  /** Replaces some of those, as another history does. */
+  readonly variant?: Omit<BacktestOptions, "agent">;
   readonly model: Pick<CappedModel, "answer">;
   /** Called before each request. */
   readonly onProgress?: (share: number, timeMs: number) => void;
@@ -33,7 +35,7 @@ interface TraderJob {
 /** Runs an AI trader over candles. Writes nothing. @throws {UserError} if the model stops the run, or is never asked */
 export async function runTrader(
   trader: CandleTrader,
-  { inputs, settings, model, onProgress }: TraderJob,
+  { inputs, settings, variant, model, onProgress }: TraderJob,
 ): Promise<TraderRun> {
   const [tape, log] = [new OrderTape(), new DecisionLog()];
   const steps: Buffer[] = [];
@@ -54,6 +56,8 @@ export async function runTrader(
   const run = backtest({
     ...settings,
     ...withTrader(inputs, trader),
+    ...variant,
+    name: trader.name,
     onCommand: tape.onCommand,
     onDecision: (event) => log.add(event),
   });

@@ -21,18 +21,24 @@ export function reportedRecord(
   more: Required<Pick<BacktestRecord, "assumptions" | "tables">>,
 ): BacktestRecord {
   const { record, totals } = run;
-  const { stamps, findings } = modelCaveats([totals]);
+  const { stamps } = modelCaveats([totals]);
   return {
     ...record,
     stamps,
     findings: [
-      ...findings,
+      ...modelFindings(run),
       ...findingsOf(run, baselines),
       ...uncheckedColumns(record.ownColumns),
       ...(record.findings ?? []),
     ],
     assumptions: [...(more.assumptions ?? []), ...(record.assumptions ?? [])],
-    tables: [baselinesTable(record, baselines), regimesTable(regimes), modelTable(run), ...(more.tables ?? [])],
+    tables: [
+      baselinesTable(record, baselines),
+      regimesTable(regimes),
+      modelTable(run),
+      ...(record.tables ?? []),
+      ...(more.tables ?? []),
+    ],
   };
 }
 
@@ -65,14 +71,24 @@ export function pairingTable(
   };
 }
 
-function* findingsOf(run: TraderRun, { random, randomBeaten }: Baselines): Iterable<Finding> {
-  const [{ decisions, lastFailure, history, model }, failed] = [run.totals, failedDecisions(run)];
+/** What any report on a run must say about its model. */
+export function modelFindings(run: TraderRun): Finding[] {
+  return [...modelCaveats([run.totals]).findings, ...failureFindings(run)];
+}
+
+function* failureFindings(run: TraderRun): Iterable<Finding> {
+  const { decisions, lastFailure } = run.totals;
+  const failed = failedDecisions(run);
   if (failed > 0)
     yield {
       check: "model",
       severity: 2 * failed > decisions ? "critical" : "warning",
       sentence: `${numberText(failed, 0)} of ${plural(decisions, "decision")} failed, the last with: ${lastFailure}.`,
     };
+}
+
+function* findingsOf(run: TraderRun, { random, randomBeaten }: Baselines): Iterable<Finding> {
+  const { history, model } = run.totals;
   if (costUsd(run) === null)
     yield {
       check: "model cost",

@@ -1,0 +1,139 @@
+import { writeFileSync } from "node:fs";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { withConsole } from "../../lab/backtest/agent-console.ts";
+import { loadInputs } from "../../lab/backtest/backtest-inputs.ts";
+import { codeFiles } from "../../lab/backtest/backtest-manifest.ts";
+import { checkCostConfirmed } from "../../lab/backtest/paid-calls.ts";
+import { checkCandles, HISTORY_RULES } from "../../lab/histories/other-history.ts";
+import { type CandleStress, runsAtMost, runStress, type StressPlan } from "../../lab/stress/candles/run-stress.ts";
+import { DEFAULT_SHOCKS, shockOf } from "../../lab/stress/candles/shocks.ts";
+import { candleStressPage } from "../../lab/stress/candles/stress-page.ts";
+import { doubtOf, stressFindings, stressTables, worstLossLines } from "../../lab/stress/candles/stress-text.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { ReportClock } from "../../runs/report/results/clock.ts";
+import { wrap } from "../../runs/report/results/results-text.ts";
+import { RunDirectory } from "../../runs/run-directory.ts";
+import { withStoreUrls } from "../../store/s3/store-paths.ts";
+import { ProgressBar } from "../shell/progress.ts";
+import { commandLine } from "../shell/shell-word.ts";
+import { createTerminal, styled, table } from "../shell/terminal.ts";
+import { periodWarnings, warningsOf } from "./backtest-command.ts";
+import { isScenarioFile, requestOfFlags } from "./backtest-options.ts";
+import { DataNotices } from "./data-notices.ts";
+import { CONFIRM_COST } from "./luck-options.ts";
+import { marketModelOf } from "./market-options.ts";
+import type { TraderCommandOptions } from "./trader-command.ts";
+import { withWorkers } from "./with-workers.ts";
+
+const COLUMNS = 80;
+const DRAWN_COLUMNS = 60;
+const LEVELS = "▁▂▃▄▅▆▇█";
+
+export interface CandleStressOptions extends TraderCommandOptions {
+  readonly histories: number;
+  readonly stress?: readonly string[] | undefined;
+}
+
+type Extent = Pick<StressPlan, "histories" | "shocks">;
+
+/** `tradeswarm stress <strategy> --data` @returns the exit code */
+export async function candleStressCommand(
+  file: string,
+  options: CandleStressOptions,
+  args: readonly string[],
+): Promise<number> {
+  const terminal = createTerminal(options);
+  const notices = new DataNotices(terminal, {});
+  const shocks = Array.from(new Set(options.stress ?? DEFAULT_SHOCKS), (text) => shockOf(text));
+  const extent = { histories: options.histories, shocks };
+  const stress = await (isScenarioFile(file) ? stressTrader : stressStrategy)(file, options, extent, notices);
+
+  const command = commandLine(args);
+  const { record, ...figures } = stress;
+  const findings = stressFindings(stress);
+  const directory = RunDirectory.create(options.runs, `${record.name}-stress`, new Date());
+  const summary = {
+    format: 1,
+    command,
+    strategy: record.name,
+    currency: record.currency,
+    from: new Date(record.startMs).toISOString(),
+    to: new Date(record.endMs).toISOString(),
+    ...figures,
+    findings,
+    method: HISTORY_RULES.redrawn,
+    run: withStoreUrls(directory.path),
+  };
+  directory.writeJson("stress.json", summary);
+  writeFileSync(directory.report, candleStressPage(stress, command));
+  if (options.json === true) terminal.outJson(summary);
+  else
+    terminal.out(`${stressText(stress, notices.withoutRepeats({ findings }).findings)}\nReport: ${directory.report}`);
+  if (stress.failures.length > 0) return ExitCode.failed;
+  return doubtOf(stress) === undefined ? ExitCode.ok : ExitCode.inconclusive;
+}
+
+async function stressStrategy(
+  file: string,
+  options: CandleStressOptions,
+  extent: Extent,
+  notices: DataNotices,
+): Promise<CandleStress> {
+  if ((options.trader ?? options.maxCost ?? options.maxTokens) !== undefined)
+    throw new UserError(`--trader, --max-cost and --max-tokens need a scenario with an AI trader, found ${file}`);
+  const { sources, settings: given } = await requestOfFlags(file, options);
+  const bar = new ProgressBar(createTerminal(options));
+  const inputs = await withConsole("stderr", () =>
+    loadInputs(sources, (share) => bar.update(share, "reading")),
+  ).finally(() => bar.clear());
+  checkCandles([inputs.bars, ...inputs.others], "stress --data");
+  const isConfirmed = options.confirmCost === true;
+  checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
+  const settings = { ...given, marketModel: marketModelOf(options, inputs) };
+  notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, codeFiles(file), settings)]);
+  return withWorkers({ sources, inputs, settings, bar }, options, (workers) => runStress({ ...workers, ...extent }));
+}
+
+async function stressTrader(
+  file: string,
+  options: CandleStressOptions,
+  extent: Extent,
+  notices: DataNotices,
+): Promise<CandleStress> {
+  const { openTraders } = await import("./trader-command.ts");
+  const { plan, traders } = await openTraders(file, options);
+  const { inputs, sources } = plan;
+  checkCandles([inputs.bars, ...inputs.others], "stress --data");
+  traders.checkCostConfirmed(runsAtMost(extent), options);
+  notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...inputs.warnings]);
+  return traders.lend((workers) => runStress({ ...workers, ...extent }));
+}
+
+function stressText(stress: CandleStress, findings: readonly Finding[]): string {
+  const { record, worst } = stress;
+  const indented = (text: string): string[] => wrap(text, COLUMNS - 2).map((line) => `  ${line}`);
+  const [headline, ...details] = worstLossLines(stress);
+  const subject = `${record.name} on ${record.market ?? record.instrument}, ${new ReportClock(record).period}`;
+  const drawings = worst === null ? [] : [`equity  ${drawn(worst.path.equity)}`, `market  ${drawn(worst.path.price)}`];
+  const paragraphs = [
+    [styled("bold", headline), ...[...details, ...drawings].flatMap((line) => indented(line))],
+    ...stressTables(stress).map(({ title, remark, head, rows }) => [
+      styled("bold", title),
+      ...indented(remark),
+      table([head, ...rows], { indent: "  " }),
+    ]),
+    [...wrap(subject, COLUMNS), ...findings.flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`))],
+  ];
+  return paragraphs.map((lines) => lines.join("\n")).join("\n\n");
+}
+
+/** One line of blocks. Each shows the lowest of the values that it stands for. */
+function drawn(values: readonly number[]): string {
+  const step = Math.ceil(values.length / DRAWN_COLUMNS);
+  const lows = Array.from({ length: Math.ceil(values.length / step) }, (_, at) =>
+    Math.min(...values.slice(at * step, (at + 1) * step)),
+  );
+  const lowest = Math.min(...lows);
+  const range = Math.max(...lows) - lowest;
+  return lows.map((low) => LEVELS[Math.round(((LEVELS.length - 1) * (low - lowest)) / range) || 0]).join("");
+}

@@ -1,0 +1,21 @@
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { HISTORIES_MAX } from "../../lab/histories/history-limit.ts";
+import { aboveZero } from "../shell/option-values.ts";
+
+export const CONFIRM_COST = "--confirm-cost";
+
+/** @param subject what is run again */
+export function addLuckFlags(command: Command, subject: string): Command {
+  const text = `run ${subject} on this many histories without an edge, and count those where it does as well`;
+  return command.option("--luck <count>", text, historyCount).addOption(confirmCostOption());
+}
+
+export function confirmCostOption(): Option {
+  return new Option(CONFIRM_COST, "allow many runs of a strategy that calls a paid model or another service");
+}
+
+export function historyCount(text: string): number {
+  const count = aboveZero(text);
+  if (count <= HISTORIES_MAX) return count;
+  throw new InvalidArgumentError(`Expected at most ${HISTORIES_MAX}.`);
+}

@@ -1,0 +1,57 @@
+import { availableParallelism } from "node:os";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import type { BacktestInputs, BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
+import type { BacktestSettings } from "../../lab/backtest/settings.ts";
+import type { Workers } from "../../lab/sweep/lanes.ts";
+import { sweepInputsOf } from "../../lab/sweep/run-variant.ts";
+import { onInterrupt } from "../shell/interrupt.ts";
+import type { ProgressBar } from "../shell/progress.ts";
+import { openFleet } from "./open-fleet.ts";
+
+export interface WorkerFlags {
+  readonly workers?: number | undefined;
+  readonly queueUrl?: string | undefined;
+  readonly cache?: boolean | undefined;
+  readonly quiet?: boolean | undefined;
+}
+
+interface Job {
+  readonly sources: BacktestSources;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+  readonly bar: ProgressBar;
+}
+
+/** Lends the threads of this machine, or the workers of `--queue`. @throws {UserError} also at Ctrl-C */
+export async function withWorkers<Result>(
+  { sources, inputs, settings, bar }: Job,
+  flags: WorkerFlags,
+  work: (workers: Workers) => Promise<Result>,
+): Promise<Result> {
+  const { queueUrl } = flags;
+  if (flags.workers !== undefined && queueUrl !== undefined)
+    throw new UserError("with --queue, give --workers to tradeswarm worker");
+  const { signal, release } = onInterrupt();
+  try {
+    await using fleet =
+      queueUrl === undefined
+        ? undefined
+        : await openFleet(
+            queueUrl,
+            (await import("../../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),
+            { ...flags, bar, signal },
+          );
+    return await work({
+      inputs: sweepInputsOf(sources.agent, inputs, settings),
+      remote: fleet && { run: (task) => fleet.run({ kind: "sweep", ...task }) },
+      workers: fleet?.lanes ?? Math.min(flags.workers ?? Infinity, availableParallelism()),
+      signal,
+      onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
+    });
+  } catch (error) {
+    throw signal.aborted ? new UserError("interrupted", { exitCode: ExitCode.interrupted }) : error;
+  } finally {
+    bar.clear();
+    release();
+  }
+}

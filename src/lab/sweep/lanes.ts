@@ -1,0 +1,58 @@
+import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
+import { SweepThread } from "./sweep-thread.ts";
+
+/** Where a backtest runs: on a thread or on another machine. */
+export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
+
+/** Who runs a command's many backtests. */
+export interface Workers {
+  readonly inputs: SweepInputs;
+  readonly workers: number;
+  /** Replaces the threads, and gets `workers` tasks at a time. */
+  readonly remote?: Lane | undefined;
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (done: number, total: number) => void;
+}
+
+export class Lanes implements AsyncDisposable {
+  readonly all: readonly Lane[];
+  readonly #onProgress: Workers["onProgress"];
+  readonly #closing = new AbortController();
+
+  constructor({ inputs, workers, remote, signal, onProgress }: Workers) {
+    const ended = AbortSignal.any([this.#closing.signal, signal ?? this.#closing.signal]);
+    this.all = Array.from({ length: workers }, () => remote ?? new SweepThread(inputs, ended, workers));
+    this.#onProgress = onProgress;
+  }
+
+  /** @param keep takes what is needed of each answer, so that the rest can be freed */
+  runAll<Kept>(tasks: readonly RunTask[], keep: (answer: RunAnswer) => Kept): Promise<Kept[]> {
+    let done = 0;
+    return inParallel(this.all, tasks, async (task, lane) => {
+      const answer = await lane.run(task);
+      this.#onProgress?.(++done, tasks.length);
+      return keep(answer);
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#closing.abort();
+    await Promise.all(this.all.map(async (lane) => lane.close?.()));
+  }
+}
+
+/** Each lane takes the next item once it is free. The results have the items' order. */
+export async function inParallel<Place, Item, Result>(
+  lanes: readonly Place[],
+  items: readonly Item[],
+  work: (item: Item, lane: Place) => Promise<Result>,
+): Promise<Result[]> {
+  const results = new Array<Result>(items.length);
+  const queue = items.entries();
+  await Promise.all(
+    lanes.map(async (lane) => {
+      for (const [i, item] of queue) results[i] = await work(item, lane);
+    }),
+  );
+  return results;
+}
