@@ -1,13 +1,22 @@
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
-import type { Lots, Nanos } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import type { SideName } from "../../model/side.ts";
 import type { Quote, RunningAgent } from "../port.ts";
 import { midOf } from "../strategies/parts/taker.ts";
 import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
 import type { Action } from "./action-space.ts";
 import type { OrderSlot } from "./order-slot.ts";
 import { durationText, nanosOf, stepCount } from "./task-settings.ts";
-import { type Decide, isRefusal, observed, type Task, type TaskHandlers, type TaskSetup } from "./task.ts";
+import {
+  type Decide,
+  isRefusal,
+  type Leftover,
+  observed,
+  type Task,
+  type TaskHandlers,
+  type TaskSetup,
+} from "./task.ts";
 
 /** How long a decision takes, before its orders leave for the venue. */
 export const DECISION_NS = 1_000_000;
@@ -33,17 +42,31 @@ export interface BookState {
   /** The last one that had both sides. */
   quote: Pick<Quote, "bidTicks" | "askTicks" | "bidLots" | "askLots">;
   firstMidTicks: number;
+  /** Lots of the episode's resting orders that were filled. */
+  madeLots: Lots;
 }
 
-/** What sets one such task apart. Amounts are in ticks times lots. */
+/** A task's own part of a view. Amounts are in ticks times lots. */
+interface Assessment extends Pick<Leftover, "pendingPenalty"> {
+  readonly own: readonly number[];
+  readonly benchmark: number;
+  readonly penalty: number;
+  readonly filledShare: number;
+  readonly isDone: boolean;
+}
+
+/** What sets one such task apart. */
 interface BookRules {
   readonly slots: readonly OrderSlot[];
   /** The score counts ticks for each of this many lots. */
   readonly unitLots: Lots;
+  /** The position that the task must end with. */
+  readonly finalLots: Lots;
+  readonly sliceLots: Lots;
   /** Whether another episode follows the deadline. */
   readonly repeats: boolean;
   /** Called once a step. */
-  assess(heldLots: Lots, state: BookState): { own: number[]; benchmark: number; penalty: number; isDone: boolean };
+  assess(heldLots: Lots, state: BookState): Assessment;
   act(agent: RunningAgent, action: Action, state: BookState): void;
 }
 
@@ -59,16 +82,46 @@ export function bookHandlers(setup: TaskSetup, settings: BookSettings, decide: D
     throw new UserError(`seesValue: ${market.symbol} has no fundamental value here; only a simulation can have one`);
   const stepNs = nanosOf(settings.step);
   const tickLotValue = priceOf(market, 1) * qtyOf(market, 1) * (market.instrument.multiplier ?? 1);
-  const state: BookState = { step: -1, quote: { bidTicks: 0, askTicks: 0, bidLots: 0, askLots: 0 }, firstMidTicks: 0 };
+  const state: BookState = {
+    step: -1,
+    quote: { bidTicks: 0, askTicks: 0, bidLots: 0, askLots: 0 },
+    firstMidTicks: 0,
+    madeLots: 0,
+  };
   const denied: string[] = [];
-  let [dueNs, cash, fees] = [0, 0, 0];
+  const lastFillTicks: Partial<Record<SideName, Ticks>> = {};
+  let dueNs = 0;
+  let cash = 0;
+  let fees = 0;
+
+  const leftoverOf = (position: Lots, pendingPenalty: number): Leftover => {
+    const side = position < rules.finalLots ? "buy" : "sell";
+    return {
+      market,
+      side,
+      lots: Math.abs(rules.finalLots - position),
+      sliceLots: rules.sliceLots,
+      midTicks: midOf(state.quote),
+      touchTicks: side === "buy" ? state.quote.askTicks : state.quote.bidTicks,
+      lastFillTicks: lastFillTicks[side],
+      pendingPenalty,
+      unitLots: rules.unitLots,
+      tickLotValue,
+    };
+  };
 
   /** @returns whether the episode has ended */
   const look = (agent: RunningAgent): boolean => {
     const { bidTicks, askTicks, bidLots, askLots } = state.quote;
-    const [midTicks, position] = [midOf(state.quote), agent.position(market)];
-    if (++state.step === 0) [state.firstMidTicks, cash, fees] = [midTicks, -position * midTicks, 0];
-    const { own, benchmark, penalty, isDone } = rules.assess(position, state);
+    const midTicks = midOf(state.quote);
+    const position = agent.position(market);
+    if (++state.step === 0) {
+      state.firstMidTicks = midTicks;
+      state.madeLots = 0;
+      cash = -position * midTicks;
+      fees = 0;
+    }
+    const { own, benchmark, penalty, pendingPenalty, filledShare, isDone } = rules.assess(position, state);
     const scaleTicks = (state.firstMidTicks * settings.scaleBps) / 1e4;
     const signalTicks = fundamental ? fundamental.valueAt(agent.nowNs) - midTicks : midTicks - state.firstMidTicks;
     const imbalance = (bidLots - askLots) / (bidLots + askLots);
@@ -85,8 +138,10 @@ export function bookHandlers(setup: TaskSetup, settings: BookSettings, decide: D
         benchmark: benchmark * tickLotValue,
         penalty: penalty * tickLotValue,
         position,
+        filledShare,
         denied: denied.splice(0),
       },
+      leftover: leftoverOf(position, pendingPenalty),
     });
     return isTerminal;
   };
@@ -116,6 +171,8 @@ export function bookHandlers(setup: TaskSetup, settings: BookSettings, decide: D
     onFill(agent, fill) {
       cash += (fill.side === "buy" ? -1 : 1) * fill.priceTicks * fill.qtyLots;
       fees += fill.fee ?? 0;
+      lastFillTicks[fill.side] = fill.priceTicks;
+      if (fill.liquidity !== "taker") state.madeLots += fill.qtyLots;
       for (const slot of rules.slots) slot.onReport(agent, fill);
     },
     onOrder(agent, event) {

@@ -27,6 +27,7 @@ export function executionTask(settings: z.output<typeof executionSettings>): Boo
     observations: bookObservations(settings, ["done", "lag"]),
     actions: { kind: "discrete", names: ["wait", "take", "join"] },
     rewardUnit: "ticks a lot",
+    fills: "order",
     baselines: {
       TWAP: ([_time, _done, lag]) => (lag >= 0 ? TAKE : WAIT),
       "always join": () => JOIN,
@@ -39,13 +40,18 @@ export function executionTask(settings: z.output<typeof executionSettings>): Boo
       return bookHandlers(setup, settings, decide, {
         slots: [slot],
         unitLots: lots,
+        finalLots: untilLots,
+        sliceLots,
         repeats: false,
         assess(heldLots, { step, quote, firstMidTicks }) {
           const done = heldLots / untilLots;
+          const surcharge = (Math.abs(untilLots - heldLots) * midOf(quote) * unfilledBps) / 1e4;
           return {
             own: [done, LAG_SCALE * (step / steps - done)],
             benchmark: untilLots * (midOf(quote) - firstMidTicks),
-            penalty: step < steps ? 0 : (Math.abs(untilLots - heldLots) * midOf(quote) * unfilledBps) / 1e4,
+            penalty: step < steps ? 0 : surcharge,
+            pendingPenalty: step < steps ? surcharge : 0,
+            filledShare: Math.max(0, Math.min(1, done)),
             isDone: done >= 1,
           };
         },

@@ -16,11 +16,13 @@ export const marketMakingSettings = bookSettings.extend({
 /** Quotes both sides: an action of -1 is next to the mid, and 1 is `depthBps` away. The last step closes the position. */
 export function marketMakingTask(settings: z.output<typeof marketMakingSettings>): BookTask {
   const { lots, steps, depthBps, inventoryPenalty, positionLotsMax = 10 * lots } = settings;
+  const quotedLotsMax = 2 * lots * (steps - 1);
   return {
     settings,
     observations: bookObservations(settings, ["inventory"]),
     actions: { kind: "box", names: ["bid", "ask"], low: -1, high: 1 },
     rewardUnit: "ticks on one quote's size",
+    fills: "quotes",
     baselines: { "fixed quotes": () => [0, 0], "tight quotes": () => [-1, -1], "wide quotes": () => [1, 1] },
     durationNs: steps * nanosOf(settings.step),
     positionLotsMax,
@@ -30,10 +32,19 @@ export function marketMakingTask(settings: z.output<typeof marketMakingSettings>
       return bookHandlers(setup, settings, decide, {
         slots: [bid, ask],
         unitLots: lots,
+        finalLots: 0,
+        sliceLots: lots,
         repeats: true,
-        assess(heldLots, { step }) {
+        assess(heldLots, { step, madeLots }) {
           penalty = step === 0 ? 0 : penalty + (inventoryPenalty * heldLots * heldLots) / lots;
-          return { own: [heldLots / positionLotsMax], benchmark: 0, penalty, isDone: false };
+          return {
+            own: [heldLots / positionLotsMax],
+            benchmark: 0,
+            penalty,
+            pendingPenalty: 0,
+            filledShare: madeLots / quotedLotsMax,
+            isDone: false,
+          };
         },
         act(agent, action, { step, quote }) {
           if (step === steps - 1) {

@@ -8,6 +8,8 @@ import { isRefusal, observed, type Task } from "./task.ts";
 const MEMORY_BARS_MIN = 20;
 /** `agent.history` keeps 500 bars. */
 const LOOKBACK_MAX = 499;
+/** With more than this share in cash, the baseline that holds has not finished buying. */
+const IDLE_SHARE_MAX = 0.05;
 
 const seriesScale = z.strictObject({ mean: z.number(), deviation: z.number().positive() });
 export type SeriesScale = z.output<typeof seriesScale>;
@@ -52,7 +54,7 @@ export function portfolioTask(settings: z.output<typeof portfolioSettings>): Por
     actions: { kind: "box", names: symbols, low: settings.shorts ? -1 : 0, high: 1 },
     rewardUnit: "% of the starting equity",
     baselines: {
-      holding: (weights) => equal.map((share, at) => Math.min(1, weights[at]) || share),
+      holding: (observation) => heldWeights(observation.slice(0, symbols.length)),
       ...(symbols.length > 1 && { "equal weights": () => equal }),
       cash: () => equal.map(() => 0),
     },
@@ -108,6 +110,14 @@ export function portfolioTask(settings: z.output<typeof portfolioSettings>): Por
       };
     },
   };
+}
+
+/** Buys equal parts and keeps them. Where a limit has cut its first orders, it goes on buying. */
+function heldWeights(weights: readonly number[]): number[] {
+  const idleShare = weights.reduce((left, weight) => left - weight, 1);
+  const isCutShort = idleShare > IDLE_SHARE_MAX && !weights.includes(0);
+  const topUp = isCutShort ? idleShare / weights.length : 0;
+  return weights.map((weight) => Math.min(1, weight + topUp) || 1 / weights.length);
 }
 
 /** Each return in units of its typical size; 0 while a market is younger than the lookback. */

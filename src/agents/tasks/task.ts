@@ -1,3 +1,6 @@
+import type { Lots, Ticks } from "../../core/units.ts";
+import type { SideName } from "../../model/side.ts";
+import type { Market } from "../market.ts";
 import type { OwnHandlers, OwnSetup } from "../define-agent.ts";
 import type { OrderEvent, RunningAgent } from "../port.ts";
 import type { BarSettings } from "../strategy/bar-settings.ts";
@@ -15,6 +18,8 @@ export interface Task {
   readonly rewardUnit: string;
   /** The simple rules that a learner should beat, the usual one first. */
   readonly baselines: Readonly<Record<string, Policy>>;
+  /** What `info.filledShare` is a share of. An order must be filled whole; quotes need not be. */
+  readonly fills?: "order" | "quotes";
   readonly bars?: BarSettings;
   create(setup: TaskSetup, decide: Decide): TaskHandlers;
 }
@@ -38,6 +43,27 @@ export interface View {
   readonly score: number;
   readonly isTerminal: boolean;
   readonly info: TaskInfo;
+  readonly leftover?: Leftover;
+}
+
+/** What a task in a book has yet to trade. The score values it at the mid, and the environment charges for it at the end. */
+export interface Leftover {
+  readonly market: Market;
+  readonly side: SideName;
+  readonly lots: Lots;
+  /** The size of the task's usual orders. */
+  readonly sliceLots: Lots;
+  readonly midTicks: number;
+  /** The best price for a taker on that side. */
+  readonly touchTicks: Ticks;
+  /** Of the learner's own last fill on that side. */
+  readonly lastFillTicks: Ticks | undefined;
+  /** What the task would add to its penalty if the deadline were now, in ticks times lots. */
+  readonly pendingPenalty: number;
+  /** The score counts ticks for each of this many lots. */
+  readonly unitLots: Lots;
+  /** One tick on one lot, as money. */
+  readonly tickLotValue: number;
 }
 
 /** Money counts from the episode's start. */
@@ -50,6 +76,8 @@ export interface TaskInfo {
   readonly penalty: number;
   /** In lots, for a task with one market. */
   readonly position?: number;
+  /** From 0 to 1: of the order in execution, and of all the lots that an episode can quote in market making. */
+  readonly filledShare?: number;
   /** On candles: the close that was observed, in Unix milliseconds. */
   readonly timeMs?: number;
   /** Why orders were denied or rejected since the last view. */

@@ -11,6 +11,7 @@ import { EnvironmentServer } from "../../lab/environments/environment-server.ts"
 import type { Environment } from "../../lab/environments/environment.ts";
 import { evaluatePolicy, playEpisode } from "../../lab/environments/evaluate-policy.ts";
 import { openEnvironment } from "../../lab/environments/open-environment.ts";
+import { FIRST_REWARDS } from "../../lab/environments/rewards/reward-version.ts";
 import { type PolicyTraining, trainPolicy } from "../../lab/environments/train-policy.ts";
 import { TRAINING_SEEDS } from "../../learning/cross-entropy.ts";
 import { type LoadedModel, readModel } from "../../learning/model-file.ts";
@@ -63,7 +64,7 @@ export async function evaluateCommand(file: string, options: EvaluateOptions): P
     throw new UserError(`--extra-data: ${file} was trained without such data, and cannot observe it`);
   // A scenario can run code, so only the command line may name one.
   const { scenario: _, ...settings } = { ...environment, ...task };
-  await report(file, await open(settings, options), options);
+  await report(file, await open({ rewards: FIRST_REWARDS, ...settings }, options), options);
 }
 
 /** `tradeswarm policy agent <policy>` */

@@ -24,16 +24,24 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import { learnerFileOf, writeLearner } from "./agent-files.ts";
 import type { Course, Learner, Turn } from "./environment.ts";
+import { withLeftoverCharged } from "./rewards/book-leftover.ts";
+import { deskOf, withBookedProfit } from "./rewards/booked-profit.ts";
+import type { RewardVersion } from "./rewards/reward-version.ts";
 
 interface Plan {
   readonly scenario: Scenario;
   readonly file: string;
   readonly loaded: LoadedFiles;
   readonly learners: readonly Learner[];
+  readonly rewards: RewardVersion;
+  /** The time between decisions. */
+  readonly stepNs: Nanos;
 }
 
 interface Seat {
   view?: View;
+  /** The view with its leftover charged, if no other is due to follow. */
+  lastView?: View | undefined;
   question?: Question | undefined;
   isOut: boolean;
 }
@@ -52,7 +60,7 @@ export class BookCourse implements Course {
     const { scenario, loaded, learners } = plan;
     this.#plan = plan;
     this.#seats = learners.map(() => ({ isOut: false }));
-    const factories = this.#factories((at, view) => void (this.#seats[at].view = view));
+    const factories = this.#factories((at, view) => this.#onView(at, view));
     this.#world = new World(scenario, { journal: discardingJournal, factories, recording: loaded.recording });
     const { questions } = this.#world.kernel;
     const seats = new Map(learners.map(({ name }, at) => [agentNameOf(name, 1), this.#seats[at]]));
@@ -74,10 +82,11 @@ export class BookCourse implements Course {
     }
     for (this.#run(); this.#foreign.length > 0; this.#run()) await this.#askServices();
     const isCut = this.#world.kernel.questions.heldNs > this.#world.endNs;
-    return this.#seats.map(({ view, question, isOut }, at) => {
+    return this.#seats.map(({ view, lastView, question, isOut }, at) => {
       if (isOut) return null;
       if (view === undefined || (isCut ? actions.length === 0 : question === undefined)) throw this.#silence(at);
-      return { ...view, isCut: isCut && !view.isTerminal };
+      if (!isCut && !view.isTerminal) return { ...view, isCut };
+      return { ...(lastView ?? this.#charged(at, view)), isCut: !view.isTerminal };
     });
   }
 
@@ -111,6 +120,23 @@ export class BookCourse implements Course {
         `${directory.path} differs from the episode: an agent of ${file} uses the clock, Math.random or variables outside its function`,
       );
     return directory.path;
+  }
+
+  /** A last view is charged at once, because the book moves on until the scenario ends. */
+  #onView(learner: number, own: View): void {
+    const { rewards, learners, stepNs } = this.#plan;
+    const { name } = learners[learner];
+    const view = rewards === 1 ? own : withBookedProfit(own, deskOf(this.#world, name), name);
+    const { kernel, endNs } = this.#world;
+    const seat = this.#seats[learner];
+    const isLast = view.isTerminal || kernel.nowNs + stepNs > endNs;
+    seat.view = view;
+    seat.lastView = isLast ? this.#charged(learner, view) : undefined;
+  }
+
+  #charged(learner: number, view: View): View {
+    const { rewards, learners } = this.#plan;
+    return rewards === 1 ? view : withLeftoverCharged(view, this.#world, deskOf(this.#world, learners[learner].name));
   }
 
   #factories(onView?: (learner: number, view: View) => void): Map<string, AgentFactory> {

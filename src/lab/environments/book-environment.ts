@@ -19,6 +19,7 @@ import { type BookLearner, scenarioOfRecording, scenarioPath, seatSettings, with
 import type { Environment } from "./environment.ts";
 import { HoldOut, holdOutShare } from "./hold-out.ts";
 import { loadRunFiles } from "../data/followed/desk-sources.ts";
+import { rewardVersion } from "./rewards/reward-version.ts";
 
 const LEARNERS_MAX = 256;
 
@@ -27,6 +28,7 @@ const marketSettings = z.object({
   data: z.string().optional(),
   warmUp: durationText.default("30s"),
   holdOut: holdOutShare,
+  rewards: rewardVersion,
   learners: z.record(z.string(), z.record(z.string(), z.unknown())).default({ learner: {} }),
 });
 
@@ -47,6 +49,7 @@ export async function openBookEnvironment(given: Settings): Promise<Environment>
   const neededNs = scenario.twin === undefined ? 0 : Math.min(DURATION_NS_MAX, first + length + NS_PER_MINUTE);
   const duration = Math.max(scenario.duration, neededNs);
   const isShort = split === undefined && first + length > duration;
+  const stepNs = nanosOf(String(learners[0].task.settings["step"]));
   const python = market.agents.find((group) => isPythonFile(group.file));
   return {
     batchObstacle: python && `${python.file} has one process, which its episodes would share`,
@@ -62,7 +65,14 @@ export async function openBookEnvironment(given: Settings): Promise<Environment>
     open(seed) {
       const parameters = { startNs: split?.holdOut.startOf(seed) ?? first };
       const agents = scenario.agents.map((group, at) => (at < market.agents.length ? group : { ...group, parameters }));
-      return new BookCourse({ scenario: { ...scenario, seed, duration, agents }, file, loaded, learners });
+      return new BookCourse({
+        scenario: { ...scenario, seed, duration, agents },
+        file,
+        loaded,
+        learners,
+        rewards: settings.rewards,
+        stepNs,
+      });
     },
   };
 }

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Action } from "../../agents/tasks/action-space.ts";
 import { DECISION_NS } from "../../agents/tasks/book-task.ts";
 import { askingAgent } from "../../agents/tasks/learning-agent.ts";
@@ -15,11 +16,14 @@ import { timeText } from "../data/bar-time.ts";
 import type { prepare } from "../program/options.ts";
 import { writeLearner } from "./agent-files.ts";
 import type { Course, Learner, Turn } from "./environment.ts";
+import { closingCost } from "./rewards/closing-cost.ts";
+import type { RewardVersion } from "./rewards/reward-version.ts";
 
 interface Plan extends Awaited<ReturnType<typeof prepare>> {
   readonly learner: Learner;
   readonly period: Readonly<Record<"zeroMs" | "fromMs" | "toMs", number>>;
   readonly lastOpenMs: number;
+  readonly rewards: RewardVersion;
 }
 
 /** A backtest that pauses at each close. A portfolio has no deadline, so only ruin is terminal. */
@@ -29,6 +33,7 @@ export class CandleCourse implements Course {
   readonly #tape = new OrderTape();
   readonly #answers: RecordedAnswer[] = [];
   #questions: readonly BarQuestion[] = [];
+  #agent: HostedAgent | undefined;
   #view: View | undefined;
   #isLastBar = false;
   #record: BacktestRecord | undefined;
@@ -44,7 +49,15 @@ export class CandleCourse implements Course {
     });
     // A replay names the agent after its file.
     const name = `${learner.name}.task`;
-    this.#run = backtest({ ...settings, ...inputs, ...period, name, agent, onCommand: this.#tape.onCommand });
+    this.#run = backtest({
+      ...settings,
+      ...inputs,
+      ...period,
+      name,
+      agent,
+      onCommand: this.#tape.onCommand,
+      onAgent: (hosted) => void (this.#agent = hosted),
+    });
   }
 
   advance(actions: readonly (Action | null)[]): Turn[] {
@@ -58,7 +71,10 @@ export class CandleCourse implements Course {
     const { daily, startingCash, counts } = record;
     const profit = daily.equity[daily.equity.length - 1] - startingCash;
     const ending = { isTerminal: counts.isLiquidated, isCut: !counts.isLiquidated };
-    return [{ ...view, ...ending, score: (100 * profit) / startingCash, info: { ...view.info, profit } }];
+    assert(this.#agent !== undefined, "the backtest has started its agent");
+    const penalty = this.#plan.rewards === 1 ? 0 : closingCost(this.#agent);
+    const score = (100 * (profit - penalty)) / startingCash;
+    return [{ ...view, ...ending, score, info: { ...view.info, profit, penalty } }];
   }
 
   record(runs: string): string {

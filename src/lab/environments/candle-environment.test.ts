@@ -16,10 +16,12 @@ const folder = mkdtempSync(join(tmpdir(), "tradeswarm-portfolio-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** 200 days, of which those from 140 on are held out. */
-function open(closeAt: (day: number) => number, settings: Settings = {}): Promise<Environment> {
+function open(closeAt: (day: number) => number, settings: Settings = {}, wick = 0): Promise<Environment> {
   const rows = Array.from({ length: 200 }, (_, day) => {
     const ends = [closeAt(day - 1), closeAt(day)];
-    const prices = [ends[0], Math.max(...ends), Math.min(...ends), ends[1]].map((price) => price.toFixed(2));
+    const prices = [ends[0], Math.max(...ends) + wick, Math.min(...ends) - wick, ends[1]].map((price) =>
+      price.toFixed(2),
+    );
     return `${new Date(Date.UTC(2022, 0, 1 + day)).toISOString()},${prices.join()},1000000.001`;
   });
   const data = join(folder, "AAAUSDT.csv");
@@ -27,14 +29,44 @@ function open(closeAt: (day: number) => number, settings: Settings = {}): Promis
   return openEnvironment({ task: "portfolio", data, steps: 9, lookbacks: [1], ...settings });
 }
 
-test("holding earns the rise from the next open to the last close, less one fee", async () => {
-  const environment = await open((day) => 60 + day);
+test.each([
+  [1, 0],
+  [2, 0.001],
+])("under rewards %i holding earns the rise, less the entry's fee and %f for the exit", async (rewards, exitFee) => {
+  const environment = await open((day) => 60 + day, { rewards });
   let steps = 0;
   const { holding } = environment.learners[0].task.baselines;
   const episode = await playEpisode(environment, holding, TRAINING_SEEDS, () => steps++);
   expect([steps, environment.testEpisodes]).toEqual([9, 6]);
-  expect(episode.scores[0]).toBeCloseTo(100 * (209 / 200 / 1.001 - 1), 2);
+  expect(episode.scores[0]).toBeCloseTo(100 * ((209 * (1 - exitFee)) / 200 / 1.001 - 1), 2);
   expect(episode.steps[0]).toMatchObject({ terminated: false, truncated: true });
+});
+
+test.each([
+  [0.5, { fee: "1%", slippage: "0.5%" }],
+  [-0.5, { fee: "1%", slippage: "0.5%" }],
+  [1, { fee: "1%", limits: { orderNotionalMax: 500 } }],
+  [0.5, { fee: "0%", market: "impact", cash: 1e7 }],
+])("a weight of %f kept to the end costs what closing it does, with %j", async (weight, costs) => {
+  // Wicks give the impact a volatility to go by.
+  const environment = await open(() => 100, { ...costs, shorts: true }, 3);
+  const scoreOf = async (weightAt: (step: number, held: number) => number): Promise<number> => {
+    let step = 0;
+    return (await playEpisode(environment, ([held]) => [weightAt(step++, held)], TRAINING_SEEDS)).scores[0];
+  };
+  const kept = await scoreOf((_, held) => held || weight);
+  const closed = await scoreOf((step, held) => (step < 8 ? held || weight : 0));
+  expect(kept / closed).toBeCloseTo(1, 2);
+  expect(await scoreOf(() => 0)).toBe(0);
+  expect(await scoreOf((step) => (step < 8 ? 0 : weight))).toBeLessThan(0);
+  expect(await scoreOf((step) => (step % 2 === 0 ? weight : -weight))).toBeLessThan(kept);
+});
+
+test("buying the most does not beat holding where a limit cuts each order", async () => {
+  const environment = await open((day) => 60 + day, { cash: 10_000, limits: { orderNotionalMax: 1_000 } });
+  const { reward, baselines } = await evaluatePolicy(environment, () => [1], { episodes: 6 });
+  expect(reward.mean).toBeGreaterThan(1);
+  expect(baselines[0]).toMatchObject({ lead: { mean: 0 }, verdict: "undecided" });
 });
 
 test("ruin is terminal, and its loss is in the rewards", async () => {
