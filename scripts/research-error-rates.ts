@@ -5,10 +5,11 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { loadData } from "../src/lab/backtest/backtest-data.ts";
 import { settingsOf } from "../src/lab/backtest/settings.ts";
+import { testCandidate } from "../src/lab/research/conclusion.ts";
 import { runTrial } from "../src/lab/research/run-trial.ts";
 import { Search } from "../src/lab/research/search.ts";
 import { standInProposal } from "../src/lab/research/stand-in.ts";
-import { bestOf, figuresOf, judgeHoldOut } from "../src/lab/research/verdict.ts";
+import { bestOf } from "../src/lab/research/verdict.ts";
 import { percentText } from "../src/runs/performance/figure-text.ts";
 import { madeUpMarket } from "../src/testing/made-up-market.ts";
 import type { MarketRecipe } from "../src/testing/made-up-market.ts";
@@ -60,12 +61,12 @@ async function searchOn(recipe: MarketRecipe): Promise<[isOpened: boolean, isFou
     await search.start();
     while (search.trialsLeft > 0) await search.runTrial(standInProposal(search));
     const { isFound } = await search.conclude();
-    const { opened, trials, cutMs } = search.state;
+    const { opened, trials } = search.state;
     const best = bestOf(trials);
     if (opened !== undefined || best === undefined) return [opened !== undefined, isFound, isFound];
     // A researcher that overfits well always gets to the hold-out, which must then hold alone.
-    const job = { ...shared, code: best.code, series: [data.bars.source], funding: undefined, cutMs };
-    return [false, false, judgeHoldOut(best.number, figuresOf(await runTrial({ ...job, part: "holdOut" }))).isFound];
+    const forced = await testCandidate(search, best);
+    return [false, false, forced.isFound];
   } finally {
     rmSync(runs, { recursive: true });
   }

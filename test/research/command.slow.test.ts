@@ -12,7 +12,7 @@ import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { fileWith, MOMENTUM } from "./strategy-text.ts";
 
 const place = new Workplace();
-const ROWS = madeUpMarket({ seed: 3, days: 450, edge: 8 });
+const ROWS = madeUpMarket({ seed: 13, days: 450, edge: 8 });
 place.write("BTCUSDT.csv", [Object.keys(ROWS[0]), ...ROWS.map((row) => Object.values(row))].join("\n"));
 const research = (runs: string): string[] => [
   "research",
@@ -35,7 +35,7 @@ test("a model sees its errors, outlasts a kill and the cap, and finds an edge on
       ? undefined
       : claudeMessage("end_turn", { type: "text", text: JSON.stringify(proposing(code)) });
   });
-  const args = [...research("model"), ...modelAt(url), "--trials", "3"];
+  const args = [...research("model"), ...modelAt(url), "--trials", "2"];
   const first = place.start(...args);
   await expect.poll(() => received.length).toBe(3);
   expect((await place.run(...args)).stderr).toContain("is running this search");
@@ -47,7 +47,7 @@ test("a model sees its errors, outlasts a kill and the cap, and finds an edge on
   const { code, stdout } = await place.run(...args);
   expect(stdout).toMatch(/^Edge found[^]*training data[^]*Read the strategy[^]*paper \S+edge-\w+\.ts/);
   const { strategy, report, counted } = await place.json(...args);
-  expect([code, counted, received.length, read(strategy)]).toEqual([0, 3, 4, MOMENTUM]);
+  expect([code, counted, received.length, read(strategy)]).toEqual([0, 2, 4, MOMENTUM]);
   expect(read(report)).not.toContain("<i>It");
   place.write("renamed.json", JSON.stringify(ROWS));
   const again = await place.run("research", "other", "--data", "renamed.json", "--runs", "model");
@@ -59,6 +59,8 @@ test("bad input is refused before anything is paid, and a refused key is no resu
   const args = [...research("bad"), ...modelAt(url)];
   for (const [flag, value, message] of [
     ["--to", "2019-06-01", "too short for a hold-out"],
+    ["--luck", "18", "from 19 to"],
+    ["--interval", "1w", "it needs 420 days"],
     ["--interval", "1h", "expected a multiple"],
     ["--model", "unheard-of", "price of unheard-of is unknown"],
   ])
@@ -71,6 +73,18 @@ test("the stand-in says what it is, and all its templates trade", async () => {
   const { code, stdout, stderr } = await place.run(...research("script"), "--trials", "6");
   expect([code, stderr.match(/ [1-9]\d* fills/g)?.length]).toEqual([0, 6]);
   expect(stdout).toContain("a scripted stand-in");
+});
+
+test("the stand-in opens the hold-out only when asked", async () => {
+  const rows = madeUpMarket({ seed: 3, days: 1_200, edge: 6 });
+  place.write("ETHUSDT.json", JSON.stringify(rows));
+  const args = research("unasked").with(3, "ETHUSDT.json");
+  const byModel = [...args, "--model", "claude-sonnet-5-6", "--dry-run"];
+  expect((await place.run(...args, "--trials", "3")).stdout).toMatch(/^Not tested.*--open-hold-out/);
+  expect((await place.run(...byModel)).code).toBe(0);
+  const asked = await place.json(...args, "--trials", "3", "--open-hold-out", "--luck", "21");
+  expect(asked).toMatchObject({ verdict: { isFound: true, luck: { histories: 21 } } });
+  expect((await place.run(...byModel)).stderr).toContain("the hold-out is used");
 });
 
 test("an MCP client takes the same steps, and the report says what it could have done", async () => {
@@ -88,6 +102,7 @@ test("an MCP client takes the same steps, and the report says what it could have
   expect(isFound).toBe(true);
   expect(verdict).toMatch(/^Edge found\D+$/);
   expect(read(report)).toContain("could have read the hold-out by itself");
+  expect(read(report)).toContain("may remember the period");
 });
 
 test("a trial that hangs in a built-in function is ended", async () => {

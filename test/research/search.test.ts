@@ -1,46 +1,17 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
-import { loadData } from "../../src/lab/backtest/backtest-data.ts";
-import { settingsOf } from "../../src/lab/backtest/settings.ts";
+import { rmSync } from "node:fs";
+import { expect, test } from "vitest";
 import { briefOf, progressOf } from "../../src/lab/research/brief.ts";
 import { modelTrial } from "../../src/lab/research/model-researcher.ts";
-import { runTrial } from "../../src/lab/research/run-trial.ts";
-import { Search } from "../../src/lab/research/search.ts";
-import type { SearchPlan } from "../../src/lab/research/search.ts";
 import { deflated } from "../../src/lab/research/verdict.ts";
-import { CLIENT_CAUTION, ResearchTools } from "../../src/server/mcp/research-tools.ts";
+import { CLIENT_CAUTIONS, ResearchTools } from "../../src/server/mcp/research-tools.ts";
 import { chatCompletion, modelServer } from "../ai/model-server.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";
 import type { MadeUpBar } from "../../src/testing/made-up-market.ts";
 import { PROFILES } from "../ai/provider-rules.ts";
 import { strictServer } from "../ai/strict-server.ts";
 import type { ProviderName } from "../ai/strict-server.ts";
+import { LONG, PLANTED, proposing, searchOf } from "./open-search.ts";
 import { fileWith, MOMENTUM } from "./strategy-text.ts";
-
-const root = mkdtempSync(join(tmpdir(), "tradeswarm-search-"));
-afterAll(() => rmSync(root, { recursive: true }));
-const LONG = madeUpMarket({ seed: 3, days: 550, edge: 8 });
-const PLANTED = LONG.slice(0, 450);
-const proposing = (code: string) => ({ hypothesis: "h", refutation: "r", code });
-
-async function searchOf(rows: Record<string, MadeUpBar[]>, more: Partial<SearchPlan> = {}): Promise<Search> {
-  const search = new Search({
-    idea: "momentum",
-    researcher: "test",
-    data: await loadData({ data: [rows], reading: {} }),
-    settings: settingsOf({}),
-    trialsMax: 3,
-    holdOutShare: 1 / 3,
-    isChecked: false,
-    runs: mkdtempSync(join(root, "runs")),
-    runner: { run: runTrial },
-    ...more,
-  });
-  await search.start();
-  return search;
-}
 
 function scaled(rows: readonly MadeUpBar[], by: number): MadeUpBar[] {
   return rows.map((row) => ({
@@ -114,7 +85,7 @@ test("a trial that was cut off is finished at the next start, and failed ones de
   const search = await searchOf({ AUSD: PLANTED }, { runs: first.plan.runs });
   const [{ figures }] = search.state.trials;
   const before = deflated(figures, search.counted);
-  while (search.trialsLeft > 0) await search.runTrial({ ...proposing(""), error: "no answer" });
+  while (search.trialsLeft > 0) await search.runTrial(proposing(fileWith("throw new Error(bar.close);")));
   expect(search.counted).toBe(3);
   expect(deflated(figures, search.counted)).toBeLessThan(before);
 });
@@ -139,6 +110,6 @@ test("prose tests no idea, and leaves no strategy to read", async () => {
   expect((await modelTrial(search, { model, budgetUsd: 1 })).error).toContain("expected a JSON object, found prose");
   expect(await new ResearchTools(search).call({ name: "conclude", input: {} })).toMatchObject({
     verdict: "Not tested: every trial failed. The hold-out stays sealed.",
-    tellTheUser: [CLIENT_CAUTION],
+    tellTheUser: CLIENT_CAUTIONS,
   });
 });

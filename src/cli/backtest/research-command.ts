@@ -6,6 +6,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { loadData } from "../../lab/backtest/backtest-data.ts";
 import { dayOf } from "../../lab/research/hold-out.ts";
+import { modelChoice } from "../../lab/research/model-choice.ts";
 import { expectedCostText, modelTrial, usdText } from "../../lab/research/model-researcher.ts";
 import type { ModelResearcher } from "../../lab/research/model-researcher.ts";
 import { READ_IT, writeResearch } from "../../lab/research/research-report.ts";
@@ -14,9 +15,10 @@ import { standInProposal } from "../../lab/research/stand-in.ts";
 import { TrialRunner } from "../../lab/research/trial-runner.ts";
 import { outcomeText } from "../../lab/research/verdict.ts";
 import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
-import { CLIENT_CAUTION, RESEARCH_OFFER, ResearchTools } from "../../server/mcp/research-tools.ts";
+import { CLIENT_CAUTIONS, RESEARCH_OFFER, ResearchTools } from "../../server/mcp/research-tools.ts";
 import { aiTraderParameters } from "../../world/scenario/ai-trader-schema.ts";
 import { stepAfterBacktest } from "../shell/next-step.ts";
+import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
@@ -29,6 +31,8 @@ export interface ResearchOptions extends BacktestFlags {
   readonly modelOption: readonly string[];
   readonly budget: number;
   readonly holdOut?: number;
+  readonly luck: number;
+  readonly openHoldOut?: boolean;
   readonly trialTimeout?: number;
   readonly check: boolean;
   readonly dryRun?: boolean;
@@ -50,6 +54,7 @@ export async function researchCommand(idea: string, options: ResearchOptions): P
   const paid = researcherOf(options);
   const { sources, settings } = await requestOfFlags("", options);
   const data = await loadData(sources);
+  const progress = new ProgressBar({ isQuiet: terminal.isQuiet });
   await using runner = new TrialRunner(options.trialTimeout ?? 300_000);
   using search = new Search({
     idea,
@@ -61,16 +66,24 @@ export async function researchCommand(idea: string, options: ResearchOptions): P
     isChecked: options.check,
     runs: options.runs,
     runner,
+    keepsSealed: paid === undefined && options.mcp !== true && options.openHoldOut !== true,
+    luckHistories: options.luck,
+    onLuckProgress(done, histories) {
+      progress.update(done / histories, `luck test: ${done} of ${histories} copies of the hold-out`);
+      if (done === histories) progress.clear();
+    },
   });
   const { state } = search;
   const own = search.columns.names.filter((name) => !isVendorColumn(name));
   const cautions = [
-    ...(options.mcp === true ? [CLIENT_CAUTION] : cautionsOf(search, paid)),
+    ...(options.mcp === true ? CLIENT_CAUTIONS : cautionsOf(search, paid)),
     ...(own.length === 0 ? [] : [makingText(own)]),
   ];
   for (const { severity, sentence } of data.dataFindings) if (severity !== "note") terminal.log(`warning: ${sentence}`);
   for (const warning of search.columns.warnings) terminal.log(`warning: ${warning}`);
   for (const note of ownNotes(data.dataFindings)) terminal.log(note);
+  const shortage = state.verdict === undefined ? search.shortageFor() : undefined;
+  if (shortage !== undefined) terminal.log(`warning: this search cannot tell, because ${shortage}.`);
   const plan = `The hold-out begins on ${dayOf(state.cutMs)}. ${paid ? expectedCostText(search, paid) : `The ${search.plan.researcher} needs no key.`}`;
   if (options.dryRun === true) {
     terminal.out([plan, ...cautions].join("\n"));
@@ -80,12 +93,14 @@ export async function researchCommand(idea: string, options: ResearchOptions): P
   if (state.trials.length > 0) terminal.log(`Resuming ${search.folder} after trial ${state.trials.length}.`);
   await search.start();
   try {
-    if (options.mcp === true) return await serve(search);
+    if (options.mcp === true) return await serve(search, cautions);
     while (search.trialsLeft > 0) {
       const trial = await (paid ? modelTrial(search, paid) : search.runTrial(standInProposal(search)));
-      const lines = [`${trial.number}/${options.trials}  ${trial.hypothesis}`, outcomeText(trial)];
+      const lines = [`${trial.number}/${trial.number + search.trialsLeft}  ${trial.hypothesis}`, outcomeText(trial)];
       terminal.log(lines.map((line) => printable(line)).join("\n      "));
     }
+    const choice = paid && (await modelChoice(search, paid));
+    if (choice !== undefined) terminal.log(printable(choice));
     await search.conclude();
   } catch (error) {
     terminal.log(`Report so far: ${writeResearch(search, cautions).report}`);
@@ -140,10 +155,10 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
 }
 
 /** Until the client hangs up. */
-async function serve(search: Search): Promise<number> {
+async function serve(search: Search, cautions: readonly string[]): Promise<number> {
   const { serveStdio } = await import("@modelcontextprotocol/server/stdio");
   const { mcpServer } = await import("../../server/mcp/mcp-server.ts");
-  const tools = new ResearchTools(search);
+  const tools = new ResearchTools(search, cautions);
   const connection = serveStdio(() => mcpServer(RESEARCH_OFFER, tools));
   // The transport pauses stdin when it gives up, as at an oversized message.
   await new Promise((resolve) => {
@@ -151,6 +166,6 @@ async function serve(search: Search): Promise<number> {
   });
   await tools.idle;
   await connection.close();
-  writeResearch(search, [CLIENT_CAUTION]);
+  writeResearch(search, cautions);
   return ExitCode.ok;
 }

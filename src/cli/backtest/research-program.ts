@@ -1,6 +1,7 @@
-import { Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
+import { LUCK_HISTORIES } from "../../lab/research/luck-histories.ts";
 import { aboveZero, collect, milliseconds, positive } from "../shell/option-values.ts";
 import { addBacktestFlags, rate } from "./backtest-options.ts";
 import type { ResearchOptions } from "./research-command.ts";
@@ -23,6 +24,13 @@ export function addResearchCommand(command: Command, exitWith: (code: number) =>
     .option("--model-option <field=value>", "a field of a scenario's model, such as provider=openai", collect, [])
     .option("--budget <usd>", "the most that the model may cost in the whole search", positive, 5)
     .option("--hold-out <share>", "the last part of the data, which is sealed (default: a third)", rate(10, 50))
+    .option(
+      "--luck <count>",
+      "copies of the hold-out without an edge, which the candidate must beat",
+      luckCount,
+      LUCK_HISTORIES.usual,
+    )
+    .option("--open-hold-out", "let the stand-in use up the hold-out, as a model does")
     .option("--trial-timeout <duration>", "real time for a trial with its checks (default: 5m)", milliseconds)
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
     .addOption(new Option("--dry-run", "check the data, print the expected cost, and stop").conflicts("json"))
@@ -34,4 +42,11 @@ export function addResearchCommand(command: Command, exitWith: (code: number) =>
     if (given !== undefined) throw new UserError(`${given.long} is not an option of research`);
     exitWith(await (await import("./research-command.ts")).researchCommand(idea, options));
   });
+}
+
+function luckCount(text: string): number {
+  const { min, max } = LUCK_HISTORIES;
+  const count = Number(text);
+  if (Number.isInteger(count) && count >= min && count <= max) return count;
+  throw new InvalidArgumentError(`Expected a whole number from ${min} to ${max}.`);
 }

@@ -1,4 +1,4 @@
-import { excessReturns } from "../../runs/performance/performance.ts";
+import { excessReturns, periodsPerYear } from "../../runs/performance/performance.ts";
 import { correlation, deviation, mean } from "../../runs/performance/statistics/moments.ts";
 import { estimateSharpe } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
 import type { SharpeEstimate } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
@@ -6,12 +6,18 @@ import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { termsOf } from "../backtest/instruments/market-terms.ts";
 import { Rates } from "../backtest/instruments/rates.ts";
 import { Benchmark } from "../backtest/portfolio/benchmark.ts";
+import type { BacktestRecord } from "../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { Bars } from "../data/bar-types.ts";
 import { returnsOf } from "../../runs/performance/statistics/returns.ts";
 
 /** Where a strategy does little but hold, what is left is rounding, and must not be divided by its own tiny spread. */
 const OWN_RISK_MIN = 0.25;
+
+export interface TrialRun {
+  readonly record: BacktestRecord;
+  readonly edge: SharpeEstimate | null;
+}
 
 /**
  * The Sharpe ratio of what holding does not explain: daily returns less beta times those of the strategy's own average
@@ -44,4 +50,8 @@ export function edgeOf(
   const scale = Math.min(1, deviation(rest) / (OWN_RISK_MIN * deviation(returns)));
   // With credit for positive skew, one lucky day among quiet ones would be significant by itself.
   return { ...estimate, sharpe: scale * estimate.sharpe, skew: Math.min(0, estimate.skew) };
+}
+
+export function yearlyEdge({ record, edge }: TrialRun): number | null {
+  return edge && edge.sharpe * Math.sqrt(periodsPerYear(record));
 }

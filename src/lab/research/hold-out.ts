@@ -9,7 +9,7 @@ import type { Bars } from "../data/bar-types.ts";
 import { readWhole, writeWhole } from "./search-files.ts";
 
 /** Days with bars. */
-const HOLD_OUT_DAYS_MIN = 90;
+export const HOLD_OUT_DAYS_MIN = 90;
 const TRAINING_DAYS_MIN = 180;
 const COMPARED_DAYS = 90;
 
@@ -41,7 +41,7 @@ export class HoldOut {
     const held = Math.round(days.length * share);
     if (held < HOLD_OUT_DAYS_MIN || days.length - held < TRAINING_DAYS_MIN)
       throw new UserError(
-        `--data: too short for a hold-out: expected bars on ${TRAINING_DAYS_MIN} days for the trials and ${HOLD_OUT_DAYS_MIN} for the hold-out, found ${days.length - held} and ${held}`,
+        `--data: too short for a hold-out, so research cannot tell: expected bars on ${TRAINING_DAYS_MIN} days for the trials and ${HOLD_OUT_DAYS_MIN} for the hold-out, found ${days.length - held} and ${held}`,
       );
     // The search's own record counts too: its folder may have been deleted.
     const seen = this.#lastSeen();

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { z } from "zod";
 import { readAnswer } from "../../agents/ai/answers/read-answer.ts";
 import { jsonSchemaOf } from "../../agents/ai/closed-schema.ts";
 import { FAILURES, NO_USAGE } from "../../agents/ai/model-protocol.ts";
@@ -33,27 +34,47 @@ export function expectedCostText({ trialsLeft, state }: Search, { model, budgetU
 
 /** Asks for one proposal and runs it. The answer is on disk before it runs. @throws {UserError} at the cap, or if the model is down */
 export async function modelTrial(search: Search, researcher: ModelResearcher): Promise<ResearchTrial> {
-  const { model } = researcher;
   const text = `${progressOf(search)} Propose the next, as JSON with hypothesis, refutation and code.`;
+  const reading = await askModel(search, researcher, {
+    text,
+    schema: PROPOSAL,
+    needs: "hypothesis, refutation and code",
+  });
+  if ("answer" in reading) return search.runTrial(reading.answer);
+  return search.runTrial({ hypothesis: "", refutation: "", code: reading.reply, error: reading.problem });
+}
+
+interface Question<Answer> {
+  readonly text: string;
+  readonly schema: z.ZodType & { strip(): z.ZodType<Answer> };
+  /** The schema's fields, in words. */
+  readonly needs: string;
+}
+
+/** Asks one question under the brief. @throws {UserError} at the cap, or if the model is down */
+export async function askModel<Answer>(
+  search: Search,
+  researcher: ModelResearcher,
+  { text, schema, needs }: Question<Answer>,
+): Promise<{ readonly answer: Answer } | { readonly problem: string; readonly reply: string }> {
+  const { model } = researcher;
   const request: ModelRequest = {
     model,
     system: briefOf(search),
     tools: [],
-    answerSchema: jsonSchemaOf(PROPOSAL),
+    answerSchema: jsonSchemaOf(schema),
     messages: [{ role: "user", text }],
     timeoutMs: TIMEOUT_MS,
   };
-  const unusable = (error: string, code = ""): Promise<ResearchTrial> =>
-    search.runTrial({ hypothesis: "", refutation: "", code, error });
   for (let retries = 0; ; retries++) {
     const answer = await askWithinBudget(search, request, researcher);
     if ("reply" in answer) {
-      const reading = readAnswer(answer.reply.text, PROPOSAL.strip());
-      if ("answer" in reading) return search.runTrial(reading.answer);
-      return unusable(`the answer needs hypothesis, refutation and code: ${reading.problem}`, answer.reply.text);
+      const reading = readAnswer(answer.reply.text, schema.strip());
+      if ("answer" in reading) return reading;
+      return { problem: `the answer needs ${needs}: ${reading.problem}`, reply: answer.reply.text };
     }
     const { kind, message, retryAfterMs = 1_000 << retries } = answer.failure;
-    if (FAILURES[kind] === "single" && answer.usage !== null) return unusable(message);
+    if (FAILURES[kind] === "single" && answer.usage !== null) return { problem: message, reply: "" };
     search.save();
     if (FAILURES[kind] !== "transient" || retries === RETRIES_MAX || retryAfterMs > PAUSE_MS_MAX)
       throw new UserError(`${model.name}: ${message}. The same command resumes the search`, {
@@ -73,7 +94,7 @@ async function askWithinBudget(
   const reserved = costOf(model, worstUsage(request));
   if (state.spentMicroUsd + reserved > budgetUsd * 1e6)
     throw new UserError(
-      `--budget: ${usdText(state.spentMicroUsd)} of ${usdText(budgetUsd * 1e6)} are spent, and the next request may cost ${usdText(reserved)}. Raise it${state.trials.length === 0 ? "" : `, or conclude with --trials ${state.trials.length}`}`,
+      `--budget: ${usdText(state.spentMicroUsd)} of ${usdText(budgetUsd * 1e6)} are spent, and the next request may cost ${usdText(reserved)}. Raise it${search.trialsUsed === 0 ? "" : `, or conclude with --trials ${search.trialsUsed}`}`,
       { exitCode: ExitCode.inconclusive },
     );
   state.spentMicroUsd += reserved;

@@ -6,7 +6,9 @@ import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../runs/report/results/results-assets.ts";
 import { findingsHtml, panelHtml } from "../../runs/report/results/results-page.ts";
+import { luckFinding } from "../luck/luck.ts";
 import { feedbackOf } from "./brief.ts";
+import { isHindsightCheck } from "./hindsight.ts";
 import { dayOf } from "./hold-out.ts";
 import { usdText } from "./model-researcher.ts";
 import type { ResearchTrial } from "./search-files.ts";
@@ -41,30 +43,34 @@ export function writeResearch(search: Search, cautions: readonly string[]): Rese
   };
 }
 
-function researchPage({ state, plan, counted, holdOut }: Search, cautions: readonly string[]): string {
+function researchPage(search: Search, cautions: readonly string[]): string {
+  const { state, plan, counted, holdOut } = search;
   const { trials, verdict, opened, cutMs } = state;
-  const best = bestOf(trials);
+  const best = trials.find(({ number }) => number === opened?.trial) ?? bestOf(trials);
+  const luck = verdict?.luck;
   const tiles = [
     ["Trials", String(trials.length), `${counted} in all on this data`],
-    ["Best edge", numberText(best?.figures?.edge ?? null), "Sharpe ratio beyond holding"],
+    [opened ? "Candidate's edge" : "Best edge", numberText(best?.figures?.edge ?? null), "Sharpe ratio beyond holding"],
     ["Deflated Sharpe", percentText(best ? deflated(best.figures, counted) : null), "of that edge"],
     ["Edge on the hold-out", numberText(verdict?.holdOut?.edge ?? null), opened ? "now used" : "still sealed"],
+    ["Luck test", luck ? `${luck.asGood} of ${luck.histories}` : "-", luck ? "copies did as well" : "not run"],
     ["Model's cost", usdText(state.spentMicroUsd), plan.researcher],
   ].map(
     ([name, value, remark]) =>
       `<div><span>${name}</span><strong>${value}</strong><span>${escapeHtml(remark)}</span></div>`,
   );
-  const rows = trials.map(({ number, hypothesis, figures }) => [
+  const rows = trials.map(({ number, hypothesis, figures, refused }) => [
     String(number),
     hypothesis,
-    figures ? numberText(figures.edge) : "failed",
+    figures ? numberText(figures.edge) : refused ? "refused" : "failed",
     percentText(figures ? deflated(figures, counted) : null),
     numberText(figures?.sharpe ?? null),
     percentText(figures?.totalReturn ?? null),
+    numberText(figures?.bets ?? null, 0),
     numberText(figures?.fills ?? null, 0),
   ]);
   const details = (trial: ResearchTrial): string => {
-    const text = [`Refuted if: ${trial.refutation}`, feedbackOf(trial, counted), trial.code].join("\n\n");
+    const text = [`Refuted if: ${trial.refutation}`, feedbackOf(trial, search), trial.code].join("\n\n");
     return `<details${trial === best ? " open" : ""}><summary>${trial.number}. ${escapeHtml(trial.hypothesis)}</summary><pre>${escapeHtml(text)}</pre></details>`;
   };
   const warnings = [...cautions, READ_IT].map((sentence): Finding => ({
@@ -72,18 +78,31 @@ function researchPage({ state, plan, counted, holdOut }: Search, cautions: reado
     severity: "warning",
     sentence,
   }));
-  const head = ["Trial", "Hypothesis", "Edge", "Deflated", "Sharpe", "Return", "Fills"];
+  const head = ["Trial", "Hypothesis", "Edge", "Deflated", "Sharpe", "Return", "Bets", "Fills"];
   const link = verdict?.holdOut
     ? ' &middot; <a class="gain" href="hold-out/report.html">report of the hold-out</a>'
     : "";
   const body = `<article class="results research">
 <header><b>research</b><div><h1>${escapeHtml(plan.idea)}</h1><p>hold-out from ${dayOf(cutMs)} to ${dayOf(holdOut.endMs - 1)}${link}</p></div></header>
 <h2>${escapeHtml(verdict?.sentence ?? "The search has not finished. The same command resumes it.")}</h2>
-${findingsHtml([...warnings, ...plan.data.dataFindings])}
+${findingsHtml([...verdictFindings(search), ...warnings, ...plan.data.dataFindings])}
 <div class="tiles">${tiles.join("")}</div>
 ${panelHtml({ title: "All trials", remark: "before the hold-out", isEssential: true, html: tableOf(head, rows, "left") })}
 ${panelHtml({ title: "Code and findings", isEssential: true, html: trials.map(details).join("\n") })}
 </article>
 <script>${RESULTS_SCRIPT}</script>`;
   return pageOf({ title: `${plan.idea}: research`, style: REPORT_STYLE + RESULTS_STYLE + STYLE, body });
+}
+
+/** The luck test, and each run that has not passed the checks for hindsight. */
+function verdictFindings({ state: { trials, verdict } }: Search): Finding[] {
+  const doubtsOf = (run: string, findings: readonly Finding[] = []): Finding[] =>
+    findings
+      .filter((finding) => isHindsightCheck(finding) && finding.severity !== "passed")
+      .map(({ check, severity, sentence }) => ({ check, severity, sentence: `${run}: ${sentence}` }));
+  return [
+    ...doubtsOf("Hold-out", verdict?.holdOut?.findings),
+    ...trials.flatMap(({ number, figures }) => doubtsOf(`Trial ${number}`, figures?.findings)),
+    ...(verdict?.luck ? [luckFinding(verdict.luck)] : []),
+  ];
 }

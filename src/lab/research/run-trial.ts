@@ -1,4 +1,5 @@
-import type { SharpeEstimate } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
+import { messageOf } from "../../agents/guard/isolation.ts";
+import { UserError } from "../../core/errors.ts";
 import { rerunChecks } from "../backtest/checks/rerun-checks.ts";
 import { OrderTape } from "../backtest/order-tape.ts";
 import { runBacktest } from "../backtest/run-backtest.ts";
@@ -9,9 +10,13 @@ import { DAY_MS } from "../data/bar-time.ts";
 import type { BarChunk, Bars, Funding } from "../data/bar-types.ts";
 import { blocksWithin, chunksOf, extentOf, spooledBars } from "../data/spooled-bars.ts";
 import type { SpooledBars } from "../data/spooled-bars.ts";
-import { edgeOf } from "./edge.ts";
+import { type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
+import { edgeOf, type TrialRun } from "./edge.ts";
+import { hindsightFindings, type Reruns } from "./hindsight.ts";
+import type { DateShift } from "./sandbox/date-shift.ts";
 import { proxyAgent } from "./sandbox/proxy-agent.ts";
 import { checkedScript } from "./sandbox/subset.ts";
+import { scaledMarket } from "./scaled-prices.ts";
 
 export interface TrialJob {
   readonly code: string;
@@ -23,15 +28,32 @@ export interface TrialJob {
   readonly part: "training" | "holdOut";
   /** Whether to add the findings that need reruns. */
   readonly isChecked: boolean;
+  /** Whether to check for absolute dates and prices even without the other checks. */
+  readonly checksHindsight?: boolean;
+  /** Runs on this history instead of the real one, without any check. */
+  readonly history?: HistoryRecipe;
 }
 
-export interface TrialRun {
-  readonly record: BacktestRecord;
-  readonly edge: SharpeEstimate | null;
+export interface TrialFailure {
+  readonly error: string;
+  /** Set if the code failed before it saw any data. */
+  readonly refused?: "code";
 }
 
-/** Backtests a strategy's text in the sandbox. @throws {UserError} if it is refused or fails */
-export async function runTrial(job: TrialJob): Promise<TrialRun> {
+export type TrialAnswer = TrialRun | TrialFailure;
+
+/** Backtests a strategy's text in the sandbox. */
+export async function runTrial(job: TrialJob): Promise<TrialAnswer> {
+  const sandbox = { hasSeenData: false };
+  try {
+    return await backtestCode(job, () => void (sandbox.hasSeenData = true));
+  } catch (thrown) {
+    const error = thrown instanceof UserError ? thrown.describe() : messageOf(thrown);
+    return sandbox.hasSeenData ? { error } : { error, refused: "code" };
+  }
+}
+
+async function backtestCode(job: TrialJob, onData: () => void): Promise<TrialRun> {
   const { settings, cutMs, funding } = job;
   const script = checkedScript(job.code);
   const isTraining = job.part === "training";
@@ -40,17 +62,28 @@ export async function runTrial(job: TrialJob): Promise<TrialRun> {
   const period = isTraining ? { funding: funding && fundingBefore(funding, cutMs) } : { funding, fromMs: cutMs };
   // The sandbox and its thread keep the time, so the agents' watchdog must not step in.
   const options = { ...settings, ...period, bars, others, timeoutMs: DAY_MS };
-  const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
-    runBacktest({ ...options, agent: await proxyAgent(script), ...change });
+  const rerun = async (change: Partial<BacktestOptions>, shift?: DateShift): Promise<BacktestRecord> =>
+    runBacktest({ ...options, agent: await proxyAgent(script, { onData, shift }), ...change });
+  const measure = async (change: Partial<BacktestOptions>, shift?: DateShift): Promise<TrialRun> => {
+    const record = await rerun(change, shift);
+    return { record, edge: edgeOf(record, [change.bars ?? bars, ...(change.others ?? others)], settings) };
+  };
+  if (job.history !== undefined) return measure({ ...otherHistory(options, job.history), plots: "none" });
+
   const tape = new OrderTape();
-  const record = await rerun({ onCommand: tape.onCommand });
-  const checks = job.isChecked ? await rerunChecks({ record, checkpoints: tape.checkpoints, settings, rerun }) : [];
+  const real = await measure({ onCommand: tape.onCommand });
+  const { record } = real;
+  const reruns: Reruns = {
+    shifted: (shift) => measure({ plots: "none" }, shift),
+    scaled: (scaling) => measure({ ...scaledMarket(options, scaling), plots: "none" }),
+  };
+  const hindsight = job.isChecked || job.checksHindsight === true ? await hindsightFindings(real, reruns) : [];
+  const checks = job.isChecked
+    ? await rerunChecks({ record, checkpoints: tape.checkpoints, settings, rerun: (change) => rerun(change) })
+    : [];
   // Defects are withheld from a trial, so it must not call the data clean. The reports list them.
   const own = (record.findings ?? []).filter(({ check }) => check !== "data");
-  return {
-    record: { ...record, findings: [...own, ...checks] },
-    edge: edgeOf(record, series, settings),
-  };
+  return { ...real, record: { ...record, findings: [...own, ...checks, ...hindsight] } };
 }
 
 /** The series as if its file ended at the cut: even a tick or a defect could tell of later rows. */

@@ -19,6 +19,11 @@ const FIGURES = z.object({
   sharpe: figure,
   maxDrawdown: z.number(),
   fills: z.number(),
+  /** Earlier versions stored neither this nor the next two. */
+  bets: z.number().optional(),
+  barMs: z.number().optional(),
+  /** What the code did, in sentences. */
+  behaviour: z.array(z.string()).optional(),
   hasShorts: z.boolean(),
   /** The estimate's ratio, by the year. */
   edge: figure,
@@ -26,7 +31,47 @@ const FIGURES = z.object({
   findings: z.array(z.object({ check: z.string(), severity, sentence: z.string() })).readonly(),
 });
 
-const TRIAL = PROPOSAL.extend({ number: z.int(), figures: FIGURES.optional(), error: z.string().optional() });
+const TRIAL = PROPOSAL.extend({
+  number: z.int(),
+  figures: FIGURES.optional(),
+  error: z.string().optional(),
+  /** What was unusable, if the trial failed before it saw any data. It then does not raise the bar. */
+  refused: z.enum(["answer", "code"]).optional(),
+});
+
+const ACHIEVED = z.object({ score: figure, totalReturn: figure });
+const LUCK_OUTCOMES = z.array(z.union([ACHIEVED, z.object({ failure: z.string() })]));
+
+const LUCK = z.object({
+  verdict: z.enum(["beats luck", "may be luck", "no profit", "cannot tell"]),
+  sentence: z.string(),
+  histories: z.int(),
+  asGood: z.int(),
+  failed: z.int(),
+  pValue: figure,
+  real: ACHIEVED,
+  outcomes: LUCK_OUTCOMES.readonly(),
+  method: z.string(),
+});
+
+const OPENED = z.object({
+  trial: z.int(),
+  counted: z.int(),
+  /** How far the luck test has come. Its length is fixed here, so that nobody can stop it while it looks good. */
+  luck: z.object({ histories: z.int(), outcomes: LUCK_OUTCOMES }).optional(),
+});
+
+const VERDICT = z.object({
+  isFound: z.boolean(),
+  sentence: z.string(),
+  holdOut: FIGURES.optional(),
+  /** Only if the candidate has met all other conditions. */
+  luck: LUCK.optional(),
+  /** "absolute dates", "absolute prices", both or neither. */
+  dependsOn: z.array(z.string()).optional(),
+  /** The candidate waits for the user's permission to open the hold-out. */
+  isDeferred: z.boolean().optional(),
+});
 
 export const SEARCH_STATE = z.object({
   format: z.literal(1),
@@ -36,9 +81,11 @@ export const SEARCH_STATE = z.object({
   pending: TRIAL.optional(),
   /** Includes the worst cost of each request that was never answered. */
   spentMicroUsd: z.number(),
+  /** The trial that the researcher wants tested. */
+  chosen: z.int().optional(),
   /** Written before the hold-out is read. */
-  opened: z.object({ trial: z.int(), counted: z.int() }).optional(),
-  verdict: z.object({ isFound: z.boolean(), sentence: z.string(), holdOut: FIGURES.optional() }).optional(),
+  opened: OPENED.optional(),
+  verdict: VERDICT.optional(),
 });
 
 export type Proposal = z.infer<typeof PROPOSAL>;

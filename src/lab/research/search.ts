@@ -1,17 +1,18 @@
 import { hash } from "node:crypto";
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../core/assert.ts";
+import { intervalText, type Period } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
 import { countTrials, trialOf, type Trial } from "../../runs/performance/trials.ts";
-import { writeResults } from "../../runs/report/results/write-results.ts";
 import type { BacktestData } from "../backtest/backtest-data.ts";
 import { openBacktest } from "../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { HoldOut } from "./hold-out.ts";
-import { barsBefore, type TrialJob } from "./run-trial.ts";
+import { lackOfHistory } from "../luck/luck.ts";
+import { judgeSearch } from "./conclusion.ts";
+import { HOLD_OUT_DAYS_MIN, HoldOut } from "./hold-out.ts";
+import { barsBefore, type TrialAnswer, type TrialJob } from "./run-trial.ts";
 import {
   lockFolder,
   readWhole,
@@ -23,9 +24,12 @@ import {
   type Verdict,
 } from "./search-files.ts";
 import type { TrialRunner } from "./trial-runner.ts";
-import { bestOf, deflated, DEFLATED_MIN, figuresOf, FILLS_MIN, judgeHoldOut } from "./verdict.ts";
+import { figuresOf } from "./verdict.ts";
 import { columnsHash, extraNames } from "../data/own/market-columns.ts";
 import { type ResearchColumns, researchColumns } from "./research-columns.ts";
+
+/** Refused code uses up no trial this many times. A model is paid for each, so there must be an end. */
+export const FREE_REFUSALS = 5;
 
 export interface SearchPlan {
   readonly idea: string;
@@ -38,6 +42,11 @@ export interface SearchPlan {
   readonly isChecked: boolean;
   readonly runs: string;
   readonly runner: Pick<TrialRunner, "run">;
+  /** How many copies of the hold-out the luck test runs. */
+  readonly luckHistories?: number;
+  readonly onLuckProgress?: (done: number, histories: number) => void;
+  /** Stops before the hold-out, even if a trial has earned it. */
+  readonly keepsSealed?: boolean;
 }
 
 /** The steps of a search, whoever proposes. Each is on disk before the next, and the same plan resumes it. */
@@ -78,18 +87,40 @@ export class Search implements Disposable {
     if (this.trialsLeft > 0) this.holdOut.checkSealed(this.state.cutMs);
     this.training = traded.flatMap(({ source }) => barsBefore(source, this.state.cutMs));
     this.barMs = settings.intervalMs ?? Math.max(...this.training.map(({ intervalMs }) => intervalMs));
+    const shortage = existsSync(path) ? undefined : this.shortageFor(this.barMs);
+    if (shortage !== undefined)
+      throw new UserError(
+        `--data: research cannot tell, because ${shortage}. Use more data, shorter bars or a larger --hold-out`,
+      );
     this.columns = researchColumns(sources);
     // Wrong settings must fail here, and not in each paid trial.
     openBacktest({ ...settings, ...data, agent: () => ({ onStart: (): void => undefined }) });
   }
 
-  get trialsLeft(): number {
-    return this.state.opened === undefined ? Math.max(0, this.plan.trialsMax - this.state.trials.length) : 0;
+  get trialsUsed(): number {
+    const { trials } = this.state;
+    const refusals = trials.filter(({ refused }) => refused === "code").length;
+    return trials.length - Math.min(refusals, FREE_REFUSALS);
   }
 
-  /** All trials on this data, with those of other searches, backtests and sweeps. */
+  get trialsLeft(): number {
+    return this.state.opened === undefined ? Math.max(0, this.plan.trialsMax - this.trialsUsed) : 0;
+  }
+
+  /** All trials that have seen this data, with those of other searches, backtests and sweeps. */
   get counted(): number {
-    return this.state.opened?.counted ?? Math.max(this.state.trials.length, this.#count([]));
+    const own = this.state.trials.filter(({ refused }) => refused === undefined);
+    return this.state.opened?.counted ?? Math.max(own.length, this.#count([]));
+  }
+
+  get sealedPeriod(): Period {
+    return { startMs: this.state.cutMs, endMs: this.holdOut.endMs };
+  }
+
+  /** Says so if the hold-out is too short for a strategy on such bars. */
+  shortageFor(barMs = this.barMs): string | undefined {
+    const lack = lackOfHistory(this.sealedPeriod, barMs, HOLD_OUT_DAYS_MIN);
+    return lack && `the hold-out is too short for the luck test on bars of ${intervalText(barMs)}: ${lack}`;
   }
 
   /** Seals the hold-out, and finishes a trial that was cut off. */
@@ -100,20 +131,29 @@ export class Search implements Disposable {
     if (this.state.pending !== undefined) await this.#finish(this.state.pending);
   }
 
-  /** @param proposal with an `error` if it cannot be run; it counts all the same */
+  /** @param proposal with an `error` if it cannot be run; it uses up a trial all the same */
   runTrial(proposal: Proposal & { readonly error?: string }): Promise<ResearchTrial> {
     assert(this.trialsLeft > 0, "a search has a fixed number of trials");
     this.state.verdict = undefined;
+    this.state.chosen = undefined;
     this.state.pending = { ...proposal, number: this.state.trials.length + 1 };
     this.save();
     return this.#finish(this.state.pending);
   }
 
-  /** Opens the hold-out for the best trial, if that has earned it. @throws {UserError} if it has been used meanwhile */
+  /** Opens the hold-out for the candidate, if there is one. @throws {UserError} if it has been used meanwhile */
   async conclude(): Promise<Verdict> {
-    this.state.verdict ??= await this.#judge();
+    if (this.state.verdict?.isDeferred === true) this.state.verdict = undefined;
+    this.state.verdict ??= await judgeSearch(this);
     this.save();
     return this.state.verdict;
+  }
+
+  /** Backtests code on the search's data, without counting it as a trial. */
+  run(job: Pick<TrialJob, "code" | "part"> & Partial<TrialJob>): Promise<TrialAnswer> {
+    const { data, settings, isChecked, runner } = this.plan;
+    const series = [data.bars, ...data.others].map(({ source }) => source);
+    return runner.run({ series, funding: data.funding, settings, isChecked, cutMs: this.state.cutMs, ...job });
   }
 
   save(): void {
@@ -125,49 +165,17 @@ export class Search implements Disposable {
   }
 
   async #finish(pending: ResearchTrial): Promise<ResearchTrial> {
-    const run = pending.error === undefined ? await this.#run(pending.code, "training") : { error: pending.error };
-    const trial = { ...pending, ...("error" in run ? run : { figures: figuresOf(run) }) };
+    const { code, error } = pending;
+    const run =
+      error === undefined ? await this.run({ code, part: "training" }) : { error, refused: "answer" as const };
+    const trial: ResearchTrial = { ...pending, ...("error" in run ? run : { figures: figuresOf(run) }) };
     const entry = "error" in run ? { period: "", sharpe: null, blocks: null } : trialOf(run.record);
-    this.#count([{ ...entry, id: `${this.#id}/${trial.number}/${hash("sha256", trial.code).slice(0, 8)}` }]);
+    if (trial.refused === undefined)
+      this.#count([{ ...entry, id: `${this.#id}/${trial.number}/${hash("sha256", trial.code).slice(0, 8)}` }]);
     this.state.trials.push(trial);
     this.state.pending = undefined;
     this.save();
     return trial;
-  }
-
-  async #judge(): Promise<Verdict> {
-    const { state, counted, holdOut } = this;
-    if (state.trials.every(({ figures }) => figures === undefined)) {
-      const reason = state.trials.length === 0 ? "no trial was run" : "every trial failed";
-      return { isFound: false, sentence: `Not tested: ${reason}. The hold-out stays sealed.` };
-    }
-    const best = bestOf(state.trials);
-    const probability = deflated(best?.figures, counted);
-    if (best === undefined || probability < DEFLATED_MIN) {
-      const reason =
-        best === undefined
-          ? `no trial made a profit with ${FILLS_MIN} fills or more`
-          : `the best edge, ${numberText(best.figures?.edge ?? null)} in trial ${best.number}, is less than luck gives in ${plural(counted, "trial")} (deflated Sharpe ${percentText(probability)})`;
-      return { isFound: false, sentence: `Nothing found: ${reason}. The hold-out stays sealed.` };
-    }
-    holdOut.checkSealed(state.cutMs);
-    state.opened = { trial: best.number, counted };
-    this.save();
-    holdOut.markSeen(holdOut.endMs);
-    const run = await this.#run(best.code, "holdOut");
-    if ("error" in run)
-      return { isFound: false, sentence: `Nothing found: on the hold-out, trial ${best.number} failed: ${run.error}` };
-    const folder = join(this.folder, "hold-out");
-    mkdirSync(folder, { recursive: true });
-    const findings = [...this.plan.data.dataFindings, ...(run.record.findings ?? [])];
-    writeResults(folder, { ...run.record, name: `trial ${best.number} on the hold-out`, findings });
-    return judgeHoldOut(best.number, figuresOf(run));
-  }
-
-  #run(code: string, part: TrialJob["part"]): ReturnType<TrialRunner["run"]> {
-    const { data, settings, isChecked, runner } = this.plan;
-    const series = [data.bars, ...data.others].map(({ source }) => source);
-    return runner.run({ code, part, series, funding: data.funding, settings, isChecked, cutMs: this.state.cutMs });
   }
 
   /** Only the number is taken from the ledger: its ratios may come from backtests that include the hold-out. */

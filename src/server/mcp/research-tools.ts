@@ -3,13 +3,20 @@ import type { ClientCall, ClientOffer } from "../../agents/ai/client-loop.ts";
 import { issuesText, jsonSchemaOf } from "../../agents/ai/closed-schema.ts";
 import type { Facts } from "../../agents/decision-event.ts";
 import { briefOf, feedbackOf, progressOf } from "../../lab/research/brief.ts";
+import { chooseCandidate } from "../../lab/research/candidate.ts";
 import { READ_IT, writeResearch } from "../../lab/research/research-report.ts";
-import { PROPOSAL } from "../../lab/research/search-files.ts";
+import { PROPOSAL, type Verdict } from "../../lab/research/search-files.ts";
 import type { Search } from "../../lab/research/search.ts";
+import { headlineOf, hindsightText } from "../../lab/research/verdict.ts";
 
-export const CLIENT_CAUTION =
-  "An MCP client did this research. It could have read the hold-out by itself, or run trials that were not counted.";
+export const CLIENT_CAUTIONS: readonly string[] = [
+  "An MCP client did this research. It could have read the hold-out by itself, or run trials that were not counted.",
+  "The hold-out may be in the training data of the client's model, which may remember the period: confirm any edge on paper.",
+];
 
+const CONCLUSION = z.strictObject({
+  trial: z.int().nullish().describe("The number of the trial to test; by default the one with the highest edge"),
+});
 const NOTHING = jsonSchemaOf(z.strictObject({}));
 
 export const RESEARCH_OFFER: ClientOffer = {
@@ -24,15 +31,16 @@ export const RESEARCH_OFFER: ClientOffer = {
     },
     {
       name: "run_trial",
-      description: "Backtests a strategy on the data before the hold-out. It counts even if it fails.",
+      description:
+        "Backtests a strategy on the data before the hold-out. Once it has seen a bar, it counts even if it fails.",
       schema: jsonSchemaOf(PROPOSAL),
       acts: true,
     },
     {
       name: "conclude",
       description:
-        "Gives the verdict. If the best trial is good enough, this uses up the hold-out and ends the search.",
-      schema: NOTHING,
+        "Gives the verdict. If the candidate is good enough, this uses up the hold-out and ends the search. It may take minutes: after a timeout, call it again.",
+      schema: jsonSchemaOf(CONCLUSION),
       acts: true,
     },
   ],
@@ -43,8 +51,10 @@ export class ResearchTools {
   /** Settles when all calls so far have ended. */
   idle: Promise<unknown> = Promise.resolve();
   readonly #search: Search;
+  readonly #cautions: readonly string[];
 
-  constructor(search: Search) {
+  constructor(search: Search, cautions = CLIENT_CAUTIONS) {
+    this.#cautions = cautions;
     this.#search = search;
   }
 
@@ -57,30 +67,38 @@ export class ResearchTools {
   async #answer({ name, input }: ClientCall): Promise<Facts> {
     const search = this.#search;
     if (name === "get_brief") return { status: "ok", brief: briefOf(search), progress: progressOf(search) };
-    if (name === "conclude") {
-      const { isFound, sentence } = await search.conclude();
-      const { report, strategy } = writeResearch(search, [CLIENT_CAUTION]);
-      // The hold-out's figures and errors are for the person.
-      const { opened } = search.state;
-      const outcome = isFound ? "Edge found: the best trial passed" : "Nothing found: the best trial did not pass";
-      const verdict =
-        opened === undefined
-          ? sentence
-          : `${outcome} on the hold-out. The search has ended; the report tells the user why.`;
-      return {
-        status: "ok",
-        isFound,
-        verdict,
-        report,
-        strategy: strategy ?? null,
-        tellTheUser: strategy === undefined ? [CLIENT_CAUTION] : [CLIENT_CAUTION, READ_IT],
-      };
-    }
+    if (name === "conclude") return this.#conclude(input);
     if (name !== "run_trial") return { status: "invalid", message: "expected get_brief, run_trial or conclude" };
     if (search.trialsLeft === 0) return { status: "denied", message: "no trials are left: call conclude" };
     const { data, error } = PROPOSAL.safeParse(input);
     if (data === undefined) return { status: "invalid", message: issuesText(error) };
     const trial = await search.runTrial(data);
-    return { status: "ok", result: feedbackOf(trial, search.counted), trialsLeft: search.trialsLeft };
+    return { status: "ok", result: feedbackOf(trial, search), trialsLeft: search.trialsLeft };
   }
+
+  async #conclude(input: unknown): Promise<Facts> {
+    const search = this.#search;
+    const { data, error } = CONCLUSION.safeParse(input);
+    if (data === undefined) return { status: "invalid", message: issuesText(error) };
+    const obstacle = typeof data.trial === "number" ? chooseCandidate(search, data.trial) : undefined;
+    if (obstacle !== undefined) return { status: "denied", message: obstacle };
+
+    const verdict = await search.conclude();
+    const { report, strategy } = writeResearch(search, this.#cautions);
+    return {
+      status: "ok",
+      isFound: verdict.isFound,
+      verdict: search.state.opened === undefined ? verdict.sentence : withoutFigures(verdict),
+      report,
+      strategy: strategy ?? null,
+      tellTheUser: strategy === undefined ? this.#cautions : [...this.#cautions, READ_IT],
+    };
+  }
+}
+
+/** The hold-out's figures and errors are for the person. */
+function withoutFigures(verdict: Verdict): string {
+  const outcome = verdict.isFound ? "passed" : "did not pass";
+  const test = verdict.luck === undefined ? "on the hold-out" : "the luck test on the hold-out";
+  return `${headlineOf(verdict)}: the candidate ${outcome} ${test}. The search has ended; the report tells the user why.${hindsightText(verdict.dependsOn)}`;
 }

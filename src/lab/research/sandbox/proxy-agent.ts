@@ -6,6 +6,7 @@ import type { AgentFactory } from "../../../agents/port.ts";
 import { onBarsOf } from "../../../agents/strategy/declared-agent.ts";
 import type { AccountCalls, BarCalls, PlainHolding } from "../../../agents/strategy/strategy-calls.ts";
 import { UserError } from "../../../core/errors.ts";
+import { calendarScript, type DateShift } from "./date-shift.ts";
 import { Engine, type Message } from "./engine.ts";
 import { CALLS, FIELDS, GUEST_SCRIPT } from "./guest-script.ts";
 import { RemoteSeries } from "../../../agents/strategy/remote/remote-series.ts";
@@ -13,20 +14,28 @@ import { RemoteSeries } from "../../../agents/strategy/remote/remote-series.ts";
 type Answerer = (name: unknown, given: unknown[]) => Message;
 type RealAgent = AccountCalls & BarCalls<unknown> & Record<(typeof CALLS)[number], unknown>;
 
+export interface ProxyOptions {
+  /** Called whenever the script gets a bar or a value of a series. */
+  readonly onData?: () => void;
+  /** Moves each time that the script sees. The market keeps its own. */
+  readonly shift?: DateShift | undefined;
+}
+
 /**
  * An ordinary agent, good for one backtest, whose decisions come from a script in the sandbox. Indicators, history and
  * orders stay with the host, so they are those of any other strategy.
  * @throws {UserError} if the script fails as it loads
  */
-export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
+export async function proxyAgent(script: string, { onData, shift }: ProxyOptions = {}): Promise<AgentFactory<never>> {
   const engine = await Engine.open();
-  const markets = new MarketNumbers();
+  const markets = new MarketNumbers(shift?.ms ?? 0);
   let settings: unknown;
   let answer: Answerer = (_, [bars]) => void (settings = bars);
   const door = engine.door((text) => {
     const [name, ...given] = markets.decode(JSON.parse(text)) as unknown[];
     return name === "symbol" ? JSON.stringify(markets.symbolAt(Number(given[0]))) : answer(name, given);
   });
+  if (shift !== undefined) engine.load("calendar.js", calendarScript(shift));
   const guest = engine.load("guest.js", GUEST_SCRIPT);
   engine.bind(guest, "open", door, engine.load("strategy.ts", script))();
   if (!isObject(settings) || settings["interval"] === undefined)
@@ -45,10 +54,14 @@ export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
         if (name !== "series") throw new TypeError("the function of a series can read only its bar and other series");
         return askSeries(given);
       };
+      onData?.();
       compute(markets.withBars([life, at], [bar]));
       return computed;
     });
-    const askSeries = (given: unknown[]): Message => series.ask(...(given as Parameters<RemoteSeries["ask"]>));
+    const askSeries = (given: unknown[]): Message => {
+      onData?.();
+      return series.ask(...(given as Parameters<RemoteSeries["ask"]>));
+    };
     let handlers = "";
     let wasWarmingUp = false;
     answer = (name, given) => {
@@ -69,6 +82,7 @@ export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
         for (const line of lines) numbers.push(view[line], view.previous[line]);
       }
       answer = (name, given) => (name === "series" ? askSeries(given) : callAgent(agent, markets, name, given));
+      onData?.();
       step(markets.withBars(numbers, bars));
     };
     if (handlers === "onBars") return { onBars };
@@ -82,7 +96,7 @@ export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
 function callAgent(agent: RealAgent, markets: MarketNumbers, name: unknown, given: unknown[]): Message {
   if (name === "state") return void (agent.state = given[0]);
   if (name === "history") return markets.withBars([], agent.history(...(given as [Market])));
-  if (name === "holding") return holdingNumbers(agent.holding(given[0] as Market));
+  if (name === "holding") return holdingNumbers(agent.holding(given[0] as Market), markets.shiftMs);
   const field = FIELDS.find((each) => each === name);
   if (field !== undefined) return markets.encode(agent[field]);
   const call = CALLS.find((each) => each === name);
@@ -91,7 +105,7 @@ function callAgent(agent: RealAgent, markets: MarketNumbers, name: unknown, give
 }
 
 /** The tag comes last, as character codes. */
-function holdingNumbers(holding: PlainHolding): number[] {
+function holdingNumbers(holding: PlainHolding, shiftMs: number): number[] {
   const { qty, entryPrice, value, stopPrice = NaN, profitPrice = NaN, stopQty } = holding;
   const { entryMs = NaN, barsHeld, entries, bestPrice = NaN, gain, tag = "" } = holding;
   const numbers = [
@@ -101,7 +115,7 @@ function holdingNumbers(holding: PlainHolding): number[] {
     stopPrice,
     profitPrice,
     stopQty,
-    entryMs,
+    entryMs + shiftMs,
     barsHeld,
     entries,
     bestPrice,
@@ -111,9 +125,14 @@ function holdingNumbers(holding: PlainHolding): number[] {
   return numbers;
 }
 
-/** Markets cross the border as numbers. */
+/** Markets cross the border as numbers, and times with their shift. */
 class MarketNumbers {
+  readonly shiftMs: number;
   readonly #markets: Market[] = [];
+
+  constructor(shiftMs: number) {
+    this.shiftMs = shiftMs;
+  }
 
   numberOf(market: Market): number {
     const at = this.#markets.indexOf(market);
@@ -125,14 +144,28 @@ class MarketNumbers {
   }
 
   withBars(numbers: number[], bars: readonly Bar[]): number[] {
+    const { shiftMs } = this;
     for (const { market, openMs, closeMs, open, high, low, close, volume, fundingRate = NaN } of bars)
-      numbers.push(this.numberOf(market), openMs, closeMs, open, high, low, close, volume, fundingRate);
+      numbers.push(
+        this.numberOf(market),
+        openMs + shiftMs,
+        closeMs + shiftMs,
+        open,
+        high,
+        low,
+        close,
+        volume,
+        fundingRate,
+      );
     return numbers;
   }
 
   encode(result: unknown): Message {
     if (typeof result === "number" || result === undefined) return result;
-    return JSON.stringify(result, (key, value: unknown) => (key === "market" ? this.numberOf(value as Market) : value));
+    return JSON.stringify(result, (key, value: unknown) => {
+      if (key === "entryMs" || key === "exitMs") return (value as number) + this.shiftMs;
+      return key === "market" ? this.numberOf(value as Market) : value;
+    });
   }
 
   decode(value: unknown): unknown {
