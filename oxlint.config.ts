@@ -78,6 +78,7 @@ export default defineConfig({
       files: [
         "examples/**/*.ts",
         "bench/backtest/{strategy,sma-cross,touch-quotes,released-dip,trend-trail}.ts",
+        "test/histories/hold.ts",
         "*.config.ts",
         "scripts/lint/*-plugin.ts",
       ],

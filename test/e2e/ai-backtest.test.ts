@@ -61,6 +61,19 @@ test("neither a cap, a kill nor an outage makes a backtest pay for an answer twi
   expect(new Set(answered).size).toBe(received.length - 3);
 });
 
+test("other histories are paid for only once that is confirmed, and only up to the cap", async () => {
+  const { url, received } = await modelServer(({ body }) => chatCompletion(...standInChat(body)));
+  const luck = [...served(url, "luck"), "--luck", "19"];
+  const stress = served(url, "luck").with(0, "stress");
+  for (const command of [luck, stress])
+    expect((await place.run(...command)).stderr).toMatch(/runs with paid for up to about [\d.]+ USD.*--confirm-cost/);
+  expect(received).toEqual([]);
+  const capped = await place.run(...luck, "--confirm-cost", "--max-cost", "0.4");
+  expect([capped.code, capped.stderr]).toEqual([3, expect.stringContaining("a higher --max-cost")]);
+  expect(capped.stderr).not.toContain("trader stopped at");
+  expect(0.002 * received.length).toBeLessThanOrEqual(0.4);
+});
+
 test("a capped comparison keeps what has finished, its estimate knows the cache, and cost alone is no verdict", async () => {
   const { url, received } = await modelServer(() => chatCompletion("stop", { content: "Waiting." }));
   const command = [...served(url, "pair"), "--against", "entry=Fade."];

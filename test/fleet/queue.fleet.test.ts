@@ -103,6 +103,18 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     expect(JSON.stringify(expected)).toContain("the making of mood, score");
   });
 
+  test.each([
+    "backtest agents/a.ts --data days.csv --luck 19 --json",
+    "sweep agents/a.ts --data days.csv --vary day=1..2 --luck 3 --json",
+    "stress agents/a.ts --data days.csv --histories 3 --json",
+  ])("a worker makes the same other histories: %s", async (line) => {
+    const expected = (await local(line)) as object;
+    worker();
+    const submitted = submit(line);
+    expect({ ...((await resultOf(submitted)) as object), command: "" }).toEqual({ ...expected, command: "" });
+    expect((await submitted.ended).stderr).toMatch(/\d jobs run/);
+  });
+
   test("two workers run each job once for two submitters, and no password is printed or stored", async () => {
     const workers = [worker(), worker()];
     for (const sweep of [submit(SWEEP), submit(`${SWEEP} --runs runs/second`)])

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { MARKET_LAYERS } from "../../lab/backtest/layers/market-layers.ts";
+import { DEFAULT_HISTORIES } from "../../lab/histories/history-counts.ts";
 import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
 import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
 import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";
@@ -18,7 +19,6 @@ export const STRESS_EXAMPLES = [
 ] as const;
 
 const TWIN_ONLY = ["days", "duration", "latency"];
-const DEFAULT_HISTORIES = 40;
 /** Options that mean more here than in `run`. */
 const DESCRIPTIONS: Partial<Record<string, string>> = {
   "--market": "a twin from calibrate; with --data, how realistic the market is, as for a backtest",

@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import * as z from "zod";
 import type { BacktestInputs } from "../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
-import { HISTORIES_MAX } from "../histories/history-limit.ts";
+import { HISTORIES_MAX } from "../histories/history-counts.ts";
 import type { LuckRequest } from "../luck/luck-request.ts";
 import type { Workers } from "../sweep/lanes.ts";
 import { type RunAnswer, type RunTask, runVariant, sweepInputsOf } from "../sweep/run-variant.ts";

@@ -86,7 +86,8 @@ function worstStart(gains: Float64Array, slots: number, taken: readonly number[]
   let total = 0;
   for (let start = gains.length - 1; start >= 0; start--) {
     total += gains[start] - (gains.at(start + slots) ?? 0);
-    if (total >= lowest || gains[start] === 0 || taken.some((other) => Math.abs(other - start) < slots)) continue;
+    if (total >= lowest || gains[start] === 0 || start + slots > gains.length) continue;
+    if (taken.some((other) => Math.abs(other - start) < slots)) continue;
     lowest = total;
     worst = start;
   }

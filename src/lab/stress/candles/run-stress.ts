@@ -154,7 +154,7 @@ function badDaysOf({ daily }: BacktestRecord): BadDays | null {
     .filter((day) => market[day] < 0 && daily.price[day] > 0)
     .sort((a, b) => market[a] - market[b])
     .slice(0, Math.min(BAD_DAYS_MAX, Math.floor(BAD_DAYS_SHARE * market.length)));
-  if (days.length === 0) return null;
+  if (days.length < 2) return null;
   return {
     count: days.length,
     losing: days.filter((day) => own[day] < 0).length,

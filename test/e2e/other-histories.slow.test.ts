@@ -1,0 +1,106 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { marketOf } from "../histories/markets.ts";
+import { ROOT, Workplace } from "./command-line.ts";
+
+const place = new Workplace();
+for (const [seed, symbol] of ["AAAUSD", "BBBUSD"].entries()) {
+  const rows = marketOf({ seed, count: 1_400 });
+  place.write(`data/${symbol}.csv`, [Object.keys(rows[0]), ...rows.map((row) => Object.values(row))].join("\n"));
+}
+for (const name of ["dip.ts", "dip.py", "rotation.ts", "rotation.py"])
+  place.write(name, readFileSync(join(ROOT, "examples/strategies", name)));
+place.write("trader.yaml", readFileSync(join(ROOT, "scenarios/ai/trader.yaml")));
+place.write("trades.csv", "time,price,size\n1700000000000,100,1\n1700000100000,101,1\n1700000250000,102,1\n");
+const ONE = "--data data/AAAUSD.csv --interval 4h";
+const run = (line: string) => place.run(...line.split(" "));
+const json = (line: string) => place.json(...line.split(" "));
+
+test("stress leads with the worst loss and draws it, in the terminal and on its page", async () => {
+  const { code, stdout } = await run(`stress dip.ts ${ONE}`);
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/^Worst loss: [^]*It held up to 2\d.\d% of its equity: long [^]*equity {2}[▁-█]{9}/);
+  expect(stdout).toMatch(/gap of 10% +10.0% +-2.6%[^]*40 runs[^]*25% below the peak/);
+  expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
+  const page = readFileSync(place.file(/Report: (.*)/.exec(stdout)?.[1] ?? ""), "utf8");
+  expect(page).toMatch(/Worst loss: [^]*<polyline class="own"[^]*Funding and your own series/);
+});
+
+test.each([
+  ["dip", ONE],
+  ["rotation", "--data data --set look=20 --set top=1"],
+])(
+  "%s is stressed with its backtest's fees and warm-up, alike in Python and on any number of threads",
+  async (name, data) => {
+    const { worst, struck, redrawn, real, from } = await json(`stress ${name}.ts ${data} --histories 2 --workers 1`);
+    expect(await json(`stress ${name}.py ${data} --histories 2`)).toMatchObject({ worst, struck, redrawn });
+    const tested = await json(`backtest ${name}.ts ${data} --no-check`);
+    const { maxDrawdown } = tested["performance"] as { maxDrawdown: number };
+    expect(real).toMatchObject({ whole: { drawdown: { worst: expect.closeTo(maxDrawdown, 9) as unknown } } });
+    expect(from).toBe(tested["from"]);
+  },
+);
+
+test("a backtest and a sweep print their luck, and the backtest replays", async () => {
+  expect((await run(`backtest dip.ts ${ONE} --luck 19`)).stdout).toMatch(
+    /Luck: The same strategy did as well on \d+ of 19/,
+  );
+  expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toContain("Without an edge");
+  expect((await run("replay runs/latest")).code).toBe(0);
+  const search = `sweep dip.ts ${ONE} --vary oversold=30,35 --luck 19`;
+  expect((await run(search)).stdout).toMatch(/Luck: The same search did as well on \d+ of 19/);
+  expect((await json(search))["luck"]).toEqual((await json(`${search} --no-cache --workers 1`))["luck"]);
+});
+
+test("an AI trader is stressed and tested for luck too, and short data ends with 3", async () => {
+  const { code, stdout } = await run(`stress trader.yaml ${ONE} --to 2021-03-01`);
+  expect([code, stdout]).toEqual([3, expect.stringMatching(/gap of 10%[^]*cannot tell[^]*scripted stand-in/)]);
+  const { luck } = await json(`backtest trader.yaml ${ONE} --to 2021-03-01 --luck 2`);
+  expect(new Set((luck as { outcomes: { score: number }[] }).outcomes.map(({ score }) => score)).size).toBe(2);
+});
+
+test("no service is called until the cost of all runs is confirmed", async () => {
+  place.write(
+    "asks.ts",
+    `import { appendFileSync } from "node:fs";
+    export const services = { oracle: async () => (appendFileSync(${JSON.stringify(place.file("calls"))}, "x"), 1) };
+    export default () => ({ onStart: (agent) => void agent.ask("oracle", {}), onAnswer() {}, onBar() {} });`,
+  );
+  for (const [line, runs] of [
+    ["backtest asks.ts --luck 3", 4],
+    ["sweep asks.ts --vary a=1,2 --luck 3", 8],
+    ["stress asks.ts", 56],
+  ] as const) {
+    const { code, stderr } = await run(`${line} ${ONE}`);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(`service oracle.* ${runs} runs.*--confirm-cost`)]);
+  }
+  expect(existsSync(place.file("calls"))).toBe(false);
+  await json(`backtest asks.ts --luck 3 ${ONE} --confirm-cost`);
+  expect(readFileSync(place.file("calls"), "utf8")).toBe("xxxx");
+});
+
+test("a strategy in Python with a model's client is not rerun unasked, not even by the checks", async () => {
+  place.write("paid/openai.py", "");
+  place.write("paid/asks.py", `import openai\n${readFileSync(place.file("dip.py"), "utf8")}`);
+  expect(JSON.stringify(await json(`backtest paid/asks.py ${ONE}`))).toContain("would each call openai");
+  expect(JSON.stringify(await json(`backtest paid/asks.py ${ONE} --confirm-cost`))).not.toContain("would each call");
+  expect((await run(`sweep paid/asks.py ${ONE} --vary oversold=30,35`)).stderr).toMatch(/calls openai.* 2 runs/);
+});
+
+test.each([
+  ["stress dip.ts", "expected --data with candles, or --market with a twin"],
+  [`stress dip.ts ${ONE} --days 5`, "--days is for a twin"],
+  [`stress dip.ts ${ONE} --market twin.yaml`, "with --data, expected one of bars"],
+  ["stress dip.ts --market twin.yaml --slippage 1bp", "--slippage needs --data"],
+  [`stress dip.ts ${ONE} --stress dry`, "a dry book needs a twin"],
+  [`stress dip.ts ${ONE} --stress gap+crash`, "found gap+crash"],
+  [`stress dip.ts ${ONE} --stress gap=10`, "such as gap=5%"],
+  [`stress dip.ts ${ONE} --stress outage=9d`, "up to a week"],
+  ["stress dip.ts --data trades.csv", "needs candles, found trades"],
+  ["backtest dip.ts --data trades.csv --luck 19", "needs candles, found trades"],
+  [`backtest dip.ts ${ONE} --luck 10001`, "at most 10000"],
+])("%s is refused", async (line, message) => {
+  const { code, stderr } = await run(line);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
