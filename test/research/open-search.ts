@@ -6,7 +6,8 @@ import { loadData } from "../../src/lab/backtest/backtest-data.ts";
 import { settingsOf } from "../../src/lab/backtest/settings.ts";
 import { runTrial } from "../../src/lab/research/run-trial.ts";
 import type { Proposal } from "../../src/lab/research/search-files.ts";
-import { Search, type SearchPlan } from "../../src/lab/research/search.ts";
+import type { SearchPlan } from "../../src/lab/research/search-types.ts";
+import { Search } from "../../src/lab/research/search.ts";
 import { type MadeUpBar, madeUpMarket } from "../../src/testing/made-up-market.ts";
 
 export const LONG = madeUpMarket({ seed: 13, days: 550, edge: 8 });

@@ -1,15 +1,15 @@
 import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
 import type { ResearchTrial } from "./search-files.ts";
-import type { Search } from "./search.ts";
+import type { JudgedSearch } from "./search-types.ts";
 import { BETS_MIN, byEdge, deflated, DEFLATED_MIN, lackOf } from "./verdict.ts";
 
 /** The trials that have earned the hold-out, the highest edge first. */
-export function eligibleTrials(search: Search): ResearchTrial[] {
+export function eligibleTrials(search: JudgedSearch): ResearchTrial[] {
   return byEdge(search.state.trials).filter((trial) => obstacleOf(search, trial) === undefined);
 }
 
 /** Why a trial cannot go to the hold-out, as words that follow "trial 3". */
-export function obstacleOf(search: Search, { figures }: ResearchTrial): string | undefined {
+export function obstacleOf(search: JudgedSearch, { figures }: ResearchTrial): string | undefined {
   if (figures === undefined) return "did not run to its end";
   const lack = lackOf(figures, BETS_MIN);
   if (lack !== undefined) return lack;
@@ -23,7 +23,7 @@ export function obstacleOf(search: Search, { figures }: ResearchTrial): string |
 }
 
 /** Stores the researcher's choice of a candidate. @returns why that is not possible */
-export function chooseCandidate(search: Search, number: number): string | undefined {
+export function chooseCandidate(search: JudgedSearch, number: number): string | undefined {
   const { state } = search;
   if (state.opened?.trial === number) return undefined;
   if (state.opened !== undefined) return `the hold-out was opened for trial ${state.opened.trial}`;

@@ -9,7 +9,7 @@ import { type TrialRun, yearlyEdge } from "./edge.ts";
 import { dependenciesIn, isHindsightCheck, uncheckedHindsight } from "./hindsight.ts";
 import { LUCK_HISTORIES } from "./luck-histories.ts";
 import type { ResearchTrial, Verdict } from "./search-files.ts";
-import type { Search } from "./search.ts";
+import type { JudgedSearch } from "./search-types.ts";
 import {
   bestOf,
   BETS_MIN,
@@ -25,7 +25,7 @@ import {
 const SEALED = "The hold-out stays sealed.";
 
 /** Judges a search, on the hold-out if a trial has earned that. @throws {UserError} if it has been used meanwhile */
-export async function judgeSearch(search: Search): Promise<Verdict> {
+export async function judgeSearch(search: JudgedSearch): Promise<Verdict> {
   const { trials, opened } = search.state;
   if (opened === undefined)
     for (const trial of trials) if (trial.figures?.bets === undefined) await completeFigures(search, trial);
@@ -43,7 +43,7 @@ export async function judgeSearch(search: Search): Promise<Verdict> {
 }
 
 /** Opens the hold-out for a trial, or goes on where that was cut off. */
-export async function testCandidate(search: Search, { number, code }: ResearchTrial): Promise<Verdict> {
+export async function testCandidate(search: JudgedSearch, { number, code }: ResearchTrial): Promise<Verdict> {
   const { state, plan, holdOut } = search;
   if (plan.keepsSealed === true && state.opened === undefined) {
     const sentence = `Not tested: trial ${number} has earned the hold-out, which can be used only once. It stays sealed, so that a model can research the same data. To spend it on the stand-in, add --open-hold-out.`;
@@ -68,14 +68,14 @@ export async function testCandidate(search: Search, { number, code }: ResearchTr
   return judgeHoldOut(number, figures, luck);
 }
 
-function candidateOf(search: Search): ResearchTrial | undefined {
+function candidateOf(search: JudgedSearch): ResearchTrial | undefined {
   const { trials, opened, chosen } = search.state;
   if (opened !== undefined) return trials.find(({ number }) => number === opened.trial);
   const eligible = eligibleTrials(search);
   return eligible.find(({ number }) => number === chosen) ?? eligible.at(0);
 }
 
-function withoutCandidate(search: Search, leader: ResearchTrial): Verdict {
+function withoutCandidate(search: JudgedSearch, leader: ResearchTrial): Verdict {
   const reason = `trial ${leader.number}, ${obstacleOf(search, leader)}. ${SEALED}`;
   if (bestOf([leader]) === undefined)
     return {
@@ -87,7 +87,7 @@ function withoutCandidate(search: Search, leader: ResearchTrial): Verdict {
 }
 
 /** Adds what `--no-check` has skipped or an earlier version did not measure. The stored figures stay. */
-async function completeFigures(search: Search, trial: ResearchTrial): Promise<void> {
+async function completeFigures(search: JudgedSearch, trial: ResearchTrial): Promise<void> {
   const { code, figures } = trial;
   if (figures === undefined || figures.fills === 0 || figures.findings.some(isHindsightCheck)) return;
   const run = await search.run({ code, part: "training", isChecked: false, checksHindsight: true });
@@ -105,7 +105,7 @@ async function completeFigures(search: Search, trial: ResearchTrial): Promise<vo
 }
 
 /** Runs the candidate on copies of the hold-out that have no edge. Each outcome is on disk before the next run. */
-function luckOf(search: Search, code: string, real: TrialRun): Promise<Luck> {
+function luckOf(search: JudgedSearch, code: string, real: TrialRun): Promise<Luck> {
   const { state, plan } = search;
   assert(state.opened?.luck !== undefined, "the number of copies is fixed before the hold-out is read");
   const { histories, outcomes } = state.opened.luck;

@@ -4,6 +4,7 @@ import { parseDecimal } from "../../core/decimal.ts";
 import type { InstrumentDescription, MarginAmount } from "../../model/instrument-description.ts";
 import { inheritTerms, type MarketTerms } from "../backtest/instruments/market-terms.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
+import type { BacktestOptions } from "../backtest/stage.ts";
 import type { BarChunk, Bars } from "../data/bar-types.ts";
 import { marketColumn } from "../data/own/market-columns.ts";
 import { type History, realSeriesOf } from "../histories/other-history.ts";
@@ -23,7 +24,7 @@ export interface Scaling {
 }
 
 /** The same market in other units. Ticks, lots, fees and cash follow, so each order is rounded as before. */
-export function scaledMarket(real: History & BacktestSettings, scaling: Scaling): History & { readonly cash: number } {
+export function scaledMarket(real: History & BacktestSettings, scaling: Scaling): Partial<BacktestOptions> {
   const all = realSeriesOf(real);
   const [bars, ...others] = all.map(({ terms }) =>
     terms.bars.role === "rates" ? terms.bars : scaledBars(terms, scaling),

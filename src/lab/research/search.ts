@@ -5,9 +5,7 @@ import { assert } from "../../core/assert.ts";
 import { intervalText, type Period } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { countTrials, trialOf, type Trial } from "../../runs/performance/trials.ts";
-import type { BacktestData } from "../backtest/backtest-data.ts";
 import { openBacktest } from "../backtest/run-backtest.ts";
-import type { BacktestSettings } from "../backtest/settings.ts";
 import type { Bars } from "../data/bar-types.ts";
 import { lackOfHistory } from "../luck/luck.ts";
 import { judgeSearch } from "./conclusion.ts";
@@ -23,7 +21,7 @@ import {
   type SearchState,
   type Verdict,
 } from "./search-files.ts";
-import type { TrialRunner } from "./trial-runner.ts";
+import type { JudgedSearch, SearchPlan } from "./search-types.ts";
 import { figuresOf } from "./verdict.ts";
 import { columnsHash, extraNames } from "../data/own/market-columns.ts";
 import { type ResearchColumns, researchColumns } from "./research-columns.ts";
@@ -31,26 +29,8 @@ import { type ResearchColumns, researchColumns } from "./research-columns.ts";
 /** Refused code uses up no trial this many times. A model is paid for each, so there must be an end. */
 export const FREE_REFUSALS = 5;
 
-export interface SearchPlan {
-  readonly idea: string;
-  /** A model's name, "stand-in" or "MCP client". */
-  readonly researcher: string;
-  readonly data: BacktestData;
-  readonly settings: BacktestSettings;
-  readonly trialsMax: number;
-  readonly holdOutShare: number;
-  readonly isChecked: boolean;
-  readonly runs: string;
-  readonly runner: Pick<TrialRunner, "run">;
-  /** How many copies of the hold-out the luck test runs. */
-  readonly luckHistories?: number;
-  readonly onLuckProgress?: (done: number, histories: number) => void;
-  /** Stops before the hold-out, even if a trial has earned it. */
-  readonly keepsSealed?: boolean;
-}
-
 /** The steps of a search, whoever proposes. Each is on disk before the next, and the same plan resumes it. */
-export class Search implements Disposable {
+export class Search implements JudgedSearch, Disposable {
   readonly plan: SearchPlan;
   readonly folder: string;
   readonly state: SearchState;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../agents/guard/isolation.ts";
-import type { TrialAnswer, TrialJob } from "./run-trial.ts";
+import type { TrialAnswer, TrialJob } from "./trial-thread.ts";
 
 const THREAD = new URL(`./trial-thread${extname(import.meta.filename)}`, import.meta.url);
 const HEAP_MIB = 1_024;
