@@ -13,7 +13,7 @@ const { values, positionals } = parseArgs({
   options: {
     markets: { type: "string", default: "200" },
     planted: { type: "string", default: "40" },
-    seed: { type: "string", default: "1" },
+    seed: { type: "string", default: "1000" },
   },
 });
 if (positionals.length !== 1) throw new Error("usage: node scripts/luck-error-rates.ts HOURLY_CANDLES");

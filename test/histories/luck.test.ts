@@ -65,6 +65,16 @@ test("averaging down fools the formula, and not the luck test", async () => {
   expect(fooled.luck).toBeLessThan(2);
 });
 
+test("averaging down can beat luck where dips really recover, although it earns less there", async () => {
+  const verdicts = [];
+  for (let seed = 0; seed < 4; seed++) {
+    const data = { A: marketOf({ seed, count: 900, edge: "reversion", sharpe: 40 }) };
+    const { luck } = await backtest({ ...PLAIN, strategy: FAMILIES["averaging down"].strategy, data, check: false });
+    verdicts.push(luck?.verdict);
+  }
+  expect(verdicts).toContain("beats luck");
+});
+
 test("holding gets no credit for a market that rises and bounces", async () => {
   const data = { A: marketOf({ seed: 1, count: 900, drift: 5, edge: "reversion", sharpe: 30 }) };
   const { luck, performance } = await backtest({ ...PLAIN, strategy: FAMILIES.holding.strategy, data, check: false });

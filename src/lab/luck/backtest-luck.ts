@@ -7,7 +7,7 @@ import type { CheckedBacktest } from "../backtest/checked-backtest.ts";
 import { ownFinding } from "../backtest/extra-data.ts";
 import { Lanes, type Workers } from "../sweep/lanes.ts";
 import { endOfData, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
-import { type Achieved, type Luck, luckFinding, type LuckOutcome, testLuck } from "./luck.ts";
+import { type Achieved, type Luck, luckFinding, type LuckOutcome, mostlyHolds, testLuck } from "./luck.ts";
 
 /** Runs a backtest's strategy on histories without an edge, and adds the verdict to its record. @throws {UserError} */
 export async function withLuck<Checked extends CheckedBacktest>(
@@ -21,6 +21,7 @@ export async function withLuck<Checked extends CheckedBacktest>(
   const luck = await testLuck({
     subject: "strategy",
     real: achievedIn({ performance: performanceOf(record) }),
+    comparesReturns: mostlyHolds(record),
     period: { startMs: record.startMs, endMs: endOfData(workers.inputs) },
     barMs: record.barMs,
     histories,

@@ -1,6 +1,9 @@
 import { DAY_MS, type Period } from "../../core/bar-interval.ts";
 import { percentText, plural } from "../../runs/performance/figure-text.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import { staysInvested } from "../../runs/performance/statistics/exposure.ts";
+import { correlation } from "../../runs/performance/statistics/moments.ts";
+import { returnsOf } from "../../runs/performance/statistics/returns.ts";
+import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { HISTORY_RULES, type HistoryRecipe } from "../histories/other-history.ts";
 
 export const LUCK = "luck";
@@ -10,6 +13,7 @@ const DAYS_MIN = 30;
 const BARS_MIN = 60;
 /** Histories end at the real price only up to rounding, so returns that are this near, relative to their size, are equal. */
 const RETURN_TOLERANCE = 0.01;
+const HOLDING_CORRELATION = 0.95;
 
 /** What a strategy or a search has achieved on one history. */
 export interface Achieved {
@@ -25,7 +29,7 @@ export interface Luck {
   readonly sentence: string;
   /** How many histories without an edge were run. */
   readonly histories: number;
-  /** On how many the score or the return was as high as the real one. It includes the failed ones. */
+  /** On how many it did as well as on the real one. It includes the failed ones. */
   readonly asGood: number;
   readonly failed: number;
   /** `(asGood + 1) / (histories + 1)`, as the real history is one more. */
@@ -40,6 +44,8 @@ export interface LuckTest {
   /** What is run again, in the sentence. */
   readonly subject: "strategy" | "search";
   readonly real: Achieved;
+  /** Whether a history also does as well if only its return is as high. That is the stricter test, and the default. */
+  readonly comparesReturns?: boolean;
   /** The real run's, after its warm-up. */
   readonly period: Period;
   readonly barMs: number;
@@ -51,13 +57,13 @@ export interface LuckTest {
 
 /** Counts the histories without an edge on which the same strategy or search does as well. */
 export async function testLuck(test: LuckTest): Promise<Luck> {
-  const { real, period, seed } = test;
+  const { real, period, seed, comparesReturns = true } = test;
   const lack = lackOfHistory(period, test.barMs, DAYS_MIN);
   const recipes = Array.from({ length: test.histories }, (_, at): HistoryRecipe => {
     return { kind: "flipped", seed, number: at + 1, fromMs: period.startMs };
   });
   const outcomes = lack === undefined ? await test.runAll(recipes) : [];
-  const asGood = outcomes.filter((outcome) => isAsGood(outcome, real)).length;
+  const asGood = outcomes.filter((outcome) => isAsGood(outcome, real, comparesReturns)).length;
   const counts = {
     histories: outcomes.length,
     asGood,
@@ -65,21 +71,26 @@ export async function testLuck(test: LuckTest): Promise<Luck> {
     pValue: outcomes.length === 0 ? null : (asGood + 1) / (outcomes.length + 1),
     real,
     outcomes,
-    method: HISTORY_RULES.flipped,
+    method: HISTORY_RULES.flipped + (comparesReturns ? " A history with as high a return does as well too." : ""),
   };
   if (lack === undefined) return { ...judge(counts, test.subject), ...counts };
   return { verdict: "cannot tell", sentence: `The luck test cannot tell: ${lack}.`, ...counts };
 }
 
 /**
- * Either figure will do. A score alone would credit plain holding where real prices bounce, because their days are then
- * calmer than the days of a copy.
+ * Whether a run does little but hold the market. A score alone would credit that where real prices bounce, because their days
+ * are then calmer than the days of a copy.
  */
-export function isAsGood(outcome: LuckOutcome, real: Achieved): boolean {
+export function mostlyHolds(record: TrackRecord): boolean {
+  const { equity, price } = record.daily;
+  return staysInvested(record) || Math.abs(correlation(returnsOf(equity), returnsOf(price))) > HOLDING_CORRELATION;
+}
+
+function isAsGood(outcome: LuckOutcome, real: Achieved, comparesReturns: boolean): boolean {
   if ("failure" in outcome) return true;
   const realReturn = real.totalReturn ?? 0;
   const earnsAsMuch = (outcome.totalReturn ?? 0) >= realReturn - RETURN_TOLERANCE * Math.abs(realReturn);
-  return earnsAsMuch || (outcome.score ?? -Infinity) >= (real.score ?? -Infinity);
+  return (outcome.score ?? -Infinity) >= (real.score ?? -Infinity) || (comparesReturns && earnsAsMuch);
 }
 
 /** @returns what is missing for a verdict, in words */

@@ -6,7 +6,7 @@ import type { BacktestRecord } from "../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import { DAY_MS } from "../data/bar-time.ts";
 import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
-import { type Achieved, type Luck, type LuckOutcome, testLuck } from "../luck/luck.ts";
+import { type Achieved, type Luck, type LuckOutcome, mostlyHolds, testLuck } from "../luck/luck.ts";
 import { inParallel, type Lane, Lanes } from "./lanes.ts";
 import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
@@ -96,6 +96,7 @@ function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promis
   return testLuck({
     subject: "search",
     real: achievedBy(sweep.variants[0], sweep.walkForward),
+    comparesReturns: mostlyHolds(sweep.walkForward?.record ?? best),
     period: { startMs: best.startMs, endMs: endOfData(plan.inputs) },
     barMs: best.barMs,
     histories,

@@ -16,15 +16,18 @@ const HISTORIES_MIN = 20;
 /** The findings of the real run that say that it did not trade as meant. */
 const KEPT_SEVERITIES: ReadonlySet<Finding["severity"]> = new Set(["critical", "warning"]);
 
-/** The worst loss, then its cause, then what was held. */
-export function worstLossLines({ worst, record }: CandleStress): string[] {
+/** The worst loss, then its cause, what was held, and how it compares. */
+export function worstLossLines({ worst, record, real, redrawn }: CandleStress): string[] {
   if (worst === null) return ["Worst loss: none in any run"];
   const { share, amount, fromMs, bottomMs, cause, held } = worst;
   const money = `${moneyText(-amount)} of ${moneyText(amount / share)} ${record.currency}`;
+  const deepest = Math.min(...[real, redrawn].map(({ whole }) => whole?.drawdown.worst ?? 0));
+  const longer = deepest < share ? ` Over longer times it lost up to ${percentText(-deepest)}.` : "";
   return [
     `Worst loss: ${percentText(-share)} of the account in ${spanText(bottomMs - fromMs)} (${money})`,
-    `Cause: ${cause}. It is the worst of all runs within one month.`,
+    `Cause: ${cause}.`,
     held === null ? "It held nothing at any close: its trades ended within a bar." : `It held up to ${heldText(held)}.`,
+    `That is the worst within a calendar month.${longer}`,
   ];
 }
 
