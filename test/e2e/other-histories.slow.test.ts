@@ -20,11 +20,13 @@ const json = (line: string) => place.json(...line.split(" "));
 test("stress leads with the worst loss and draws it, in the terminal and on its page", async () => {
   const { code, stdout } = await run(`stress dip.ts ${ONE}`);
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^Worst loss: [^]*It held up to 2\d.\d% of its equity: long [^]*equity {2}[▁-█]{9}/);
+  expect(stdout).toMatch(
+    /^Worst loss within a month: [^]*It held up to 2\d.\d% of its equity: long [^]*equity {2}[▁-█]{9}/,
+  );
   expect(stdout).toMatch(/gap of 10% +10.0% +-2.6%[^]*40 runs[^]*25% below the peak/);
   expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
   const page = readFileSync(place.file(/Report: (.*)/.exec(stdout)?.[1] ?? ""), "utf8");
-  expect(page).toMatch(/Worst loss: [^]*<polyline class="own"[^]*Funding and your own series/);
+  expect(page).toMatch(/Worst loss within a month: [^]*<polyline class="own"[^]*Funding and your own series/);
 });
 
 test.each([

@@ -29,7 +29,17 @@ test.each<[string, number, LuckOutcome[], string]>([
 ])("the verdict on %s", async (_, histories, outcomes, verdict) => {
   const period = { startMs: 0, endMs: 60 * DAY_MS };
   const runAll = () => Promise.resolve(Array.from({ length: histories }, (__, at) => outcomes.at(at) ?? WORSE));
-  const luck = await testLuck({ subject: "strategy", real: REAL, period, barMs: DAY_MS, histories, seed: 1, runAll });
+  const luck = await testLuck({
+    subject: "strategy",
+    scoreName: "edge",
+    comparesReturns: true,
+    real: REAL,
+    period,
+    barMs: DAY_MS,
+    histories,
+    seed: 1,
+    runAll,
+  });
   expect(luck.verdict).toBe(verdict);
 });
 

@@ -55,7 +55,7 @@ test("the largest long and the largest short are struck, although it was flat wh
   expect(short.held).toMatchObject({ side: "short", exposure: 0.3 });
   expect(short.blows.slice(0, 3).map(({ loss }) => loss)).toEqual([near(-0.03), near(-0.075), near(-0.075)]);
   expect(worstLossLines(stress).join("\n")).toMatch(
-    /^Worst loss: 12.0%.*1,200.00 of 10,000.00[^]*60.0% of its equity: long 60 A/,
+    /^Worst loss within a month: 12.0%[^]*1,200.00 of 10,000.00[^]*60.0% of its equity: long 60 A/,
   );
   expect(doubtOf(stress)).toContain("needs 180 days of data after the warm-up, and has 26 days");
 });
@@ -86,6 +86,34 @@ test("a position is followed through a split, and struck even at the last close"
   const [{ held, blows }] = (await stressOf({ strategy: trading({ A: { 1: 50 } }), data })).struck;
   expect(held).toMatchObject({ equity: 11_000, positions: [{ qty: 200, price: 30 }] });
   expect(blows[0].loss).toBeCloseTo(-600 / 11_000);
+});
+
+test.each([5, 18])("an episode meets a position that is kept for one bar only, from bar %d", async (bar) => {
+  const [{ held, ordered, blows }] = (
+    await stressOf({ strategy: trading({ A: { [bar]: 50, [bar + 1]: -50 } }), data: { A: days(DIP.with(-1, 101)) } })
+  ).struck;
+  expect(held.atMs - ordered.atMs).toBe(DAY_MS);
+  expect(blows[2]).toMatchObject({ name: "worst day (2024-01-03)", loss: near(-0.1) });
+});
+
+test("the exchange rate counts in a position's size, and in the choice of its worst day", async () => {
+  const { struck } = await stressOf({
+    strategy: trading({ A: { 5: 50 } }),
+    data: { A: days(still(20)) },
+    instruments: { A: { currency: "EUR" } },
+    currency: "USD",
+    rates: { EURUSD: days([...still(2, 1.25), ...still(8, 1), ...still(10, 1.5)]) },
+  });
+  expect(struck[0].held.exposure).toBeCloseTo(0.6);
+  expect(struck[0].blows.slice(0, 3).map(({ loss }) => loss)).toEqual([near(-0.06), near(-0.12), near(-0.12)]);
+});
+
+test("a margin call is named", async () => {
+  const instruments = {
+    A: { kind: "future", multiplier: 100, margin: { initial: 9_000, maintenance: 8_500 } },
+  } as const;
+  const stress = await stressOf({ strategy: trading({ A: { 5: 1 } }), data: { A: days(DIP) }, instruments });
+  expect(stressFindings(stress)[0].sentence).toMatch(/margin call.*first: outage/);
 });
 
 test("leverage that the real history forgave is called ruin", async () => {

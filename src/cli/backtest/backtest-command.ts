@@ -118,7 +118,7 @@ export async function backtestCommand(
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
     else {
       const summary = resultsText(notices.withoutRepeats(withoutLuck(results)), layers && layersText(layers));
-      terminal.out(`${summary}${luckLines(checked.luck)}Report: ${directory.report}`);
+      terminal.out(`${summary}${luckLines(checked.luck, results)}Report: ${directory.report}`);
     }
     const symbols = record.instruments.map(({ symbol }) => symbol);
     const ofData =

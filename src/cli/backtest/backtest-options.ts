@@ -99,7 +99,7 @@ export function addBacktestFlags(command: Command): Command {
     )
     .option("--legacy-bars", "the rules of version 0.1: no warm-up, files in their order, ended instruments kept")
     .option("--legacy-instruments", "take everything for a coin, as version 0.1 did; --legacy-bars includes it")
-    .option("--seed <number>", "seed of agent.random (default: 1)", wholeNumber)
+    .option("--seed <number>", "seed of agent.random and of all other draws (default: 1)", wholeNumber)
     .option("--timeout <duration>", "real time that one handler may take (default: 5s)", milliseconds);
 }
 

@@ -17,7 +17,7 @@ import { withStoreUrls } from "../../store/s3/store-paths.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
-import { periodWarnings, warningsOf } from "./backtest-command.ts";
+import { logInstruments, periodWarnings, warningsOf } from "./backtest-command.ts";
 import { isScenarioFile, requestOfFlags } from "./backtest-options.ts";
 import { DataNotices } from "./data-notices.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
@@ -66,6 +66,7 @@ export async function candleStressCommand(
   };
   directory.writeJson("stress.json", summary);
   writeFileSync(directory.report, candleStressPage(stress, command));
+  if (options.json !== true) logInstruments(terminal, record.instruments);
   if (options.json === true) terminal.outJson(summary);
   else
     terminal.out(`${stressText(stress, notices.withoutRepeats({ findings }).findings)}\nReport: ${directory.report}`);
@@ -117,14 +118,18 @@ function stressText(stress: CandleStress, findings: readonly Finding[]): string 
   const drawings = worst === null ? [] : [`equity  ${drawn(worst.path.equity)}`, `market  ${drawn(worst.path.price)}`];
   const paragraphs = [
     [styled("bold", headline), ...[...details, ...drawings].flatMap((line) => indented(line))],
+    findings.flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`)),
     ...stressTables(stress).map(({ title, remark, head, rows }) => [
       styled("bold", title),
       ...indented(remark),
       table([head, ...rows], { indent: "  " }),
     ]),
-    [...wrap(subject, COLUMNS), ...findings.flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`))],
+    wrap(subject, COLUMNS),
   ];
-  return paragraphs.map((lines) => lines.join("\n")).join("\n\n");
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join("\n"))
+    .join("\n\n");
 }
 
 /** One line of blocks. Each shows the lowest of the values that it stands for. */

@@ -1,10 +1,23 @@
 import { LUCK, type Luck } from "../../lab/luck/luck.ts";
+import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
+import { quantile } from "../../runs/performance/statistics/moments.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
 
 /** The verdict was asked for, so it gets a paragraph of its own, also if it is good. */
-export function luckLines(luck: Luck | undefined): string {
-  return luck === undefined ? "" : `\n${wrap(`Luck: ${luck.sentence}`, 80).join("\n")}\n\n`;
+export function luckLines(luck: Luck | undefined, { findings }: Results): string {
+  if (luck === undefined) return "";
+  const { sentence, scoreName, real, outcomes } = luck;
+  const scores = outcomes.flatMap((outcome) => ("score" in outcome ? (outcome.score ?? []) : []));
+  const text = real.score === real.totalReturn ? percentText : numberText;
+  const figures = `Its ${scoreName} is ${text(real.score)}, and their median is ${text(quantile(scores, 0.5))}.`;
+  const caveats = findings.filter((each) => each.check === LUCK && each.sentence !== sentence);
+  const sentences = [
+    `Luck: ${sentence}`,
+    ...(scores.length > 0 ? [figures] : []),
+    ...caveats.map((each) => each.sentence),
+  ];
+  return `\n${sentences.flatMap((each) => wrap(each, 80)).join("\n")}\n\n`;
 }
 
 export function withoutLuck(results: Results): Results {

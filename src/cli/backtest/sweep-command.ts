@@ -79,7 +79,7 @@ export async function sweepCommand(
     else {
       const text = sweepText({ ...sweep, results: notices.withoutRepeats(sweep.results) });
       terminal.out(
-        `${text}\n${luckLines(sweep.luck)}Repeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`,
+        `${text}\n${luckLines(sweep.luck, sweep.results)}Repeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`,
       );
     }
     return ExitCode.ok;

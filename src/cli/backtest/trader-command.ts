@@ -106,7 +106,7 @@ export async function traderCommand(
     );
     terminal.out(
       [
-        resultsText(withoutLuck(results)) + luckLines(runs[0].luck).slice(0, -1),
+        resultsText(withoutLuck(results)) + luckLines(runs[0].luck, results).slice(0, -1),
         ...tables,
         ...rivals.map(({ line }) => line),
         `Report: ${directory.report}`,

@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random.ts";
-import { termsOf } from "../backtest/instruments/market-terms.ts";
+import { type MarketTerms, termsOf } from "../backtest/instruments/market-terms.ts";
 import { type GivenSettings, settingsOf } from "../backtest/settings.ts";
 import { speltAsBars } from "../backtest/spellings.ts";
 import type { BacktestOptions } from "../backtest/stage.ts";
@@ -79,12 +79,16 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
   return historyOf(series, { funding: funding && days.draw.fundingOf(funding), moveColumn });
 }
 
-/** The instruments as a backtest with these settings sees them. */
 export function realSeriesOf(real: History & GivenSettings): RealSeries[] {
-  const settings = settingsOf(speltAsBars(real));
-  const given = [real.bars, ...(real.others ?? [])];
+  return instrumentsOf(real).map((terms) => RealSeries.of(terms));
+}
+
+/** The instruments as a backtest with these settings sees them. */
+export function instrumentsOf(history: History & GivenSettings): MarketTerms[] {
+  const settings = settingsOf(speltAsBars(history));
+  const given = [history.bars, ...(history.others ?? [])];
   const sessions = sharedSessions(given);
-  return given.map((bars, at) => RealSeries.of(termsOf(bars, settings, sessions[at])));
+  return given.map((bars, at) => termsOf(bars, settings, sessions[at]));
 }
 
 /** @param purpose the option or command that wants other histories @throws {UserError} */

@@ -4,10 +4,9 @@ import { performanceOf } from "../../runs/performance/performance.ts";
 import { quantile } from "../../runs/performance/statistics/moments.ts";
 import type { Finding, ReportTable } from "../../runs/performance/track-record.ts";
 import type { CheckedBacktest } from "../backtest/checked-backtest.ts";
-import { ownFinding } from "../backtest/extra-data.ts";
 import { Lanes, type Workers } from "../sweep/lanes.ts";
 import { endOfData, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
-import { type Achieved, type Luck, luckFinding, type LuckOutcome, mostlyHolds, testLuck } from "./luck.ts";
+import { type Achieved, LUCK, type Luck, luckFinding, type LuckOutcome, mostlyHolds, testLuck } from "./luck.ts";
 
 /** Runs a backtest's strategy on histories without an edge, and adds the verdict to its record. @throws {UserError} */
 export async function withLuck<Checked extends CheckedBacktest>(
@@ -20,6 +19,7 @@ export async function withLuck<Checked extends CheckedBacktest>(
   await using lanes = new Lanes(workers);
   const luck = await testLuck({
     subject: "strategy",
+    scoreName: "Sharpe ratio",
     real: achievedIn({ performance: performanceOf(record) }),
     comparesReturns: mostlyHolds(record),
     period: { startMs: record.startMs, endMs: endOfData(workers.inputs) },
@@ -32,12 +32,12 @@ export async function withLuck<Checked extends CheckedBacktest>(
     },
   });
   const findings = [luckFinding(luck), ...derivedColumnFindings(record.ownColumns), ...(record.findings ?? [])];
-  const tables = [...(record.tables ?? []), ...luckTables(luck, "Sharpe ratio")];
+  const tables = [...(record.tables ?? []), ...luckTables(luck)];
   return { ...checked, luck, record: { ...record, findings, tables } };
 }
 
 /** Where the real result stands among those of the histories. Empty if none has a result. */
-export function luckTables({ real, outcomes, method }: Luck, scoreName: string): ReportTable[] {
+export function luckTables({ real, outcomes, method, scoreName }: Luck): ReportTable[] {
   const achieved = outcomes.filter((outcome) => "score" in outcome);
   if (achieved.length === 0) return [];
   const figuresOf = (name: keyof Achieved): (number | null)[] => {
@@ -52,10 +52,10 @@ export function luckTables({ real, outcomes, method }: Luck, scoreName: string):
 }
 
 /** Nothing tells a series that was computed from prices from one that was not. */
-export function derivedColumnFindings(names: readonly string[] = []): Finding[] {
+export function derivedColumnFindings(names: readonly string[] = [], check = LUCK): Finding[] {
   if (names.length === 0) return [];
   const sentence = `The other histories keep the real values of ${namesText(names)}. A series that was computed from prices does not fit their prices: compute it in the strategy instead.`;
-  return [ownFinding("not checked", sentence)];
+  return [{ check, severity: "not checked", sentence }];
 }
 
 function outcomeOf(answer: RunAnswer): LuckOutcome {

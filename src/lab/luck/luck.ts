@@ -35,6 +35,7 @@ export interface Luck {
   /** `(asGood + 1) / (histories + 1)`, as the real history is one more. */
   readonly pValue: number | null;
   readonly real: Achieved;
+  readonly scoreName: string;
   /** By the number of the history. */
   readonly outcomes: readonly LuckOutcome[];
   readonly method: string;
@@ -42,10 +43,11 @@ export interface Luck {
 
 export interface LuckTest {
   /** What is run again, in the sentence. */
-  readonly subject: "strategy" | "search";
+  readonly subject: "strategy" | "search" | "walk-forward";
+  readonly scoreName: string;
   readonly real: Achieved;
-  /** Whether a history also does as well if only its return is as high. That is the stricter test, and the default. */
-  readonly comparesReturns?: boolean;
+  /** Whether a history also does as well if only its return is as high. That is the stricter test. */
+  readonly comparesReturns: boolean;
   /** The real run's, after its warm-up. */
   readonly period: Period;
   readonly barMs: number;
@@ -57,7 +59,7 @@ export interface LuckTest {
 
 /** Counts the histories without an edge on which the same strategy or search does as well. */
 export async function testLuck(test: LuckTest): Promise<Luck> {
-  const { real, period, seed, comparesReturns = true } = test;
+  const { real, period, seed, scoreName, comparesReturns } = test;
   const lack = lackOfHistory(period, test.barMs, DAYS_MIN);
   const recipes = Array.from({ length: test.histories }, (_, at): HistoryRecipe => {
     return { kind: "flipped", seed, number: at + 1, fromMs: period.startMs };
@@ -70,6 +72,7 @@ export async function testLuck(test: LuckTest): Promise<Luck> {
     failed: outcomes.filter((outcome) => "failure" in outcome).length,
     pValue: outcomes.length === 0 ? null : (asGood + 1) / (outcomes.length + 1),
     real,
+    scoreName,
     outcomes,
     method: HISTORY_RULES.flipped + (comparesReturns ? " A history with as high a return does as well too." : ""),
   };
@@ -123,5 +126,8 @@ function judge(counts: Omit<Luck, keyof Judgement>, subject: LuckTest["subject"]
     return saying("no profit", `, and on the real one it made no profit (${percentText(real.totalReturn)})`);
   if (asGood <= allowed) return saying("beats luck", ", so luck is an unlikely explanation");
   if (asGood - failed <= allowed) return saying("cannot tell", ", but the test cannot tell");
-  return saying("may be luck", `, so its result may be luck or drift (an edge allows at most ${allowed})`);
+  return saying(
+    "may be luck",
+    `, so its result may be luck or the market's trend. To pass, ${allowed === 0 ? "none" : `at most ${allowed}`} may do as well`,
+  );
 }

@@ -111,6 +111,8 @@ function luckOf(search: JudgedSearch, code: string, real: TrialRun): Promise<Luc
   const { histories, outcomes } = state.opened.luck;
   return testLuck({
     subject: "strategy",
+    scoreName: "edge",
+    comparesReturns: true,
     real: achievedIn(real),
     period: search.sealedPeriod,
     barMs: real.record.barMs,

@@ -51,6 +51,7 @@ const LUCK = z.object({
   pValue: figure,
   real: ACHIEVED,
   outcomes: LUCK_OUTCOMES.readonly(),
+  scoreName: z.string(),
   method: z.string(),
 });
 

@@ -15,6 +15,8 @@ import { joinFolds, type WalkForward } from "./walk-forward.ts";
 
 export type { SweepPlan, Variant } from "./sweep-runner.ts";
 
+const SCORE_NAMES = { sharpe: "Sharpe ratio", sortino: "Sortino ratio", calmar: "Calmar ratio", totalReturn: "return" };
+
 export interface Sweep {
   readonly plan: SweepPlan;
   /** The best first. A variant with a failed run is not among them. */
@@ -94,7 +96,8 @@ function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promis
   // A thread that stays with one history makes it, and its indicators, only once.
   const teams = [...Map.groupBy(lanes, (_, at) => at % histories).values()];
   return testLuck({
-    subject: "search",
+    subject: sweep.walkForward === undefined ? "search" : "walk-forward",
+    scoreName: sweep.walkForward === undefined ? `best ${SCORE_NAMES[plan.objective]}` : "out-of-sample Sharpe ratio",
     real: achievedBy(sweep.variants[0], sweep.walkForward),
     comparesReturns: mostlyHolds(sweep.walkForward?.record ?? best),
     period: { startMs: best.startMs, endMs: endOfData(plan.inputs) },

@@ -40,9 +40,8 @@ ${panels.map(panelHtml).join("\n")}
   return pageOf({ title: `${best.name}: sweep`, style: REPORT_STYLE + RESULTS_STYLE + HEAT_MAP_STYLE, body });
 }
 
-function luckPanels({ luck, plan, walkForward }: JudgedSweep): Panel[] {
-  const scoreName = walkForward === undefined ? `Best ${FIGURES[plan.objective].title}` : "Walk-forward Sharpe";
-  const tables = luck === undefined ? [] : luckTables(luck, scoreName);
+function luckPanels({ luck }: JudgedSweep): Panel[] {
+  const tables = luck === undefined ? [] : luckTables(luck);
   return tables.map(({ title, remark, head, rows }) => ({ title, remark, html: tableOf(head, rows) }));
 }
 

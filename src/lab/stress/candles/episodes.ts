@@ -1,7 +1,10 @@
 import { DAY_MS, type Period } from "../../../core/bar-interval.ts";
 import { sum } from "../../../runs/performance/statistics/moments.ts";
+import { closeOfRow } from "../../backtest/bar-cursor.ts";
+import { isMargined } from "../../backtest/instruments/market-terms.ts";
+import type { Rates } from "../../backtest/instruments/rates.ts";
 import { dateLeadMs, type RealSeries } from "../../histories/real-series.ts";
-import type { Holdings } from "./positions.ts";
+import { type Holdings, ownRateOf } from "./positions.ts";
 
 /** A stretch of the real history. */
 export interface Episode {
@@ -11,20 +14,22 @@ export interface Episode {
   readonly traded: Period;
   /** The date or time by which people know it. */
   readonly namedMs: number;
-  /** By symbol, such as -0.1. */
+  /** By symbol and in the account's currency, such as -0.1. */
   readonly moves: Readonly<Record<string, number>>;
 }
 
 /** Finds the stretches of the data in which given positions would have lost the most. */
 export class Episodes {
   readonly #held: readonly RealSeries[];
+  readonly #rates: Rates;
   readonly #slotMs: number;
   readonly #leadMs: number;
   readonly #firstSlot: number;
   /** By slot of time: what the positions gain in it, as a share of the equity. */
   readonly #gains: Float64Array;
 
-  constructor(all: readonly RealSeries[], { positions }: Holdings) {
+  constructor(all: readonly RealSeries[], { positions }: Holdings, rates: Rates) {
+    this.#rates = rates;
     const shares = new Map(positions.map(({ symbol, share }) => [symbol, share]));
     this.#held = all.filter(({ terms: { bars } }) => bars.role === undefined && shares.has(bars.symbol));
     const facts = this.#held.map(({ terms }) => terms.bars);
@@ -37,10 +42,11 @@ export class Episodes {
     for (const real of this.#held) {
       const { symbol, firstMs } = real.terms.bars;
       const share = shares.get(symbol) ?? 0;
+      const growthIn = growthReader(real, rates);
       // Logarithms add up, so a fall that is followed by a rebound counts for what is left of it.
       for (let row = real.rowFrom(firstMs); row < real.count; row++)
         this.#gains[slotOf(real.rows.openMs[row]) - this.#firstSlot] +=
-          share * Math.log1p(Math.max(-0.999, real.returnOf(row)));
+          share * Math.log(Math.max(0.001, growthIn(row)));
     }
   }
 
@@ -63,9 +69,10 @@ export class Episodes {
     const moves = this.#held.map((real): [string, number] => {
       const { symbol, intervalMs } = real.terms.bars;
       const end = real.rowFrom(period.endMs);
+      const growthIn = growthReader(real, this.#rates);
       let growth = 1;
       for (let row = real.rowFrom(period.startMs); row < end; row++) {
-        growth *= 1 + real.returnOf(row);
+        growth *= growthIn(row);
         traded.startMs = Math.min(traded.startMs, real.rows.openMs[row]);
         traded.endMs = Math.max(traded.endMs, real.rows.openMs[row] + intervalMs);
       }
@@ -78,6 +85,19 @@ export class Episodes {
 /** How far prices move against the positions, on average by their sizes. It is positive for a loss. */
 export function moveAgainst({ positions, exposure }: Holdings, moves: Episode["moves"]): number {
   return -sum(positions.map(({ symbol, share }) => share * moves[symbol])) / exposure;
+}
+
+/** Gives what 1 of the account's currency grows to in a row. Rows must be asked for in their order. */
+function growthReader(real: RealSeries, rates: Rates): (row: number) => number {
+  const { terms, rows } = real;
+  const { firstMs, intervalMs } = terms.bars;
+  const rate = isMargined(terms) ? undefined : ownRateOf(terms, rates);
+  return (row) => {
+    const growth = 1 + real.returnOf(row);
+    if (rate === undefined || rows.openMs[row] <= firstMs) return growth;
+    const before = rate(closeOfRow(rows, row - 1, intervalMs), "close");
+    return (growth * rate(closeOfRow(rows, row, intervalMs), "close")) / before;
+  };
 }
 
 function worstStart(gains: Float64Array, slots: number, taken: readonly number[]): number | undefined {

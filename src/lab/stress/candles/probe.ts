@@ -1,7 +1,10 @@
 import type { Period } from "../../../core/bar-interval.ts";
 import type { EquityPath } from "../../../runs/performance/equity-path.ts";
+import { Rates } from "../../backtest/instruments/rates.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
-import { type Holdings, largestHoldings, type TradedRun } from "./positions.ts";
+import type { GivenSettings } from "../../backtest/settings.ts";
+import { type History, instrumentsOf } from "../../histories/other-history.ts";
+import { byExposure, type Holdings, largestHoldings, type TradedRun } from "./positions.ts";
 import { isWhole, markAt, monthsOf, type Span, spanOf, yearsOf } from "./spans.ts";
 
 const POINTS_MAX = 400;
@@ -36,14 +39,28 @@ export interface Probed {
   readonly whole: Span;
   /** Whether one of the run's own loss limits was reached. */
   readonly hasMetLimit: boolean;
+  readonly hasMarginCall: boolean;
   readonly largest: readonly Holdings[];
+  /** The same, counted after the orders that were under way. */
+  readonly largestOrdered: readonly Holdings[];
   /** For each window: from its start to its lowest close. Null if the run does not cover it. */
   readonly windowLosses: readonly (number | null)[];
 }
 
-export function probeRun(probe: Probe, record: BacktestRecord, run: TradedRun): Probed {
+export function probeRun(
+  probe: Probe,
+  record: BacktestRecord,
+  path: EquityPath,
+  options: History & GivenSettings,
+): Probed {
   const { struckMs, findsLargest = false, windows = [] } = probe;
-  const { path } = run;
+  const instruments = instrumentsOf(options);
+  const run = {
+    path,
+    fills: record.fills,
+    instruments,
+    rates: new Rates(record.currency, instruments, options.fixedRates),
+  };
   const spanIn = (period: Period): Span => spanOf(path, period, record.daily.timeMs);
   const whole = spanIn(record);
   const months = monthsOf(record).map((month) => spanIn(month));
@@ -60,7 +77,9 @@ export function probeRun(probe: Probe, record: BacktestRecord, run: TradedRun): 
     years: years.filter((year) => isWhole(year, 12)),
     whole,
     hasMetLimit: record.counts.lossLimitsReached > 0,
-    largest: findsLargest ? largestHoldings(run, record) : [],
+    hasMarginCall: record.fills.some(({ exit, timeMs }) => exit === "marginCall" && timeMs >= (struckMs ?? -Infinity)),
+    largest: findsLargest ? largestHoldings(run, record, "held") : [],
+    largestOrdered: findsLargest ? largestHoldings(run, record, "ordered") : [],
     windowLosses: windows.map((window) => (covers(window) ? fallIn(path, window).share : null)),
   };
 }
@@ -68,6 +87,8 @@ export function probeRun(probe: Probe, record: BacktestRecord, run: TradedRun): 
 function lossIn(run: TradedRun, period: Period): Loss {
   const { timeMs, equity, price } = run.path;
   const { first, bottom, share } = fallIn(run.path, period);
+  const down = { startMs: timeMs[first], endMs: timeMs[Math.max(first, bottom - 1)] };
+  const held = [...largestHoldings(run, down, "held"), ...largestHoldings(run, down, "ordered")].sort(byExposure);
   const drawn = marksAround(first, bottom, timeMs.length);
   const thinned = (column: readonly number[]): number[] => drawn.map((mark) => column[mark]);
   return {
@@ -75,7 +96,7 @@ function lossIn(run: TradedRun, period: Period): Loss {
     amount: equity[bottom] - equity[first],
     fromMs: timeMs[first],
     bottomMs: timeMs[bottom],
-    held: largestHoldings(run, { startMs: timeMs[first], endMs: timeMs[Math.max(first, bottom - 1)] }).at(0) ?? null,
+    held: held.at(0) ?? null,
     path: { timeMs: thinned(timeMs), equity: thinned(equity), price: thinned(price) },
   };
 }

@@ -4,15 +4,15 @@ import { UserError } from "../../../core/errors.ts";
 import { mean } from "../../../runs/performance/statistics/moments.ts";
 import { returnsOf } from "../../../runs/performance/statistics/returns.ts";
 import { beginJob } from "../../../runs/watchdog/job-size.ts";
+import { Rates } from "../../backtest/instruments/rates.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
 import { realSeriesOf } from "../../histories/other-history.ts";
 import { longestRowMs } from "../../histories/real-series.ts";
 import { lackOfHistory } from "../../luck/luck.ts";
 import { Lanes, type Workers } from "../../sweep/lanes.ts";
 import { endOfData, factsOf, openInputs, type RunAnswer, type RunTask } from "../../sweep/run-variant.ts";
-import type { Holdings } from "./positions.ts";
 import type { Loss, Probed } from "./probe.ts";
-import { type Blow, blowsAt, EPISODES_MAX, type Shock } from "./shocks.ts";
+import { type Blow, blowsAt, EPISODES_MAX, type Shock, type Target } from "./shocks.ts";
 import { type Spread, spreadOf } from "./spread.ts";
 
 /** Fewer days hold too few bad ones to draw from. */
@@ -34,7 +34,7 @@ export interface CandleStress {
   /** The worst of all runs, within a month. Null if none lost anything. */
   readonly worst: (Loss & { readonly cause: string }) | null;
   /** The largest position of each side that the strategy has had, and what was struck at it. */
-  readonly struck: readonly { readonly held: Holdings; readonly blows: readonly BlowResult[] }[];
+  readonly struck: readonly (Target & { readonly blows: readonly BlowResult[] })[];
   readonly badDays: BadDays | null;
   /** Where rows are longer than an hour, the worst hour is the worst row. */
   readonly rowMs: number;
@@ -42,6 +42,8 @@ export interface CandleStress {
   readonly redrawn: Spreads;
   /** Why no history was redrawn. */
   readonly lack: string | null;
+  /** The runs in which a broker would have closed positions. */
+  readonly marginCalls: readonly string[];
   readonly failures: readonly { readonly cause: string; readonly failure: string }[];
 }
 
@@ -85,7 +87,16 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
   assert(record !== undefined && real !== undefined, "the record and the probe were asked for");
 
   const series = realSeriesOf(openInputs(inputs));
-  const aimed = real.largest.map((held) => ({ held, blows: blowsAt(held, shocks, series, record.barMs) }));
+  const instruments = series.map(({ terms }) => terms);
+  const market = {
+    all: series,
+    rates: new Rates(record.currency, instruments, inputs.settings.fixedRates),
+    barMs: record.barMs,
+  };
+  const aimed = real.largest.map((held) => {
+    const target = { held, ordered: real.largestOrdered.find(({ side }) => side === held.side) ?? held };
+    return { ...target, blows: blowsAt(target, shocks, market) };
+  });
   const blows = aimed.flatMap((each) => each.blows);
   const windows = blows.flatMap(({ traded }) => traded ?? []);
   const lack = lackOfHistory({ startMs: record.startMs, endMs: endOfData(inputs) }, record.barMs, DAYS_MIN);
@@ -101,7 +112,7 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
   ];
   const causes = [
     "the real history",
-    ...aimed.flatMap((each) => each.blows.map(({ name }) => `${name}, at its largest ${each.held.side} position`)),
+    ...aimed.flatMap((each) => each.blows.map(({ name }) => `${name}, at its largest net ${each.held.side} position`)),
     ...numbers.map((number) => `redrawn history ${number}`),
   ];
   const outcomes = await lanes.runAll(tasks, outcomeOf);
@@ -122,12 +133,13 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
   return {
     record,
     worst: losses.sort((a, b) => a.share - b.share).find(({ share }) => share < 0) ?? null,
-    struck: aimed.map((each) => ({ held: each.held, blows: each.blows.map((blow) => resultOf(blow)) })),
+    struck: aimed.map((each) => ({ ...each, blows: each.blows.map((blow) => resultOf(blow)) })),
     badDays: badDaysOf(record),
     rowMs: longestRowMs(series),
     real: spreadsOf([real]),
     redrawn: spreadsOf(others.slice(blows.length).filter((run) => run !== undefined)),
     lack: lack ?? null,
+    marginCalls: outcomes.flatMap((outcome, at) => ("loss" in outcome && outcome.hasMarginCall ? causes[at] : [])),
     failures,
   };
 }

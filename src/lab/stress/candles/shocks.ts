@@ -1,5 +1,6 @@
 import { DAY_MS, HOUR_MS, intervalText, parseFixedInterval, WEEK_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
+import type { Rates } from "../../backtest/instruments/rates.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { longestRowMs, type RealSeries } from "../../histories/real-series.ts";
 import type { Strike } from "../../histories/strike.ts";
@@ -45,7 +46,11 @@ export function shockOf(text: string): Shock {
   for (const part of text.split("+")) {
     const [, kind, size] = /^(gap|crash|rally|outage)(?:=(.+))?$/.exec(part) ?? [];
     const isRepeated = (kind === "outage" ? shock.outageMs : shock.move) !== undefined;
-    if (kind === undefined || isRepeated) {
+    if (isRepeated)
+      throw new UserError(
+        `--stress: + joins an outage and one move of prices, found ${text}: repeat --stress for more`,
+      );
+    if (kind === undefined) {
       const hint = part.startsWith("dry") ? ": a dry book needs a twin, given with --market" : "";
       throw new UserError(
         `--stress: expected gap, crash, rally or outage, as in gap=5% or crash=20%+outage=1d, found ${text}${hint}`,
@@ -59,9 +64,22 @@ export function shockOf(text: string): Shock {
   return shock;
 }
 
-/** @param barMs the strategy's; it gets two bars to react */
-export function blowsAt(held: Holdings, shocks: readonly Shock[], all: readonly RealSeries[], barMs: number): Blow[] {
-  const episodes = new Episodes(all, held);
+/** What is struck. */
+export interface Target {
+  /** A shock hits what is held, before any order can fill. */
+  readonly held: Holdings;
+  /** An episode lets orders fill first, so it would miss a position that the strategy is about to sell. */
+  readonly ordered: Holdings;
+}
+
+interface Market {
+  readonly all: readonly RealSeries[];
+  readonly rates: Rates;
+  /** Of the strategy, which gets two bars to react. */
+  readonly barMs: number;
+}
+
+export function blowsAt({ held, ordered }: Target, shocks: readonly Shock[], { all, rates, barMs }: Market): Blow[] {
   const traded = all.map(({ terms }) => terms.bars).filter(({ role }) => role === undefined);
   const rowMs = longestRowMs(all);
   const moment = { fromMs: held.atMs, stillMs: 2 * barMs };
@@ -69,21 +87,22 @@ export function blowsAt(held: Holdings, shocks: readonly Shock[], all: readonly 
 
   const ofShocks = shocks.map(({ move, outageMs = 0 }): Blow => {
     const pauseMs = Math.ceil(outageMs / rowMs) * rowMs;
-    const worst = move === undefined ? episodes.worst(pauseMs, 1).at(0) : undefined;
+    const worst = move === undefined ? new Episodes(all, held, rates).worst(pauseMs, 1).at(0) : undefined;
     const gaps = worst?.moves ?? gapsOf(move ?? { kind: "gap", percent: 0 }, held, symbols);
     const names = [move && `${move.kind} of ${move.percent}%`, pauseMs > 0 && `outage of ${intervalText(pauseMs)}`];
     const name = names.filter(Boolean).join(" in an ") + (worst === undefined ? "" : ` (as on ${dateOf(worst)})`);
     return { kind: "shock", name, strike: { ...moment, pauseMs, gaps }, move: moveAgainst(held, gaps) };
   });
 
+  const episodes = new Episodes(all, ordered, rates);
   const fitting = EPISODE_LENGTHS.filter(({ lengthMs }) => lengthMs >= rowMs);
   const lengths = fitting.length > 0 ? fitting : [{ name: "bar", lengthMs: DAY_MS }];
   const ofEpisodes = lengths.flatMap(({ name, lengthMs }, at) =>
     episodes.worst(lengthMs, at === 0 ? RANKS.length : 1).map((episode, rank): Blow => ({
       kind: "episode",
       name: `${RANKS[rank]} ${name} (${dateOf(episode)})`,
-      strike: { ...moment, episode: episode.period },
-      move: moveAgainst(held, episode.moves),
+      strike: { ...moment, fromMs: ordered.atMs, episode: episode.period },
+      move: moveAgainst(ordered, episode.moves),
       traded: episode.traded,
     })),
   );

@@ -14,8 +14,8 @@ export interface Quantiles {
 /** How many spans of one length turned out. */
 export interface Spread extends Readonly<Record<"worstHour" | "worstDay" | "drawdown" | "totalReturn", Quantiles>> {
   readonly count: number;
-  /** The shares of them that reach the default limits of `paper` and `live`, that lose everything, and in which nothing happens. */
-  readonly chances: Readonly<Record<"dailyLossLimit" | "drawdownLimit" | "ruin" | "idle", number>>;
+  /** The shares of them that reach the default limits of `paper` and `live`, that lose half or everything, and in which nothing happens. */
+  readonly chances: Readonly<Record<"dailyLossLimit" | "drawdownLimit" | "halved" | "ruin" | "idle", number>>;
 }
 
 /** Null for no spans. */
@@ -37,6 +37,7 @@ export function spreadOf(spans: readonly Span[]): Spread | null {
     chances: {
       dailyLossLimit: shareWith(({ worstDay }) => -worstDay >= LOSS_LIMITS.dailyLoss.defaultPercent / 100),
       drawdownLimit: shareWith(({ drawdown }) => -drawdown >= LOSS_LIMITS.drawdown.defaultPercent / 100),
+      halved: shareWith(({ drawdown }) => drawdown <= -0.5),
       ruin: shareWith(({ drawdown }) => drawdown <= -1),
       idle: shareWith(({ drawdown, totalReturn }) => drawdown === 0 && totalReturn === 0),
     },

@@ -3,6 +3,7 @@ import { LOSS_LIMITS } from "../../../desk/model/limits.ts";
 import { amountText, moneyText, percentText, plural, signed, spanText } from "../../../runs/performance/figure-text.ts";
 import type { Finding, ReportTable } from "../../../runs/performance/track-record.ts";
 import { ReportClock } from "../../../runs/report/results/clock.ts";
+import { OWN_DATA } from "../../backtest/extra-data.ts";
 import { derivedColumnFindings } from "../../luck/backtest-luck.ts";
 import type { Holdings } from "./positions.ts";
 import type { CandleStress } from "./run-stress.ts";
@@ -16,26 +17,33 @@ const HISTORIES_MIN = 20;
 /** The findings of the real run that say that it did not trade as meant. */
 const KEPT_SEVERITIES: ReadonlySet<Finding["severity"]> = new Set(["critical", "warning"]);
 
-/** The worst loss, then its cause, what was held, and how it compares. */
+/** The worst loss, then its cause, what was held, and what longer times can bring. */
 export function worstLossLines({ worst, record, real, redrawn }: CandleStress): string[] {
-  if (worst === null) return ["Worst loss: none in any run"];
+  if (worst === null) return [`Worst loss: ${record.fills.length === 0 ? "cannot tell" : "none in any run"}`];
   const { share, amount, fromMs, bottomMs, cause, held } = worst;
   const money = `${moneyText(-amount)} of ${moneyText(amount / share)} ${record.currency}`;
   const deepest = Math.min(...[real, redrawn].map(({ whole }) => whole?.drawdown.worst ?? 0));
-  const longer = deepest < share ? ` Over longer times it lost up to ${percentText(-deepest)}.` : "";
   return [
-    `Worst loss: ${percentText(-share)} of the account in ${spanText(bottomMs - fromMs)} (${money})`,
-    `Cause: ${cause}.`,
+    `Worst loss within a month: ${percentText(-share)} of the account`,
+    `It lost ${money} in ${spanText(bottomMs - fromMs)}. Cause: ${cause}.`,
     held === null ? "It held nothing at any close: its trades ended within a bar." : `It held up to ${heldText(held)}.`,
-    `That is the worst within a calendar month.${longer}`,
+    ...(deepest < share ? [`The deepest drawdown of any length was ${percentText(-deepest)}.`] : []),
   ];
 }
 
 export function stressTables(stress: CandleStress): ReportTable[] {
+  if (stress.worst === null) return [];
   const clock = new ReportClock(stress.record);
-  const struck = stress.struck.map(({ held, blows }) => ({
-    title: `Struck at its largest ${held.side} position`,
-    remark: `On ${clock.brief(held.atMs - 1)} it held ${heldText(held)}.`,
+  const struck = stress.struck.map(({ held, ordered, blows }) => ({
+    title: `Struck at its largest net ${held.side} position`,
+    remark: [
+      `On ${clock.brief(held.atMs - 1)} it held ${heldText(held)}.`,
+      ...(percentText(ordered.exposure) === percentText(held.exposure)
+        ? []
+        : [
+            `The episodes let its orders fill first, and begin with ${percentText(ordered.exposure)} on ${clock.brief(ordered.atMs - 1)}.`,
+          ]),
+    ].join(" "),
     head: ["", "move against it", "loss", "loss back then"],
     rows: blows.map(({ kind, name, move, loss, realLoss }) => [
       name,
@@ -56,7 +64,7 @@ export function doubtOf({ lack, worst, record }: CandleStress): string | undefin
 
 /** What a reader should know beside the figures, the most urgent first. */
 export function stressFindings(stress: CandleStress): Finding[] {
-  const { record, failures, struck, badDays, real, redrawn } = stress;
+  const { record, failures, marginCalls, struck, badDays, real, redrawn } = stress;
   const found: Finding[] = [];
   const add = (severity: Finding["severity"], check: string, sentence: string): number =>
     found.push({ check, severity, sentence });
@@ -68,6 +76,13 @@ export function stressFindings(stress: CandleStress): Finding[] {
     add("critical", "failures", `${failed}. The first was ${cause}: ${failure.split("\n")[0]}`);
   }
   if ((stress.worst?.share ?? 0) <= -1) add("critical", "ruin", "It can lose the whole account: use less leverage.");
+  if (marginCalls.length > 0) {
+    const calls = `A margin call closed positions in ${plural(marginCalls.length, "run")} (first: ${marginCalls[0]})`;
+    add("critical", "margin", `${calls}. An account that cannot trade on looks safe afterwards: give it more --cash.`);
+  }
+  const halved = redrawn.whole?.chances.halved ?? 0;
+  if (halved > 0)
+    add("warning", "losses", `It lost half or more from a peak in ${percentText(halved)} of the redrawn histories.`);
   if (doubt !== undefined) add("not checked", "verdict", doubt);
   if (struck.length === 0)
     add("not checked", "shocks", "It held nothing at any close of the real history, so no shock could be struck.");
@@ -82,9 +97,13 @@ export function stressFindings(stress: CandleStress): Finding[] {
     add("warning", "idle", `${counts}, so they understate its risk. ${causes}.`);
   }
   found.push(...(record.findings ?? []).filter(({ severity }) => KEPT_SEVERITIES.has(severity)));
-  found.push(...derivedColumnFindings(record.ownColumns));
+  found.push(...derivedColumnFindings(record.ownColumns, OWN_DATA));
   if (redrawn.metOwnLimits > 0)
-    add("note", "limits", `It reached a loss limit of yours in ${redrawn.metOwnLimits} of ${histories} histories.`);
+    add(
+      "note",
+      "limits",
+      `It reached a loss limit of yours in ${redrawn.metOwnLimits} of ${histories} histories. A limit stops new entries, and open positions can go on losing.`,
+    );
   if (badDays !== null && record.fills.length > 0) {
     const { count, losing, meanMarketReturn, meanReturn } = badDays;
     const means = `On average the market made ${percentText(meanMarketReturn)} on them, and the strategy ${signed(percentText(meanReturn))}`;
@@ -133,11 +152,12 @@ function limitsTable({ redrawn: { month, year, whole } }: CandleStress): ReportT
   ];
   return {
     title: "Chance of meeting live's limits",
-    remark: "By default, paper and live stop new entries at the first two.",
+    remark: "In the redrawn histories, without shocks. By default, paper and live stop new entries at the first two.",
     head: ["", "in a month", "in a year", "in the whole run"],
     rows: [
       row(`${LOSS_LIMITS.dailyLoss.defaultPercent}% lost in a day`, "dailyLossLimit"),
       row(`${LOSS_LIMITS.drawdown.defaultPercent}% below the peak`, "drawdownLimit"),
+      row("50% below the peak", "halved"),
       row("everything lost", "ruin"),
     ],
   };
