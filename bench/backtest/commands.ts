@@ -55,8 +55,19 @@ const onShares = (count: number): Job => ({
   },
 });
 
+const onOtherHistories = (command: string, years: number, ...flags: string[]): Job => ({
+  name: `${[command, "dip.ts", ...flags].join(" ")}, ${years} years of hours`,
+  prepare: (folder) => {
+    const data = writeCandles(join(folder, "hours.csv"), { count: years * 8_766, intervalMs: HOUR_MS });
+    return [command, example("dip.ts"), ...flags, "--data", data];
+  },
+});
+
 const JOBS: readonly Job[] = [
   onHours("dip.ts", 100),
+  onOtherHistories("stress", 2),
+  onOtherHistories("stress", 6),
+  onOtherHistories("backtest", 6, "--luck", "200"),
   {
     name: "walk-forward of 100",
     prepare: (folder) => {
@@ -174,9 +185,9 @@ function inTurns(entries: readonly { job: Job; checkout: string }[], turns: numb
 function measure(args: readonly string[], checkout: string, runs: string): Measured {
   const { output, ...cost } = costOf([...args, "--runs", runs, "--json", "-q"], checkout);
   rmSync(runs, { recursive: true });
-  const json = JSON.parse(output) as { performance: Performance; variants?: { performance: Performance }[] };
-  const trades = (json.variants ?? [json]).map(({ performance: { trades: count, fees, totalReturn } }) =>
-    JSON.stringify([count, fees, totalReturn]),
+  const json = JSON.parse(output) as { performance?: Performance; variants?: { performance: Performance }[] };
+  const trades = (json.variants ?? [json]).map(({ performance }) =>
+    JSON.stringify([performance?.trades, performance?.fees, performance?.totalReturn]),
   );
   return { ...cost, trades: trades.sort() };
 }
