@@ -90,7 +90,7 @@ test("a position is followed through a split, and struck even at the last close"
 
 test.each([5, 18])("an episode meets a position that is kept for one bar only, from bar %d", async (bar) => {
   const [{ held, ordered, blows }] = (
-    await stressOf({ strategy: trading({ A: { [bar]: 50, [bar + 1]: -50 } }), data: { A: days(DIP.with(-1, 101)) } })
+    await stressOf({ strategy: trading({ A: { [bar]: 50, [bar + 1]: -50 } }), data: { A: days(DIP.with(19, 101)) } })
   ).struck;
   expect(held.atMs - ordered.atMs).toBe(DAY_MS);
   expect(blows[2]).toMatchObject({ name: "worst day (2024-01-03)", loss: near(-0.1) });
