@@ -284,6 +284,11 @@ export const CORRECTIONS: readonly Correction[] = [
     rule: "a desk's halt for a failing disk ends by itself",
     applies: ({ world }) => world.desks.some(({ passingHalts }) => passingHalts.hasActed),
   },
+  {
+    name: "returned-order-ids",
+    rule: "a bar's handler that returns its order's id does not fail",
+    applies: ({ world }) => world.guards.some(({ returns }) => returns.hasHadOrderId),
+  },
 ];
 
 /** The corrections made after a run was recorded. */

@@ -49,6 +49,7 @@ import { detectorsOf, watchVenues } from "./watch-venues.ts";
 import { TopicRegistry } from "./topic-registry.ts";
 import { fillsInto } from "./settlement/fills.ts";
 import { ReplicatedLedger } from "./settlement/replicated-ledger.ts";
+import { AgentGuard } from "../agents/guard/agent-guard.ts";
 import type { Isolation } from "../agents/guard/isolation.ts";
 import { AgentFailures } from "./agent-failures.ts";
 import { liveBooksOf } from "./scenario/exchange-venues.ts";
@@ -118,6 +119,8 @@ export class World {
   readonly topics: TopicRegistry;
   readonly peers: PeerRouter;
   readonly failures = new AgentFailures();
+  /** Of the user's own agents. */
+  readonly guards: AgentGuard[] = [];
   readonly payments: PeerPayments;
   /** By name. */
   readonly #agents = new Map<string, AgentActor>();
@@ -236,6 +239,7 @@ export class World {
     const accounts: number[] = [];
     for (const made of agents) {
       const { name, handlers } = made;
+      if (made.guard instanceof AgentGuard) this.guards.push(made.guard);
       const desk = this.desks.find((candidate) => candidate.name === spec.desk);
       if (desk !== undefined) {
         desk.host(made);

@@ -66,6 +66,16 @@ test.each([
   ["dip", example("dip").replace('"1h"', '"1d"')],
   ["rotation", example("rotation").replace("look = 90, top = 3", "look = 5, top = 1")],
   ["closing", example("dip").replace('"1h"', '"1d"').replaceAll("tag:", 'at: "close", tag:')],
+  [
+    "returning",
+    example("dip")
+      .replace('"1h"', '"1d"')
+      .replaceAll(/agent\.(?:buy|close)/g, "return $&"),
+  ],
+  [
+    "targeting",
+    example("rotation").replace("look = 90, top = 3", "look = 5, top = 1").replace("agent.target", "return $&"),
+  ],
   ["awkward", AWKWARD],
   ["chained", CHAINED],
 ])("%s has the same fills in the sandbox as in a backtest", async (name, code) => {
@@ -91,6 +101,16 @@ test.each([
 ])("the sandbox stops %s", async (body, message) => {
   await expect(unchecked(fileWith(body))).rejects.toThrow(message);
 });
+
+test.each(["return 1;", "return agent.close(market) > 0;"])(
+  "the sandbox and a backtest both refuse %s",
+  async (body) => {
+    const strategy = join(folder, `signal-${body.length}.ts`);
+    writeFileSync(strategy, fileWith(body));
+    await expect(backtest({ strategy, data, check: false })).rejects.toThrow("a handler returns nothing");
+    await expect(unchecked(fileWith(body))).rejects.toThrow("a handler returns nothing");
+  },
+);
 
 test("the sandbox has no files, network or environment", async () => {
   const { url, received } = await modelServer(() => ({ body: {} }));

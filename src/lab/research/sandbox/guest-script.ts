@@ -61,6 +61,7 @@ const known = (number) => (isNaN(number) ? undefined : number);
 
 // The function of a series may be asked about an earlier close, of which only the host has the values.
 let isComputing = false;
+let hasActed = false;
 const POINT = { valueOf() { return this.value; }, toString() { return String(this.value); } };
 const names = new WeakMap();
 const numberOf = (given) => (POINT.isPrototypeOf(given) ? given.value : given);
@@ -102,7 +103,11 @@ const agent = {
     };
   },
 };
-for (const name of ${JSON.stringify(CALLS)}) agent[name] = (...given) => send(name, ...given);
+for (const name of ${JSON.stringify(CALLS)})
+  agent[name] = (...given) => {
+    hasActed ||= name !== "trades";
+    return send(name, ...given);
+  };
 agent.plot = (name, value) => send("plot", name, numberOf(value));
 for (const name of ${JSON.stringify(FIELDS)}) Object.defineProperty(agent, name, { get: () => send(name) });
 Object.freeze(Object.setPrototypeOf(agent, only("agent")));
@@ -168,8 +173,11 @@ export function step(buffer) {
   }
   state = life.state;
   const bars = barsOf(n, at);
-  if (life.handlers.onBars) life.handlers.onBars(agent, bars);
-  else life.handlers.onBar(agent, bars[0]);
+  hasActed = false;
+  const returned = life.handlers.onBars ? life.handlers.onBars(agent, bars) : life.handlers.onBar(agent, bars[0]);
+  // The guard's rule: a file that passes here must not fail on a desk.
+  if (returned !== undefined && !(hasActed && typeof returned === "number"))
+    throw new TypeError("it returned " + String(returned) + "; a handler returns nothing");
   if (state.isUsed) send("state", state.value);
 }
 `;

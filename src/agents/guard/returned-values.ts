@@ -1,0 +1,23 @@
+import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
+import type { ConnectedAgent } from "../port.ts";
+
+interface Call {
+  readonly handler: string;
+  readonly agent: ConnectedAgent;
+  /** Whether it has done more than read. */
+  readonly hasActed: boolean;
+}
+
+/** Judges what an agent's handlers return. Whoever returns a signal must learn that nobody trades it. */
+export class ReturnedValues {
+  /** Whether a bar's handler has ended with the likes of `return agent.close(market)`. Older runs failed there. */
+  hasHadOrderId = false;
+
+  /** @param returned anything but undefined @throws {TypeError} */
+  check(returned: unknown, { handler, agent, hasActed }: Call): void {
+    const isOfBar = handler.startsWith("onBar");
+    if (isOfBar && hasActed && typeof returned === "number") this.hasHadOrderId = true;
+    else if (isOfBar || agent.desk === undefined || isThenable(returned))
+      throw new TypeError(describeReturned(returned));
+  }
+}
