@@ -2,6 +2,7 @@ import json
 import subprocess
 import sys
 import threading
+import urllib.request
 from pathlib import Path
 from typing import Any
 
@@ -45,6 +46,18 @@ def test_a_class_of_a_cell_trades_on_frames(form: str, capsys: pytest.CaptureFix
     assert "exit_reason" in result.trades
     assert "order 1\n" in capsys.readouterr().err
     assert "answers" not in json.loads((result.run / "backtest.json").read_text())
+
+
+@pytest.mark.parametrize("use", ["import openai", "urlopen"])
+def test_a_class_that_may_pay_is_tested_for_luck_only_once_that_is_confirmed(use: str) -> None:
+    body = f"\n def on_bar(self, bar):\n  if bar.close < 0:\n   {use}"
+    strategy = in_cell(body, urlopen=urllib.request.urlopen)
+    days = CANDLES.set_axis(pd.date_range("2024-01-01", periods=60))
+    with pytest.raises(EngineError, match=r"calls (openai|urllib).* 3 runs"):
+        backtest(strategy, days, luck=2)
+    result = backtest(strategy, days, luck=2, confirm_cost=True, check=False, timeout="10m")
+    assert result.summary["luck"]["histories"] == 2
+    assert result.summary["luck"]["failed"] == 0
 
 
 def test_an_error_shows_the_line_of_the_cell() -> None:

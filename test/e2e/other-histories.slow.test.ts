@@ -87,6 +87,7 @@ test("a strategy in Python with a model's client is not rerun unasked, not even 
   place.write("paid/asks.py", `import openai\n${readFileSync(place.file("dip.py"), "utf8")}`);
   expect(JSON.stringify(await json(`backtest paid/asks.py ${ONE}`))).toContain("would each call openai");
   expect(JSON.stringify(await json(`backtest paid/asks.py ${ONE} --confirm-cost`))).not.toContain("would each call");
+  expect((await run(`backtest paid/asks.py ${ONE} --compare`)).stderr).toContain("calls openai");
   expect((await run(`sweep paid/asks.py ${ONE} --vary oversold=30,35`)).stderr).toMatch(/calls openai.* 2 runs/);
 });
 

@@ -1,5 +1,6 @@
 """Turns a notebook's class into a file that the engine reads."""
 
+import dis
 import inspect
 import io
 import linecache
@@ -10,7 +11,7 @@ import re
 import sys
 from dataclasses import replace
 from pathlib import Path
-from types import CodeType
+from types import CodeType, FunctionType, ModuleType
 
 import cloudpickle
 
@@ -34,6 +35,7 @@ sys.path[1:1] = {folders!r}
 with io.open_code(str(Path(__file__).parent.parent / {pickled!r})) as file:
     strategy, sources = pickle.load(file), pickle.load(file)
 linecache.cache.update({{name: (0, None, lines, name) for name, lines in sources.items()}})
+used_packages = {packages!r}
 """
 
 
@@ -44,7 +46,8 @@ def strategy_path(strategy: StrategySource, folder: Path, *, has_models: bool = 
     if not (isinstance(strategy, type) and issubclass(strategy, Strategy)):
         raise TypeError(f"strategy: expected a class that derives from Strategy, or a file, found {strategy!r}")
     try:
-        pickled = store(folder, "class.pickle", _pickled(strategy))
+        content, packages = _pickled(strategy)
+        pickled = store(folder, "class.pickle", content)
     except (TypeError, pickle.PicklingError) as error:
         raise TypeError(
             f"{strategy.__name__} refers to something that cannot go to another process ({error}): make it in __init__"
@@ -52,6 +55,7 @@ def strategy_path(strategy: StrategySource, folder: Path, *, has_models: bool = 
     loader = _LOADER.format(
         name=strategy.__name__,
         parameters=", ".join(list(inspect.signature(strategy.__init__).parameters)[1:]),
+        packages=packages,
         version=sys.version_info[:2],
         program=sys.executable,
         folders=[str(Path(each).absolute()) for each in sys.path],
@@ -90,11 +94,14 @@ def _stored_models(strategy: type[Strategy], folder: Path) -> dict[str, Model]:
     return models
 
 
-def _pickled(strategy: type[Strategy]) -> bytes:
+def _pickled(strategy: type[Strategy]) -> tuple[bytes, list[str]]:
+    """Also names the packages that it uses, by which the engine knows a strategy that may pay for each run."""
     sources: dict[str, list[str]] = {}
+    modules: set[str] = set()
 
     class Pickler(cloudpickle.Pickler):  # type: ignore[misc]
         def reducer_override(self, part: object) -> object:
+            modules.update(_modules_of(part))
             if not isinstance(part, CodeType):
                 return super().reducer_override(part)
             # cloudpickle would drop the name of the cell.
@@ -103,4 +110,12 @@ def _pickled(strategy: type[Strategy]) -> bytes:
 
     file = io.BytesIO()
     Pickler(file).dump(strategy)
-    return file.getvalue() + pickle.dumps(sources)
+    return file.getvalue() + pickle.dumps(sources), sorted(modules)
+
+
+def _modules_of(part: object) -> list[str]:
+    if isinstance(part, CodeType):
+        return [each.argval for each in dis.get_instructions(part) if each.opname == "IMPORT_NAME"]
+    if isinstance(part, ModuleType):
+        return [part.__name__]
+    return [str(part.__module__)] if isinstance(part, type | FunctionType) else []

@@ -98,9 +98,10 @@ def curve(equity: "pd.Series[float]", title: str = "Equity") -> str:
 
 
 def _are_shown(findings: pd.DataFrame) -> "pd.Series[bool]":
-    """Doubts, and the rules by which the user's own data counts."""
+    """Doubts, the verdict on luck, and the rules by which the user's own data counts."""
     is_of_function = findings["sentence"].str.contains(_STORED.pattern + r"series\.csv: ")
-    return ~findings["severity"].isin(_CALM) | ((findings["check"] == "own data") & ~is_of_function)
+    is_rule = (findings["check"] == "own data") & ~is_of_function
+    return ~findings["severity"].isin(_CALM) | (findings["check"] == "luck") | is_rule
 
 
 def _findings(findings: pd.DataFrame) -> str:

@@ -9,6 +9,8 @@ import { backtestSummary, storeBacktest } from "../../lab/backtest/backtest-outp
 import { runChecked, type CheckedBacktest, type Checks } from "../../lab/backtest/checked-backtest.ts";
 import { instrumentRows, type InstrumentSummary } from "../../lab/backtest/instruments/describe-instruments.ts";
 import { layersText } from "../../lab/backtest/layers/compare-layers.ts";
+import { MARKET_LAYERS } from "../../lab/backtest/layers/market-layers.ts";
+import { unrecordedModelOf } from "../../lab/backtest/paid-calls.ts";
 import type { BacktestSettings } from "../../lab/backtest/settings.ts";
 import { DAY_MS, timeText } from "../../lab/data/bar-time.ts";
 import type { Parcel } from "../../lab/fleet/work.ts";
@@ -68,7 +70,8 @@ export async function backtestCommand(
     bar.clear();
     const notices = new DataNotices(terminal, options);
     notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)]);
-    checkRequest(options, { file, inputs, runs: 1, option: CONFIRM_COST });
+    const paysForLayers = options.compare === true && unrecordedModelOf(file) !== undefined;
+    checkRequest(options, { file, inputs, runs: paysForLayers ? 1 + MARKET_LAYERS.length : 1, option: CONFIRM_COST });
     const checks = {
       isChecked: options.check !== false,
       isThorough: options.check === true,

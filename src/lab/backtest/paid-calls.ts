@@ -11,7 +11,8 @@ import type { BacktestInputs } from "./backtest-inputs.ts";
 const MODEL_CLIENTS =
   /\b(?:openai|anthropic|litellm|langchain\w*|llama_index|pydantic_ai|genai|generativeai|vertexai|mistralai|cohere|groq)\b/g;
 const WEB_CLIENTS = /\b(?:requests|httpx|aiohttp|urllib3?|https?|boto3)\b/g;
-const PYTHON_IMPORT = /^[ \t]*(?:from|import) [^#\n]*/gm;
+/** The file that stands for a notebook's class lists what that uses. */
+const PYTHON_IMPORT = /^[ \t]*(?:from|import|used_packages =) [^#\n]*/gm;
 const PACKAGE_IMPORT = /\b(?:from|import|require) ?\(?["'][@\w][^"'\n]*/g;
 const COMMENT = /^[ \t]*(?:\/\/|\/?\*|#).*/gm;
 
