@@ -26,7 +26,7 @@ export function renderCommands(): string {
     .flatMap((command) => [command, ...subcommandsOf(command)])
     .flatMap(({ options }) => options.map(optionRow));
   const common = new Set(rows.filter((row) => rows.filter((other) => other === row).length >= COMMON_FROM));
-  const title = "## Common options\n\nEach command names those that it has.";
+  const title = "## Common options\n\nEach command below lists which of these it accepts.";
   return [title, optionTable([...common]), ...commands.map((command) => commandText(command, common))].join("\n\n");
 }
 
@@ -80,11 +80,12 @@ function optionsText(command: Command, common: ReadonlySet<string>): string[] {
 }
 
 function optionRow({ flags, description, defaultValue }: Option): string {
-  return `| \`${flags}\` | ${description} | ${typeof defaultValue === "string" ? `\`${defaultValue}\`` : ""} |`;
+  const flagsCell = flags.replaceAll("|", "\\|");
+  return `| \`${flagsCell}\` | ${description} | ${typeof defaultValue === "string" ? `\`${defaultValue}\`` : ""} |`;
 }
 
 function optionTable(rows: readonly string[]): string {
-  return ["| | | if left out |", "| --- | --- | --- |", ...rows].join("\n");
+  return ["| option | meaning | default |", "| --- | --- | --- |", ...rows].join("\n");
 }
 
 function sentence(text: string): string {

@@ -40,15 +40,15 @@ import { addGroupedCommands, FIRST_STEPS } from "./groups.ts";
 export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: string, does: string])[]>> = {
   "": FIRST_STEPS,
   run: [
-    ["tradeswarm run dip.ts", "a strategy in a made-up market"],
-    ["tradeswarm run scenarios/rmsc04.yaml --seed 7", "the same market with other chance"],
+    ["tradeswarm run dip.ts", "a strategy in a simulated market"],
+    ["tradeswarm run scenarios/rmsc04.yaml --seed 7", "the same market with another random seed"],
     ["tradeswarm run scenarios/default.yaml --pace 60", "a simulated minute a second"],
     ["tradeswarm run scenarios/network/cut-cable.yaml --pace 10 --inject -", "type: cut newYork miami for 30s"],
     ["tradeswarm run scenarios/desk/two-strategies.yaml --pace 1 --metrics 9464", "a desk that Prometheus can watch"],
-    ["tradeswarm run scenarios/recorded.yaml --data btcusdt.tsd", "in a book that recorded order flow drives"],
+    ["tradeswarm run scenarios/recorded.yaml --data btcusdt.tsd", "an order book driven by recorded order flow"],
   ],
   replay: [
-    ["tradeswarm replay runs/latest", "proves that the run is the same when it is made again"],
+    ["tradeswarm replay runs/latest", "verifies that the run can be reproduced exactly"],
     ["tradeswarm replay runs/latest --until 45m --json", "the books and all accounts after 45 minutes"],
     ["tradeswarm replay runs/latest --until 10:30 --fork --set momentum.meanInterval=5s", "what if, from 10:30 on"],
   ],
@@ -58,12 +58,12 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   compare: COMPARE_EXAMPLES,
   features: [
     ["tradeswarm features runs/latest --out features.parquet", "what a desk's agents could read, second by second"],
-    ["tradeswarm features runs/latest --out f.parquet --ahead 10s", "and how far the price had gone 10 s later"],
+    ["tradeswarm features runs/latest --out f.parquet --ahead 10s", "adds the return over the next 10 s"],
   ],
   study: STUDY_EXAMPLES,
   decisions: [
     ["tradeswarm decisions runs/latest", "every decision of the AI traders"],
-    ["tradeswarm decisions runs/latest --denied --json", "those that met a limit, with all details"],
+    ["tradeswarm decisions runs/latest --denied --json", "decisions that hit a limit, in full detail"],
     ["tradeswarm decisions runs/latest --lessons > lessons.yaml", "what it has learned, to edit and use again"],
   ],
   mcp: [
@@ -71,7 +71,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm mcp my-desk.yaml --arm", "the client may trade, within the desk's limits"],
   ],
   surveil: [
-    ["tradeswarm surveil runs/latest", "who spoofed, stuffed, washed, …, with the events that show it"],
+    ["tradeswarm surveil runs/latest", "lists suspected abuse, with the events that show it"],
     ["tradeswarm surveil runs/latest --json", "the same for programs, with all evidence"],
   ],
   ...CONTRACTS_EXAMPLES,
@@ -79,7 +79,10 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   bench: [["tradeswarm bench --only matching", "the order book against its peers"]],
   soak: [
     ["tradeswarm soak --protocol raft --seeds 1000", "a thousand clusters, each with its own faults"],
-    ["tradeswarm soak --protocol raft --seed 17 --minimize", "one of them again, and as small as it still fails"],
+    [
+      "tradeswarm soak --protocol raft --seed 17 --minimize",
+      "reruns one seed, and shrinks it to the smallest failing case",
+    ],
     ["tradeswarm soak --mutants", "which of the planted bugs are found, and at which seed"],
   ],
   doctor: [["tradeswarm doctor runs/latest", "this machine, and the journal of a run"]],
@@ -111,14 +114,14 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .hook("preAction", (_program, action) => acceptRawData(action))
     .addHelpText("before", examplesText(""));
   const json = new Option("--json", "print the result as JSON");
-  const quiet = new Option("-q, --quiet", "no progress, no messages");
+  const quiet = new Option("-q, --quiet", "hide progress and messages");
   const data = usedAs(
     "input",
-    new Option("--data <file>", "imported recording that drives the scenario's recorded book"),
+    new Option("--data <file>", "imported recording to play in the scenario's recorded order book"),
   );
   const agents = usedAs(
     "tree",
-    new Option("--agents <folder>", "where the files of the run's agents are, if they have moved"),
+    new Option("--agents <folder>", "folder with the run's agent files, if they have moved"),
   );
   const localRuns = (): Option => new Option("--runs <folder>", "folder of the recorded runs").default("runs");
   const runs = usedAs("outputFolder", localRuns());
@@ -126,16 +129,15 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   const command = addGroupedCommands(program, examplesText);
 
   addStrategyFlags(command("run"))
-    .description("simulate a scenario, or a strategy in a made-up market, and record it")
+    .description("run a scenario or a strategy in a simulated market, and record it")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
-    .option("--seed <number>", "another seed than the scenario's", wholeNumber)
-    .option(
-      "--pace <factor>",
-      "simulated time per real time: 1 is real time; as fast as possible if left out",
-      positive,
-    )
+    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
+    .option("--pace <factor>", "simulation speed, where 1 is real time (default: as fast as possible)", positive)
     .addOption(
-      new Option("--demo", "--dashboard; on a terminal, join the run 15 minutes in, at a pace of 10").implies({
+      new Option(
+        "--demo",
+        "like --dashboard; on a terminal, skip the first 15 minutes and run at 10 times real time",
+      ).implies({
         dashboard: true,
       }),
     )
@@ -146,12 +148,10 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .option("--anonymise", "also run with a recording's names, dates and prices hidden from the model, and compare")
     .option("--seeds <count>", "how many seeds a contest or --anonymise runs", aboveZero)
     .addOption(
-      new Option("--dry-run", "check the scenario, print the most that its models can cost, and stop").conflicts(
-        "json",
-      ),
+      new Option("--dry-run", "check the scenario, print the maximum cost of its models, and exit").conflicts("json"),
     )
-    .option("--resume <run>", "repeat a run that was cut off with the answers that its models gave, then go on")
-    .option("--inject <file>", "faults of the network, a command a line; - takes them from stdin while the run goes on")
+    .option("--resume <run>", "continue an interrupted run, reusing the answers that its models already gave")
+    .option("--inject <file>", "file of network faults, one command per line; - reads them from stdin during the run")
     .addOption(data)
     .addOption(runs)
     .addOption(json)
@@ -178,14 +178,14 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   );
 
   command("replay")
-    .description("make a recorded run again and prove that it is the same")
+    .description("replay a recorded run and verify that the result is identical")
     .addArgument(runArgument())
     .option(
       "--until <point>",
       "stop at a time of day (10:30), a time since the start (45m) or an event number, and show the state",
     )
-    .option("--fork", "go on from there as a new run (with --set)")
-    .option("--set <group.parameter=value>", "what the fork changes; may be given several times", collect, [])
+    .option("--fork", "continue from --until as a new run, with the changes in --set")
+    .option("--set <group.parameter=value>", "a parameter to change in the fork; may be repeated", collect, [])
     .addOption(agents)
     .addOption(data)
     .addOption(runs)
@@ -202,19 +202,17 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   addCompareCommand(command("compare").addOption(data).addOption(json).addOption(quiet), exitWith);
 
   command("features")
-    .description(
-      "make a recorded run again and write the features of its desk as a table (Parquet), to train models on",
-    )
+    .description("replay a run and export its desk's features as Parquet, for training models")
     .addArgument(runArgument())
     .addOption(usedAs("outputFile", new Option("-o, --out <file>", "file to write").makeOptionMandatory()))
-    .option("--every <duration>", "time from one row of a market to its next", "1s")
+    .option("--every <duration>", "time between rows for each market", "1s")
     .option(
       "--ahead <duration>",
-      "a column with the logarithm of the mid so much later over the mid then; may be given several times",
+      "add a column with the mid price's log return over this horizon; may be repeated",
       collect,
       [],
     )
-    .option("--desk <name>", "which desk, where the run has several")
+    .option("--desk <name>", "desk to export, if the run has several")
     .addOption(agents)
     .addOption(data)
     .addOption(json)
@@ -227,14 +225,14 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   addStudyCommand(command("study"), exitWith).addOption(json).addOption(quiet);
 
   command("decisions")
-    .description("show what AI traders saw, why they acted, what was denied, and what came of it")
+    .description("show AI traders' decisions, with their inputs, reasons, denied calls and outcomes")
     .addArgument(runArgument("folder of a run, such as runs/latest, or of a desk"))
     .option("--agent <name>", "only this agent's decisions")
     .addOption(
       usedAs("text", new Option("--search <text>", "only decisions with this text in their reasons or tool calls")),
     )
-    .option("--denied", "only decisions in which a rule cut or refused a call")
-    .option("--lessons", "print a trader's present lessons instead, as a file for lessons.file")
+    .option("--denied", "only decisions in which a rule reduced or denied a tool call")
+    .option("--lessons", "print the trader's current lessons instead, in the format of lessons.file")
     .addOption(json)
     .action(async (run: string, options: DecisionsCommandOptions) => {
       const { decisionsCommand } = await import("./inspect/decisions-command.ts");
@@ -243,15 +241,15 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
 
   command("mcp")
     .description("serve an AI trader's tools to an MCP client over stdio, and record the session")
-    .argument("[scenario]", "scenario file with an aiTrader; the shipped scenarios/ai/trader.yaml if left out")
+    .argument("[scenario]", "scenario file with an aiTrader (default: the shipped scenarios/ai/trader.yaml)")
     .option("--arm", "also offer the tools that trade")
-    .option("--agent <group>", "the AI trader that the client leads; the first if left out")
+    .option("--agent <group>", "the AI trader that the client controls (default: the first)")
     .option(
       "--warm-up <duration>",
       "market time before the first call (default: 5m, at most a tenth of the run)",
       milliseconds,
     )
-    .option("--seed <number>", "another seed than the scenario's", wholeNumber)
+    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
     .addOption(
       usedAs(
         "outputFolder",
@@ -269,7 +267,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     });
 
   command("surveil")
-    .description("make a recorded run again with every detector on, and list what they find")
+    .description("replay a run and scan it for market abuse, such as spoofing and wash trading")
     .addArgument(runArgument())
     .addOption(agents)
     .addOption(data)
@@ -285,9 +283,9 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   addDataCommands(command, exitWith);
 
   command("bench")
-    .description("measure matching, kernel and replay, as ratios to their peers")
+    .description("benchmark matching, the kernel and replay against comparable tools")
     .option("--only <part>", "one part: matching, venue, kernel or replay")
-    .addOption(usedAs("input", new Option("--data <file>", "imported recording for the part replay")))
+    .addOption(usedAs("input", new Option("--data <file>", "imported recording for the replay benchmark")))
     .addOption(json)
     .addOption(quiet)
     .action(async (options: BenchCommandOptions) => {
@@ -296,19 +294,19 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     });
 
   command("soak")
-    .description("test the ledgers' protocols, the journal and the network by simulated trials full of faults")
-    .option("--protocol <name>", "one of them; all if left out")
-    .option("--seed <number>", "the first seed, and the only one without --seeds", wholeNumber)
-    .option("--seeds <number>", "trials of each protocol, 500 if left out; with --mutants the most for each", aboveZero)
-    .option("--minutes <number>", "as many trials as fit into so many minutes", positive)
-    .option("--replicas <number>", "no more replicas than these", aboveZero)
-    .option("--clients <number>", "no more clients than these", wholeNumber)
-    .option("--seconds <number>", "no more simulated seconds under faults than these", aboveZero)
-    .option("--faults <places>", "only these of the seed's faults, such as 0,4,17, or none")
-    .option("--minimize", "make a failing case as small as it still fails")
-    .option("--mutants", "plant the bugs of the catalogue, and look for each")
-    .option("--only <mutant>", "only the planted bug of this name (with --mutants)")
-    .option("--workers <number>", "threads; as many as the machine has processors if left out", aboveZero)
+    .description("test the consensus protocols, the journal and the network under random simulated faults")
+    .option("--protocol <name>", "protocol to test (default: all)")
+    .option("--seed <number>", "the first seed; without --seeds, run only this one", wholeNumber)
+    .option("--seeds <number>", "trials per protocol (default: 500); with --mutants, the maximum per bug", aboveZero)
+    .option("--minutes <number>", "run trials for this many minutes", positive)
+    .option("--replicas <number>", "maximum number of replicas", aboveZero)
+    .option("--clients <number>", "maximum number of clients", wholeNumber)
+    .option("--seconds <number>", "maximum simulated seconds under faults", aboveZero)
+    .option("--faults <places>", "inject only these of the seed's faults, such as 0,4,17, or none")
+    .option("--minimize", "shrink a failure to the smallest case that still fails")
+    .option("--mutants", "plant each catalogued bug, and check that the tests find it")
+    .option("--only <mutant>", "with --mutants: plant only this bug")
+    .option("--workers <number>", "number of threads (default: one per core)", aboveZero)
     .addOption(json)
     .addOption(quiet)
     .action(async (options: SoakCommandOptions) => {
@@ -324,8 +322,11 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
 
   command("doctor")
     .description("check that this machine and this installation can run tradeswarm")
-    .addArgument(usedAs("run", new Argument("[run]", "a run whose journal is checked as well")))
-    .option("--scenario <file>", "also say what cannot be reconciled at its FIX brokers, without logging on")
+    .addArgument(usedAs("run", new Argument("[run]", "also check this run's journal")))
+    .option(
+      "--scenario <file>",
+      "also list what cannot be reconciled at this scenario's FIX brokers, without logging on",
+    )
     .addOption(json)
     .action(async (run: string | undefined, options: DoctorCommandOptions) => {
       const { doctorCommand } = await import("./start/doctor-command.ts");

@@ -36,18 +36,22 @@ export function addBacktestFlags(command: Command): Command {
     )
     .option("--from <date>", "first day or time, such as 2022-01-01")
     .option("--to <date>", "end of the period, which is not included")
-    .option("--set <parameter=value>", "a parameter of the agent; may be repeated", collect, [])
+    .option("--set <parameter=value>", "set a strategy parameter; may be repeated", collect, [])
     .option("--cash <amount>", "starting balance (default: 10000)", positive)
     .option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: 0.1%)", rate(0, 10))
-    .option("--maker-fee <rate>", "fee of resting orders, negative for a rebate (default: the fee)", rate(-1, 10))
+    .option("--maker-fee <rate>", "fee for resting orders, negative for a rebate (default: --fee)", rate(-1, 10))
     .option("--slippage <rate>", "how much worse market and stop orders fill (default: 0)", rate(0, 50))
-    .option("--volume-share <rate>", "most of a bar's volume to fill; 0 for no limit (default: 10%)", rate(0, 100))
+    .option(
+      "--volume-share <rate>",
+      "maximum share of a bar's volume to fill; 0 for no limit (default: 10%)",
+      rate(0, 100),
+    )
     .option("--leverage <factor>", "largest position as a multiple of equity (default: 1)", positive)
     .option("--maintenance <rate>", "margin at which the account is liquidated (default: 0.5%)", rate(0, 50))
     .addOption(
       usedAs(
         "input",
-        new Option("--funding <file>", "funding rates of a perpetual, or a folder with those of each symbol"),
+        new Option("--funding <file>", "file of funding rates for a perpetual, or a folder with a file per symbol"),
       ),
     )
     .addOption(extraDataOption())
@@ -58,12 +62,15 @@ export function addBacktestFlags(command: Command): Command {
     .addOption(
       usedAs(
         "input",
-        new Option("--instruments <file>", "kinds, currencies, multipliers, margins and fees (default: inferred)"),
+        new Option(
+          "--instruments <file>",
+          "file of instrument kinds, currencies, multipliers, margins and fees (default: inferred)",
+        ),
       ),
     )
     .option(
       "--instrument <field=value>",
-      "one field of that file, such as ES:multiplier=50; may be repeated",
+      "set one instrument field, such as ES:multiplier=50; may be repeated",
       collect,
       [],
     )
@@ -76,39 +83,50 @@ export function addBacktestFlags(command: Command): Command {
       ),
     )
     .option("--rate <currency=number>", "a fixed rate into the account's currency, such as USDT=1", collect, [])
-    .option(
-      "--benchmark <symbol>",
-      "a symbol of the data, or a file, to compare with (default: all instruments in equal weights)",
-    )
+    .option("--benchmark <symbol>", "symbol or file to compare with (default: all instruments, equally weighted)")
     .option("--tick <step>", "price step (default: from the data)")
     .option("--lot <step>", "quantity step (default: from the data)")
     .option("--min-notional <amount>", "smallest value of an order that opens a position")
     .option("--interval <length>", "give the agent longer bars, such as 4h or 1mo; fills still use every row", interval)
     .option("--delay <bars>", "let the agent act this many bars late (default: 0)", wholeNumber)
-    .option("--symbol <symbol>", "which instrument, if the data has several")
-    .option("--columns <names>", "columns that are not recognised, such as time=Datum,close=Schluss")
-    .option("--time-zone <zone>", "zone of trading days and of times written without one (default: UTC)")
+    .option("--symbol <symbol>", "instrument to use, if the data has several")
+    .option("--columns <names>", "map unrecognised columns, such as time=Datum,close=Schluss")
+    .option("--time-zone <zone>", "time zone for trading days and for timestamps that have none (default: UTC)")
     .addOption(new Option("--date-order <order>", "how to read 01/02/2024").choices(["dmy", "mdy"]))
     .addOption(decimalMarkOption())
     .addOption(stampsOption())
     .addOption(priceScaleOption())
     .option(
       "--rules <edition>",
-      `earlier rules, for the results of an earlier version (default: ${CURRENT_RULES})`,
+      `edition of the backtest rules; 1 is that of version 0.1.0 (default: ${CURRENT_RULES})`,
       edition,
     )
-    .option("--legacy-bars", "the rules of version 0.1: no warm-up, files in their order, ended instruments kept")
-    .option("--legacy-instruments", "take everything for a coin, as version 0.1 did; --legacy-bars includes it")
-    .option("--seed <number>", "seed of agent.random and of all other draws (default: 1)", wholeNumber)
-    .option("--timeout <duration>", "real time that one handler may take (default: 5s)", milliseconds);
+    .option(
+      "--legacy-bars",
+      "use the first release's rules: no warm-up, files in the given order, positions kept when their data ends",
+    )
+    .option(
+      "--legacy-instruments",
+      "treat every instrument as a coin, as the first release did; implied by --legacy-bars",
+    )
+    .option("--seed <number>", "seed for agent.random and all other randomness (default: 1)", wholeNumber)
+    .option("--timeout <duration>", "time limit for each call of a strategy's handler (default: 5s)", milliseconds);
 }
 
 /** The options that choose an AI trader and cap its cost. */
 export function addTraderFlags(command: Command): Command {
   return command
     .option("--trader <group>", "which AI trader, if the scenario has several")
-    .option("--max-cost <usd>", "most that its answers may cost, cached ones included (default: 10)", positive)
-    .option("--max-tokens <count>", "the same in tokens (default: 5000000 if the price is unknown)", wholeNumber);
+    .option(
+      "--max-cost <usd>",
+      "spending limit for the AI trader's model, counting cached answers too (default: 10)",
+      positive,
+    )
+    .option(
+      "--max-tokens <count>",
+      "token limit for the AI trader's model (default: 5000000 if its price is unknown)",
+      wholeNumber,
+    );
 }
 
 export function isScenarioFile(path: string): boolean {
@@ -123,7 +141,7 @@ export function extraDataOption(): Option {
 export function extraDelayOption(): Option {
   const option = new Option(
     "--extra-delay <duration>",
-    "how much later its rows count: 2h, or mood.csv=2h for one file",
+    "publication delay of --extra-data, such as 2h, or mood.csv=2h for one file",
   );
   return option.argParser((delay, delays?: string[]) => collect(delay, delays ?? []));
 }

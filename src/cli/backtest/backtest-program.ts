@@ -40,20 +40,20 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
   addTraderFlags(addLuckFlags(command, "the strategy"))
     .description("test a strategy on candles or trades, and report how far the result can be trusted")
     .argument("<agent>", "file with the agent as default export, or a scenario with an AI trader")
-    .option("--dashboard", "then show the run and its trades in a browser, until Ctrl-C")
+    .option("--dashboard", "show the finished run and its trades in a browser, until Ctrl-C")
     .addOption(portOption().implies({ dashboard: true }))
-    .option("--compare", "show how much profit each layer takes away")
+    .option("--compare", "show how much profit is lost at each level of market realism")
     .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
-    .option("--workers <count>", "threads for --luck (default and most: one for each core)", aboveZero)
+    .option("--workers <count>", "threads for --luck (default and maximum: one per core)", aboveZero)
     .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
     .option(
       "--against <other>",
       "compare the AI trader with another scenario, group or setting, such as lessons.enabled=false; may be repeated",
       (text, texts?: string[]) => collect(text, texts ?? []),
     )
-    .option("--anonymise", "compare it with a twin that sees other names, dates and prices")
-    .option("--dry-run", "print its settings and expected cost, and ask no model")
+    .option("--anonymise", "compare the AI trader with a copy that sees disguised names, dates and prices")
+    .option("--dry-run", "print the AI trader's settings and expected cost, without calling the model")
     .action(async (file: string, options: TraderCommandOptions) => {
       const args = command.parent?.args ?? [];
       const isScenario = isScenarioFile(file);

@@ -16,8 +16,8 @@ export function addFleetCommands(command: (name: string) => Command, exitWith: (
   command("worker")
     .description("run sweeps, studies and backtests from a queue")
     .requiredOption("--queue <url>", "the Redis server, as redis://host:port/database or rediss://…")
-    .option("--workers <count>", "jobs to run at once (default: one for each core)", aboveZero)
-    .option("-q, --quiet", "no messages")
+    .option("--workers <count>", "jobs to run at once (default: one per core)", aboveZero)
+    .option("-q, --quiet", "hide messages")
     .action(async (options: WorkerCommandOptions) => {
       const { workerCommand } = await import("./worker-command.ts");
       exitWith(await workerCommand(options));
@@ -26,7 +26,9 @@ export function addFleetCommands(command: (name: string) => Command, exitWith: (
   command("upload")
     .description("copy files to an S3-compatible store, or finish interrupted uploads")
     .argument("[path]", "file or folder")
-    .addArgument(usedAs("text", new Argument("[url]", "its name in the store; a trailing / keeps its own name")))
+    .addArgument(
+      usedAs("text", new Argument("[url]", "destination in the store; end it with / to keep the file's name")),
+    )
     .action(async (path: string | undefined, url: string | undefined) => {
       const { uploadCommand } = await import("./upload-command.ts");
       exitWith(await uploadCommand(path, url));

@@ -6,7 +6,7 @@ export const CONFIRM_COST = "--confirm-cost";
 
 /** @param subject what is run again */
 export function addLuckFlags(command: Command, subject: string): Command {
-  const text = `run ${subject} on this many histories without an edge, and count those where it does as well`;
+  const text = `rerun ${subject} on this many randomised histories, to see how often luck does as well`;
   return command.option("--luck <count>", text, historyCount).addOption(confirmCostOption());
 }
 

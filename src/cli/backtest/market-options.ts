@@ -28,7 +28,7 @@ export function addMarketFlags(command: Command): Command {
   return (
     command
       .addOption(new Option("--market <layer>", "how realistic the market is (default: bars)").choices(MARKET_LAYERS))
-      .option("--latency <duration>", "round trip to the venue, on ticks (default: 10ms)", (text) =>
+      .option("--latency <duration>", "round-trip latency to the venue, for tick data (default: 10ms)", (text) =>
         /^0(?:[mun]?s)?$/.test(text) ? 0 : milliseconds(text),
       )
       .option(
@@ -44,13 +44,25 @@ export function addMarketFlags(command: Command): Command {
       )
       // Commander turns a parser's undefined into an empty text.
       .on("option:queue", () => command.setOptionValue("queue", command.getOptionValue("queue") || undefined))
-      .option("--impact <factor>", "Y of the square-root law (default: 1)", positive)
-      .option("--almgren <shares>", "impact by Almgren et al. 2005, with this many shares outstanding", positive)
-      .option("--decay <exponent>", "let a reactive market forget by a power law, such as 0.25", exponent)
-      .option("--half-life <duration>", "how long a reactive market remembers an order (default: 10m)", milliseconds)
+      .option("--impact <factor>", "coefficient Y of the square-root law of market impact (default: 1)", positive)
+      .option(
+        "--almgren <shares>",
+        "use the impact model of Almgren et al. (2005), with this many shares outstanding",
+        positive,
+      )
+      .option(
+        "--decay <exponent>",
+        "in a reactive market, let impact decay by a power law with this exponent, such as 0.25",
+        exponent,
+      )
+      .option(
+        "--half-life <duration>",
+        "half-life of an order's impact in a reactive market (default: 10m)",
+        milliseconds,
+      )
       .option(
         "--permanent <rate>",
-        "share of the impact that a reactive market keeps (default: two thirds; 0 with --decay)",
+        "share of the impact that is permanent in a reactive market (default: two thirds; 0 with --decay)",
         rate(0, 100),
       )
   );

@@ -11,12 +11,12 @@ export interface PythonFlags {
 export function addPythonFlags(command: Command): Command {
   return command
     .addOption(
-      new Option("--look-ahead-test <json>", "the outcome of a test that the Python package has made")
+      new Option("--look-ahead-test <json>", "internal: the result of the Python package's look-ahead test")
         .argParser((test, tests?: string[]) => collect(test, tests ?? []))
         .hideHelp(),
     )
     .addOption(
-      new Option("--no-notes", "print no notes on own data, which a notebook shows with the result").hideHelp(),
+      new Option("--no-notes", "internal: hide notes about --extra-data, which a notebook shows itself").hideHelp(),
     );
 }
 

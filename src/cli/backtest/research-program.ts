@@ -17,21 +17,25 @@ const UNUSED = new Set(["set", "timeout", "legacyBars", "legacyInstruments", "ru
 
 export function addResearchCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("let a model write and test strategies, and judge the best on sealed data")
+    .description("let a language model write and test strategies, and validate the best on held-out data")
     .argument("<idea>", "what to look for, in plain words")
     .option("--trials <count>", "how many strategies to try", aboveZero, 30)
-    .option("--model <name>", "the model that researches (default: a scripted stand-in)")
-    .option("--model-option <field=value>", "a field of a scenario's model, such as provider=openai", collect, [])
-    .option("--budget <usd>", "the most that the model may cost in the whole search", positive, 5)
-    .option("--hold-out <share>", "the last part of the data, which is sealed (default: a third)", rate(10, 50))
+    .option("--model <name>", "language model to use (default: a scripted stand-in)")
+    .option("--model-option <field=value>", "a model setting, as in a scenario, such as provider=openai", collect, [])
+    .option("--budget <usd>", "spending limit for the whole search", positive, 5)
+    .option(
+      "--hold-out <share>",
+      "share of the data to hold out for the final test, taken from the end (default: a third)",
+      rate(10, 50),
+    )
     .option(
       "--luck <count>",
-      "copies of the hold-out without an edge, which the candidate must beat",
+      "number of randomised copies of the hold-out for the luck test",
       luckCount,
       LUCK_HISTORIES.usual,
     )
-    .option("--open-hold-out", "let the stand-in use up the hold-out, as a model does")
-    .option("--trial-timeout <duration>", "real time for a trial with its checks (default: 5m)", milliseconds)
+    .option("--open-hold-out", "let the scripted stand-in run the final test, which uses up the hold-out")
+    .option("--trial-timeout <duration>", "time limit for each trial, including its checks (default: 5m)", milliseconds)
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
     .addOption(new Option("--dry-run", "check the data, print the expected cost, and stop").conflicts("json"))
     .addOption(new Option("--mcp", "serve the steps as MCP tools on stdio").conflicts(["model", "json"]));

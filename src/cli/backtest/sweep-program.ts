@@ -25,21 +25,30 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
       collect,
       [],
     )
-    .option("--where <condition>", 'try only combinations such as "fast<slow"; may be repeated', collect, [])
+    .option(
+      "--where <condition>",
+      'try only combinations that meet a condition, such as "fast<slow"; may be repeated',
+      collect,
+      [],
+    )
     .addOption(
-      new Option("--search <method>", "grid, random, or the optimiser direct")
+      new Option("--search <method>", "search method: grid, random, or direct (the DIRECT optimiser)")
         .choices(["grid", "random", "direct"])
         .default("grid"),
     )
-    .option("--trials <count>", "combinations that random and direct try (default: 100)", aboveZero)
+    .option("--trials <count>", "number of combinations for a random or direct search (default: 100)", aboveZero)
     .option("--seeds <count>", "run each combination on this many seeds, and rank by the mean", aboveZero, 1)
     .addOption(
       new Option("--objective <figure>", "what to maximise")
         .choices(["sharpe", "sortino", "calmar", "totalReturn"])
         .default("sharpe"),
     )
-    .option("--walk-forward <train:test>", "trading days to choose on and then to trade, such as 365:90", windows)
-    .option("--workers <count>", "threads (default and most: one for each core)", aboveZero)
+    .option(
+      "--walk-forward <train:test>",
+      "in-sample and out-of-sample window in trading days, such as 365:90",
+      windows,
+    )
+    .option("--workers <count>", "number of threads (default and maximum: one per core)", aboveZero)
     .option("--no-cache", "repeat runs that are already in the cache");
   addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search")))).action(
     async (file: string, options: SweepCommandOptions) => {

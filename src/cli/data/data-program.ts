@@ -25,7 +25,7 @@ export const DATA_EXAMPLES = {
 } as const;
 
 const FILES = "files or folders of one instrument";
-const INTERVAL = ["--interval <length>", "which candles, where a folder has several lengths"] as const;
+const INTERVAL = ["--interval <length>", "candle interval to read, if the folder has several"] as const;
 const OUT = "file to write: .parquet, .csv, .json or .ndjson";
 
 /** Adds `data` with its subcommands, and `import` as the short form of `data import`. */
@@ -42,17 +42,15 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     withReadingOptions(each)
       .option(...INTERVAL)
       .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
-      .addArgument(
-        usedAs("input", new Argument("[more...]", "further files of the instrument; they are merged by time")),
-      )
+      .addArgument(usedAs("input", new Argument("[more...]", "more files for the same instrument, merged by time")))
       .addOption(
         usedAs(
           "outputFile",
           new Option("-o, --out <file>", "file to write; by default in the current folder, named after the input"),
         ),
       )
-      .option("--tick <step>", "smallest price step of a recording; inferred by default")
-      .option("--lot <step>", "smallest quantity step of a recording; inferred by default")
+      .option("--tick <step>", "smallest price step of a recording (default: inferred)")
+      .option("--lot <step>", "smallest quantity step of a recording (default: inferred)")
       .action(async (file: string, more: string[], options: ImportCommandOptions) => {
         const { importCommand } = await import("./import-command.ts");
         exitWith(await importCommand([file, ...more], options));
@@ -60,12 +58,12 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
   }
 
   sub("list", "list the imported files in a folder")
-    .addArgument(usedAs("input", new Argument("[folder]", "the current folder by default").default(".")))
+    .addArgument(usedAs("input", new Argument("[folder]", "folder to list (default: the current one)").default(".")))
     .action(async (folder: string, options: DataOptions) =>
       exitWith(await (await commands()).listCommand(folder, options)),
     );
 
-  slicing(sub("inspect", "show what a file holds and what is wrong with it, without writing anything"))
+  slicing(sub("inspect", "summarise a data file and list its defects, without writing anything"))
     .option(...INTERVAL)
     .addArgument(usedAs("input", new Argument("<files...>", "files or folders, of one instrument or many")))
     .action(async (files: string[], options: DataOptions) =>
@@ -74,7 +72,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
 
   slicing(sub("resample", "merge trades or candles into longer candles"))
     .addArgument(usedAs("input", new Argument("<files...>", FILES)))
-    .requiredOption("--interval <interval>", "such as 5m, 4h, 1d, 1w or 1mo")
+    .requiredOption("--interval <interval>", "new candle interval, such as 5m, 4h, 1d, 1w or 1mo")
     .option(
       "--align-to <zone>",
       "time zone whose midnight starts a day (default: the market's sessions, --time-zone or UTC)",
@@ -108,16 +106,20 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
       exitWith(await sqlCommand(query, files, options));
     });
 
-  sub("download", "fetch a period from Binance's public archive, or candles from another exchange")
+  sub("download", "download history from Binance's public archive, or candles from another exchange")
     .argument("<symbols...>", "such as BTCUSDT")
     .option(
       "--exchange <name>",
-      "also okx, bybit-perp, coinbase, kraken, …; local makes candles up, without a network",
+      "binance, okx, bybit-perp, coinbase, kraken, …; local generates synthetic candles offline",
       "binance",
     )
-    .option("--address <url>", "ask this server for the exchange's candles, such as tradeswarm exchange", httpAddress)
+    .option(
+      "--address <url>",
+      "download the candles from this URL instead, such as a local tradeswarm exchange",
+      httpAddress,
+    )
     .requiredOption("--from <date>", "first day, in UTC")
-    .option("--to <date>", "stop before this day; today by default")
+    .option("--to <date>", "stop before this day (default: today)")
     .option("--interval <interval>", "length of the candles", "1h")
     .addOption(
       new Option("--market <market>", "spot, or futures: usdm or coinm")
@@ -138,14 +140,14 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
 }
 
 function printing(command: Command): Command {
-  return command.option("--json", "print the result as JSON").option("-q, --quiet", "no progress, no messages");
+  return command.option("--json", "print the result as JSON").option("-q, --quiet", "hide progress and messages");
 }
 
 export function withReadingOptions(command: Command): Command {
   return command
-    .option("--symbol <symbol>", "which instrument, where the file holds several")
-    .option("--columns <pairs>", "columns that are not recognised, by name or number: time=Datum,close=5")
-    .option("--time-zone <zone>", "zone of times written without one, such as America/New_York")
+    .option("--symbol <symbol>", "instrument to read, if the file has several")
+    .option("--columns <pairs>", "map unrecognised columns by name or number, such as time=Datum,close=5")
+    .option("--time-zone <zone>", "time zone for timestamps that have none, such as America/New_York")
     .addOption(new Option("--date-order <order>", "dmy or mdy: how to read 01/02/2024").choices(["dmy", "mdy"]))
     .addOption(decimalMarkOption())
     .addOption(stampsOption())

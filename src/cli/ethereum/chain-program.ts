@@ -13,7 +13,7 @@ export function addChainCommand(command: Command, exitWith: (code: number) => vo
     .description("work with Ethereum chains")
     .command("up")
     .description("run a local chain with tokens, Uniswap V2 and V3 and the settlement contract, until Ctrl-C")
-    .option("--port <port>", "where clients connect, on loopback; 0 takes any free one", wholeNumber, 8545)
+    .option("--port <port>", "port to listen on, on loopback; 0 picks a free one", wholeNumber, 8545)
     .option("--chain-id <number>", "the chain's id", wholeNumber, 31_337)
     .option("--block-time <seconds>", "time between two blocks", wholeNumber, 1)
     .option("--fund <address...>", "give ether and tokens to these accounts too", [])

@@ -18,7 +18,7 @@ export function addSettleCommand(command: Command, exitWith: (code: number) => v
   command
     .description("settle a recorded run's trades on a local chain, and compare the balances with its ledger")
     .addArgument(runArgument())
-    .option("--batch <trades>", "the most trades in one batch", aboveZero, 1000)
+    .option("--batch <trades>", "maximum number of trades per batch", aboveZero, 1000)
     .action(async (run: string, options: SettleCommandOptions) => {
       const { settleCommand } = await import("./settle-command.ts");
       exitWith(await settleCommand(run, options));
@@ -29,11 +29,13 @@ export function addAuditCommand(command: Command, exitWith: (code: number) => vo
   command
     .description("check Solidity for re-entrancy, unchecked calls, tx.origin, open initialisers and missing guards")
     .argument("<paths...>", ".sol files, folders, or a Foundry or Hardhat project")
-    .option("--remap <prefix=folder>", "where imports with this prefix are; may be given several times", collect, [])
-    .option("--solc <folder>", "the npm package of another solc; may be given several times", collect, [])
+    .option("--remap <prefix=folder>", "resolve imports with this prefix in this folder; may be repeated", collect, [])
+    .option("--solc <folder>", "the npm package of another solc; may be repeated", collect, [])
     .option("--no-slither", "do not add the findings of Slither, even if it is installed")
     .addOption(
-      new Option("--fail-on <severity>", "exit with 1 from this severity on").choices(SEVERITIES).default("high"),
+      new Option("--fail-on <severity>", "exit with code 1 on findings of this severity or higher")
+        .choices(SEVERITIES)
+        .default("high"),
     )
     .action(async (paths: string[], options: AuditCommandOptions) => {
       const { auditCommand } = await import("./audit-command.ts");

@@ -16,33 +16,33 @@ export function addSwapCommand(command: Command, exitWith: (code: number) => voi
     command.command(name).description(description).option("--json", "print the result as JSON");
   const dealing = (name: string, description: string): Command =>
     sub(name, description)
-      .argument("<file>", "the offer, which holds no secret")
+      .argument("<file>", "the offer file, which contains no secret")
       .requiredOption("--from <wallet>", "the wallet that pays")
       .requiredOption("--to <wallet>", "your wallet on the other chain")
-      .requiredOption("--pay <amount...>", "such as 1 WETH")
-      .requiredOption("--get <amount...>", "such as 2500 USDC")
+      .requiredOption("--pay <amount...>", "amount and token to pay, such as 1 WETH")
+      .requiredOption("--get <amount...>", "amount and token, such as 2500 USDC")
       .option(
         "--margin <duration>",
-        "the longest that a party may need to land a transaction; 1h if left out",
+        "time allowed for either party to get a transaction mined (default: 1h)",
         milliseconds,
       )
-      .option("--claim-fee-max <ether>", "the most that the claim may cost where it exceeds feeGweiMax");
+      .option("--claim-fee-max <ether>", "maximum total fee for the claim when the gas price exceeds feeGweiMax");
 
-  dealing("offer", "write an offer for the other party, lock your tokens, and see the swap through")
-    .requiredOption("--with <address>", "where the other party is paid")
-    .option("--payer <address>", "its address on the other chain, if that differs")
+  dealing("offer", "write an offer for the other party, lock your tokens, and complete the swap")
+    .requiredOption("--with <address>", "address at which the other party is paid")
+    .option("--payer <address>", "the other party's address on the other chain, if it differs")
     .action(async (file: string, options: DealOptions & { with: string }) =>
       exitWith(await (await commands()).offerCommand(file, options)),
     );
-  dealing("accept", "check that an offer is the swap that you want, and see it through").action(
+  dealing("accept", "check an offer against your terms, and complete the swap").action(
     async (file: string, options: DealOptions) => exitWith(await (await commands()).acceptCommand(file, options)),
   );
   sub("list", "list this machine's swaps").action(async (options: OutputOptions) =>
     (await commands()).listCommand(options),
   );
   for (const [action, description] of [
-    ["show", "show both locks of a swap, without making a move"],
-    ["resume", "follow a swap to its end, and make the moves that are due"],
+    ["show", "show both locks of a swap, without sending a transaction"],
+    ["resume", "continue an interrupted swap until it is completed or refunded"],
     ["refund", "back out of a swap, and take the refund once its deadline has passed"],
   ] as const)
     sub(action, description)

@@ -24,7 +24,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
   const printing = (name: string, description: string, parent = wallet): Command =>
     sub(name, description, parent).option("--json", "print the result as JSON");
   const sending = (name: string, description: string, parent = wallet): Command =>
-    printing(name, description, parent).option("--final", "wait until it is final, and not only until it is mined");
+    printing(name, description, parent).option("--final", "wait until the transaction is final, not just mined");
 
   sub("new", "create a wallet with a new encrypted key").action(async (name: string) =>
     (await commands()).newCommand(name),
@@ -40,12 +40,12 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
       .argument("<amount>", "such as 12.5")
       .argument("<asset>", "a symbol from the wallet's settings")
       .argument(target, "an address, or a contract's name in the settings")
-      .option("--id <text>", "repeating the command with the same id never sends twice")
+      .option("--id <text>", "idempotency key: repeating the command with the same id never sends twice")
       .action(async (name: string, amount: string, symbol: string, to: string, options: WalletOptions) =>
         exitWith(await (await commands()).payCommand(name, { action, amount, symbol, to }, options)),
       );
   for (const [action, description] of [
-    ["resume", "push the pending transactions until they are mined"],
+    ["resume", "resend pending transactions until they are mined"],
     ["cancel", "replace the pending transactions with empty ones"],
   ] as const)
     sending(action, description).action(async (name: string, options: WalletOptions) =>
@@ -57,7 +57,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
   ] as const)
     sending(action, description)
       .argument("<amount>", "such as 1.5")
-      .option("--id <text>", "repeating the command with the same id never sends twice")
+      .option("--id <text>", "idempotency key: repeating the command with the same id never sends twice")
       .action(async (name: string, amount: string, options: WalletOptions) =>
         exitWith(await (await commands()).wrapCommand(name, action, amount, options)),
       );
@@ -68,16 +68,16 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
   const orders = () => withOptionalPackages("a wallet", [VIEM], () => import("./settlement-command.ts"));
   for (const action of ["deposit", "withdraw"] as const)
     sending(action, `${action} a token`, settlement)
-      .argument("<amount...>", "such as 2500 USDC")
-      .option("--id <text>", "repeating the command with the same id never sends twice")
+      .argument("<amount...>", "amount and token, such as 2500 USDC")
+      .option("--id <text>", "idempotency key: repeating the command with the same id never sends twice")
       .action(async (name: string, amount: string[], options: WalletOptions) =>
         exitWith(await (await orders()).fundsCommand(name, action, amount, options)),
       );
   sub("sign", "sign an order, and print it as JSON for the solver", settlement)
     .requiredOption("--sell <amount...>", "the order's size, such as 1 WETH")
-    .requiredOption("--buy <amount...>", "the least to get for all of it, such as 2500 USDC")
-    .option("--valid <duration>", "how long it can be filled; 1h if left out", milliseconds)
-    .option("--nonce <number>", "the order's number; a random one if left out", wholeNumber)
+    .requiredOption("--buy <amount...>", "minimum to receive for the whole order, such as 2500 USDC")
+    .option("--valid <duration>", "how long it can be filled (default: 1h)", milliseconds)
+    .option("--nonce <number>", "the order's number (default: a random one)", wholeNumber)
     .action(async (name: string, options: SignOptions) => exitWith(await (await orders()).signCommand(name, options)));
   printing("show", "list the deposits, and the status of orders", settlement)
     .argument("[orders...]", "files of signed orders")
@@ -98,12 +98,12 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
 
   const liquidity = wallet.command("liquidity").description("add liquidity to a Uniswap pool, or remove it");
   sending("add", "deposit two tokens at the pool's price: in V2, or with --fee and --range in V3", liquidity)
-    .argument("<base-amount>", "the most to deposit, such as 1")
-    .argument("<base>", "its token, such as WETH")
-    .argument("<quote-amount>", "the most of the other token")
-    .argument("<quote>", "such as USDC")
+    .argument("<base-amount>", "maximum amount of the base token, such as 1")
+    .argument("<base>", "the base token, such as WETH")
+    .argument("<quote-amount>", "maximum amount of the quote token")
+    .argument("<quote>", "the quote token, such as USDC")
     .option("--fee <millionths>", "the V3 pool's fee, such as 500")
-    .option("--range <low-high>", "the prices of the base token between which it trades, such as 2400-2600")
+    .option("--range <low-high>", "the V3 position's price range for the base token, such as 2400-2600")
     .action(
       async (
         ...[name, baseAmount, base, quoteAmount, quote, options]: [
@@ -133,7 +133,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
     .action(async (name: string, position: string, options: WalletOptions) =>
       exitWith(await (await commands()).removeLiquidityCommand(name, position, options)),
     );
-  sub("signer", "hold the key, and sign what the policy allows, until Ctrl-C").action(async (name: string) =>
-    exitWith(await (await commands()).signerCommand(name)),
+  sub("signer", "run a signer that holds the key and signs only what its policy allows, until Ctrl-C").action(
+    async (name: string) => exitWith(await (await commands()).signerCommand(name)),
   );
 }

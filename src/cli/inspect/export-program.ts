@@ -12,10 +12,10 @@ export const EXPORT_EXAMPLES = [
 
 export function addExportCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("write down everything that happened in a recorded run: the compliance log, or its series")
+    .description("export a recorded run's compliance log, or its price and volume series")
     .addArgument(runArgument())
     .addOption(
-      new Option("--series", "best prices, volume and trades each second, in place of the log").conflicts([
+      new Option("--series", "export best prices, volume and trades per second instead of the log").conflicts([
         "agent",
         "kind",
         "source",
@@ -24,7 +24,7 @@ export function addExportCommand(command: Command, exitWith: (code: number) => v
     .addOption(
       new Option(
         "--format <format>",
-        "ndjson, parquet, or csv for the series; what the file's name ends with if left out",
+        "ndjson, parquet, or csv for the series (default: from the file's extension)",
       ).choices(["ndjson", "parquet", "csv"]),
     )
     .addOption(
@@ -36,16 +36,21 @@ export function addExportCommand(command: Command, exitWith: (code: number) => v
         ),
       ),
     )
-    .option("--todays-rules", "go on where a corrected rule makes an old run differ from what happened")
-    .option("--from <time>", "from this time of day (10:00) or time since the start (30m) on")
-    .option("--to <time>", "and before this one")
-    .option("--agent <name>", "an agent, or a group of agents; may be given several times, as those below", collect, [])
-    .option("--instrument <symbol>", "an instrument", collect, [])
-    .option("--venue <name>", "a venue", collect, [])
-    .option("--kind <kind>", "a kind of record, such as submitOrder, trade or quote", collect, [])
+    .option("--todays-rules", "keep exporting an old run past the point where a corrected rule changes its outcome")
+    .option("--from <time>", "start at this time of day (10:00) or time since the start (30m)")
+    .option("--to <time>", "stop before this time")
+    .option("--agent <name>", "only this agent or group of agents; may be repeated", collect, [])
+    .option("--instrument <symbol>", "only this instrument; may be repeated", collect, [])
+    .option("--venue <name>", "only this venue; may be repeated", collect, [])
+    .option(
+      "--kind <kind>",
+      "only this kind of record, such as submitOrder, trade or quote; may be repeated",
+      collect,
+      [],
+    )
     .option(
       "--source <source>",
-      "venue: what happened at venues; delivery: messages that reached their receivers; desk: what desks decided",
+      "only this source: venue (events at venues), delivery (delivered messages) or desk (decisions)",
     )
     .action(async (run: string, options: ExportCommandOptions) => {
       if (options.series === true) {

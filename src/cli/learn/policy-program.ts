@@ -18,10 +18,10 @@ export function addPolicyCommand(command: Command): void {
     .description("train a linear policy by the cross-entropy method, then evaluate it")
     .argument("<task>", "execution, market-making or portfolio")
     .requiredOption("-o, --out <file>", "the policy's .json file")
-    .option("--seed <number>", "the same seed gives the same file", wholeNumber, 1)
-    .option("--rounds <count>", "how often the best candidates are chosen", aboveZero, 12)
-    .option("--candidates <count>", "policies in each round", aboveZero, 24)
-    .option("--episodes <count>", "episodes that each candidate plays", aboveZero, 4)
+    .option("--seed <number>", "random seed; the same seed gives the same policy", wholeNumber, 1)
+    .option("--rounds <count>", "number of training rounds", aboveZero, 12)
+    .option("--candidates <count>", "number of candidate policies per round", aboveZero, 24)
+    .option("--episodes <count>", "number of episodes per candidate", aboveZero, 4)
     .action(async (task: string, options: TrainOptions) => (await commands()).trainCommand(task, options));
 
   inMarket(command.command("evaluate"))
@@ -37,20 +37,28 @@ export function addPolicyCommand(command: Command): void {
 
   command
     .command("serve")
-    .description("step environments over stdin and stdout, as the Python package does")
+    .description("serve learning environments over stdin and stdout, for the Python package")
     .action(async () => (await commands()).serveCommand());
 }
 
 function inMarket(command: Command): Command {
   return command
-    .option("--scenario <file>", "the market of execution and market making (default: rmsc04, or the recording alone)")
-    .option("--data <file>", "an imported recording, or a portfolio's candles; may be repeated for those", collect, [])
+    .option(
+      "--scenario <file>",
+      "market for the execution and market-making tasks (default: rmsc04, or the recording alone)",
+    )
+    .option(
+      "--data <file>",
+      "an imported recording, or candles for the portfolio task; repeat it for more candle files",
+      collect,
+      [],
+    )
     .addOption(extraDataOption())
     .addOption(extraDelayOption())
-    .option("--set <setting=value>", "such as lots=500 or fee=0.05%; may be repeated", collect, [])
+    .option("--set <setting=value>", "a task setting, such as lots=500 or fee=0.05%; may be repeated", collect, [])
     .option("--limit <name=value>", "a risk limit, such as orderLotsMax=100; may be repeated", collect, [])
-    .option("--tests <count>", "unseen episodes, as far as the data has room", aboveZero, 100)
-    .option("--record <folder>", "record the first of them as a run in this folder")
+    .option("--tests <count>", "number of test episodes, if there is enough data", aboveZero, 100)
+    .option("--record <folder>", "record the first test episode as a run in this folder")
     .option("--json", "print the result as JSON")
-    .option("-q, --quiet", "no progress, no messages");
+    .option("-q, --quiet", "hide progress and messages");
 }

@@ -12,7 +12,7 @@ export const TRAIN_EXAMPLES = [
   ],
   [
     "tradeswarm train mine.ts --data day.tsd --ahead 10s --onnx trees.onnx --out up.onnx",
-    "judges what was trained there",
+    "evaluates a model that was trained elsewhere",
   ],
 ] as const;
 
@@ -25,7 +25,7 @@ const SHARED = new Set(
 
 export function addTrainCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("train a model that forecasts prices, and judge it on later data")
+    .description("train a model to forecast prices, and test it out of sample")
     .argument("[strategy]", "a file that exports `features` (default: features that suit the data)")
     .requiredOption("--ahead <length>", "how far to forecast, such as 10s or 4h", fixedInterval)
     .option("--out <file>", "the model, such as up.json; its report is written beside it")
@@ -34,23 +34,27 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
         .choices(["logistic", "ridge"])
         .default("logistic"),
     )
-    .option("--penalty <number>", "how hard the weights are pulled to 0 (default: 0.01)", numberIn(0, 1_000))
+    .option("--penalty <number>", "regularisation strength (default: 0.01)", numberIn(0, 1_000))
     .addOption(
-      new Option("--online [rate]", "go on learning from each outcome, in the test and in runs")
+      new Option("--online [rate]", "keep learning from each outcome, in the test and in later runs")
         .preset("0.001")
         .argParser(numberIn(1e-6, 1)),
     )
     .addOption(
-      new Option("--onnx <file>", "judge this model instead; --out gets a copy that names its features").conflicts([
-        "model",
-        "online",
-      ]),
+      new Option(
+        "--onnx <file>",
+        "evaluate this ONNX model instead of training one; --out gets a copy with its feature names",
+      ).conflicts(["model", "online"]),
     )
     .addOption(usedAs("outputFile", new Option("--table <file>", "write features, labels and split as Parquet")))
-    .option("--hold-out <share>", "the last part of the rows, for the test (default: 30%)", rate(5, 90))
+    .option(
+      "--hold-out <share>",
+      "share of the rows to hold out for the test, taken from the end (default: 30%)",
+      rate(5, 90),
+    )
     .option(
       "--interval <length>",
-      "between rows (default: the strategy's bars, the candles, or 1s for a book)",
+      "time between rows (default: the strategy's bars, the candles, or 1s for an order book)",
       fixedInterval,
     );
   for (const option of addBacktestFlags(new Command()).options)

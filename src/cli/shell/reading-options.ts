@@ -6,11 +6,14 @@ export function decimalMarkOption(): Option {
 }
 
 export function stampsOption(): Option {
-  return new Option("--stamps <end>", "which end of a candle its time marks").choices(["open", "close"]);
+  return new Option("--stamps <end>", "whether timestamps mark a candle's open or its close").choices([
+    "open",
+    "close",
+  ]);
 }
 
 export function priceScaleOption(): Option {
-  return new Option("--price-scale <factor>", "multiplies the written prices, such as 0.01 for cents").argParser(
+  return new Option("--price-scale <factor>", "multiply the file's prices by this, such as 0.01 for cents").argParser(
     positive,
   );
 }

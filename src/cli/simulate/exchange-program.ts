@@ -15,20 +15,30 @@ export const EXCHANGE_EXAMPLES = [
 export function addExchangeCommand(command: Command, exitWith: (code: number) => void): void {
   command
     .description("serve a simulated market over Binance's spot and USD-M protocols, for bots in any language")
-    .argument("[scenario]", "scenario file; the shipped scenarios/exchange.yaml if left out")
-    .option("--port <port>", "where clients connect; 0 takes any free one (default: 8080)", wholeNumber)
-    .option("--fix-port <port>", "also accept FIX sessions there; 0 takes any free one", wholeNumber)
-    .addOption(new Option("--stand-in", "set by rehearse").conflicts("host").hideHelp())
+    .argument("[scenario]", "scenario file (default: the shipped scenarios/exchange.yaml)")
+    .option("--port <port>", "port to listen on; 0 picks a free one (default: 8080)", wholeNumber)
+    .option("--fix-port <port>", "also accept FIX sessions on this port; 0 picks a free one", wholeNumber)
+    .addOption(new Option("--stand-in", "internal: set by rehearse").conflicts("host").hideHelp())
     .option(
       "--fix-dictionary <file>",
-      "check a plain FIX session's messages against this QuickFIX XML; repeatable",
+      "check a plain FIX session's messages against this QuickFIX XML; may be repeated",
       collect,
       [],
     )
-    .option("--host <address>", "address to listen at (default: 127.0.0.1)")
+    .option("--host <address>", "address to listen on (default: 127.0.0.1)")
     .option("--tls <file>", "serve https, wss and FIX with the certificate and private key in this PEM file")
-    .option("--account <name>", "add an account and print its key, also to a running exchange; repeatable", collect, [])
-    .option("--holds <asset=amount>", "all that the new account holds, such as USDT=10000; repeatable", collect, [])
+    .option(
+      "--account <name>",
+      "add an account and print its key, even while the exchange is running; may be repeated",
+      collect,
+      [],
+    )
+    .option(
+      "--holds <asset=amount>",
+      "the new account's only starting balances, such as USDT=10000; may be repeated",
+      collect,
+      [],
+    )
     .option("--public-key <file>", "with --account: register an RSA or Ed25519 key instead of issuing a secret")
     .addOption(
       new Option("--permission <level>", "with --account: what the key may do (default: trade)").choices([
@@ -38,10 +48,10 @@ export function addExchangeCommand(command: Command, exitWith: (code: number) =>
       ]),
     )
     .option("--inject <fault>", "send a fault to the running exchange: KIND [NAME=VALUE ...]", collect, [])
-    .option("--pace <factor>", "market time per real time; 1440 makes a day pass in a minute", positive)
+    .option("--pace <factor>", "speed of the market's clock; 1440 makes a day pass in a minute", positive)
     .option("--limits <factor>", "multiply Binance's rate limits, for load tests", positive)
-    .option("--seed <number>", "another seed than the scenario's", wholeNumber)
-    .option("--duration <length>", "another duration than the scenario's, such as 30d for a twin", runLength)
+    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
+    .option("--duration <length>", "override the scenario's duration, such as 30d for a twin", runLength)
     .option("--fresh", "start a new session instead of continuing the last one")
     .action(async (file: string | undefined, options: ExchangeCommandOptions) => {
       const { exchangeCommand } = await import("./exchange-command.ts");

@@ -26,7 +26,7 @@ const DESCRIPTIONS: Partial<Record<string, string>> = {
     "gap=10% (with --data), dry=10% (on a twin), crash=10%, rally=10% or outage=4h; sizes are optional, and + combines them; may be repeated (default: gap and outage; on a twin crash, dry and outage)",
   "--fee": "fee on each fill, such as 0.05% or 5bp (default: 0.1% with --data, else the twin's)",
   "--leverage": "largest position as a multiple of equity; above 1 it needs --data",
-  "--time-zone": "zone of trading days and of times written without one (default: UTC)",
+  "--time-zone": "time zone for trading days and for timestamps that have none (default: UTC)",
   "--date-order": "how to read 01/02/2024",
   "--duration": "on a twin: how long a day lasts (default: that of --market)",
 };
@@ -38,8 +38,8 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
     .description("find out how much a strategy can lose, on your candles or on a market's twin")
     .argument("<strategy>", "a strategy's file (.ts, .js or .py); with --data, also a scenario with an AI trader")
     .option("--days <count>", "on a twin: how many days under each condition", aboveZero, 10)
-    .option("--seed <number>", "seed of the histories, or of a twin's first day", wholeNumber, 1)
-    .option("--workers <count>", "runs at a time; one for each core if left out", aboveZero)
+    .option("--seed <number>", "random seed for the resampled histories, or for a twin's first day", wholeNumber, 1)
+    .option("--workers <count>", "number of parallel runs (default: one per core)", aboveZero)
     .addOption(confirmCostOption());
   for (const option of command.options) option.description = DESCRIPTIONS[option.long ?? ""] ?? option.description;
   const dataOnly = addDataFlags(command);
@@ -65,7 +65,7 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
 function addDataFlags(command: Command): Option[] {
   const [data, ...ofBacktest] = addTraderFlags(addMarketFlags(addBacktestFlags(new Command()))).options;
   const own = [
-    new Option("--histories <count>", "how many histories to redraw")
+    new Option("--histories <count>", "number of resampled histories")
       .argParser(historyCount)
       .default(DEFAULT_HISTORIES),
     new Option("--queue <url>", "redis://… to run on workers"),

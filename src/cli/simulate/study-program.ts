@@ -4,8 +4,8 @@ import { usedAs } from "../shell/path-use.ts";
 import type { StudyCommandOptions } from "./study-command.ts";
 
 export const STUDY_EXAMPLES = [
-  ["tradeswarm study", "the studies that there are"],
-  ["tradeswarm study latency-arbitrage", "what it is worth to be faster"],
+  ["tradeswarm study", "lists the studies"],
+  ["tradeswarm study latency-arbitrage", "measures the value of being faster"],
   ["tradeswarm study latency-arbitrage --seeds 50 --set jumpTicks=20", "more seeds, and wilder news"],
   ["tradeswarm study stylised-facts scenarios/rmsc04.yaml --seeds 10", "how realistic a scenario is"],
   ["tradeswarm study stylised-facts amzn.tsd", "the same scorecard for a real day"],
@@ -13,8 +13,8 @@ export const STUDY_EXAMPLES = [
 
 export function addStudyCommand(command: Command, exitWith: (code: number) => void): Command {
   return command
-    .description("run a paired experiment: every arm on the same seeds, with intervals, charts and what was found")
-    .argument("[name]", "which study; lists them if left out")
+    .description("run a built-in experiment on paired seeds, and report findings with confidence intervals")
+    .argument("[name]", "study to run; leave it out to list them")
     .addArgument(
       usedAs(
         "input",
@@ -27,21 +27,16 @@ export function addStudyCommand(command: Command, exitWith: (code: number) => vo
     .addOption(
       usedAs("input", new Option("--data <file>", "the recording that drives the scenario, or is scored by itself")),
     )
-    .option("--seeds <count>", "on how many seeds; the study's own number if left out", wholeNumber)
-    .option("--seed <number>", "the first of them", wholeNumber, 1)
-    .option(
-      "--set <parameter=value>",
-      "another value of one of the study's parameters; may be given several times",
-      collect,
-      [],
-    )
+    .option("--seeds <count>", "number of seeds (default: set by the study)", wholeNumber)
+    .option("--seed <number>", "the first seed", wholeNumber, 1)
+    .option("--set <parameter=value>", "set a study parameter; may be repeated", collect, [])
     .option(
       "--workers <count>",
-      "threads, which change nothing but the time; one for each core if left out",
+      "number of threads, which does not affect the results (default: one per core)",
       wholeNumber,
     )
     .addOption(new Option("--queue <url>", "run on the workers of this Redis server").conflicts("workers"))
-    .option("--no-cache", "with --queue, repeat runs whose results the queue has")
+    .option("--no-cache", "with --queue, run again even if the queue has the results")
     .addOption(
       usedAs("outputFolder", new Option("--out <folder>", "folder of the studies' results").default("runs/studies")),
     )

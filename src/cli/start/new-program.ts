@@ -12,11 +12,11 @@ export const NEW_EXAMPLES = [
 
 export function addNewCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("start a strategy, an agent or an AI trader of your own")
+    .description("create a strategy, an agent or an AI trader from a template")
     .addArgument(new Argument("<what>", "strategy, agent or trader").choices(["strategy", "agent", "trader"]))
-    .argument("<name>", "its name, after a folder if you like: agents/my-agent")
+    .argument("<name>", "its name, optionally with a folder, such as agents/my-agent")
     .addOption(
-      new Option("--from <template>", "the strategy to start from; dip if left out").choices(
+      new Option("--from <template>", "the strategy to start from (default: dip)").choices(
         Object.keys(STRATEGY_SYMBOLS),
       ),
     )

@@ -26,17 +26,20 @@ export const CONNECTOR_EXAMPLES = {
 /** Commands around real exchanges that need no desk. */
 export function addConnectorCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
   command("check-flight")
-    .description("try all that a desk relies on at an exchange, in one round trip of the smallest size")
+    .description("test an exchange connection from end to end, with one minimum-size round trip")
     .argument("[scenario]", "scenario file with a venue at an exchange")
     .option("--venue <name>", "which of the scenario's exchanges, if it has several")
-    .option("--symbol <symbol>", "such as BTCUSDT; the venue's first if left out")
+    .option("--symbol <symbol>", "symbol to trade, such as BTCUSDT (default: the venue's first)")
     .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …")
     .option("--testnet", "use the exchange's testnet")
-    .option("--address <url>", "another address than the exchange's, such as that of tradeswarm exchange")
+    .option("--address <url>", "connect to this URL instead of the real exchange, such as a local tradeswarm exchange")
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
     .option("--unchecked-key", UNCHECKED_KEY)
-    .option("--confirm", "trade outside a testnet; without it, the flight only reads and prints what it can cost")
-    .option("--out <file>", "where the report goes; below runs/check-flight/ if left out")
+    .option(
+      "--confirm",
+      "allow real trades outside a testnet; otherwise only read the account and print the possible cost",
+    )
+    .option("--out <file>", "report file (default: in runs/check-flight/)")
     .option("--json", "print the report as JSON")
     .action(async (file: string | undefined, options: CheckFlightOptions) => {
       const { checkFlightCommand } = await import("./check-flight-command.ts");
@@ -44,23 +47,27 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     });
 
   command("record")
-    .description("write an exchange's raw market data, for import, backtest and paper")
-    .addArgument(new Argument("<exchange>", "whose data").choices(["binance", "binance-spot", "binance-usdm"]))
+    .description("record an exchange's raw market data, for import, backtest and paper")
+    .addArgument(new Argument("<exchange>", "exchange to record").choices(["binance", "binance-spot", "binance-usdm"]))
     .argument("<symbols...>", "such as BTCUSDT")
-    .addOption(usedAs("outputFolder", new Option("--out <folder>", "where the files go").default("recordings")))
-    .option("--rotate <duration>", "how long one file is; 1h if left out", milliseconds)
-    .option("--duration <duration>", "how long to record; until Ctrl-C if left out", milliseconds)
+    .addOption(usedAs("outputFolder", new Option("--out <folder>", "output folder").default("recordings")))
+    .option("--rotate <duration>", "start a new file this often (default: 1h)", milliseconds)
+    .option("--duration <duration>", "how long to record (default: until Ctrl-C)", milliseconds)
     .option("--testnet", "record the exchange's testnet")
-    .option("--address <url>", "another address than the exchange's, such as that of tradeswarm exchange", httpAddress)
+    .option(
+      "--address <url>",
+      "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
+      httpAddress,
+    )
     .option("--json", "print the result as JSON")
-    .option("-q, --quiet", "no messages")
+    .option("-q, --quiet", "hide messages")
     .action(async (exchange: string, symbols: string[], options: RecordCommandOptions) => {
       const { recordCommand } = await import("../data/record-command.ts");
       exitWith(await recordCommand(exchange, symbols, options));
     });
 
   command("keys")
-    .description("keep keys in an encrypted store")
+    .description("manage API keys in an encrypted store")
     .addArgument(new Argument("<action>", "what to do").choices(["set", "list", "remove"]))
     .argument("[name]", "such as BINANCE_API_KEY; set reads its value from standard input")
     .allowExcessArguments()

@@ -23,27 +23,30 @@ import { addStrategyFlags, isStrategyFile, SCENARIO_OR_STRATEGY } from "./strate
 /** Commands around a desk that is a process of its own. */
 export function addDeskCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
   const json = new Option("--json", "print the result as JSON");
-  const quiet = new Option("-q, --quiet", "no progress, no messages");
-  const start = new Option(
-    "--start <time>",
-    "time of day when the market begins; the scenario's if left out",
-  ).argParser(timeOfDay);
+  const quiet = new Option("-q, --quiet", "hide progress and messages");
+  const start = new Option("--start <time>", "time of day when the market begins (default: the scenario's)").argParser(
+    timeOfDay,
+  );
   const strategies = () => import("./strategy-commands.ts");
-  const keepAll = new Option("--keep-all", "delete no old tape, and keep every row of the equity curve");
+  const keepAll = new Option("--keep-all", "keep all recorded sessions and every row of the equity curve");
 
   addStrategyFlags(command("paper"))
     .description("trade a strategy or a scenario on paper, in real time")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
     .option("--desk <folder>", "the folder of a single desk")
-    .option("--desks <folder>", "where each desk has its folder; desks if left out")
-    .option("--fresh", "put the paper account at an exchange aside, and begin a new one")
-    .option("--simulated", "mirror an exchange's books in a simulated market, whose accounts begin anew at each start")
+    .option("--desks <folder>", "parent folder for the desks' state (default: desks)")
+    .option("--fresh", "archive the current paper account and start a new one")
+    .option("--simulated", "mirror the exchange's order books in a simulated market; accounts reset at each start")
     .addOption(keepAll)
     .addOption(
-      usedAs("input", new Option("--data <file>", "imported recording that drives the scenario's recorded book")),
+      usedAs("input", new Option("--data <file>", "imported recording to play in the scenario's recorded order book")),
     )
     .addOption(portOption())
-    .option("--metrics <address>", "serve the desks' metrics to Prometheus, from this port on, or host:port", address)
+    .option(
+      "--metrics <address>",
+      "serve Prometheus metrics on a port per desk, starting at this port or host:port",
+      address,
+    )
     .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
     .addOption(quiet)
     .action(async (file: string, options: PaperCommandOptions) => {
@@ -54,9 +57,9 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     });
 
   command("rehearse")
-    .description("trade a live scenario at local stand-ins of its exchanges, with a standby and without keys")
+    .description("rehearse a live scenario against local mock exchanges, with a standby and no API keys")
     .argument("<scenario>", "a scenario (YAML) with one desk")
-    .option("--desk <folder>", "where the desk and the stand-ins keep their state; desks/<name>-rehearsal if left out")
+    .option("--desk <folder>", "state folder for the desk and the mock exchanges (default: desks/<name>-rehearsal)")
     .addOption(portOption())
     .addOption(quiet)
     .action(async (file: string, options: RehearseOptions) => {
@@ -74,12 +77,12 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     });
 
   command("parity")
-    .description("backtest on what a paper or live session received, and show where decisions differ and why")
+    .description("backtest on a paper or live session's data, and explain any decisions that differ")
     .addArgument(runArgument("folder of a paper run, or of a desk's results"))
     .addOption(
       usedAs(
         "tree",
-        new Option("--agents <folder>", "where the agents' files are, if they have moved or to try other versions"),
+        new Option("--agents <folder>", "folder with the agent files, if they have moved or to try other versions"),
       ),
     )
     .addOption(json)
@@ -89,15 +92,15 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     });
 
   command("serve")
-    .description("run a scenario's market by the clock, and let its desks trade there from processes of their own")
+    .description("run a scenario's market in real time, for desks in other processes to trade in")
     .argument("<scenario>", "scenario file (YAML)")
-    .option("--listen <host:port>", "where desks find it; port 0 takes any that is free", address, LOOPBACK)
-    .option("--supervise", "resume without an agent that blocks or crashes the process (the default)")
-    .option("--no-supervise", "run in a single process, which such an agent ends")
-    .option("--seed <number>", "another seed than the scenario's", wholeNumber)
+    .option("--listen <host:port>", "address to listen on for desks; port 0 picks a free one", address, LOOPBACK)
+    .option("--supervise", "if an agent hangs or crashes the process, resume without that agent (the default)")
+    .option("--no-supervise", "run in a single process, with no restart if an agent hangs or crashes it")
+    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
     .addOption(start)
     .addOption(
-      usedAs("input", new Option("--data <file>", "imported recording that drives the scenario's recorded book")),
+      usedAs("input", new Option("--data <file>", "imported recording to play in the scenario's recorded order book")),
     )
     .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
     .addOption(json)
@@ -108,52 +111,60 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     });
 
   addStrategyFlags(command("live"))
-    .description("trade a strategy or a scenario's desk at an exchange, or in a served market")
+    .description("trade a strategy or a scenario live, at an exchange or in a market started with serve")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
-    .option("--watched", "a watcher runs beside it, so do not ask for one")
-    .addOption(new Option("--stand-ins <json>", "set by rehearse").hideHelp())
-    .option("--venue <host:port>", "where a served market is; the scenario's exchanges if left out", address)
+    .option("--watched", "skip the reminder to start a watcher, because one is already running")
+    .addOption(new Option("--stand-ins <json>", "internal: set by rehearse").hideHelp())
+    .option(
+      "--venue <host:port>",
+      "address of a market started with serve (default: the scenario's exchanges)",
+      address,
+    )
     .option(
       "--confirm <account>",
-      "the name of the strategy's file without its extension, or of the scenario's desk; without it nothing starts",
+      "required to start: the strategy's file name without its extension, or the desk's name in the scenario",
     )
-    .option("--desk <folder>", "where the desk keeps what it must not forget; desks/<account> if left out")
+    .option("--desk <folder>", "folder for the desk's journal and state (default: desks/<account>)")
     .addOption(portOption())
-    .option("--no-dashboard", "serve no dashboard, which saves a process")
+    .option("--no-dashboard", "do not start the dashboard, which saves a process")
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
     .addOption(
       usedAs(
         "input",
-        new Option("--data <file>", "the recording that the venues play, from which AI traders take the date"),
+        new Option("--data <file>", "the recording that the market is playing; AI traders take the date from it"),
       ),
     )
-    .option("--paper", "trade on a paper account; with --venue, only label the report so")
+    .option("--paper", "trade on a paper account; with --venue, this only labels the report as paper")
     .addOption(keepAll)
     .option(
       "--results <folder>",
-      "write its summary, equity curve, fills and report there, and continue them after a restart",
+      "folder for the summary, equity curve, fills and report, which continue after a restart",
     )
     .addOption(
       new Option(
         "--take-over",
-        "go on even without the account's journal: cancel its orders, adopt what it holds, begin halted",
+        "start even if the journal is lost: cancel the account's orders, adopt its positions, and start halted",
       ).conflicts(["standby", "peer"]),
     )
-    .option("--supervise", "restart without an agent that blocks or crashes the process (the default)")
-    .option("--no-supervise", "trade in a single process, which such an agent ends")
-    .option("--standby", "follow the process that trades from the same folder, and take over when it is gone")
-    .option("--bus <url>", "share signals, notes and messages over NATS or Redis; TRADESWARM_BUS if left out")
+    .option("--supervise", "if an agent hangs or crashes the process, restart without that agent (the default)")
+    .option("--no-supervise", "trade in a single process, with no restart if an agent hangs or crashes it")
+    .option("--standby", "run as a standby for the desk in the same folder, and take over if it dies")
+    .option("--bus <url>", "share signals, notes and messages over NATS or Redis (default: TRADESWARM_BUS)")
     .option("--traces <url>", "send a trace of each order to an OpenTelemetry collector, such as http://collector:4318")
     .option("--peer <host:port>", "the desk's other host: one of the two trades, the other copies its journal", address)
-    .option("--listen <host:port>", "with --peer: where the other host reaches this one", address)
-    .option("--lease <url>", "with --peer: the Redis server that keeps the lease; TRADESWARM_LEASE if left out")
-    .option("--lease-time <duration>", "with --peer: how long the leader may be silent; 2s if left out", milliseconds)
+    .option("--listen <host:port>", "with --peer: address to listen on for the other host", address)
+    .option("--lease <url>", "with --peer: the Redis server that keeps the lease (default: TRADESWARM_LEASE)")
+    .option(
+      "--lease-time <duration>",
+      "with --peer: how long the leader may be silent before the standby takes over (default: 2s)",
+      milliseconds,
+    )
     .addOption(
-      new Option("--without-standby <action>", "with --peer: what a lone leader does; trade if left out").choices([
-        "trade",
-        "halt",
-      ]),
+      new Option(
+        "--without-standby <action>",
+        "with --peer: what the leader does while it has no standby (default: trade)",
+      ).choices(["trade", "halt"]),
     )
     .addOption(json)
     .addOption(quiet)
@@ -169,12 +180,14 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
 /** Commands to a desk that runs, or that should. */
 function addControlCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
   const json = new Option("--json", "print the result as JSON");
-  const desk = new Option("--desk <folder>", "the desk's name or folder; the only one below desks/ if left out");
-  const scope = new Option("--scope <kind>", "what of the desk").choices(SCOPE_KINDS).default("portfolio");
-  const of = new Option("--of <name>", "which venue, strategy, agent or instrument");
+  const desk = new Option("--desk <folder>", "the desk's name or folder (default: the only one below desks/)");
+  const scope = new Option("--scope <kind>", "which part of the desk this applies to")
+    .choices(SCOPE_KINDS)
+    .default("portfolio");
+  const of = new Option("--of <name>", "name of the venue, strategy, agent or instrument for --scope");
 
   command("status")
-    .description("show how a desk stands that runs as a process")
+    .description("show a running desk's positions, orders and P&L")
     .addOption(desk)
     .addOption(json)
     .action(async (options: StatusCommandOptions) => {
@@ -183,9 +196,12 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("kill")
-    .description("stop a desk, or a part of it, until an operator resumes it")
+    .description("halt trading on a desk, or on part of it, until you resume it")
     .addOption(
-      new Option("--grade <grade>", "only let positions shrink; cancel everything; or also close positions")
+      new Option(
+        "--grade <grade>",
+        "how far to go: allow only reducing orders, cancel all orders, or also close positions",
+      )
         .choices(KILL_GRADES)
         .default("halt"),
     )
@@ -196,8 +212,11 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
       "--scenario <file>",
       "halt the account without the desk's folder; a served market needs --venue and TRADESWARM_KEY",
     )
-    .option("--venue <host:port>", "where the venues are", address)
-    .option("--all-orders", "at an exchange, also cancel stops and other people's orders; a running desk ends")
+    .option("--venue <host:port>", "address of a market started with serve", address)
+    .option(
+      "--all-orders",
+      "at an exchange, also cancel stops and other people's orders; this shuts down a running desk",
+    )
     .addOption(json)
     .action(async (options: KillCommandOptions) => {
       const { killCommand } = await import("../operate/kill-command.ts");
@@ -205,7 +224,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("resume")
-    .description("let a desk trade again, or a part of it, that was stopped")
+    .description("resume trading on a halted desk, or on part of it")
     .addOption(scope)
     .addOption(of)
     .addOption(desk)
@@ -216,7 +235,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("reset-peak")
-    .description("measure a running desk's drawdown from its present equity")
+    .description("reset a running desk's drawdown peak to its current equity")
     .addOption(desk)
     .addOption(json)
     .action(async (options: StatusCommandOptions) => {
@@ -225,8 +244,8 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("switch")
-    .description("let a strategy of a running desk trade, decide in shadow, or do nothing")
-    .argument("<strategy>", "which one")
+    .description("enable or disable a strategy on a running desk, or put it in shadow mode")
+    .argument("<strategy>", "the strategy's name")
     .argument("<state>", STRATEGY_STATES.join(", "))
     .addOption(desk)
     .addOption(json)
@@ -236,8 +255,8 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("reconcile")
-    .description("have a desk compare its orders, positions and balances with the venues' now")
-    .option("--accept", "book what a real exchange shows and nothing explains, without counting it as profit or loss")
+    .description("check a desk's orders, positions and balances against its venues now")
+    .option("--accept", "accept unexplained differences at a real exchange, without counting them as profit or loss")
     .addOption(desk)
     .addOption(json)
     .action(async (options: StatusCommandOptions) => {
@@ -246,9 +265,9 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("give-up")
-    .description("take coins that it cannot sell, such as delisted ones, out of a running desk's books")
+    .description("write off coins that a running desk cannot sell, such as delisted ones")
     .argument("<symbol>", "its market, such as SOLUSDT")
-    .option("--price <price>", "what one coin counts for; 0 books a total loss (required)")
+    .option("--price <price>", "value per coin; 0 books a total loss (required)")
     .addOption(desk)
     .addOption(json)
     .action(async (symbol: string, options: GiveUpCommandOptions) => {
@@ -257,7 +276,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("retry")
-    .description("have a refused message of market data looked at once more; status --json lists them")
+    .description("reprocess a rejected market data message; status --json lists them")
     .argument("<message>", "number of the message", wholeNumber)
     .addOption(desk)
     .action(async (message: number, options: { readonly desk?: string }) => {
@@ -266,9 +285,9 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("claim")
-    .description("book a fill that fits no order for the agent whose it is; status --json has their numbers")
+    .description("assign an unmatched fill to an agent; status --json lists them")
     .argument("<fill>", "number of the fill", wholeNumber)
-    .option("--agent <name>", "whose it is; nobody's if left out", "house")
+    .option("--agent <name>", "agent that gets the fill; house means no agent", "house")
     .addOption(desk)
     .action(async (fill: number, options: ClaimCommandOptions) => {
       const { claimCommand } = await import("../operate/claim-command.ts");
@@ -276,16 +295,20 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("watch")
-    .description("watch a desk's heartbeat from another process, and halt the desk at its venues when it stops")
+    .description("monitor a desk from another process, and halt it at its venues if its heartbeat stops")
     .addOption(desk)
-    .option("--hangs-after <duration>", "how long a process may be silent; 4s if left out", milliseconds)
+    .option(
+      "--hangs-after <duration>",
+      "treat the desk as hung after this long without a heartbeat (default: 4s)",
+      milliseconds,
+    )
     .option(
       "--gone-after <duration>",
-      "how long a process may be gone before its orders go too; 10s if left out",
+      "cancel the desk's orders once its process has been dead this long (default: 10s)",
       milliseconds,
     )
     .option("--ends-process", "end a hung process once its orders are canceled, so that a supervisor can restart it")
-    .addOption(new Option("-q, --quiet", "no messages"))
+    .addOption(new Option("-q, --quiet", "hide messages"))
     .action(async (options: WatchCommandOptions) => {
       const { watchCommand } = await import("../operate/watch-command.ts");
       exitWith(await watchCommand(options));

@@ -40,7 +40,8 @@ export interface StrategyFlags extends CarriedFlags {
 }
 
 export const SCENARIO_OR_STRATEGY = "a strategy's file (.ts, .js or .py), or a scenario (YAML)";
-export const UNCHECKED_KEY = "confirm that the key cannot withdraw, at an exchange that does not show it";
+export const UNCHECKED_KEY =
+  "confirm that the API key cannot withdraw, if the exchange does not report its permissions";
 const IN_SCENARIO: Partial<Record<string, string>> = {
   exchange:
     ". Give it venues: [{ name: MARKET, exchange: local, instruments: [{ symbol: BTCUSDT }] }], cash in USDT and no simulated traders. For an AI trader, tradeswarm new trader NAME writes such a file",
@@ -57,14 +58,15 @@ export function addStrategyFlags(command: Command): Command {
   const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(append);
   const fees = [
     new Option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)").argParser(rate(0, 10)),
-    new Option("--maker-fee <rate>", "fee of resting orders, negative for a rebate").argParser(rate(-1, 10)),
+    new Option("--maker-fee <rate>", "fee for resting orders, negative for a rebate").argParser(rate(-1, 10)),
   ];
   const atExchange = [
     new Option("--exchange <name>", "binance, binance-usdm, okx, bybit-perp, …; local or local-usdm to rehearse"),
     new Option("--testnet", "use the exchange's testnet"),
-    new Option("--address <url>", "another address than the exchange's, such as that of tradeswarm exchange").argParser(
-      httpAddress,
-    ),
+    new Option(
+      "--address <url>",
+      "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
+    ).argParser(httpAddress),
     new Option(
       "--notify <service>",
       `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
@@ -73,45 +75,53 @@ export function addStrategyFlags(command: Command): Command {
   ];
   const deadMan = new Option(
     "--dead-man-switch <when>",
-    "have the exchange cancel all orders of the account, also other people's, if the desk dies",
+    "if the desk dies, have the exchange cancel all of the account's orders, including other people's",
   ).choices(["unlessStops", "always", "never"]);
   const simulated = [
-    new Option("--market <scenario>", "where it trades, such as a twin from calibrate"),
+    new Option("--market <scenario>", "market to trade in, such as a twin from calibrate"),
     new Option(
       "--stress <condition>",
       "crash=10%, rally=10%, dry=10% or outage=15m; sizes are optional, and + combines them",
     ).argParser(append),
     ...fees,
-    new Option("--latency <time>", "one way to the venue, in place of the network of --market").argParser(milliseconds),
+    new Option("--latency <time>", "one-way latency to the venue; replaces the network model of --market").argParser(
+      milliseconds,
+    ),
   ];
   const simulatedLength = "that of --market, or 200 bars, at most 3d";
   const options = [
     ...(isSimulated ? simulated : atExchange),
     ...(command.name() === "live" ? [deadMan] : []),
-    many("--symbol <symbol>", "what it trades, unless the file names its symbols"),
+    many("--symbol <symbol>", "symbol to trade, unless the strategy lists its own"),
     new Option(
       "--cash <amount>",
-      `starting equity, and the most that it may use of the account (${command.name() === "live" ? "required" : "default: 10000"})`,
+      `starting equity, which caps how much of the account the strategy uses (${command.name() === "live" ? "required" : "default: 10000"})`,
     ).argParser(positive),
     new Option(
       "--leverage <factor>",
-      "most that a target may hold, as a multiple of equity; above 1 it needs a scenario",
+      "maximum exposure of agent.target, as a multiple of equity; values above 1 need a scenario",
     ).argParser(positive),
-    new Option("--instruments <file>", "kinds, currencies, multipliers, margins and fees, as for a backtest"),
+    new Option(
+      "--instruments <file>",
+      "file of instrument kinds, currencies, multipliers, margins and fees, as for a backtest",
+    ),
     many("--instrument <field=value>", "one field of that file, such as ES:multiplier=50"),
-    many("--extra-data <file>", `your own data for indicators.column${isSimulated ? "" : ", followed as it changes"}`),
-    many("--extra-delay <time>", "how much later its rows count, such as 2h or mood.csv=2h"),
-    new Option("--time-zone <zone>", "zone of its dates and of times written without one (default: UTC)"),
-    new Option("--date-order <order>", "how to read 01/02/2024 in it").choices(["dmy", "mdy"]),
+    many(
+      "--extra-data <file>",
+      `your own data for indicators.column${isSimulated ? "" : ", reloaded when it changes"}`,
+    ),
+    many("--extra-delay <time>", "publication delay of --extra-data, such as 2h or mood.csv=2h"),
+    new Option("--time-zone <zone>", "time zone for --extra-data timestamps that have none (default: UTC)"),
+    new Option("--date-order <order>", "how to read 01/02/2024 in --extra-data").choices(["dmy", "mdy"]),
     decimalMarkOption(),
     many("--set <parameter=value>", "a parameter of the agent"),
-    new Option("--interval <length>", "other bars than the file names, such as 4h").argParser(interval),
+    new Option("--interval <length>", "override the strategy's bar interval, such as 4h").argParser(interval),
     many("--limit <name=value>", "a risk limit, such as drawdownMax=40% or dailyLossMax=none"),
     new Option(
       "--duration <length>",
-      `how long it trades (default: ${isSimulated ? simulatedLength : "until Ctrl-C"})`,
+      `how long to trade (default: ${isSimulated ? simulatedLength : "until Ctrl-C"})`,
     ).argParser(runLength),
-    ...(isStress ? [] : [new Option("--print-scenario", "print the scenario that these options stand for, and stop")]),
+    ...(isStress ? [] : [new Option("--print-scenario", "print the equivalent scenario file and exit")]),
   ];
   for (const option of options) command.addOption(option.helpGroup(GROUP));
   return command.hook("preAction", ({ args: [file] }) => {
