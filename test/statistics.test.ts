@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
+import { deviation } from "../src/core/statistics/descriptive.ts";
 import { resultsByPeriod } from "../src/runs/performance/breakdown.ts";
 import { MS_PER_DAY } from "../src/runs/performance/calendar.ts";
 import { resultsOf } from "../src/runs/performance/results.ts";
@@ -12,7 +13,6 @@ import { expectancyRatio } from "../src/runs/performance/statistics/expectancy.t
 import { expectedShortfall } from "../src/runs/performance/statistics/expected-shortfall.ts";
 import { exposure } from "../src/runs/performance/statistics/exposure.ts";
 import { excessKurtosis } from "../src/runs/performance/statistics/kurtosis.ts";
-import { deviation } from "../src/runs/performance/statistics/moments.ts";
 import { blockSums, overfittingProbability } from "../src/runs/performance/statistics/overfitting.ts";
 import {
   estimateSharpe,

@@ -1,8 +1,8 @@
+import { mean } from "../core/statistics/descriptive.ts";
 import { fitLinear } from "./linear/fit-linear.ts";
 import type { FitOptions } from "./linear/fit-linear.ts";
 import type { LinearWeights } from "./linear/linear-model.ts";
 import type { Predictor } from "./predictor.ts";
-import { mean } from "./scores.ts";
 
 /** The features of one market at one time, and what followed. */
 export interface Sample {

@@ -1,12 +1,7 @@
 import { ln } from "../core/portable-math.ts";
+import { mean, populationVariance } from "../core/statistics/descriptive.ts";
 
 type Numbers = readonly number[];
-
-export function mean(values: Numbers): number {
-  let sum = 0;
-  for (let at = 0; at < values.length; at++) sum += values[at];
-  return sum / values.length;
-}
 
 /** The chance that a row with label 1 has a higher forecast than one with label 0. A tie counts half. */
 export function auc(forecasts: Numbers, labels: Numbers): number {
@@ -49,6 +44,6 @@ export function logLoss(forecasts: Numbers, labels: Numbers): number {
 function standardised(values: Numbers): number[] {
   if (values.every((value) => value === values[0])) return values.map(() => 0);
   const middle = mean(values);
-  const deviation = Math.sqrt(mean(values.map((value) => (value - middle) * (value - middle))));
+  const deviation = Math.sqrt(populationVariance(values));
   return values.map((value) => (value - middle) / deviation);
 }

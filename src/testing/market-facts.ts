@@ -1,8 +1,8 @@
+import { mean } from "../core/statistics/descriptive.ts";
 import { NS_PER_SECOND } from "../core/units.ts";
 import type { Statistics } from "../lab/realism/day-statistics.ts";
 import { statisticsOf } from "../lab/realism/day-statistics.ts";
 import { DayTape } from "../lab/realism/day-tape.ts";
-import { mean } from "../runs/performance/statistics/moments.ts";
 import type { MarketRecorder } from "./market-recorder.ts";
 
 /** The scorecard's statistics of a bench's day, and its mean spread over the seconds with both sides. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { canMakeNamespaces } from "../../soak/two-hosts/network.ts";
-import { sum } from "../../src/runs/performance/statistics/moments.ts";
+import { sum } from "../../src/core/statistics/descriptive.ts";
 import { connectedScenario, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { askDesk, until } from "../../src/testing/desk/observed-market.ts";
 import { extent } from "../../src/testing/extent.ts";

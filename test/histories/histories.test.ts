@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
+import { correlation, deviation, mean } from "../../src/core/statistics/descriptive.ts";
 import { loadData } from "../../src/lab/backtest/backtest-data.ts";
 import { termsOf } from "../../src/lab/backtest/instruments/market-terms.ts";
 import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
@@ -9,7 +10,6 @@ import type { Bars } from "../../src/lab/data/bar-types.ts";
 import type { BarArrays } from "../../src/lab/data/bars-of-arrays.ts";
 import { type History, otherHistory } from "../../src/lab/histories/other-history.ts";
 import { EquityPath } from "../../src/runs/performance/equity-path.ts";
-import { correlation, deviation, mean } from "../../src/runs/performance/statistics/moments.ts";
 import { returnsOf } from "../../src/runs/performance/statistics/returns.ts";
 import { extent } from "../../src/testing/extent.ts";
 import type { MadeUpBar } from "../../src/testing/made-up-market.ts";

@@ -1,11 +1,12 @@
 // Queue imbalance on a day of AMZN, from 10:00 to 15:30 in New York.
 import { expect, test } from "vitest";
+import { mean } from "../../src/core/statistics/descriptive.ts";
 import { collectSamples } from "../../src/lab/train/collect-samples.ts";
 import { trainModel } from "../../src/lab/train/train-model.ts";
 import { loadTrainingData } from "../../src/lab/train/training-inputs.ts";
 import { fitLinear } from "../../src/learning/linear/fit-linear.ts";
 import { LinearModel } from "../../src/learning/linear/linear-model.ts";
-import { auc, logLoss, mean, squaredError } from "../../src/learning/scores.ts";
+import { auc, logLoss, squaredError } from "../../src/learning/scores.ts";
 import { pushLines } from "../../src/store/import/line-reader.ts";
 import { withInputs } from "../../src/store/import/open-inputs.ts";
 import { imported } from "../imported.ts";

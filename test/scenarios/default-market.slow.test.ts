@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 
 import type { AgentFactory, NewOrder } from "../../src/agents/port.ts";
+import { mean, sum } from "../../src/core/statistics/descriptive.ts";
 import { NS_PER_HOUR, NS_PER_MINUTE, NS_PER_SECOND } from "../../src/core/units.ts";
-import { mean, sum } from "../../src/runs/performance/statistics/moments.ts";
 import { namesWith, scoresOf } from "../../src/lab/realism/scorecard.ts";
 import { loadSubject, worldOf } from "../../src/lab/realism/simulated-day.ts";
 import { stylisedFacts } from "../../src/lab/studies/stylised-facts/study.ts";

@@ -16,7 +16,8 @@ import { RunDirectory } from "../../runs/run-directory.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
-import { createTerminal, styled, table } from "../shell/terminal.ts";
+import { tableText } from "../shell/table-text.ts";
+import { createTerminal, styled } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings, warningsOf } from "./backtest-command.ts";
 import { isScenarioFile, requestOfFlags } from "./backtest-options.ts";
 import { DataNotices } from "./data-notices.ts";
@@ -119,10 +120,10 @@ function stressText(stress: CandleStress, findings: readonly Finding[]): string 
   const paragraphs = [
     [styled("bold", headline), ...[...details, ...drawings].flatMap((line) => indented(line))],
     findings.flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`)),
-    ...stressTables(stress).map(({ title, remark, head, rows }) => [
+    ...stressTables(stress).map(({ title, remark = "", ...content }) => [
       styled("bold", title),
       ...indented(remark),
-      table([head, ...rows], { indent: "  " }),
+      tableText({ ...content, terminalRows: Infinity }),
     ]),
     wrap(subject, COLUMNS),
   ];

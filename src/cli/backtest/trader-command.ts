@@ -8,10 +8,11 @@ import { costUsd, failedDecisions, pairingTable, reportedRecord } from "../../la
 import { checkCandles } from "../../lab/histories/other-history.ts";
 import { withLuck } from "../../lab/luck/backtest-luck.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
-import type { ReportTable } from "../../runs/performance/track-record.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
+import type { ReportTable } from "../../runs/report/table.ts";
 import { commandLine } from "../shell/shell-word.ts";
-import { createTerminal, table } from "../shell/terminal.ts";
+import { reportTableText } from "../shell/table-text.ts";
+import { createTerminal } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings } from "./backtest-command.ts";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
@@ -101,9 +102,7 @@ export async function traderCommand(
   if (options.json === true) terminal.outJson({ ...summary, against: rivals.map((rival) => rival.summary) });
   else {
     if (!terminal.isQuiet) logInstruments(terminal, runs[0].record.instruments);
-    const tables = (results.record.tables ?? []).map(
-      ({ title, remark, head, rows }) => `${title} (${remark})\n${table([head, ...rows], { indent: "  " })}\n`,
-    );
+    const tables = (results.record.tables ?? []).map((each) => `${reportTableText(each)}\n`);
     terminal.out(
       [
         resultsText(withoutLuck(results)) + luckLines(runs[0].luck, results).slice(0, -1),

@@ -1,4 +1,4 @@
-import type { TextTable } from "../../runs/report/summary-section.ts";
+import type { TextTable } from "../../runs/report/table.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { Value } from "../study/estimate.ts";
 import type { Compared } from "./differences.ts";

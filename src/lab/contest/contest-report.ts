@@ -1,4 +1,4 @@
-import { escapeHtml } from "../../runs/report/html.ts";
+import { escapeHtml, pageOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import { sectionHtml } from "../../runs/report/report.ts";
 import type { IntervalRow } from "../study/interval-chart.ts";
@@ -9,31 +9,24 @@ import { amountText, contestSections, contestTitle, entrantLabel } from "./conte
 /** A contest as one HTML file, with links to the reports of its runs. */
 export function renderContestReport(result: ContestResult): string {
   const { ranking, pairs, asset } = result;
-  const heading = escapeHtml(contestTitle(result));
+  const heading = contestTitle(result);
   const chart = (title: string, rows: readonly IntervalRow[]): string =>
     result.seeds.length < 2 ? "" : `<section><h2>${title}</h2>${drawIntervals(rows, { title, unit: asset })}</section>`;
   const profits = ranking.map((entrant) => ({ label: entrantLabel(entrant), found: entrant.profit }));
   const gaps = pairs.map(({ entrant, against, profit }) => ({ label: `${entrant} - ${against}`, found: profit }));
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${heading}</title>
-<style>${REPORT_STYLE} section { overflow-x: auto; } td { white-space: nowrap; }</style>
-</head>
-<body>
-<header><h1>${heading}</h1><p>${escapeHtml(result.description)}</p><p class="facts">${escapeHtml(result.command)}</p></header>
+  const body = `<header><h1>${escapeHtml(heading)}</h1><p>${escapeHtml(result.description)}</p><p class="facts">${escapeHtml(result.command)}</p></header>
 ${contestSections(result).map(sectionHtml).join("\n")}
 ${chart("Mean profit, with intervals", profits)}
 ${chart("Gaps, with intervals", gaps)}
 <section><h2>Profit of each run</h2><table>
 <tr><th>seed</th>${result.seeds.map((seed) => `<th>${seed}</th>`).join("")}</tr>
 ${ranking.map(runLinks).join("\n")}
-</table></section>
-</body>
-</html>
-`;
+</table></section>`;
+  return pageOf({
+    title: heading,
+    style: `${REPORT_STYLE} section { overflow-x: auto; } td { white-space: nowrap; }`,
+    body,
+  });
 }
 
 function runLinks(entrant: RankedEntrant): string {

@@ -1,4 +1,5 @@
 import { printable } from "../../core/printable.ts";
+import { sum } from "../../core/statistics/descriptive.ts";
 import { historySections } from "../../runs/report/history-section.ts";
 import type { SummarySection } from "../../runs/report/summary-section.ts";
 import { countText } from "../../runs/report/summary-section.ts";
@@ -7,7 +8,6 @@ import type { Difference, Estimate } from "../study/estimate.ts";
 import { CONFIDENCE, sideOf } from "../study/estimate.ts";
 import type { ContestResult, RankedEntrant } from "./contest-result.ts";
 import type { ContestRun } from "./run-contest.ts";
-import { sum } from "../../runs/performance/statistics/moments.ts";
 
 const VERDICTS = { above: "better", below: "worse", open: "unclear" } as const;
 

@@ -1,8 +1,8 @@
+import { sum } from "../../core/statistics/descriptive.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { World } from "../../world/world.ts";
 import type { Contest, Entrant } from "./contest.ts";
-import { sum } from "../../runs/performance/statistics/moments.ts";
 
 /** One entrant's result in one seed. */
 export interface ContestRun {

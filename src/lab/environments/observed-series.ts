@@ -5,7 +5,7 @@ import { OBSERVATION_MAX } from "../../agents/tasks/task.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
-import { deviation, mean } from "../../runs/performance/statistics/moments.ts";
+import { deviation, mean } from "../../core/statistics/descriptive.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { BarSource } from "../data/bar-types.ts";
 import { isVendorColumn } from "../data/own/further-table.ts";

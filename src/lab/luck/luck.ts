@@ -1,7 +1,7 @@
 import { DAY_MS, type Period } from "../../core/bar-interval.ts";
+import { correlation } from "../../core/statistics/descriptive.ts";
 import { percentText, plural } from "../../runs/performance/figure-text.ts";
 import { staysInvested } from "../../runs/performance/statistics/exposure.ts";
-import { correlation } from "../../runs/performance/statistics/moments.ts";
 import { returnsOf } from "../../runs/performance/statistics/returns.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { HISTORY_RULES, type HistoryRecipe } from "../histories/other-history.ts";

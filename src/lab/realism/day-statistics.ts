@@ -1,7 +1,7 @@
+import { correlation, mean, sum, populationVariance } from "../../core/statistics/descriptive.ts";
 import type { Value } from "../study/estimate.ts";
 import { DayTape } from "./day-tape.ts";
-import { correlation, mean, sum } from "../../runs/performance/statistics/moments.ts";
-import { autocorrelations, excessKurtosis, hillIndex, powerLawExponent, variance } from "./moments.ts";
+import { autocorrelations, excessKurtosis, hillIndex, powerLawExponent } from "./moments.ts";
 
 /** Numbers by name; null where a day cannot show one. */
 export type Statistics = Readonly<Record<string, Value>>;
@@ -46,9 +46,9 @@ function ofReturns(tape: DayTape): Record<string, number> {
   const sizes = returns.map(Math.abs);
   const [absolute1, absolute10, absolute30] = autocorrelations(sizes, [1, 10, 30]);
   return {
-    volatilityBps: BPS * Math.sqrt(variance(returns)),
+    volatilityBps: BPS * Math.sqrt(populationVariance(returns)),
     returnsLag1: autocorrelations(returns, [1])[0],
-    varianceRatio: variance(over(10)) / (10 * variance(returns)),
+    varianceRatio: populationVariance(over(10)) / (10 * populationVariance(returns)),
     tailIndex: hillIndex(sizes),
     ...Object.fromEntries([1, 5, 10, 30].map((minutes) => [`kurtosis${minutes}`, excessKurtosis(over(minutes))])),
     absolute1,
@@ -76,7 +76,7 @@ function ofTrades({ signs, timesNs, midsBefore }: DayTape): Record<string, numbe
       positive.map(({ lag }) => lag),
       positive.map(({ value }) => value),
     ),
-    gapVariation: Math.sqrt(variance(gaps)) / mean(gaps),
+    gapVariation: Math.sqrt(populationVariance(gaps)) / mean(gaps),
     response1: response(1),
     response20: response(20),
     response100: response(100),

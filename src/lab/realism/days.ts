@@ -1,9 +1,10 @@
+import { mean, sum } from "../../core/statistics/descriptive.ts";
+import { jackknifeValues } from "../../core/statistics/jackknife.ts";
 import type { Estimate, Value } from "../study/estimate.ts";
 import { estimate } from "../study/estimate.ts";
 import type { Measure } from "../study/study.ts";
 import type { Purchase } from "./impact.ts";
 import { impactName, withoutImpact } from "./impact.ts";
-import { mean, sum } from "../../runs/performance/statistics/moments.ts";
 import { powerLawExponent } from "./moments.ts";
 
 /** Each statistic by name, with one value a day. */
@@ -28,8 +29,8 @@ export function estimateOver(days: Days, formula: Formula): Estimate {
       return value === null ? total / count : (total - value) / (count - 1);
     }),
   );
-  const { count, low, high } = estimate(withoutOne);
-  const reach = Number.isFinite(high) ? ((count - 1) * (high - low)) / 2 : Infinity;
+  const { count, low, high } = estimate(jackknifeValues(whole, withoutOne));
+  const reach = Number.isFinite(high) ? (high - low) / 2 : Infinity;
   return { count, mean: whole, low: whole - reach, high: whole + reach };
 }
 

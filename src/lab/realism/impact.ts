@@ -1,5 +1,6 @@
 import { committing } from "../../agents/committing.ts";
 import type { AgentFactory } from "../../agents/port.ts";
+import { mean, sum } from "../../core/statistics/descriptive.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_HOUR, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
@@ -9,7 +10,6 @@ import type { World } from "../../world/world.ts";
 import type { Statistics } from "./day-statistics.ts";
 import { BPS, finiteOrNull, statisticsOf } from "./day-statistics.ts";
 import { DayTape } from "./day-tape.ts";
-import { mean, sum } from "../../runs/performance/statistics/moments.ts";
 import type { Subject } from "./simulated-day.ts";
 import { tapeDay, worldOf } from "./simulated-day.ts";
 

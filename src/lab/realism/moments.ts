@@ -1,10 +1,6 @@
-import { mean } from "../../runs/performance/statistics/moments.ts";
+import { mean, populationCovariance, populationVariance } from "../../core/statistics/descriptive.ts";
 
 // Moments are those of the population: sums are divided by the number of values. Too few values give NaN.
-
-export function variance(values: readonly number[]): number {
-  return covariance(values, values);
-}
 
 export function autocorrelations(values: readonly number[], lags: readonly number[]): number[] {
   const centre = mean(values);
@@ -20,7 +16,7 @@ export function autocorrelations(values: readonly number[], lags: readonly numbe
 
 export function excessKurtosis(values: readonly number[]): number {
   const centre = mean(values);
-  return mean(values.map((value) => (value - centre) ** 4)) / variance(values) ** 2 - 3;
+  return mean(values.map((value) => (value - centre) ** 4)) / populationVariance(values) ** 2 - 3;
 }
 
 /** Hill's (1975) estimate of the tail index, from the largest 5 % of the values. */
@@ -33,10 +29,5 @@ export function hillIndex(values: readonly number[]): number {
 /** The exponent of a power law through the points, by least squares on their logarithms; NaN unless all are positive. */
 export function powerLawExponent(xs: readonly number[], ys: readonly number[]): number {
   const logs = xs.map(Math.log);
-  return covariance(logs, ys.map(Math.log)) / variance(logs);
-}
-
-function covariance(a: readonly number[], b: readonly number[]): number {
-  const [meanA, meanB] = [mean(a), mean(b)];
-  return mean(a.map((value, i) => (value - meanA) * (b[i] - meanB)));
+  return populationCovariance(logs, ys.map(Math.log)) / populationVariance(logs);
 }

@@ -1,5 +1,5 @@
+import type { ReportTable } from "../../runs/report/table.ts";
 import type { Estimate } from "../study/estimate.ts";
-import type { StudyTable } from "../study/study.ts";
 import type { Days } from "./days.ts";
 import { estimateOver, estimateText } from "./days.ts";
 import type { Band, Fact } from "./facts.ts";
@@ -44,7 +44,7 @@ export function bandText({ low, high }: Band): string {
   return high === Infinity ? `${low} or more` : `${low} to ${high}`;
 }
 
-export function scoreTable(scores: readonly Score[]): StudyTable {
+export function scoreTable(scores: readonly Score[]): ReportTable {
   const days = scores[0].daily.length;
   const columns = days === 1 ? 5 : 6;
   const rows = scores.flatMap(({ fact, found, verdict, daily }) =>

@@ -1,5 +1,5 @@
 import { firstFrom } from "../../core/first-from.ts";
-import { sum } from "../../runs/performance/statistics/moments.ts";
+import { sum } from "../../core/statistics/descriptive.ts";
 import type { TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
 
 /** A position has swung if the smaller of two sizes is at most this share of the larger. */

@@ -1,5 +1,5 @@
+import { correlation, deviation, mean } from "../../core/statistics/descriptive.ts";
 import { excessReturns, periodsPerYear } from "../../runs/performance/performance.ts";
-import { correlation, deviation, mean } from "../../runs/performance/statistics/moments.ts";
 import { estimateSharpe } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
 import type { SharpeEstimate } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";

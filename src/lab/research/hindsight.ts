@@ -1,6 +1,6 @@
 import { UserError } from "../../core/errors.ts";
+import { correlation } from "../../core/statistics/descriptive.ts";
 import { numberText } from "../../runs/performance/figure-text.ts";
-import { correlation } from "../../runs/performance/statistics/moments.ts";
 import { returnsOf } from "../../runs/performance/statistics/returns.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { type TrialRun, yearlyEdge } from "./edge.ts";

@@ -2,10 +2,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
-import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../runs/report/results/results-assets.ts";
-import { findingsHtml, panelHtml } from "../../runs/report/results/results-page.ts";
+import { escapeHtml, tableOf } from "../../runs/report/html.ts";
+import { findingsHtml, panelHtml, panelPage, tilesHtml } from "../../runs/report/results/panel-page.ts";
 import { luckFinding } from "../luck/luck.ts";
 import { feedbackOf } from "./brief.ts";
 import { isHindsightCheck } from "./hindsight.ts";
@@ -17,8 +15,8 @@ import { bestOf, deflated } from "./verdict.ts";
 
 export const READ_IT =
   "Read the strategy before you run it: outside of research it has no sandbox, and all your rights.";
-const STYLE = `.research pre{white-space:pre-wrap;overflow-wrap:anywhere}.research td{white-space:normal}
-.research>h2{grid-column:1/-1;margin:0;padding:12px 16px;font-size:18px;text-transform:none;letter-spacing:0;color:inherit}`;
+const STYLE = `.results pre{white-space:pre-wrap;overflow-wrap:anywhere}.results td{white-space:normal}
+.results>h2{grid-column:1/-1;margin:0;padding:12px 16px;font-size:18px;text-transform:none;letter-spacing:0;color:inherit}`;
 
 export interface ResearchFiles {
   readonly report: string;
@@ -55,10 +53,7 @@ function researchPage(search: Search, cautions: readonly string[]): string {
     ["Edge on the hold-out", numberText(verdict?.holdOut?.edge ?? null), opened ? "now used" : "still sealed"],
     ["Luck test", luck ? `${luck.asGood} of ${luck.histories}` : "-", luck ? "copies did as well" : "not run"],
     ["Model's cost", usdText(state.spentMicroUsd), plan.researcher],
-  ].map(
-    ([name, value, remark]) =>
-      `<div><span>${name}</span><strong>${value}</strong><span>${escapeHtml(remark)}</span></div>`,
-  );
+  ];
   const rows = trials.map(({ number, hypothesis, figures, refused }) => [
     String(number),
     hypothesis,
@@ -82,16 +77,24 @@ function researchPage(search: Search, cautions: readonly string[]): string {
   const link = verdict?.holdOut
     ? ' &middot; <a class="gain" href="hold-out/report.html">report of the hold-out</a>'
     : "";
-  const body = `<article class="results research">
-<header><b>research</b><div><h1>${escapeHtml(plan.idea)}</h1><p>hold-out from ${dayOf(cutMs)} to ${dayOf(holdOut.endMs - 1)}${link}</p></div></header>
-<h2>${escapeHtml(verdict?.sentence ?? "The search has not finished. The same command resumes it.")}</h2>
-${findingsHtml([...verdictFindings(search), ...warnings, ...plan.data.dataFindings])}
-<div class="tiles">${tiles.join("")}</div>
-${panelHtml({ title: "All trials", remark: "before the hold-out", isEssential: true, html: tableOf(head, rows, "left") })}
-${panelHtml({ title: "Code and findings", isEssential: true, html: trials.map(details).join("\n") })}
-</article>
-<script>${RESULTS_SCRIPT}</script>`;
-  return pageOf({ title: `${plan.idea}: research`, style: REPORT_STYLE + RESULTS_STYLE + STYLE, body });
+  return panelPage({
+    kind: "research",
+    heading: plan.idea,
+    subtitleHtml: `hold-out from ${dayOf(cutMs)} to ${dayOf(holdOut.endMs - 1)}${link}`,
+    style: STYLE,
+    parts: [
+      `<h2>${escapeHtml(verdict?.sentence ?? "The search has not finished. The same command resumes it.")}</h2>`,
+      findingsHtml([...verdictFindings(search), ...warnings, ...plan.data.dataFindings]),
+      tilesHtml(tiles),
+      panelHtml({
+        title: "All trials",
+        remark: "before the hold-out",
+        isEssential: true,
+        html: tableOf(head, rows, "left"),
+      }),
+      panelHtml({ title: "Code and findings", isEssential: true, html: trials.map(details).join("\n") }),
+    ],
+  });
 }
 
 /** The luck test, and each run that has not passed the checks for hindsight. */

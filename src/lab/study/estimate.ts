@@ -1,4 +1,5 @@
 import { assert } from "../../core/assert.ts";
+import { mean as meanOf, sampleVariance } from "../../core/statistics/descriptive.ts";
 import { signTest } from "./sign-test.ts";
 import { studentReach } from "./student.ts";
 
@@ -38,7 +39,7 @@ export function estimateAt(confidence: number, values: readonly Value[]): Estima
   const count = present.length;
   const mean = meanOf(present);
   if (count < 2) return { count, mean, low: -Infinity, high: Infinity };
-  const reach = studentReach(confidence, count - 1) * Math.sqrt(varianceOf(present) / count);
+  const reach = studentReach(confidence, count - 1) * Math.sqrt(sampleVariance(present) / count);
   return { count, mean, low: mean - reach, high: mean + reach };
 }
 
@@ -52,13 +53,13 @@ export function pairedDifference(treated: readonly Value[], control: readonly Va
   const differences = pairs.map((pair) => pair.treated - pair.control);
   const higher = differences.filter((difference) => difference > 0).length;
   const lower = differences.filter((difference) => difference < 0).length;
-  const apart = varianceOf(pairs.map((pair) => pair.treated)) + varianceOf(pairs.map((pair) => pair.control));
+  const apart = sampleVariance(pairs.map((pair) => pair.treated)) + sampleVariance(pairs.map((pair) => pair.control));
   return {
     ...estimate(differences),
     higher,
     lower,
     signChance: signTest({ higher, lower }),
-    pairingGain: apart / varianceOf(differences),
+    pairingGain: apart / sampleVariance(differences),
   };
 }
 
@@ -66,14 +67,4 @@ export function pairedDifference(treated: readonly Value[], control: readonly Va
 export function sideOf(found: Estimate, value = 0): "above" | "below" | "open" {
   if (found.low > value) return "above";
   return found.high < value ? "below" : "open";
-}
-
-function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
-}
-
-/** Of the sample. */
-function varianceOf(values: readonly number[]): number {
-  const mean = meanOf(values);
-  return values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (values.length - 1);
 }

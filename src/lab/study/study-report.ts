@@ -1,9 +1,13 @@
-import { escapeHtml, tableOf } from "../../runs/report/html.ts";
+import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
+import { type ReportTable, tableHtml } from "../../runs/report/table.ts";
 import { drawChart } from "./study-charts.ts";
 import type { StudyResult } from "./study-result.ts";
 import { tablesOf } from "./study-tables.ts";
-import type { Study, StudyTable } from "./study.ts";
+import type { Study } from "./study.ts";
+
+const STYLE = `
+main table { font-size: .85rem; } main td { white-space: nowrap; } main section { overflow-x: auto; } svg { width: 100%; height: auto; }`;
 
 /** A study as one HTML file that needs nothing else: what was asked and found, charts, tables, how to make it again. */
 export function renderStudyReport(study: Study, result: StudyResult): string {
@@ -15,17 +19,7 @@ export function renderStudyReport(study: Study, result: StudyResult): string {
   ]);
   const arms = study.arms.length > 1 ? ` &middot; ${study.arms.length} arms` : "";
   const range = seeds.length > 1 ? ` &middot; ${seeds.length} seeds, ${seeds[0]} to ${seeds.at(-1)}` : "";
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escapeHtml(study.name)}: ${escapeHtml(study.question)}</title>
-<style>${REPORT_STYLE}
-main table { font-size: .85rem; } main td { white-space: nowrap; } main section { overflow-x: auto; } svg { width: 100%; height: auto; }</style>
-</head>
-<body>
-<header>
+  const body = `<header>
 <h1>${escapeHtml(study.question)}</h1>
 <p>${escapeHtml(study.design)}</p>
 <p class="facts">study ${escapeHtml(study.name)}${arms}${range}</p>
@@ -45,12 +39,10 @@ ${tableOf(
   ],
 )}
 </section>
-</main>
-</body>
-</html>
-`;
+</main>`;
+  return pageOf({ title: `${study.name}: ${study.question}`, style: REPORT_STYLE + STYLE, body });
 }
 
-function tableSection({ title, head, rows }: StudyTable): string {
-  return `<section><h2>${escapeHtml(title)}</h2>${tableOf(head, rows)}</section>`;
+function tableSection(table: ReportTable): string {
+  return `<section><h2>${escapeHtml(table.title)}</h2>${tableHtml(table)}</section>`;
 }

@@ -1,18 +1,19 @@
+import type { ReportTable } from "../../runs/report/table.ts";
 import { CONFIDENCE, estimate, pairedDifference, sideOf } from "./estimate.ts";
 import type { Estimate } from "./estimate.ts";
 import { fixed } from "./findings.ts";
 import type { StudySamples } from "./run-study.ts";
-import type { Measure, Study, StudyTable } from "./study.ts";
+import type { Measure, Study } from "./study.ts";
 
 const PERCENT = `${Math.round(100 * CONFIDENCE)} %`;
 
 /** The tables that a study shows. */
-export function tablesOf(study: Study, run: StudySamples): readonly StudyTable[] {
+export function tablesOf(study: Study, run: StudySamples): readonly ReportTable[] {
   return study.tables?.(run.samples) ?? [meansOf(study, run), compareArms(study, run)];
 }
 
 /** Every measure of every arm: its mean, and how far the interval of Student's law reaches to either side. */
-export function meansOf(study: Study, { seeds, samples }: StudySamples): StudyTable {
+export function meansOf(study: Study, { seeds, samples }: StudySamples): ReportTable {
   return {
     title: `Means of ${seeds.length} seeds, with ${PERCENT} intervals`,
     head: headOf(study),
@@ -28,7 +29,7 @@ export function meansOf(study: Study, { seeds, samples }: StudySamples): StudyTa
 }
 
 /** Every arm less the first one, seed by seed. A star means that the interval leaves no room for "no difference". */
-export function compareArms(study: Study, { samples }: StudySamples): StudyTable {
+export function compareArms(study: Study, { samples }: StudySamples): ReportTable {
   const [control, ...treated] = study.arms;
   return {
     title: `Against ${control.label}, paired by seed, with ${PERCENT} intervals (* where it does not hold 0)`,

@@ -1,3 +1,4 @@
+import type { ReportTable } from "../../runs/report/table.ts";
 import type { Difference, Estimate, Value } from "./estimate.ts";
 
 /** One way to treat the market. Its first arm is what the others are compared with. */
@@ -72,14 +73,6 @@ export type StudyChart = IntervalChart | CurveChart | OwnChart;
 /** By arm and measure, one value for each seed. */
 export type Samples = Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>;
 
-/** A table as text, for the terminal, the report and the docs alike. */
-export interface StudyTable {
-  readonly title: string;
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-  readonly align?: "left";
-}
-
 /** The market that a user hands to a study: a scenario file, a recording, or a scenario that the recording drives. */
 export interface StudyInput {
   readonly file?: string | undefined;
@@ -103,7 +96,7 @@ export interface Study {
   /** What a user may hand to it; left out where it makes its own market. */
   readonly takes?: "a scenario" | "a scenario or a recording";
   /** Replaces the usual tables of means and differences. */
-  readonly tables?: (samples: Samples) => readonly StudyTable[];
+  readonly tables?: (samples: Samples) => readonly ReportTable[];
   runArm(run: StudyRun): Promise<Readonly<Record<string, Value>>>;
   /** The sentences of "what was found". They follow from the numbers. */
   find(findings: Findings): readonly string[];

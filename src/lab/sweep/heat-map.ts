@@ -1,5 +1,5 @@
+import { mean } from "../../core/statistics/descriptive.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
-import { mean } from "../../runs/performance/statistics/moments.ts";
 import { escapeHtml } from "../../runs/report/html.ts";
 import type { Sweep, Variant } from "./run-sweep.ts";
 import type { Axis } from "./space.ts";

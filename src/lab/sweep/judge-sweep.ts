@@ -1,8 +1,8 @@
+import { deviation } from "../../core/statistics/descriptive.ts";
 import { numberText, plural } from "../../runs/performance/figure-text.ts";
 import { periodsPerYear } from "../../runs/performance/performance.ts";
 import { type Results, resultsOf } from "../../runs/performance/results.ts";
 import { deflatedSharpe } from "../../runs/performance/statistics/deflated-sharpe.ts";
-import { deviation } from "../../runs/performance/statistics/moments.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { countTrials } from "../../runs/performance/trials.ts";
 import { withOutsideTests } from "../backtest/checks/look-ahead.ts";

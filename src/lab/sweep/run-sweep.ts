@@ -1,5 +1,5 @@
 import { UserError } from "../../core/errors.ts";
-import { mean } from "../../runs/performance/statistics/moments.ts";
+import { mean } from "../../core/statistics/descriptive.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestRecord } from "../backtest/run-backtest.ts";

@@ -1,9 +1,14 @@
 import { numberText } from "../../runs/performance/figure-text.ts";
-import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
+import { escapeHtml, tableOf } from "../../runs/report/html.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
-import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../runs/report/results/results-assets.ts";
-import { findingsHtml, type Panel, panelHtml } from "../../runs/report/results/results-page.ts";
+import {
+  findingsHtml,
+  type Panel,
+  panelHtml,
+  panelPage,
+  tablePanel,
+  tilesHtml,
+} from "../../runs/report/results/panel-page.ts";
 import { equityChart } from "../../runs/report/results/time-charts.ts";
 import { luckTables } from "../luck/backtest-luck.ts";
 import { HEAT_MAP_STYLE, heatMap } from "./heat-map.ts";
@@ -17,32 +22,22 @@ const MAPS_MAX = 6;
 
 /** A sweep as one self-contained HTML file. */
 export function sweepPage(sweep: JudgedSweep, command: string): string {
-  const { best, results, walkForward } = sweep;
+  const { best, results, luck, walkForward } = sweep;
   const [head, ...rows] = rankingRows(sweep, RANKED_MAX);
-  const tiles = sweepHeadline(sweep).map(
-    ([name, value, remark]) =>
-      `<div><span>${name}</span><strong>${value}</strong><span>${escapeHtml(remark)}</span></div>`,
-  );
   const panels: Panel[] = [
-    ...luckPanels(sweep),
+    ...(luck === undefined ? [] : luckTables(luck).map(tablePanel)),
     ...mapPanels(sweep),
     ...(walkForward === undefined ? [] : walkForwardPanels(walkForward)),
     { title: "Ranking", remark: "all runs are in sweep.csv", isEssential: true, html: tableOf(head, rows) },
     { title: "Assumptions", html: tableOf([], [...(best.assumptions ?? []), ["Command", command]], "left") },
   ];
-  const body = `<article class="results">
-<header><b>sweep</b><div><h1>${escapeHtml(best.name)}</h1><p>${escapeHtml(sweepSubtitle(sweep))} &middot; ${new ReportClock(best).period} &middot; <a class="gain" href="best/report.html">report of the best variant</a></p></div></header>
-${findingsHtml(results.findings)}
-<div class="tiles">${tiles.join("")}</div>
-${panels.map(panelHtml).join("\n")}
-</article>
-<script>${RESULTS_SCRIPT}</script>`;
-  return pageOf({ title: `${best.name}: sweep`, style: REPORT_STYLE + RESULTS_STYLE + HEAT_MAP_STYLE, body });
-}
-
-function luckPanels({ luck }: JudgedSweep): Panel[] {
-  const tables = luck === undefined ? [] : luckTables(luck);
-  return tables.map(({ title, remark, head, rows }) => ({ title, remark, html: tableOf(head, rows) }));
+  return panelPage({
+    kind: "sweep",
+    heading: best.name,
+    subtitleHtml: `${escapeHtml(sweepSubtitle(sweep))} &middot; ${new ReportClock(best).period} &middot; <a class="gain" href="best/report.html">report of the best variant</a>`,
+    style: HEAT_MAP_STYLE,
+    parts: [findingsHtml(results.findings), tilesHtml(sweepHeadline(sweep)), ...panels.map(panelHtml)],
+  });
 }
 
 function mapPanels(sweep: JudgedSweep): Panel[] {

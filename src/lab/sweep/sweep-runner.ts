@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
+import { deviation, mean } from "../../core/statistics/descriptive.ts";
 import type { Performance } from "../../runs/performance/performance.ts";
-import { deviation, mean } from "../../runs/performance/statistics/moments.ts";
 import type { Trial } from "../../runs/performance/trials.ts";
 import type { BacktestRecord } from "../backtest/run-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";

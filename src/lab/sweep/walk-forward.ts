@@ -1,7 +1,7 @@
+import { mean } from "../../core/statistics/descriptive.ts";
 import { type Performance, performanceOf, periodsPerYear } from "../../runs/performance/performance.ts";
 import { cagr } from "../../runs/performance/statistics/cagr.ts";
 import { calmar } from "../../runs/performance/statistics/calmar.ts";
-import { mean } from "../../runs/performance/statistics/moments.ts";
 import { compound, returnsOf } from "../../runs/performance/statistics/returns.ts";
 import { sharpe } from "../../runs/performance/statistics/sharpe.ts";
 import { sortino } from "../../runs/performance/statistics/sortino.ts";

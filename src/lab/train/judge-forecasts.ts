@@ -1,6 +1,7 @@
+import { mean } from "../../core/statistics/descriptive.ts";
 import type { Predictor } from "../../learning/predictor.ts";
 import { labelOf, type Sample } from "../../learning/samples.ts";
-import { aucTerms, correlationTerms, logLoss, mean, squaredError } from "../../learning/scores.ts";
+import { aucTerms, correlationTerms, logLoss, squaredError } from "../../learning/scores.ts";
 import { studentReach } from "../study/student.ts";
 
 const BLOCKS_MAX = 20;

@@ -1,5 +1,6 @@
 import { storedFeatures } from "../../agents/models/model-features.ts";
 import { UserError } from "../../core/errors.ts";
+import { correlation, mean } from "../../core/statistics/descriptive.ts";
 import { DEFAULT_PENALTY, fitLinear } from "../../learning/linear/fit-linear.ts";
 import { LinearModel } from "../../learning/linear/linear-model.ts";
 import type { LinearKind, LinearWeights } from "../../learning/linear/linear-model.ts";
@@ -8,7 +9,6 @@ import type { LoadedModel, ModelCard } from "../../learning/model-file.ts";
 import type { Predictor } from "../../learning/predictor.ts";
 import { fitSamples, forecastOf, labelled, labelOf, outputOf } from "../../learning/samples.ts";
 import type { Sample } from "../../learning/samples.ts";
-import { correlation, mean } from "../../runs/performance/statistics/moments.ts";
 import type { SampleTable } from "./collect-samples.ts";
 import { HORIZONS_MIN, horizonsIn, judgeForecasts } from "./judge-forecasts.ts";
 import type { Judgement } from "./judge-forecasts.ts";

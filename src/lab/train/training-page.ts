@@ -1,16 +1,14 @@
 import { numberText } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
-import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../runs/report/results/results-assets.ts";
-import { findingsHtml, panelHtml } from "../../runs/report/results/results-page.ts";
+import { tableOf } from "../../runs/report/html.ts";
+import { findingsHtml, panelHtml, panelPage } from "../../runs/report/results/panel-page.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { TrainingReport } from "./train-model.ts";
 import { reasonsOf, taskText, trainingTables } from "./training-text.ts";
 
 const STYLE = `.verdict{grid-column:1/-1;margin:0;padding:12px 16px}.verdict b{display:block;font-size:22px}
-.verdict b::first-letter{text-transform:uppercase}.training td{white-space:normal;overflow-wrap:anywhere}
-.training svg.dots{width:100%;height:auto;fill:currentColor;font-size:12px}.dots line{stroke:currentColor;opacity:.4}`;
+.verdict b::first-letter{text-transform:uppercase}.results td{white-space:normal;overflow-wrap:anywhere}
+.results svg.dots{width:100%;height:auto;fill:currentColor;font-size:12px}.dots line{stroke:currentColor;opacity:.4}`;
 
 interface Context {
   readonly title: string;
@@ -55,14 +53,17 @@ export function trainingPage(report: TrainingReport, { title, findings, origins 
     { title: "Split", remark: "by time, in UTC", width: 3, html: table("rows") },
     { title: "Origin", html: tableOf([], Object.entries(origins), "left") },
   ] as const;
-  const body = `<article class="results training">
-<header><b>training</b><div><h1>${escapeHtml(title)}</h1><p>${taskText(report)}</p></div></header>
-<p class="verdict"><b>${verdict}</b> ${reasonsOf(report).join(" ")}</p>
-${findings.length === 0 ? "" : findingsHtml(findings)}
-${panels.map((panel) => panelHtml({ ...panel, isEssential: true })).join("\n")}
-</article>
-<script>${RESULTS_SCRIPT}</script>`;
-  return pageOf({ title: `${title}: training`, style: REPORT_STYLE + RESULTS_STYLE + STYLE, body });
+  return panelPage({
+    kind: "training",
+    heading: title,
+    subtitleHtml: taskText(report),
+    style: STYLE,
+    parts: [
+      `<p class="verdict"><b>${verdict}</b> ${reasonsOf(report).join(" ")}</p>`,
+      findings.length === 0 ? "" : findingsHtml(findings),
+      ...panels.map((panel) => panelHtml({ ...panel, isEssential: true })),
+    ],
+  });
 }
 
 interface Dots {

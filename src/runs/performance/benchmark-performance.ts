@@ -1,7 +1,7 @@
+import { correlation, deviation, mean, ratio } from "../../core/statistics/descriptive.ts";
 import { changeOf } from "./breakdown.ts";
 import { daysOf, excessReturns, type Performance, periodsPerYear } from "./performance.ts";
 import { cagr } from "./statistics/cagr.ts";
-import { correlation, deviation, mean, ratio } from "./statistics/moments.ts";
 import { returnsOf } from "./statistics/returns.ts";
 import { excessReturnsOf } from "./statistics/risk-free.ts";
 import { sharpe } from "./statistics/sharpe.ts";

@@ -1,5 +1,5 @@
+import { ratio } from "../../core/statistics/descriptive.ts";
 import { Calendar } from "./calendar.ts";
-import { ratio } from "./statistics/moments.ts";
 import type { TrackRecord } from "./track-record.ts";
 
 export interface PeriodResult {

@@ -1,8 +1,8 @@
+import { ratio } from "../../core/statistics/descriptive.ts";
 import { MS_PER_DAY } from "./calendar.ts";
 import { cagr } from "./statistics/cagr.ts";
 import { calmar } from "./statistics/calmar.ts";
 import { expectancy } from "./statistics/expectancy.ts";
-import { ratio } from "./statistics/moments.ts";
 import { profitFactor } from "./statistics/profit-factor.ts";
 import { returnsOf } from "./statistics/returns.ts";
 import { sharpe } from "./statistics/sharpe.ts";

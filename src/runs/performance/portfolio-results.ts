@@ -1,5 +1,5 @@
+import { mean, ratio, sum } from "../../core/statistics/descriptive.ts";
 import { netProfit } from "./performance.ts";
-import { mean, ratio, sum } from "./statistics/moments.ts";
 import { turnover, valueOf } from "./statistics/turnover.ts";
 import { winRate } from "./statistics/win-rate.ts";
 import type { TrackRecord } from "./track-record.ts";

@@ -1,3 +1,4 @@
+import type { ReportTable } from "../report/table.ts";
 import type { CalendarOptions } from "./calendar.ts";
 import type { PlotColumns } from "./plot-columns.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
@@ -74,13 +75,6 @@ export interface TrackDetails {
   readonly limitsBroken?: number | undefined;
   /** The variants tried on the same data, including this one. See `countTrials`. */
   readonly trials?: Trials | undefined;
-}
-
-export interface ReportTable {
-  readonly title: string;
-  readonly remark: string;
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly string[])[];
 }
 
 /** Each instrument's value as a share of equity, negative when short, at a few hundred closes. */

@@ -1,5 +1,5 @@
+import { ratio, sum } from "../../core/statistics/descriptive.ts";
 import { netProfit } from "./performance.ts";
-import { ratio, sum } from "./statistics/moments.ts";
 import { profitFactor } from "./statistics/profit-factor.ts";
 import { winRate } from "./statistics/win-rate.ts";
 import type { RoundTrip, TrackRecord } from "./track-record.ts";

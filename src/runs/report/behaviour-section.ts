@@ -2,8 +2,9 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import type { BehaviourSummary, GroupBehaviour } from "../behaviour/behaviour.ts";
 import { STYLES } from "../behaviour/profile.ts";
 import { grouped } from "../summary/grouped.ts";
-import type { SummarySection, TextTable } from "./summary-section.ts";
+import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
+import type { TextTable } from "./table.ts";
 
 const LEGEND = [
   ["aggressiveness", "the share of its lots that took liquidity"],

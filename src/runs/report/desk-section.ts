@@ -4,11 +4,12 @@ import { grouped } from "../summary/grouped.ts";
 import { feedRows } from "./feed-rows.ts";
 import { BOOK_HEAD, bookRows } from "./book-rows.ts";
 import { STRATEGY_HEAD, strategyRows } from "./strategy-rows.ts";
-import type { SummarySection, TextTable } from "./summary-section.ts";
+import type { SummarySection } from "./summary-section.ts";
 import { countsText, countText, timeText } from "./summary-section.ts";
 import { decisionRows } from "./decision-rows.ts";
 import { ALLOCATED } from "../../desk/strategies/allocation.ts";
 import { ensembleTables } from "./ensemble-tables.ts";
+import type { TextTable } from "./table.ts";
 
 /** What a desk came to: by agent, by strategy, by large order, and whatever a person should look at. */
 export function deskSection(desk: DeskSummary): SummarySection {

@@ -1,8 +1,8 @@
 import { ALLOCATED } from "../../desk/strategies/allocation.ts";
 import type { DeskSummary } from "../summary/desk-summary.ts";
 import { grouped } from "../summary/grouped.ts";
-import type { TextTable } from "./summary-section.ts";
 import { countsText, timeText } from "./summary-section.ts";
+import type { TextTable } from "./table.ts";
 
 export function ensembleTables({ allocation = {}, nettedLots, reserves = [], limitChanges }: DeskSummary): TextTable[] {
   const capital = Object.entries(allocation).map(([name, last]) => {

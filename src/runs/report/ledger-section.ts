@@ -1,6 +1,7 @@
 import type { LedgerSummary } from "../summary/ledger-summary.ts";
-import type { SummarySection, TextTable } from "./summary-section.ts";
+import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
+import type { TextTable } from "./table.ts";
 
 /** What became of the replicated ledger. */
 export function ledgerSection(ledger: LedgerSummary): SummarySection {

@@ -7,15 +7,16 @@ import type { Results } from "../performance/results.ts";
 import type { Summary } from "../summary/summary.ts";
 import { behaviourSections } from "./behaviour-section.ts";
 import { deskCharts } from "./desk-charts.ts";
-import { escapeHtml as escape, pageOf, tableOf } from "./html.ts";
+import { escapeHtml as escape, pageOf } from "./html.ts";
 import { marketCharts } from "./market-charts.ts";
 import { REPORT_SCRIPT, REPORT_STYLE } from "./report-assets.ts";
 import { RESULTS_STYLE } from "./results/results-assets.ts";
 import { resultsHtml } from "./results/results-page.ts";
 import { shadesOf } from "./shades.ts";
-import type { SummarySection, TextTable } from "./summary-section.ts";
+import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
 import { summarySections } from "./summary-sections.ts";
+import { tableHtml } from "./table.ts";
 
 /** A run as one HTML file that needs nothing else: figures, charts, and how to make the run again. */
 export function renderReport(world: World, summary: Summary, manifest: Manifest, results?: Results): string {
@@ -44,21 +45,6 @@ ${[...summarySections(summary), ...behaviourSections(summary.behaviour), originS
 export function sectionHtml({ title, subject, tables }: SummarySection): string {
   const charts = subject === undefined ? "" : `<div data-charts="${escape(subject)}"></div>`;
   return `<section><h2>${escape(title)}</h2>${tables.map(tableHtml).join("")}${charts}</section>`;
-}
-
-function tableHtml({ head, rows, align, isFigures, isProse, terminalRows }: TextTable): string {
-  // Lists that can be long scroll within the page.
-  if (terminalRows !== undefined)
-    return `<div class="list${isProse === true ? " prose" : ""}" tabindex="0">${tableOf(head, rows, align)}</div>`;
-  if (isFigures !== true) return tableOf(head, rows, align);
-  // An indented row is a part of the last one that is not, and a tile must say so.
-  let whole: string | undefined;
-  const tiles = rows.map(([name, figure]) => {
-    if (!name.startsWith(" ")) whole = name;
-    const label = whole === undefined || whole === name ? name : `${whole}, ${name.trim()}`;
-    return `<div><dt>${escape(label)}</dt><dd>${escape(figure)}</dd></div>`;
-  });
-  return `<dl>${tiles.join("")}</dl>`;
 }
 
 function originSection({ tape }: Summary, manifest: Manifest): SummarySection {

@@ -2,6 +2,7 @@ import { formatDuration } from "../../core/duration.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { grouped } from "../summary/grouped.ts";
+import type { TextTable } from "./table.ts";
 
 /** A part of a run's summary in words, for the terminal and for the page. */
 export interface SummarySection {
@@ -9,22 +10,6 @@ export interface SummarySection {
   /** What it is about: charts of the same subject belong to it. */
   readonly subject?: string;
   readonly tables: readonly TextTable[];
-}
-
-export interface TextTable {
-  /** Empty where the rows speak for themselves. */
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-  /** Of words; other columns but the first are numbers, which end at the same place. */
-  readonly align?: "left";
-  /** A name and a figure in each row, which a page shows as tiles. */
-  readonly isFigures?: boolean;
-  /** How many of the last columns only a page has room for. */
-  readonly pageColumns?: number;
-  /** Rows that a terminal shows, if not the usual number. */
-  readonly terminalRows?: number;
-  /** Cells are lines of text, which a terminal shows one below the other. */
-  readonly isProse?: boolean;
 }
 
 /** Counts by name: `reconciling 10, position 125`. */

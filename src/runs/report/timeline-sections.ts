@@ -5,8 +5,9 @@ import { grouped } from "../summary/grouped.ts";
 import type { Incident } from "../summary/incident.ts";
 import { EPOCHS_LISTED_MAX } from "../summary/leader-summary.ts";
 import type { Summary } from "../summary/summary.ts";
-import type { SummarySection, TextTable } from "./summary-section.ts";
+import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
+import type { TextTable } from "./table.ts";
 
 const NS_PER_DAY = 86_400e9;
 

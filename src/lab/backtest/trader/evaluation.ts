@@ -1,4 +1,5 @@
 import { DAY_MS, WEEK_MS } from "../../../core/bar-interval.ts";
+import { meanOrNull } from "../../../core/statistics/descriptive.ts";
 import type { EquitySeries, TrackRecord } from "../../../runs/performance/track-record.ts";
 import { pairedDifference, sideOf } from "../../study/estimate.ts";
 import type { Difference } from "../../study/estimate.ts";
@@ -71,9 +72,9 @@ export function regimesOf({ daily }: Daily, randoms: readonly Daily[]): Regimes 
     return {
       market,
       periods: own(hold).length,
-      trader: meanOf(own(trader)),
-      hold: meanOf(own(hold)),
-      random: meanOf(random.flatMap(own)),
+      trader: meanOrNull(own(trader)),
+      hold: meanOrNull(own(hold)),
+      random: meanOrNull(random.flatMap(own)),
     };
   });
   return { periodDays, flatWithin, rows };
@@ -119,8 +120,4 @@ function returnsOf(series: EquitySeries, column: "equity" | "price", edges: read
     return series[column][at];
   });
   return values.slice(1).map((value, before) => (values[before] > 0 ? value / values[before] - 1 : 0));
-}
-
-function meanOf(values: readonly number[]): number | null {
-  return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
 }

@@ -1,5 +1,5 @@
 import { DAY_MS, type Period } from "../../../core/bar-interval.ts";
-import { sum } from "../../../runs/performance/statistics/moments.ts";
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { closeOfRow } from "../../backtest/bar-cursor.ts";
 import { isMargined } from "../../backtest/instruments/market-terms.ts";
 import type { Rates } from "../../backtest/instruments/rates.ts";

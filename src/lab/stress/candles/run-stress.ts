@@ -1,7 +1,7 @@
 import { assert } from "../../../core/assert.ts";
 import type { Period } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
-import { mean } from "../../../runs/performance/statistics/moments.ts";
+import { mean } from "../../../core/statistics/descriptive.ts";
 import { returnsOf } from "../../../runs/performance/statistics/returns.ts";
 import { beginJob } from "../../../runs/watchdog/job-size.ts";
 import { Rates } from "../../backtest/instruments/rates.ts";

@@ -1,10 +1,8 @@
 import type { TrackRecord } from "../../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../../runs/performance/track-recorder.ts";
-import { escapeHtml, pageOf, tableOf } from "../../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../../runs/report/report-assets.ts";
+import { escapeHtml, tableOf } from "../../../runs/report/html.ts";
 import { ReportClock } from "../../../runs/report/results/clock.ts";
-import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../../runs/report/results/results-assets.ts";
-import { findingsHtml, type Panel, panelHtml } from "../../../runs/report/results/results-page.ts";
+import { findingsHtml, type Panel, panelHtml, panelPage, tablePanel } from "../../../runs/report/results/panel-page.ts";
 import { equityChart } from "../../../runs/report/results/time-charts.ts";
 import { HISTORY_RULES } from "../../histories/other-history.ts";
 import type { Loss } from "./probe.ts";
@@ -26,23 +24,23 @@ export function candleStressPage(stress: CandleStress, command: string): string 
   const drawn = worst && drawnRecord(worst, record);
   const chart = drawn !== null && equityChart(drawn, new ReportClock(drawn));
   const panels: Panel[] = [
-    ...stressTables(stress).map(({ title, remark, head, rows }) => {
-      return { title, remark, isEssential: true, html: tableOf(head, rows) };
-    }),
+    ...stressTables(stress).map((table) => ({ ...tablePanel(table), isEssential: true })),
     {
       title: "Assumptions",
       html: tableOf([], [...METHODS, ...(record.assumptions ?? []), ["Command", command]], "left"),
     },
   ];
-  const body = `<article class="results">
-<header><b>stress</b><div><h1>${escapeHtml(record.name)}</h1><p>${escapeHtml(record.market ?? record.instrument)} &middot; ${new ReportClock(record).period}</p></div></header>
-<div class="tiles"><div style="grid-column:1/-1"><strong class="loss" style="white-space:normal">${headline}</strong><span>${details.join("<br>")}</span></div></div>
-${panelHtml({ title: "The worst loss", remark: `equity in ${record.currency}`, isEssential: true, html: chart })}
-${findingsHtml(stressFindings(stress), HEADLINES)}
-${panels.map(panelHtml).join("\n")}
-</article>
-<script>${RESULTS_SCRIPT}</script>`;
-  return pageOf({ title: `${record.name}: stress`, style: REPORT_STYLE + RESULTS_STYLE, body });
+  return panelPage({
+    kind: "stress",
+    heading: record.name,
+    subtitleHtml: `${escapeHtml(record.market ?? record.instrument)} &middot; ${new ReportClock(record).period}`,
+    parts: [
+      `<div class="tiles"><div style="grid-column:1/-1"><strong class="loss" style="white-space:normal">${headline}</strong><span>${details.join("<br>")}</span></div></div>`,
+      panelHtml({ title: "The worst loss", remark: `equity in ${record.currency}`, isEssential: true, html: chart }),
+      findingsHtml(stressFindings(stress), HEADLINES),
+      ...panels.map(panelHtml),
+    ],
+  });
 }
 
 function drawnRecord({ path }: Loss, { currency, calendar, name, mode, instrument }: TrackRecord): TrackRecord {

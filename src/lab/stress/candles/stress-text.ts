@@ -1,8 +1,9 @@
 import { HOUR_MS, intervalText } from "../../../core/bar-interval.ts";
 import { LOSS_LIMITS } from "../../../desk/model/limits.ts";
 import { amountText, moneyText, percentText, plural, signed, spanText } from "../../../runs/performance/figure-text.ts";
-import type { Finding, ReportTable } from "../../../runs/performance/track-record.ts";
+import type { Finding } from "../../../runs/performance/track-record.ts";
 import { ReportClock } from "../../../runs/report/results/clock.ts";
+import type { ReportTable } from "../../../runs/report/table.ts";
 import { OWN_DATA } from "../../backtest/extra-data.ts";
 import { derivedColumnFindings } from "../../luck/backtest-luck.ts";
 import type { Holdings } from "./positions.ts";

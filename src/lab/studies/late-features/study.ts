@@ -1,9 +1,9 @@
 import { defineAgent } from "../../../agents/define-agent.ts";
 import { RandomStream } from "../../../core/random.ts";
+import { correlation, mean } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../../core/units.ts";
 import { fitLinear } from "../../../learning/linear/fit-linear.ts";
 import { LinearModel } from "../../../learning/linear/linear-model.ts";
-import { correlation, mean } from "../../../runs/performance/statistics/moments.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { defineStudy } from "../../study/study.ts";
 import type { StudyRun } from "../../study/study.ts";

@@ -1,12 +1,13 @@
 import { UserError } from "../../../core/errors.ts";
 import { formatDuration } from "../../../core/duration.ts";
+import type { ReportTable } from "../../../runs/report/table.ts";
 import type { Days, Formula } from "../../realism/days.ts";
 import { estimateOver, estimateText, impactExponent, impactLeft, measuresOf } from "../../realism/days.ts";
 import type { Purchase } from "../../realism/impact.ts";
 import { IMPACT_RUN_NS, SPLITS, impactName, measureDay } from "../../realism/impact.ts";
 import { loadSubject } from "../../realism/simulated-day.ts";
 import { drawCurves } from "../../study/curve-chart.ts";
-import type { Study, StudyTable } from "../../study/study.ts";
+import type { Study } from "../../study/study.ts";
 import { defineStudy } from "../../study/study.ts";
 
 const PERCENTS = [0.5, 1, 2, 4, 8];
@@ -52,7 +53,7 @@ function peak(purchase: Purchase): Formula {
   return (read) => read(impactName("peak", purchase));
 }
 
-function tableOf(days: Days, title: string, formulaOf: (purchase: Purchase) => Formula): StudyTable {
+function tableOf(days: Days, title: string, formulaOf: (purchase: Purchase) => Formula): ReportTable {
   return {
     title: `${title}, paired by seed, with 95 % intervals`,
     head: ["with", ...PERCENTS.map((percent) => `${percent} %`)],

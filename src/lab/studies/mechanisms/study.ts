@@ -1,11 +1,12 @@
 import type { ActivityOptions } from "../../../agents/activity.ts";
+import type { ReportTable } from "../../../runs/report/table.ts";
 import type { Scenario } from "../../../world/scenario/schema.ts";
 import { measuresOf } from "../../realism/days.ts";
 import { FACTS, FACT_PURCHASES } from "../../realism/facts.ts";
 import { measureDay, withoutImpact } from "../../realism/impact.ts";
 import { isInBand, namesWith, scoresOf } from "../../realism/scorecard.ts";
 import { loadSubject } from "../../realism/simulated-day.ts";
-import type { Arm, Samples, Study, StudyTable } from "../../study/study.ts";
+import type { Arm, Samples, Study } from "../../study/study.ts";
 import { defineStudy } from "../../study/study.ts";
 import { NS_PER_DAY, NS_PER_SECOND } from "../../../core/units.ts";
 
@@ -83,7 +84,7 @@ function omit(scenario: Scenario, { activity, groups }: Omission): Scenario {
   return copy;
 }
 
-function tableOf(samples: Samples): StudyTable {
+function tableOf(samples: Samples): ReportTable {
   const columns = ARMS.map(({ name }) => scoresOf(samples[name]));
   const rows = FACTS.flatMap(({ name, bands }, fact) =>
     bands.map((band, place) => {

@@ -1,4 +1,5 @@
 import { assert } from "../../../core/assert.ts";
+import { meanOrNull } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_SECOND } from "../../../core/units.ts";
 import type { Nanos } from "../../../core/units.ts";
 import type { Samples } from "../../../world/observer.ts";
@@ -111,8 +112,8 @@ export async function runCut(
       .filter(({ timeNs }) => timeNs >= fromSecond * NS_PER_SECOND && timeNs < toSecond * NS_PER_SECOND)
       .reduce((sum, { usd }) => sum + usd, 0);
   return {
-    before: mean(between(gaps, 10, healSecond / 3)),
-    apart: mean(between(gaps, healSecond - 2, healSecond)),
+    before: meanOrNull(between(gaps, 10, healSecond / 3)),
+    apart: meanOrNull(between(gaps, healSecond - 2, healSecond)),
     widest: Math.max(...between(gaps, cutSecond, healSecond + 1)),
     recovery: secondsUntilUnited(between(gaps, healSecond, endSecond)),
     arbitrage: gained(healSecond, endSecond),
@@ -146,8 +147,4 @@ function secondsUntilUnited(gaps: readonly number[]): Value {
     else if (i + 1 - since >= SAMPLES_PER_SECOND) return since / SAMPLES_PER_SECOND;
   }
   return null;
-}
-
-function mean(values: readonly number[]): Value {
-  return values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length;
 }

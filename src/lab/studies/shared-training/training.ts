@@ -1,8 +1,8 @@
 import { defineAgent } from "../../../agents/define-agent.ts";
 import { median } from "../../../agents/swarm/distrust/aggregate.ts";
 import { RandomStream } from "../../../core/random.ts";
+import { mean } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../../core/units.ts";
-import { mean } from "../../../runs/performance/statistics/moments.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import type { StudyRun } from "../../study/study.ts";
 import { FEATURE_COUNT, linkedScenario, plantedRows, SIGNAL } from "../planted-signal.ts";

@@ -1,4 +1,5 @@
-import { sum } from "../../../runs/performance/statistics/moments.ts";
+import { sum } from "../../../core/statistics/descriptive.ts";
+import { jackknifeValues } from "../../../core/statistics/jackknife.ts";
 import { CONFIDENCE, estimateAt } from "../../study/estimate.ts";
 import type { Compared, Interval } from "./panel-result.ts";
 
@@ -33,8 +34,7 @@ function pseudoValues(parts: readonly Part[]): number[] | undefined {
   const weight = sum(parts.map((part) => part.weight));
   if (Number.isNaN(amount) || parts.filter((part) => part.weight > 0).length < BLOCKS_MIN) return undefined;
   const without = parts.map((part) => (amount - part.amount) / (weight - part.weight));
-  const centre = sum(without) / parts.length;
-  return without.map((ratio) => amount / weight + (parts.length - 1) * (centre - ratio));
+  return jackknifeValues(amount / weight, without);
 }
 
 function intervalOf(values: readonly number[] | undefined, confidence: number): Interval | null {

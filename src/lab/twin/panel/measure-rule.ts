@@ -1,5 +1,5 @@
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_SECOND, type Nanos } from "../../../core/units.ts";
-import { sum } from "../../../runs/performance/statistics/moments.ts";
 import { BLOCKS_MIN, type Part, compareRatios } from "./block-ratio.ts";
 import type { AfterFill, Block, Compared, Interval, RuleResult } from "./panel-result.ts";
 import type { RuleTape, TapedFill, TapedOrder } from "./rule-tape.ts";

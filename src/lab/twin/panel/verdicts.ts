@@ -1,4 +1,4 @@
-import { correlation } from "../../../runs/performance/statistics/moments.ts";
+import { correlation } from "../../../core/statistics/descriptive.ts";
 import type { Compared, Interval, KindVerdict, RuleKind, RuleResult } from "./panel-result.ts";
 
 const RANKED_RULES_MIN = 5;

@@ -1,5 +1,6 @@
 import { formatDuration } from "../../../core/duration.ts";
 import { amountText, numberText, plural, signed } from "../../../runs/performance/figure-text.ts";
+import type { ReportTable } from "../../../runs/report/table.ts";
 import type { Compared, Interval, PanelResult, RuleResult } from "../panel/panel-result.ts";
 import type { Score } from "../scores.ts";
 import type { Figure, Judgement, Twin } from "../twin.ts";
@@ -11,18 +12,11 @@ const SOURCES = { orders: "single orders", levels: "price levels", candles: "pri
 
 export type TwinFacts = Pick<Twin, "symbol" | "source" | "notes">;
 
-export interface Table {
-  readonly title: string;
-  readonly remark: string;
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-}
-
 export function titleOf({ symbol, source }: TwinFacts): string {
   return `A twin of ${symbol}, fitted to ${SOURCES[source]}`;
 }
 
-export function figureTable(figures: readonly Figure[]): Table {
+export function figureTable(figures: readonly Figure[]): ReportTable {
   const others = RIVALS.slice(1).filter((market) => figures.some((figure) => figure[market] !== null));
   const rows = figures.map((figure) => {
     const miss = missOf(figure);
@@ -34,7 +28,7 @@ export function figureTable(figures: readonly Figure[]): Table {
   return { title: "Figures", remark: others.length > 0 ? "real is the half that the fit never saw" : "", head, rows };
 }
 
-export function scoreTable(scores: readonly Score[]): Table {
+export function scoreTable(scores: readonly Score[]): ReportTable {
   return {
     title: "Distances",
     remark: "to the real half: total variation from 0 to 1, or ticks for a response",
@@ -48,8 +42,8 @@ export function scoreTable(scores: readonly Score[]): Table {
 }
 
 /** Fill rates and profits, then moves, then markouts. */
-export function panelTables({ rules }: PanelResult): Table[] {
-  const after = (figure: "moveBp" | "markoutBp"): Pick<Table, "head" | "rows"> => ({
+export function panelTables({ rules }: PanelResult): ReportTable[] {
+  const after = (figure: "moveBp" | "markoutBp"): Pick<ReportTable, "head" | "rows"> => ({
     head: ["", ...rules[0].afterFill.flatMap(({ seconds }) => [`${seconds} s: real`, "twin"])],
     rows: rules.map(({ name, afterFill }) => [name, ...afterFill.flatMap((each) => cellsOf(each[figure]))]),
   });

@@ -1,12 +1,10 @@
-import { escapeHtml, pageOf, tableOf } from "../../../runs/report/html.ts";
-import { REPORT_STYLE } from "../../../runs/report/report-assets.ts";
-import { RESULTS_SCRIPT, RESULTS_STYLE } from "../../../runs/report/results/results-assets.ts";
-import { type Panel, findingsHtml, panelHtml } from "../../../runs/report/results/results-page.ts";
+import { escapeHtml, tableOf } from "../../../runs/report/html.ts";
+import { findingsHtml, type Panel, panelHtml, panelPage, tablePanel } from "../../../runs/report/results/panel-page.ts";
 import type { Score } from "../scores.ts";
 import type { Judgement } from "../twin.ts";
 import { twinFindings } from "./findings.ts";
 import { scoreChart } from "./score-chart.ts";
-import { type Table, type TwinFacts, figureTable, panelTables, remarksOf, scoreTable, titleOf } from "./tables.ts";
+import { type TwinFacts, figureTable, panelTables, remarksOf, scoreTable, titleOf } from "./tables.ts";
 
 const STYLE = `
 .scores { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(25em, 100%), 1fr)); gap: 20px 28px; margin-top: 12px; }
@@ -48,17 +46,14 @@ export function twinPage(twin: TwinFacts, judgement: Judgement, command: string)
   ];
   const findings = twinFindings(judgement);
   const headlines = { critical: "It flatters", warning: panel === null ? "Not judged" : "With care" };
-  const body = `<article class="results">
-<header><b>twin</b><div><h1>${escapeHtml(titleOf(twin))}</h1><p>${escapeHtml(command)}</p></div></header>
-${findingsHtml(findings, headlines)}
-${panels.map(panelHtml).join("\n")}
-</article>
-<script>${RESULTS_SCRIPT}</script>`;
-  return pageOf({ title: titleOf(twin), style: REPORT_STYLE + RESULTS_STYLE + STYLE, body });
-}
-
-function tablePanel({ title, remark, head, rows }: Table): Panel {
-  return { title, remark, html: rows.length > 0 && tableOf(head, rows) };
+  return panelPage({
+    kind: "twin",
+    title: titleOf(twin),
+    heading: titleOf(twin),
+    subtitleHtml: escapeHtml(command),
+    style: STYLE,
+    parts: [findingsHtml(findings, headlines), ...panels.map(panelHtml)],
+  });
 }
 
 function chartPanel(title: string, type: Score["type"], scores: readonly Score[]): Panel {

@@ -1,9 +1,9 @@
+import { deviation, mean } from "../../../core/statistics/descriptive.ts";
 import { MS_PER_DAY } from "../calendar.ts";
 import { numberText, percentText, plural, spanText } from "../figure-text.ts";
 import { daysOf, netProfit, periodsPerYear } from "../performance.ts";
 import { circularShiftTest } from "../statistics/circular-shift.ts";
 import { deflatedSharpe, expectedBestSharpe } from "../statistics/deflated-sharpe.ts";
-import { deviation, mean } from "../statistics/moments.ts";
 import { periodsNeeded, probabilisticSharpe } from "../statistics/probabilistic-sharpe.ts";
 import type { Evidence, Outcome } from "./evidence.ts";
 

@@ -1,6 +1,6 @@
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { moneyText, percentText, plural, signed, numberText } from "../figure-text.ts";
 import { isRuined, netProfit } from "../performance.ts";
-import { sum } from "../statistics/moments.ts";
 import { compound } from "../statistics/returns.ts";
 import { valueOf } from "../statistics/turnover.ts";
 import type { Evidence, Outcome } from "./evidence.ts";

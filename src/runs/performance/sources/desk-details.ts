@@ -1,6 +1,6 @@
+import { sum } from "../../../core/statistics/descriptive.ts";
 import type { DeskSummary } from "../../summary/desk-summary.ts";
 import { modelCaveats } from "../findings/models.ts";
-import { sum } from "../statistics/moments.ts";
 import type { TrackCharge, TrackDetails } from "../track-record.ts";
 
 /** Costs that a desk's profit includes, but that belong to no fill. */

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
 import type { AgentFactory } from "../../../agents/port.ts";
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { discardingJournal } from "../../../kernel/journal-port.ts";
 import { deskScenario, deskWorld } from "../../../testing/desk/desk-world.ts";
 import { quote, scripted } from "../../../testing/desk/scripted-agent.ts";
@@ -11,7 +12,6 @@ import { World } from "../../../world/world.ts";
 import { portfolioRows } from "../../report/results/portfolio-panels.ts";
 import { summarize } from "../../summary/summary.ts";
 import { netProfit } from "../performance.ts";
-import { sum } from "../statistics/moments.ts";
 import { RunTracker } from "./run-tracker.ts";
 
 const trader = scripted({

@@ -1,3 +1,4 @@
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { SpillingList } from "../../../store/spilling-list.ts";
 import type { Desk } from "../../../trading/desk.ts";
@@ -8,7 +9,6 @@ import type { RunEvent } from "../../events/run-event.ts";
 import type { RunState } from "../../events/run-state.ts";
 import type { Summary } from "../../summary/summary.ts";
 import { executionCosts } from "../execution-costs.ts";
-import { sum } from "../statistics/moments.ts";
 import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";

@@ -1,5 +1,6 @@
 import { RandomStream } from "../../../core/random.ts";
-import { DEVIATION_MIN, quantile } from "./moments.ts";
+import { DEVIATION_MIN } from "../../../core/statistics/descriptive.ts";
+import { quantile } from "./moments.ts";
 
 const BLOCK_DAYS = 15;
 const BLOCKS_MIN = 6;

@@ -1,4 +1,4 @@
-import { ratio } from "./moments.ts";
+import { ratio } from "../../../core/statistics/descriptive.ts";
 
 /** Calmar ratio: CAGR / |max drawdown|, over the whole run, as in empyrical. Undefined without a drawdown. */
 export function calmar({

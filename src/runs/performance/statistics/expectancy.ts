@@ -1,4 +1,4 @@
-import { mean, ratio, sum } from "./moments.ts";
+import { mean, ratio, sum } from "../../../core/statistics/descriptive.ts";
 
 /** Expectancy: the mean profit of a closed trade after costs, in money, as in Freqtrade. */
 export function expectancy(profits: readonly number[]): number | null {

@@ -1,4 +1,4 @@
-import { mean } from "./moments.ts";
+import { mean } from "../../../core/statistics/descriptive.ts";
 import { valueAtRisk } from "./value-at-risk.ts";
 
 /** Expected shortfall (CVaR): the mean of the returns at or below the historical value at risk, as in empyrical. */

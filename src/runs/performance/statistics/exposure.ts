@@ -1,5 +1,5 @@
+import { ratio } from "../../../core/statistics/descriptive.ts";
 import type { TrackRecord } from "../track-record.ts";
-import { ratio } from "./moments.ts";
 
 /** Exposure: the share of the time with any open position. quantstats counts days with a return instead. */
 export function exposure({ trades, openTrades, startMs, endMs }: TrackRecord): number | null {

@@ -1,4 +1,5 @@
-import { ratio, standardMoment } from "./moments.ts";
+import { ratio } from "../../../core/statistics/descriptive.ts";
+import { standardMoment } from "./moments.ts";
 
 /**
  * Excess kurtosis, corrected for the sample size as in pandas: ((n + 1)(g4 − 3) + 6)(n − 1) / ((n − 2)(n − 3)).

@@ -1,5 +1,5 @@
 import { assert } from "../../../core/assert.ts";
-import { sum } from "./moments.ts";
+import { sum } from "../../../core/statistics/descriptive.ts";
 
 /** Σr and Σr² of one variant in each block of time, which is all that ranking by Sharpe ratio needs. */
 export type BlockSums = readonly (readonly [number, number])[];

@@ -1,4 +1,5 @@
-import { ratio, standardMoment } from "./moments.ts";
+import { ratio } from "../../../core/statistics/descriptive.ts";
+import { standardMoment } from "./moments.ts";
 import { normalCdf, normalQuantile } from "./normal.ts";
 import { sharpe } from "./sharpe.ts";
 

@@ -1,4 +1,4 @@
-import { ratio, sum } from "./moments.ts";
+import { ratio, sum } from "../../../core/statistics/descriptive.ts";
 
 /**
  * Profit factor: Σ gains / |Σ losses| of closed trades, in money. Undefined without a loss.

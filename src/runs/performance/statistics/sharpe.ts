@@ -1,4 +1,4 @@
-import { deviation, mean, ratio } from "./moments.ts";
+import { deviation, mean, ratio } from "../../../core/statistics/descriptive.ts";
 
 /**
  * Sharpe ratio: mean(r) / sd(r) · √P, with n − 1, as in empyrical. The caller subtracts any risk-free rate.

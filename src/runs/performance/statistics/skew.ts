@@ -1,4 +1,5 @@
-import { ratio, standardMoment } from "./moments.ts";
+import { ratio } from "../../../core/statistics/descriptive.ts";
+import { standardMoment } from "./moments.ts";
 
 /** Skew, corrected for the sample size as in pandas: g3 · √(n(n − 1)) / (n − 2). It needs three returns that vary. */
 export function skew(returns: readonly number[]): number | null {

@@ -1,4 +1,4 @@
-import { DEVIATION_MIN, mean } from "./moments.ts";
+import { DEVIATION_MIN, mean } from "../../../core/statistics/descriptive.ts";
 
 /**
  * Sortino ratio: mean(r) / √(Σ min(r, 0)² / n) · √P. As in empyrical, n counts all periods, not only the losing ones.

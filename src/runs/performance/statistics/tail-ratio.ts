@@ -1,4 +1,5 @@
-import { quantile, ratio } from "./moments.ts";
+import { ratio } from "../../../core/statistics/descriptive.ts";
+import { quantile } from "./moments.ts";
 
 /** Tail ratio: |95% quantile / 5% quantile| of the returns, as in empyrical. */
 export function tailRatio(returns: readonly number[]): number | null {

@@ -1,6 +1,6 @@
+import { mean, ratio, sum } from "../../../core/statistics/descriptive.ts";
 import { MS_PER_DAY } from "../calendar.ts";
 import type { TrackFill, TrackRecord } from "../track-record.ts";
-import { mean, ratio, sum } from "./moments.ts";
 
 /** Annual turnover: Σ notional of fills / mean closing equity / years. Undefined for less than a day. */
 export function turnover({ fills, daily, startMs, endMs }: TrackRecord): number | null {

@@ -1,4 +1,4 @@
-import { deviation } from "./moments.ts";
+import { deviation } from "../../../core/statistics/descriptive.ts";
 
 /** Annualised volatility: sd(r) · √P, with n − 1, as in empyrical. Undefined for fewer than two returns. */
 export function volatility(returns: readonly number[], periodsPerYear: number): number | null {

@@ -1,7 +1,7 @@
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { moneyText, numberText, percentText, signed, plural } from "../../performance/figure-text.ts";
 import { daysOf, netProfit } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
-import { sum } from "../../performance/statistics/moments.ts";
 import { ReportClock } from "./clock.ts";
 
 /** The first figures of both terminal and page: a name, a value and a remark each. */

@@ -1,6 +1,6 @@
+import { sum } from "../../../core/statistics/descriptive.ts";
 import { moneyText, numberText, percentText, signed } from "../../performance/figure-text.ts";
 import type { InstrumentResult, PortfolioResults } from "../../performance/portfolio-results.ts";
-import { sum } from "../../performance/statistics/moments.ts";
 import type { TrackRecord, WeightSeries } from "../../performance/track-record.ts";
 import { escapeHtml, tableOf } from "../html.ts";
 import type { ReportClock } from "./clock.ts";

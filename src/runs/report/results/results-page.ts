@@ -1,14 +1,21 @@
 import { resultsByPeriod } from "../../performance/breakdown.ts";
-import { numberText, plural, amountText } from "../../performance/figure-text.ts";
+import { numberText, amountText } from "../../performance/figure-text.ts";
 import { daysOf, periodsPerYear } from "../../performance/performance.ts";
-import { type Results, SEVERITIES } from "../../performance/results.ts";
-import type { Finding, RoundTrip, TrackRecord } from "../../performance/track-record.ts";
-import { escapeHtml as escape, pageOf, tableOf } from "../html.ts";
-import { REPORT_STYLE } from "../report-assets.ts";
+import type { Results } from "../../performance/results.ts";
+import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
+import { escapeHtml as escape, tableOf } from "../html.ts";
 import { ReportClock } from "./clock.ts";
 import { headlineRows } from "./headline.ts";
+import {
+  panelPage,
+  tablePanel,
+  articleHtml,
+  type PanelArticle,
+  type Panel,
+  panelHtml,
+  findingsHtml,
+} from "./panel-page.ts";
 import { instrumentsTable, weightsChart } from "./portfolio-panels.ts";
-import { RESULTS_SCRIPT, RESULTS_STYLE } from "./results-assets.ts";
 import {
   agentsTable,
   comparisonTable,
@@ -24,39 +31,34 @@ import { GROUPINGS, groupTable } from "./group-tables.ts";
 
 const LISTED_TRADES_MAX = 20;
 
-export interface Panel {
-  readonly title: string;
-  readonly remark?: string;
-  /** In sixths of the page. */
-  readonly width?: 2 | 3 | 4;
-  /** Other panels start folded on a phone. */
-  readonly isEssential?: boolean;
-  /** False leaves the panel out. */
-  readonly html: string | false;
-}
-
 /** A strategy's results as one self-contained HTML file. */
 export function resultsPage(results: Results): string {
-  const { name, mode } = results.record;
-  return pageOf({ title: `${name}: ${mode}`, style: REPORT_STYLE + RESULTS_STYLE, body: resultsHtml(results) });
+  return panelPage(articleOf(results));
 }
 
 /** The same as part of a page, which must include `RESULTS_STYLE`. */
 export function resultsHtml(results: Results): string {
+  return articleHtml(articleOf(results));
+}
+
+function articleOf(results: Results): PanelArticle {
   const { record } = results;
   const clock = new ReportClock(record);
-  const stamps = (record.stamps ?? []).map((stamp) => `<p class="stamp">${escape(stamp)}</p>`);
   const tiles = headlineRows(results).map(([name, value, remark], index) => {
     const tone = index === 0 && /[1-9]/.test(value) ? ` class="${value.startsWith("+") ? "gain" : "loss"}"` : "";
     return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${remark.split("; ").map(escape).join("<br>")}</span></div>`;
   });
-  return `<article class="results">
-<header><b>${record.mode}</b><div><h1>${escape(record.name)}</h1><p>${escape(record.market ?? record.instrument)} &middot; ${clock.period}</p></div>${stamps.join("")}</header>
-${findingsHtml(results.findings)}
-<div class="tiles">${tiles.join("")}</div>
-${panelsOf(results, clock).map(panelHtml).join("\n")}
-</article>
-<script>${RESULTS_SCRIPT}</script>`;
+  return {
+    kind: record.mode,
+    heading: record.name,
+    subtitleHtml: `${escape(record.market ?? record.instrument)} &middot; ${clock.period}`,
+    stamps: record.stamps,
+    parts: [
+      findingsHtml(results.findings),
+      `<div class="tiles">${tiles.join("")}</div>`,
+      ...panelsOf(results, clock).map(panelHtml),
+    ],
+  };
 }
 
 function panelsOf(results: Results, clock: ReportClock): Panel[] {
@@ -79,13 +81,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       html: equityChart(record, clock),
     },
     { title: "From gross to net", remark: currency, width: 2, isEssential: true, html: costsTable(record) },
-    ...(record.tables ?? []).map(({ title, remark, head, rows }): Panel => ({
-      title: escape(title),
-      remark,
-      width: 3,
-      isEssential: true,
-      html: tableOf(head, rows),
-    })),
+    ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
     {
       title: "Monthly returns",
       remark: "% after costs",
@@ -157,39 +153,6 @@ function bestAndWorst(trades: readonly RoundTrip[]): RoundTrip[] {
   return trades
     .toSorted((a, b) => b.profit - a.profit)
     .toSpliced(LISTED_TRADES_MAX / 2, Math.max(0, trades.length - LISTED_TRADES_MAX));
-}
-
-export function panelHtml({ title, remark = "", width, isEssential, html }: Panel): string {
-  if (html === false) return "";
-  const classes = `panel w${width ?? 6}${isEssential === true ? "" : " folds"}`;
-  return `<details open class="${classes}"><summary><h2>${title}</h2><span>${escape(remark)}</span></summary><div>${html}</div></details>`;
-}
-
-export function findingsHtml(
-  findings: readonly Finding[],
-  headlines: Partial<Record<Finding["severity"], string>> = {},
-): string {
-  const doubts = findings.filter(({ severity }) => severity !== "passed");
-  const passed = findings.filter(({ severity }) => severity === "passed");
-  const worst = SEVERITIES.find((each) => findings.some(({ severity }) => severity === each)) ?? "passed";
-  const verdict = {
-    critical: "Do not rely on it",
-    warning: "Not proven",
-    "not checked": "Not fully checked",
-    note: "No warnings",
-    passed: "No warnings",
-  }[worst];
-  const rest = `<details${doubts.length === 0 ? " open" : ""}><summary>${plural(passed.length, "check")} passed</summary>${findingList(passed)}</details>`;
-  return `<div class="findings ${worst.replace(" ", "-")}"><div><span>How far can this be trusted?</span><strong>${headlines[worst] ?? verdict}</strong><span>${plural(doubts.length, "finding")} from ${plural(findings.length, "check")}</span></div>
-<div>${findingList(doubts)}${passed.length === 0 ? "" : rest}</div></div>`;
-}
-
-function findingList(findings: readonly Finding[]): string {
-  const items = findings.map(
-    ({ severity, check, sentence }) =>
-      `<li><em class="${severity.replace(" ", "-")}">${severity}</em><b>${escape(check)}</b><p>${escape(sentence)}</p></li>`,
-  );
-  return `<ul>${items.join("")}</ul>`;
 }
 
 function checklistTable({ checklist }: Results): string {

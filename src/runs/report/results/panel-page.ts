@@ -1,0 +1,99 @@
+import { plural } from "../../performance/figure-text.ts";
+import { SEVERITIES } from "../../performance/results.ts";
+import type { Finding } from "../../performance/track-record.ts";
+import { escapeHtml as escape, pageOf } from "../html.ts";
+import { REPORT_STYLE } from "../report-assets.ts";
+import { type ReportTable, tableHtml } from "../table.ts";
+import { RESULTS_SCRIPT, RESULTS_STYLE } from "./results-assets.ts";
+
+/** The layout that the reports of backtests, sweeps, research and the like share: a header above a grid of panels. */
+export interface PanelArticle {
+  /** The badge in the header, such as "sweep". */
+  readonly kind: string;
+  readonly heading: string;
+  readonly subtitleHtml: string;
+  /** Labels that a reader must not miss. */
+  readonly stamps?: readonly string[] | undefined;
+  /** What follows the header, as HTML. */
+  readonly parts: readonly string[];
+}
+
+interface PanelPage extends PanelArticle {
+  /** By default the heading and the kind. */
+  readonly title?: string;
+  /** The page's own CSS. */
+  readonly style?: string;
+}
+
+export interface Panel {
+  readonly title: string;
+  readonly remark?: string;
+  /** In sixths of the page. */
+  readonly width?: 2 | 3 | 4;
+  /** Other panels start folded on a phone. */
+  readonly isEssential?: boolean;
+  /** False leaves the panel out. */
+  readonly html: string | false;
+}
+
+/** One self-contained HTML file. */
+export function panelPage(page: PanelPage): string {
+  const { title = `${page.heading}: ${page.kind}`, style = "" } = page;
+  return pageOf({ title, style: REPORT_STYLE + RESULTS_STYLE + style, body: articleHtml(page) });
+}
+
+/** The article as part of a page, which must include `RESULTS_STYLE`. */
+export function articleHtml({ kind, heading, subtitleHtml, stamps = [], parts }: PanelArticle): string {
+  const stampsHtml = stamps.map((stamp) => `<p class="stamp">${escape(stamp)}</p>`).join("");
+  return `<article class="results">
+<header><b>${kind}</b><div><h1>${escape(heading)}</h1><p>${subtitleHtml}</p></div>${stampsHtml}</header>
+${parts.join("\n")}
+</article>
+<script>${RESULTS_SCRIPT}</script>`;
+}
+
+/** Headline figures. Each row has a name, a value and a remark. */
+export function tilesHtml(rows: readonly (readonly string[])[]): string {
+  const tiles = rows.map(
+    ([name, value, remark]) => `<div><span>${name}</span><strong>${value}</strong><span>${escape(remark)}</span></div>`,
+  );
+  return `<div class="tiles">${tiles.join("")}</div>`;
+}
+
+/** A table without rows is left out. */
+export function tablePanel(table: ReportTable): Panel {
+  return { title: escape(table.title), remark: table.remark ?? "", html: table.rows.length > 0 && tableHtml(table) };
+}
+
+export function panelHtml({ title, remark = "", width, isEssential, html }: Panel): string {
+  if (html === false) return "";
+  const classes = `panel w${width ?? 6}${isEssential === true ? "" : " folds"}`;
+  return `<details open class="${classes}"><summary><h2>${title}</h2><span>${escape(remark)}</span></summary><div>${html}</div></details>`;
+}
+
+export function findingsHtml(
+  findings: readonly Finding[],
+  headlines: Partial<Record<Finding["severity"], string>> = {},
+): string {
+  const doubts = findings.filter(({ severity }) => severity !== "passed");
+  const passed = findings.filter(({ severity }) => severity === "passed");
+  const worst = SEVERITIES.find((each) => findings.some(({ severity }) => severity === each)) ?? "passed";
+  const verdict = {
+    critical: "Do not rely on it",
+    warning: "Not proven",
+    "not checked": "Not fully checked",
+    note: "No warnings",
+    passed: "No warnings",
+  }[worst];
+  const rest = `<details${doubts.length === 0 ? " open" : ""}><summary>${plural(passed.length, "check")} passed</summary>${findingList(passed)}</details>`;
+  return `<div class="findings ${worst.replace(" ", "-")}"><div><span>How far can this be trusted?</span><strong>${headlines[worst] ?? verdict}</strong><span>${plural(doubts.length, "finding")} from ${plural(findings.length, "check")}</span></div>
+<div>${findingList(doubts)}${passed.length === 0 ? "" : rest}</div></div>`;
+}
+
+function findingList(findings: readonly Finding[]): string {
+  const items = findings.map(
+    ({ severity, check, sentence }) =>
+      `<li><em class="${severity.replace(" ", "-")}">${severity}</em><b>${escape(check)}</b><p>${escape(sentence)}</p></li>`,
+  );
+  return `<ul>${items.join("")}</ul>`;
+}
