@@ -26,11 +26,22 @@ test("every page under docs/ that a source file names exists", () => {
   expect(dead).toEqual([]);
 });
 
-test("the manual's index links to every page but the runbooks", () => {
+test("the manual's index links to every page but the runbooks and the moved ones", () => {
   const index = readText("docs/README.md");
-  const pages = PAGES.filter((path) => /^docs\/(?!runbooks\/|README)/.test(path));
+  const pages = PAGES.filter((path) => /^docs\/(?!runbooks\/|README)/.test(path) && !hasMoved(path));
   expect(pages.filter((path) => !index.includes(`](${posix.relative("docs", path)})`))).toEqual([]);
 });
+
+test("every link that a release has printed still leads to a page, and to its heading", () => {
+  const printed = readText("test/released/printed-links.txt").match(/^docs\/.+$/gm) ?? [];
+  expect(printed.length).toBeGreaterThan(0);
+  expect(printed.filter((link) => !leadsSomewhere("README.md", link))).toEqual([]);
+});
+
+/** Such a page only points to its successor, for the sake of links that a release has printed. */
+function hasMoved(page: string): boolean {
+  return readText(page).startsWith("# Moved\n");
+}
 
 function leadsSomewhere(page: string, link: string): boolean {
   const [file, heading] = link.split("#");
@@ -42,12 +53,18 @@ function leadsSomewhere(page: string, link: string): boolean {
 
 /** Anchors of a page's headings, as GitHub makes them. */
 function anchorsOf(text: string): string[] {
-  return Array.from(withoutCode(text).matchAll(/^#+ (.+)$/gm), ([, title]) =>
+  const slugs = Array.from(withoutCode(text).matchAll(/^#+ (.+)$/gm), ([, title]) =>
     title
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
       .replaceAll(" ", "-"),
   );
+  const counts = new Map<string, number>();
+  return slugs.map((slug) => {
+    const earlier = counts.get(slug) ?? 0;
+    counts.set(slug, earlier + 1);
+    return earlier === 0 ? slug : `${slug}-${earlier}`;
+  });
 }
 
 function withoutCode(text: string): string {
