@@ -15,7 +15,8 @@ export default defineConfig({
     reportUnusedDisableDirectives: "error",
     respectEslintDisableDirectives: false,
   },
-  ignorePatterns: ["node_modules", "/dist/", "/runs/", "/desks/"],
+  // The types that site/ needs come with its own `npm ci`, and its build checks them.
+  ignorePatterns: ["node_modules", "/dist/", "/runs/", "/desks/", "/site/"],
   categories: { correctness: "error", suspicious: "error" },
   rules: {
     eqeqeq: "error",

@@ -38,8 +38,8 @@ interface Pending {
 /**
  * Lets an agent that knows nothing of commits trade where orders must be committed to: each of its orders is committed to
  * as soon as a batch takes commits, and revealed when that batch takes reveals. Everywhere else nothing changes.
- *
- *     export default committing(defineAgent(({ market }) => ({ … })));
+ * @example
+ * export default committing(myAgent);
  */
 export function committing<Parameters>(create: AgentFactory<Parameters>): AgentFactory<Parameters> {
   return (setup) => {

@@ -17,11 +17,20 @@ export interface OwnHandlers<State> extends AgentHandlers<RunningAgent<State>> {
 
 /**
  * Marks a file's default export as an agent. The function is called once for each agent that the scenario asks for.
+ * It returns the handlers, and each handler gets a {@linkcode RunningAgent} to trade with.
+ * @example
+ * export const bars = { interval: "1d" };
  *
- *     export default defineAgent(({ market }) => ({
- *       onStart: (agent) => agent.subscribe(market),
- *       onQuote: (agent, quote) => { … },
- *     }));
+ * export default defineAgent(({ market, indicators }) => {
+ *   const fast = indicators.ema(10);
+ *   const slow = indicators.ema(30);
+ *   return {
+ *     onBar(agent) {
+ *       if (fast.crossedAbove(slow)) agent.buy(market, { equity: "50%", exits: { stopLoss: "5%" } });
+ *       if (fast.crossedBelow(slow)) agent.close(market);
+ *     },
+ *   };
+ * });
  */
 export function defineAgent<Parameters = Readonly<Record<string, unknown>>, State = Record<string, unknown>>(
   create: (setup: OwnSetup<Parameters>) => OwnHandlers<State>,

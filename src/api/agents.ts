@@ -1,4 +1,4 @@
-/** What an agent's file needs. */
+/** Everything for writing a strategy or an agent. */
 export type { AgentDesk, AgentSignal, NewSignal, SignalChoice } from "../agents/agent-desk.ts";
 export type { CommitSchedule, CommitWindows } from "../agents/commit-schedule.ts";
 export { commitWindowsAt } from "../agents/commit-schedule.ts";

@@ -1,4 +1,4 @@
-/** Protocols by which replicas agree on an order of transactions, and what carries them in the kernel. */
+/** Consensus protocols, by which replicas agree on the order of transactions. */
 export type { Block, NamedBlock } from "../consensus/block.ts";
 export { genesisOf, named } from "../consensus/block.ts";
 export type { BlockBody } from "../consensus/block-body.ts";

@@ -1,4 +1,4 @@
-/** Exact numbers, time, chance and hashes. */
+/** Exact decimals, time, seeded randomness and hashes. */
 export { assert, InvariantError } from "../core/assert.ts";
 export { crc32c } from "../core/crc32c.ts";
 export type { Decimal, DecimalGrid } from "../core/decimal.ts";

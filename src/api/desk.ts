@@ -1,4 +1,4 @@
-/** The desk: what a person runs. Risk, execution, portfolio and the kill switch of its monitor are there so far. */
+/** The trading desk: risk limits, execution, portfolio and the kill switch. */
 export { DeskListing } from "../desk/model/listing.ts";
 export type { DeskMarket, DeskVenue } from "../desk/model/listing.ts";
 export type { CostBasis, Position } from "../desk/portfolio/position.ts";

@@ -1,4 +1,4 @@
-/** The deterministic runtime: actors, time, chance, messages, and the drivers that tie it to real time. */
+/** The deterministic runtime: actors, time, randomness, messages, and drivers for real time. */
 export type { Actor, ActorContext, TimerHandle } from "../kernel/actor.ts";
 export { ActorFailure } from "../kernel/actor-failure.ts";
 export type { Carrier, CarrierHost } from "../kernel/carrier.ts";

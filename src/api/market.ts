@@ -1,4 +1,4 @@
-/** The order book for a program that wants only that: commands in as integers, reports out of a ring. */
+/** The order book on its own: integer commands go in, and reports come out of a ring buffer. */
 export { RecordRing } from "../core/record-ring.ts";
 export { INT32_MAX } from "../core/units.ts";
 export { DeltaWord } from "../model/book-delta.ts";

@@ -1,4 +1,4 @@
-/** The market's nouns: instruments, commands, reports, market data, reasons. */
+/** The market's data types: instruments, commands, reports, market data and reasons. */
 export {
   AccountBalanceWord,
   AccountEndWord,

@@ -1,4 +1,4 @@
-/** Places, links, routes, transports and faults under the kernel. */
+/** The simulated network: places, links, routes, transports and faults. */
 export type { DelayLaw } from "../network/delay-law.ts";
 export { simBlockDelay } from "../network/delay-law.ts";
 export type { NetworkFault } from "../network/faults/fault.ts";

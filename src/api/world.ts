@@ -1,4 +1,4 @@
-/** A run put together of a scenario. */
+/** Parses scenarios, and builds simulations from them. */
 export type { Change } from "../world/change.ts";
 export { applyChange } from "../world/change.ts";
 export { scenarioJsonSchema } from "../world/scenario/json-schema.ts";

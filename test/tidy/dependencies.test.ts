@@ -7,6 +7,10 @@ const ALLOWED_LICENCES = ["MIT", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "
 
 const DECLARED = [...Object.keys(MANIFEST.dependencies), ...Object.keys(MANIFEST.devDependencies)];
 
+const LOCKFILES = ["package-lock.json", "site/package-lock.json"];
+
+const [ROOT_TABLES, SITE_TABLE] = readText("docs/internals/dependencies.md").split("## For the site");
+
 interface Row {
   readonly name: string;
   readonly purpose: string;
@@ -29,6 +33,15 @@ test("each documented licence is the installed package's, and is allowed", () =>
   expect(installed.filter(({ name, licence }) => !isAllowed(licence) && !isOpenFont(name, licence))).toEqual([]);
 });
 
+test("each tool of the site has a row, with the licence that its lockfile names", () => {
+  const { devDependencies } = readJson("site/package.json") as { devDependencies: object };
+  const { packages } = readJson("site/package-lock.json") as { packages: Record<string, { license: string }> };
+  const locked = Object.keys(devDependencies).map((name) => [name, packages[`node_modules/${name}`].license]);
+  const documented = documentedRows(SITE_TABLE).map(({ name, licence }) => [name, licence]);
+  expect(Object.fromEntries(documented)).toEqual(Object.fromEntries(locked));
+  expect(locked.filter(([, licence]) => !isAllowed(licence))).toEqual([]);
+});
+
 test("a file imports only declared packages, and what is published imports no devDependency", () => {
   const problems = sourceFiles().flatMap(({ path, imports }) =>
     imports
@@ -40,8 +53,8 @@ test("a file imports only declared packages, and what is published imports no de
   expect(problems).toEqual([]);
 });
 
-test("the lockfile knows every optional package, so that npm ci works on every platform", () => {
-  const { packages } = readJson("package-lock.json") as {
+test.each(LOCKFILES)("%s knows every optional package, so that npm ci works on every platform", (lockfile) => {
+  const { packages } = readJson(lockfile) as {
     packages: Record<string, { optionalDependencies?: Record<string, string>; integrity?: string }>;
   };
   const locked = Object.keys(packages).map((path) => path.split("node_modules/").at(-1));
@@ -59,8 +72,8 @@ function mayImport(path: string, name: string): boolean {
   return published && !forTestsOnly ? shipped : DECLARED.includes(name);
 }
 
-function documentedRows(): Row[] {
-  return readText("docs/internals/dependencies.md")
+function documentedRows(tables: string = ROOT_TABLES): Row[] {
+  return tables
     .split("\n")
     .filter((line) => /^\|\s*`/.test(line))
     .map((line) => {

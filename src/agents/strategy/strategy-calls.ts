@@ -15,14 +15,33 @@ export interface AccountCalls {
   readonly cash: number;
   /** Its orders that have not ended, oldest first. Exits are part of `holding`. */
   readonly orders: readonly WorkingOrder[];
+  /**
+   * Its position in a market, with the entry price and exits.
+   * @example const isFlat = agent.holding(market).qty === 0;
+   */
   holding(market: Market | string): PlainHolding;
-  /** Buys at the market, or with `price` as a limit. @returns the order's id */
+  /**
+   * Buys at the market, or with `price` as a limit.
+   * @returns the order's id
+   * @example agent.buy(market, { risk: "1%", exits: { stopLoss: "2%", takeProfit: "4%" } });
+   */
   buy(market: Market | string, order: TradeOptions): number;
-  /** Sells likewise, to reduce a long position or to go short. */
+  /**
+   * Sells likewise, to reduce a long position or to go short.
+   * @example agent.sell(market, { qty: 10, price: 105, reduceOnly: true });
+   */
   sell(market: Market | string, order: TradeOptions): number;
-  /** Closes the position, or a share of it, at the market. @returns the order's id; 0 if there is nothing to close */
+  /**
+   * Closes the position, or a share of it, at the market.
+   * @returns the order's id; 0 if there is nothing to close
+   * @example agent.close(market, { share: 0.5 });
+   */
   close(market: Market | string, options?: CloseOptions): number;
-  /** Changes the exits of the whole position and of its working entries. @returns false if nothing was set */
+  /**
+   * Changes the exits of the whole position and of its working entries.
+   * @returns false if nothing was set
+   * @example agent.setExits(market, { stopPrice: agent.holding(market).entryPrice });
+   */
   setExits(market: Market | string, exits: PlainExitChange): boolean;
 }
 
@@ -61,9 +80,15 @@ export interface BarCalls<State = Record<string, unknown>> {
   state: State;
   /** The symbols that have had bars, and have none at this close. */
   readonly late: readonly string[];
-  /** The last `count` closed bars, or as many as there are, oldest first. */
+  /**
+   * The last `count` closed bars, or as many as there are, oldest first.
+   * @example const closes = agent.history(market, 20).map((bar) => bar.close);
+   */
   history(market: Market | string, count?: number, options?: { readonly interval?: string }): Bar[];
-  /** Trades to these shares of equity, by symbol. A negative one is short, and a symbol left out is closed. */
+  /**
+   * Trades to these shares of equity, by symbol. A negative one is short, and a symbol left out is closed.
+   * @example agent.target({ BTCUSDT: 0.6, ETHUSDT: 0.3 }, { tolerance: 0.02 });
+   */
   target(weights: Readonly<Record<string, number>>, options?: TargetOptions): void;
   /** The last `count` closed trades in a market, up to 100, oldest first. They outlast restarts. */
   trades(market: Market | string, count?: number): ClosedTrade[];

@@ -24,10 +24,9 @@ export type PolicyNote = z.output<typeof policyNote>;
 
 /**
  * Trades the model `policy` of an agent's file, on the task that it was trained for.
- *
- *     export const models = { policy: "./buyer.onnx" };
- *     export default policyAgent({ lots: 200 });
- *
+ * @example
+ * export const models = { policy: "./buyer.onnx" };
+ * export default policyAgent({ lots: 200 });
  * @param changes replace settings of the task
  */
 export function policyAgent(changes: Settings = {}): AgentFactory {

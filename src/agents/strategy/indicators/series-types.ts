@@ -50,7 +50,13 @@ export interface ColumnOptions extends SeriesOptions {
 /** True counts as 1 and false as 0. NaN, an infinity or undefined means that the bar has no value. */
 export type SeriesFunction = (bar: Bar) => number | boolean | SeriesPoint | undefined;
 
-/** Each call takes the indicator's parameters, as far as they differ from the defaults, and then options. */
+/**
+ * Each call takes the indicator's parameters, as far as they differ from the defaults, and then options.
+ * All indicators are listed in docs/reference/indicators.md.
+ * @example
+ * const rsi = indicators.rsi(14);
+ * const weeklyTrend = indicators.sma(20, { interval: "1w" });
+ */
 export type Indicators = {
   readonly [Name in IndicatorName]: (
     ...parameters: number[] | [...number[], IndicatorOptions]

@@ -12,6 +12,8 @@ export interface MessageType<Content> {
 /**
  * Ties a type's name to a check of its content, since a peer may send anything.
  * @param problemOf says what is wrong with a content; undefined if nothing is
+ * @example
+ * const BID = messageType<number>("bid", (content) => (Number.isInteger(content) ? undefined : "expected ticks"));
  */
 export function messageType<Content>(
   type: string,
