@@ -103,11 +103,11 @@ export function addBacktestFlags(command: Command): Command {
     )
     .option(
       "--legacy-bars",
-      "use the first release's rules: no warm-up, files in the given order, positions kept when their data ends",
+      "use the rules of release ccf46b9: no warm-up, files in the given order, positions kept when their data ends",
     )
     .option(
       "--legacy-instruments",
-      "treat every instrument as a coin, as the first release did; implied by --legacy-bars",
+      "treat every instrument as a coin, as release ccf46b9 did; implied by --legacy-bars",
     )
     .option("--seed <number>", "seed for agent.random and all other randomness (default: 1)", wholeNumber)
     .option("--timeout <duration>", "time limit for each call of a strategy's handler (default: 5s)", milliseconds);

@@ -59,7 +59,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   command("rehearse")
     .description("rehearse a live scenario against local mock exchanges, with a standby and no API keys")
     .argument("<scenario>", "a scenario (YAML) with one desk")
-    .option("--desk <folder>", "state folder for the desk and the mock exchanges (default: desks/<name>-rehearsal)")
+    .option("--desk <folder>", "state folder for the desk and the mock exchanges (default: desks/NAME-rehearsal)")
     .addOption(portOption())
     .addOption(quiet)
     .action(async (file: string, options: RehearseOptions) => {
@@ -124,7 +124,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
       "--confirm <account>",
       "required to start: the strategy's file name without its extension, or the desk's name in the scenario",
     )
-    .option("--desk <folder>", "folder for the desk's journal and state (default: desks/<account>)")
+    .option("--desk <folder>", "folder for the desk's journal and state (default: desks/ACCOUNT)")
     .addOption(portOption())
     .option("--no-dashboard", "do not start the dashboard, which saves a process")
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)

@@ -6,7 +6,7 @@ export const LEGACY_FIELDS = {
   legacyBars: z
     .boolean()
     .default(false)
-    .describe("Bars as in version 0.1: from the trades received, without a date or a past"),
+    .describe("Bars as in release ccf46b9: from the trades received, without a date or a past"),
   // Older stored scenarios lack the field, which counts as true.
   legacySeries: z
     .boolean()

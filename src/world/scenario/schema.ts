@@ -292,7 +292,7 @@ const live = z
 export const scenarioSchema = z
   .strictObject({
     version: z.literal(1).describe("Version of this format"),
-    name: name.describe("Name of the scenario; its runs are recorded below runs/<name>/"),
+    name: name.describe("Name of the scenario; its runs are recorded below runs/NAME/"),
     description: z.string().default("").describe("For people"),
     seed: z.int().min(0).default(1).describe("All chance follows from it; `--seed` takes another one"),
     date: z.iso
