@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
+import { DAY_MS } from "../src/core/bar-interval.ts";
 import { deviation } from "../src/core/statistics/descriptive.ts";
 import { resultsByPeriod } from "../src/runs/performance/breakdown.ts";
-import { MS_PER_DAY } from "../src/runs/performance/calendar.ts";
 import { resultsOf } from "../src/runs/performance/results.ts";
 import { bootstrapSharpe } from "../src/runs/performance/statistics/bootstrap.ts";
 import { circularShiftTest } from "../src/runs/performance/statistics/circular-shift.ts";
@@ -81,7 +81,7 @@ function figuresOf(record: TrackRecord): Figures {
   };
 }
 
-const dayOf = (date: string): number => (Date.parse(date) - START_MS) / MS_PER_DAY;
+const dayOf = (date: string): number => (Date.parse(date) - START_MS) / DAY_MS;
 const dateOf = (closeMs: number | null): string | null =>
   closeMs === null ? null : new Date(closeMs - 1).toISOString().slice(0, 10);
 

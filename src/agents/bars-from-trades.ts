@@ -1,4 +1,5 @@
 import { numberOnGrid } from "../core/decimal.ts";
+import { addTradeToBar } from "../core/extend-bar.ts";
 import type { Nanos } from "../core/units.ts";
 import { INT32_MAX, NS_PER_MILLISECOND, NS_PER_MINUTE } from "../core/units.ts";
 import type { Market } from "./market.ts";
@@ -57,10 +58,7 @@ export function withBars(handlers: AgentHandlers, options: BarOptions): AgentHan
       bar.lots = 0;
       agent.setTimer(leftNs, BAR_TAG);
     }
-    bar.high = Math.max(bar.high, priceTicks);
-    bar.low = Math.min(bar.low, priceTicks);
-    bar.close = priceTicks;
-    bar.lots += qtyLots;
+    addTradeToBar(bar, priceTicks, qtyLots);
   };
   return {
     ...handlers,

@@ -1,6 +1,7 @@
 import { dayNumberOf } from "./iso-time.ts";
 
-export const HOUR_MS = 3_600_000;
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 export const WEEK_MS = 7 * DAY_MS;
 /** Stands for a calendar month where an interval is expected: the mean length of one, which no other interval has. */

@@ -42,3 +42,13 @@ export function throwDescribed(error: unknown): never {
   if (error instanceof UserError) error.message = error.describe();
   throw error;
 }
+
+/** The message of whatever was thrown. */
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** The message of whatever was thrown, followed by the problems that a `UserError` lists. */
+export function errorText(error: unknown): string {
+  return error instanceof UserError ? error.describe() : errorMessage(error);
+}

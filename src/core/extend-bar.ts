@@ -1,3 +1,5 @@
+import type { Lots, Ticks } from "./units.ts";
+
 /** What a later part changes of a bar. */
 export interface GrowingBar {
   high: number;
@@ -12,4 +14,16 @@ export function extendBar(bar: GrowingBar, part: Readonly<GrowingBar>): void {
   bar.low = Math.min(bar.low, part.low);
   bar.close = part.close;
   bar.volume += part.volume;
+}
+
+/** Adds a trade to a bar that counts in ticks and lots. */
+export function addTradeToBar(
+  bar: Omit<GrowingBar, "volume"> & { lots: number },
+  priceTicks: Ticks,
+  qtyLots: Lots,
+): void {
+  bar.high = Math.max(bar.high, priceTicks);
+  bar.low = Math.min(bar.low, priceTicks);
+  bar.close = priceTicks;
+  bar.lots += qtyLots;
 }

@@ -1,6 +1,6 @@
 import { parseXml, XmlElement } from "@rgrove/parse-xml";
 
-import { UserError } from "../core/errors.ts";
+import { errorMessage, UserError } from "../core/errors.ts";
 import { parseTimestamp } from "./message.ts";
 import type { Field, FixMessage } from "./message.ts";
 import { MessageFault } from "./tags.ts";
@@ -57,9 +57,7 @@ export class Dictionary {
       this.#trailer = layoutOf(all("trailer"));
       if (this.#messages.size === 0 || this.#header.tags.size === 0) throw new Error("it needs a header and messages");
     } catch (error) {
-      throw new UserError(
-        `${origin} is not a FIX dictionary: ${error instanceof Error ? error.message : String(error)}`,
-      );
+      throw new UserError(`${origin} is not a FIX dictionary: ${errorMessage(error)}`);
     }
   }
 

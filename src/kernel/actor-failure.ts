@@ -1,3 +1,4 @@
+import { errorMessage } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 
 /** An agent or another actor threw, or returned what it must not: the run stops here. */
@@ -12,7 +13,7 @@ export class ActorFailure extends Error {
 
   constructor(options: { actor: string; event: string; timeNs: Nanos; sequence: number; cause: unknown }) {
     const { actor, event, timeNs, sequence, cause } = options;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = errorMessage(cause);
     super(`${actor} failed at event ${sequence} (${event}, ${timeNs} ns): ${reason}`, { cause });
     this.actor = actor;
     this.event = event;

@@ -1,3 +1,4 @@
+import { errorMessage } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import { RecordKind } from "../model/record.ts";
 import { structuredProblem, structuredRecords } from "../model/structured.ts";
@@ -56,7 +57,7 @@ export class Outside {
         found = problem === undefined ? content(answer) : failed(`the answer of ${service} cannot be used: ${problem}`);
       }
     } catch (error) {
-      found = failed(`${service} failed: ${error instanceof Error ? error.message : String(error)}`.slice(0, 10_000));
+      found = failed(`${service} failed: ${errorMessage(error)}`.slice(0, 10_000));
     }
     return found;
   }

@@ -1,7 +1,6 @@
 import type { DecimalGrid } from "../core/decimal.ts";
 import { decimalGrid, isDecimalText, parseDecimal, parseOnGrid } from "../core/decimal.ts";
-import type { Problem } from "../core/errors.ts";
-import { UserError } from "../core/errors.ts";
+import { errorMessage, type Problem, UserError } from "../core/errors.ts";
 import type { Lots, Ticks, Units } from "../core/units.ts";
 import { INT32_MAX } from "../core/units.ts";
 
@@ -104,7 +103,7 @@ export function createInstrument(spec: InstrumentSpec): Instrument {
       if (steps >= min && steps <= max) return steps;
       problem(field, `expected ${min} to ${max} steps of ${on.text}, found ${steps}`);
     } catch (error) {
-      problem(field, error instanceof Error ? error.message : String(error));
+      problem(field, errorMessage(error));
     }
     return otherwise;
   };
@@ -154,7 +153,7 @@ function grid(text: string, field: string, problems: Problem[]): DecimalGrid | u
   try {
     return decimalGrid(text);
   } catch (error) {
-    problems.push({ path: field, message: error instanceof Error ? error.message : String(error) });
+    problems.push({ path: field, message: errorMessage(error) });
     return undefined;
   }
 }

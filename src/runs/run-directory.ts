@@ -1,6 +1,6 @@
 import { existsSync, globSync, mkdirSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { UserError } from "../core/errors.ts";
+import { errorMessage, UserError } from "../core/errors.ts";
 import { syncName } from "../store/durable-name.ts";
 import { writerSuffix } from "../store/s3/store-paths.ts";
 
@@ -60,7 +60,7 @@ export class RunDirectory {
         return new RunDirectory(path);
       }
     } catch (error) {
-      throw new UserError(`the run's folder cannot be made: ${error instanceof Error ? error.message : String(error)}`);
+      throw new UserError(`the run's folder cannot be made: ${errorMessage(error)}`);
     }
     throw new UserError(`${parent} holds ${SAME_SECOND_MAX} runs of this second already`);
   }

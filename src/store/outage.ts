@@ -1,3 +1,4 @@
+import { DAY_MS } from "../core/bar-interval.ts";
 import { parseDuration } from "../core/duration.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../core/units.ts";
@@ -6,7 +7,7 @@ import { NS_PER_MILLISECOND } from "../core/units.ts";
 export function outageMsMax(): number {
   const text = process.env["TRADESWARM_OUTAGE_TIMEOUT"] ?? "60s";
   const ms = (parseDuration(text) ?? 0) / NS_PER_MILLISECOND;
-  if (ms >= 1_000 && ms <= 86_400_000) return ms;
+  if (ms >= 1_000 && ms <= DAY_MS) return ms;
   throw new UserError(`TRADESWARM_OUTAGE_TIMEOUT: expected a duration from 1s to 24h, found ${text}`);
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from "../core/errors.ts";
 import { RandomStream } from "../core/random.ts";
 import { LevelChangedWord } from "../model/market-data.ts";
 import { RecordKind } from "../model/record.ts";
@@ -96,7 +97,7 @@ export class FeedFlow {
         throw new Error(
           [
             `profile "${profile.name}", seed ${seed}, step ${count} of ${commands}`,
-            error instanceof Error ? error.message : String(error),
+            errorMessage(error),
             "run it again:",
             `  TRADESWARM_SOAK_SEED=${seed} TRADESWARM_SOAK_PROFILE="${profile.name}" TRADESWARM_SOAK_COMMANDS=${commands} \\`,
             "    npx vitest run --mode soak test/soak/feed.soak.ts",

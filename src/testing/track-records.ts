@@ -1,4 +1,4 @@
-import { MS_PER_DAY } from "../runs/performance/calendar.ts";
+import { DAY_MS } from "../core/bar-interval.ts";
 import type { TrackDetails, TrackFill, TrackRecord } from "../runs/performance/track-record.ts";
 import { TrackRecorder } from "../runs/performance/track-recorder.ts";
 
@@ -14,7 +14,7 @@ export function dailyRecord(equity: readonly number[], fills: readonly TrackFill
     startPrice: prices[0],
   });
   for (const fill of fills) recorder.fill(fill);
-  for (let day = 1; day < equity.length; day++) recorder.mark(START_MS + day * MS_PER_DAY, equity[day], prices[day]);
+  for (let day = 1; day < equity.length; day++) recorder.mark(START_MS + day * DAY_MS, equity[day], prices[day]);
   return recorder.finish(DETAILS);
 }
 
@@ -22,7 +22,7 @@ export function dailyRecord(equity: readonly number[], fills: readonly TrackFill
 export function fillOn(day: number, qty: number, price: number, fee = 0): TrackFill {
   const side = qty > 0 ? "buy" : "sell";
   return {
-    timeMs: START_MS + day * MS_PER_DAY,
+    timeMs: START_MS + day * DAY_MS,
     agent: "ann",
     instrument: "ACME",
     side,

@@ -1,3 +1,4 @@
+import { errorMessage } from "../core/errors.ts";
 import { RandomStream } from "../core/random.ts";
 import type { FeeSchedule } from "../market/fees.ts";
 import { feeOf } from "../market/fees.ts";
@@ -124,7 +125,7 @@ export function runVenueFlow(options: VenueFlowOptions): ReportCounts {
       throw new Error(
         [
           `profile "${profile.name}", seed ${seed}, step ${count} of ${commands}, at ${venue}/${instrument}: ${renderStep(step)}`,
-          error instanceof Error ? error.message : String(error),
+          errorMessage(error),
           "run it again:",
           `  TRADESWARM_SOAK_SEED=${seed} TRADESWARM_SOAK_PROFILE="${profile.name}" TRADESWARM_SOAK_COMMANDS=${commands} \\`,
           "    npx vitest run --mode soak test/soak/venue.soak.ts",

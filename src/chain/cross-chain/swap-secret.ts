@@ -6,6 +6,7 @@ import { type Hex, isHash, sha256, toHex } from "viem";
 import { UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { renameDurably } from "../../store/durable-name.ts";
+import { writeAtomically } from "../../store/write-atomically.ts";
 import type { SwapRole } from "./swap-rules.ts";
 
 /** Draws the secret for one swap, and stores it durably in `folder`. @returns its hashlock */
@@ -41,8 +42,7 @@ export class SwapSecret {
     this.#learnt = secret;
     if (this.#paths === undefined) return;
     mkdirSync(dirname(this.#paths.out), { recursive: true, mode: 0o700 });
-    writeFileSync(`${this.#paths.out}.new`, secret, { mode: 0o600 });
-    renameDurably(`${this.#paths.out}.new`, this.#paths.out);
+    writeAtomically(this.#paths.out, secret, { mode: 0o600, isDurable: true });
   }
 
   /** The disk must know that the secret is out before any endpoint does. */

@@ -1,6 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { type Address, type Hex, type LocalAccount, parseTransaction, type TransactionSerializableEIP1559 } from "viem";
 
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { atomically, openDatabase } from "../database.ts";
 import { amountText } from "../erc20.ts";
 import { type SettlementOrder, typedOrder } from "../settlement/settlement-contract.ts";
@@ -29,8 +30,6 @@ export interface PolicySignerOptions {
   readonly path: string;
   readonly nowMs?: () => number;
 }
-
-const DAY_MS = 86_400_000;
 
 // Amounts are text because they exceed 64 bits. `totals` is the sum of `spent`.
 const TABLES = `

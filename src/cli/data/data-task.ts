@@ -5,10 +5,10 @@ import { printable } from "../../core/printable.ts";
 import { intervalText, timeText } from "../../lab/data/bar-time.ts";
 import type { BarFacts, BarOptions, Overrules } from "../../lab/data/bar-types.ts";
 import { holidayNotes } from "../../lab/data/data-findings.ts";
-import { counted } from "../../lab/data/defects.ts";
 import { parseColumns } from "../../lab/data/named-columns.ts";
 import type { SpooledBars } from "../../lab/data/spooled-bars.ts";
 import { TABLE_FORMATS, writeBars } from "../../lab/data/write-bars.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -125,8 +125,8 @@ export async function saveBars(
 
 export function factsText(facts: BarFacts): string {
   const { symbol, kind, count, intervalMs, defects, timeZone, actions = [] } = facts;
-  const splits = counted(actions.filter(({ split }) => split !== 1).length, "split");
-  const dividends = counted(actions.filter(({ dividend }) => dividend !== 0).length, "dividend");
+  const splits = plural(actions.filter(({ split }) => split !== 1).length, "split");
+  const dividends = plural(actions.filter(({ dividend }) => dividend !== 0).length, "dividend");
   const noun = { candles: "candle", trades: "trade", funding: "funding rate" }[kind];
   const rows = [
     ["period", `${timeText(facts.firstMs)} to ${timeText(facts.lastMs)} UTC`],
@@ -139,7 +139,7 @@ export function factsText(facts: BarFacts): string {
     ...(defects.length === 0 ? [["defects", "none"]] : []),
   ];
   return [
-    styled("bold", `${symbol}: ${counted(count, noun)}${intervalMs > 0 ? ` of ${intervalText(intervalMs)}` : ""}`),
+    styled("bold", `${symbol}: ${plural(count, noun)}${intervalMs > 0 ? ` of ${intervalText(intervalMs)}` : ""}`),
     table(rows, { indent: "  ", align: "left" }),
     ...defects.map(({ sentence }) => `  ${styled("yellow", "defect")}: ${printable(sentence)}`),
     ...[...facts.assumptions, ...holidayNotes([facts])].map((sentence) => `  note: ${printable(sentence)}`),

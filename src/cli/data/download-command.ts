@@ -6,8 +6,8 @@ import { didYouMean } from "../../core/suggestion.ts";
 import { timeText } from "../../lab/data/bar-time.ts";
 import { openSeries } from "../../lab/data/bars.ts";
 import { downloadArchive, type ArchiveRequest } from "../../lab/data/binance-archive.ts";
-import { counted } from "../../lab/data/defects.ts";
 import { TABLE_FORMATS } from "../../lab/data/write-bars.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { isLocal } from "../../venues/local.ts";
 import { nextStep, repeated } from "../shell/next-step.ts";
@@ -91,7 +91,7 @@ async function fromArchive(options: Download, task: DataTask): Promise<DataAnswe
   const { json, text } = await saveBars(await openSeries(paths, { ...task.reading, symbol }), options.out, task);
   const cached = paths.length - downloaded;
   const lines = [
-    `${counted(downloaded, "file")} downloaded, ${cached} already in ${options.cache}; all checksums match`,
+    `${plural(downloaded, "file")} downloaded, ${cached} already in ${options.cache}; all checksums match`,
     ...(missing.length === 0 ? [] : [`not in the archive: ${missing.join(", ")}`]),
   ];
   return { json: { ...json, downloaded, cached, missing }, text: [...lines, text].join("\n") };

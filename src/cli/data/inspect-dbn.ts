@@ -1,5 +1,5 @@
 import { printable } from "../../core/printable.ts";
-import { counted } from "../../lab/data/defects.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { contractText } from "./contract-text.ts";
 import { termsOf } from "../../venues/databento/dbn/definition.ts";
 import { DbnDownload } from "../../venues/databento/import/dbn-download.ts";
@@ -22,7 +22,7 @@ export function inspectDbn(paths: readonly string[], signal: AbortSignal): Promi
       let records = 0;
       const damage = await readRecords(file, { signal }, () => void records++);
       files.push({ file: place, version, dataset, schema, records, damage });
-      lines.push(`${place}: ${schema} of ${dataset} in DBN ${version}, ${counted(records, "record")}`);
+      lines.push(`${place}: ${schema} of ${dataset} in DBN ${version}, ${plural(records, "record")}`);
       if (damage !== undefined) lines.push(`warning: ${damage}`);
     }
     for (const [symbol, contract] of contracts)

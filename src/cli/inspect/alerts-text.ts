@@ -1,3 +1,4 @@
+import { plural } from "../../runs/performance/figure-text.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { AlertSummary, EvidenceSummary, SurveillanceSummary } from "../../runs/summary/alerts.ts";
 import { listed } from "../../runs/report/surveillance-section.ts";
@@ -9,7 +10,7 @@ const EVIDENCE_SHOWN = 9;
 /** Every alert with its finding and the events that made it. */
 export function alertsText(summary: SurveillanceSummary): string {
   const { alerts, dropped } = summary;
-  const title = `${grouped(String(alerts.length))} alert${alerts.length === 1 ? "" : "s"}`;
+  const title = plural(alerts.length, "alert");
   const lost = dropped === 0 ? [] : [`and ${grouped(String(dropped))} for which there was no room`];
   return [styled("bold", title), ...lost, ...alerts.flatMap((alert) => ["", alertText(alert)])].join("\n");
 }

@@ -10,6 +10,7 @@ import { contestSections, contestTitle } from "../../lab/contest/contest-section
 import type { Contest } from "../../lab/contest/contest.ts";
 import { costCeiling } from "../../lab/contest/contest.ts";
 import { runContest } from "../../lab/contest/run-contest.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import type { FlightParts } from "./recorded-flight.ts";
@@ -74,7 +75,7 @@ export async function flyContest(
 /** The number of runs, and the most that their models can cost. */
 export function costText(scenarios: readonly Scenario[], seeds: number): string {
   const { realUsd, standInUsd } = costCeiling(scenarios, seeds);
-  const runs = seeds * scenarios.length === 1 ? "1 run" : `${seeds * scenarios.length} runs`;
+  const runs = plural(seeds * scenarios.length, "run");
   const unpriced = scenarios.flatMap((scenario) => modelUsersOf(scenario)).find(isUnpriced);
   if (unpriced !== undefined)
     return `${runs} at an unknown cost: state model.usdPerMillionTokens for ${unpriced.model.name}`;

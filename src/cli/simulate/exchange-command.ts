@@ -1,6 +1,6 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import type { ControlAnswer, ControlRequest } from "../../server/exchange/control.ts";
@@ -137,6 +137,6 @@ function readPem(path: string | undefined): string | undefined {
   try {
     return path === undefined ? undefined : boundedFile(path, BytesMax.note).toString();
   } catch (error) {
-    throw new UserError(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`cannot read ${path}: ${errorMessage(error)}`);
   }
 }

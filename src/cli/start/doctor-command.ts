@@ -1,6 +1,6 @@
 import { accessSync, constants } from "node:fs";
 import { endianness } from "node:os";
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
@@ -63,7 +63,7 @@ function checkWritable(): Finding {
     accessSync(folder, constants.W_OK);
     return { check, ok: true, found: folder };
   } catch (error) {
-    return { check, ok: false, found: error instanceof Error ? error.message : String(error) };
+    return { check, ok: false, found: errorMessage(error) };
   }
 }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { currentVersions } from "../../runs/manifest.ts";
 import type { FlightReport } from "../../server/check-flight/check-flight.ts";
@@ -139,6 +139,6 @@ function writeReport(path: string, report: object): void {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, `${JSON.stringify(report, undefined, 2)}\n`);
   } catch (error) {
-    throw new UserError(`cannot write ${path}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`cannot write ${path}: ${errorMessage(error)}`);
   }
 }

@@ -115,6 +115,11 @@ export class KillSwitch implements DurableStage {
     return this.#kills;
   }
 
+  /** Whether the desk holds back orders because its process is ending. */
+  get isShuttingDown(): boolean {
+    return this.#kills.some(({ by }) => by === SHUTDOWN);
+  }
+
   /** Engages a kill, and cancels the orders that its grade covers. */
   engage(scope: Scope, grade: KillGrade, { by, nowNs }: { readonly by: string; readonly nowNs: Nanos }): Kill {
     const { orders } = this.#path.execution;

@@ -5,7 +5,7 @@ import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { Reconciliation } from "../model/reconciliation.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
-import { type Kill, type KillSwitch, SHUTDOWN, WATCHER, isPassing } from "./kill-switch.ts";
+import { type Kill, type KillSwitch, WATCHER, isPassing } from "./kill-switch.ts";
 
 /** How often in an hour a halt ends by itself, unless the scenario says otherwise. */
 export const RECOVERIES_MAX = 5;
@@ -58,7 +58,7 @@ export class PassingHalts implements DeskObserver, DurableStage {
     const { path, kill } = this.#options;
     const { venues } = path.portfolio.listing;
     const passing = kill.engaged.filter((each) => this.endsByItself(each));
-    if (passing.length === 0 || isDiskFailing || kill.engaged.some(({ by }) => by === SHUTDOWN)) {
+    if (passing.length === 0 || isDiskFailing || kill.isShuttingDown) {
       this.#calmSinceNs = undefined;
       return;
     }

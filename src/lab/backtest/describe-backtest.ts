@@ -1,6 +1,5 @@
 import { namesText } from "../../core/names-text.ts";
-import { WEEK_MS, intervalText } from "../../core/bar-interval.ts";
-import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
+import { DAY_MS, intervalText, WEEK_MS } from "../../core/bar-interval.ts";
 import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/track-record.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { BarFacts } from "../data/bar-types.ts";
@@ -176,7 +175,7 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
       Math.max(record.startMs, bars.firstMs),
       Math.min(record.endMs, bars.lastMs + bars.intervalMs),
     ];
-    if (firstMs <= startMs + MS_PER_DAY && lastMs >= endMs - MS_PER_DAY) return [];
+    if (firstMs <= startMs + DAY_MS && lastMs >= endMs - DAY_MS) return [];
     const whose = series.length > 1 ? ` of ${bars.symbol}` : "";
     return `Funding${whose} is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
   });

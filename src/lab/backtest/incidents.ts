@@ -1,8 +1,8 @@
 import { namesText } from "../../core/names-text.ts";
 import { assert } from "../../core/assert.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { timeText } from "../data/bar-time.ts";
-import { counted } from "../data/defects.ts";
 
 interface Kind {
   readonly check: string;
@@ -169,7 +169,7 @@ export class Incidents {
       return {
         check,
         severity,
-        sentence: `${counted(count, noun)} ${count > 1 ? "were" : "was"} ${what} (${this.placeOf(kind)}): ${advice}.`,
+        sentence: `${plural(count, noun)} ${count > 1 ? "were" : "was"} ${what} (${this.placeOf(kind)}): ${advice}.`,
       };
     });
   }

@@ -2,9 +2,9 @@ import type { Forecaster } from "../../agents/models/forecaster.ts";
 import { isOfBook } from "../../agents/models/model-features.ts";
 import { UserError } from "../../core/errors.ts";
 import { RETRAIN_ROWS_MIN } from "../../learning/learner.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { timeText } from "../data/bar-time.ts";
-import { counted } from "../data/defects.ts";
 import type { BacktestAgent } from "./backtest-agents.ts";
 
 const OF_SIZES = new Set(["imbalance", "microprice", "orderFlow"]);
@@ -72,9 +72,9 @@ function forecastFinding(name: string, forecasters: readonly Forecaster[]): Find
   const score =
     scored === 0
       ? "made no forecast that could be scored"
-      : `had the direction right in ${((100 * right) / scored).toFixed(1)}% of ${counted(scored, "forecast")}`;
+      : `had the direction right in ${((100 * right) / scored).toFixed(1)}% of ${plural(scored, "forecast")}`;
   const sentence = [
-    `The model ${name} ${score}${retrainings > 0 ? `, over ${counted(retrainings, "retraining")}` : ""}.`,
+    `The model ${name} ${score}${retrainings > 0 ? `, over ${plural(retrainings, "retraining")}` : ""}.`,
     ...doubts,
   ].join(" ");
   return { check: "forecasts", severity: doubts.length > 0 || scored === 0 ? "warning" : "note", sentence };

@@ -1,12 +1,10 @@
-import { resolve } from "node:path";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
-import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
-import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
+import { strategySources } from "./strategy-sources.ts";
 
 const MODEL_CLIENTS =
   /\b(?:openai|anthropic|litellm|langchain\w*|llama_index|pydantic_ai|genai|generativeai|vertexai|mistralai|cohere|groq)\b/g;
@@ -14,7 +12,6 @@ const WEB_CLIENTS = /\b(?:requests|httpx|aiohttp|urllib3?|https?|boto3)\b/g;
 /** The file that stands for a notebook's class lists what that uses. */
 const PYTHON_IMPORT = /^[ \t]*(?:from|import|used_packages =) [^#\n]*/gm;
 const PACKAGE_IMPORT = /\b(?:from|import|require) ?\(?["'][@\w][^"'\n]*/g;
-const COMMENT = /^[ \t]*(?:\/\/|\/?\*|#).*/gm;
 
 interface Reruns {
   /** Undefined for a program's function. */
@@ -58,6 +55,6 @@ function importsOf(file: string | undefined, names: RegExp): string[] {
 }
 
 function codeOf(file: string | undefined): string {
-  const paths = file === undefined ? [] : modulesOf(resolve(file)).filter((path) => /\.(?:[cm]?[jt]s|py)$/.test(path));
-  return paths.map((path) => boundedFile(path, BytesMax.text).toString().replaceAll(COMMENT, "")).join("\n");
+  const sources = file === undefined ? [] : strategySources(file);
+  return sources.map(({ code }) => code).join("\n");
 }

@@ -1,5 +1,6 @@
 import { printable } from "../../core/printable.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { historySections } from "../../runs/report/history-section.ts";
 import type { SummarySection } from "../../runs/report/summary-section.ts";
 import { countText } from "../../runs/report/summary-section.ts";
@@ -19,7 +20,7 @@ export function contestSections(result: ContestResult): readonly SummarySection[
 }
 
 export function contestTitle({ scenario, ranking, seeds }: ContestResult): string {
-  return `${scenario}: ${ranking.length} entrants, ${seeds.length} ${seeds.length === 1 ? "seed" : "seeds"}`;
+  return `${scenario}: ${ranking.length} entrants, ${plural(seeds.length, "seed")}`;
 }
 
 export function entrantLabel({ name, models }: RankedEntrant): string {

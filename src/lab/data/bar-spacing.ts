@@ -1,6 +1,7 @@
+import { plural } from "../../runs/performance/figure-text.ts";
 import { DAY_MS, HOUR_MS, intervalText, timeText, WEEK_MS } from "./bar-time.ts";
 import type { BarFacts } from "./bar-types.ts";
-import { counted, type DefectLog } from "./defects.ts";
+import type { DefectLog } from "./defects.ts";
 import {
   type Block,
   blocksOf,
@@ -124,11 +125,11 @@ export function findGaps(
   const { gaps, missing, quiet, position, longest, afterMs } = found;
   if (gaps > 0) {
     const percent = Number(((100 * missing) / (rows + missing)).toPrecision(2));
-    const worst = `the longest is ${counted(longest, "candle")} after ${timeText(afterMs)}`;
-    log.add("gap", position, () => `${counted(missing, "candle")} missing (${percent} %), ${worst}`, gaps);
+    const worst = `the longest is ${plural(longest, "candle")} after ${timeText(afterMs)}`;
+    log.add("gap", position, () => `${plural(missing, "candle")} missing (${percent} %), ${worst}`, gaps);
   }
   if (quiet > 0)
-    notes?.add(`Short pauses were taken for times without a trade: ${counted(quiet, "pause")} of ${market.symbol}.`);
+    notes?.add(`Short pauses were taken for times without a trade: ${plural(quiet, "pause")} of ${market.symbol}.`);
   const days = [...new Set([...found.holidays, ...found.halfDays])].sort((a, b) => a - b);
   return days.length > 0 ? days : undefined;
 }

@@ -1,8 +1,9 @@
 import { namesText } from "../../core/names-text.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { DAY_MS } from "./bar-time.ts";
 import type { BarFacts } from "./bar-types.ts";
-import { counted, DEFECT_ADVICE } from "./defects.ts";
+import { DEFECT_ADVICE } from "./defects.ts";
 import { hasExpiry } from "./symbol-names.ts";
 import { dayText } from "./time-zones.ts";
 import { matchingNotes } from "../../model/matching-notes.ts";
@@ -88,7 +89,7 @@ export function holidayNotes(series: readonly BarFacts[]): string[] {
       ? ""
       : ` On ${lonely.length} of them other symbols traded, so rows may be missing: ${namesText(lonely)}.`;
   return [
-    `Taken as holidays: ${counted(days.length, "weekday")} without bars or with an early close, from ${dayText(days[0][0], "UTC")}.${doubt}`,
+    `Taken as holidays: ${plural(days.length, "weekday")} without bars or with an early close, from ${dayText(days[0][0], "UTC")}.${doubt}`,
   ];
 }
 

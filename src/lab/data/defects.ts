@@ -1,5 +1,5 @@
 import { namesText } from "../../core/names-text.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 
 const KINDS = {
   unreadable: ["unreadable row", "left out"],
@@ -98,14 +98,10 @@ export class DefectLog {
         count,
         firstLine,
         sentence:
-          `${counted(count, noun)}, ${treatment}${kind === "cut" ? "" : `; ${place}`}: ${detail}. ${advice ?? ""}`.trim(),
+          `${plural(count, noun)}, ${treatment}${kind === "cut" ? "" : `; ${place}`}: ${detail}. ${advice ?? ""}`.trim(),
       };
     });
   }
-}
-
-export function counted(count: number, noun: string): string {
-  return `${grouped(String(count))} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** The defects that a derived file must still report. Its gaps are found anew. */

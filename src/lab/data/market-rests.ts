@@ -1,3 +1,4 @@
+import { MINUTE_MS } from "../../core/bar-interval.ts";
 import { describedByName } from "../../model/known-symbols.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import { DAY_MS, HOUR_MS, WEEK_MS } from "./bar-time.ts";
@@ -5,7 +6,6 @@ import type { BarFacts } from "./bar-types.ts";
 import { isCoin } from "./symbol-names.ts";
 import { calendarOf, isWeekday } from "./time-zones.ts";
 
-const MINUTE_MS = 60_000;
 const DAY_MINUTES = 1_440;
 const YEAR_MS = 365 * DAY_MS;
 /** Weekdays in a row on which exchanges rest: any of them, those of Asia, and one that does the like each year. */

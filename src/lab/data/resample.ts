@@ -1,13 +1,14 @@
 import { AN_INTERVAL, DAY_MS, intervalText, isInMonths, makesBars, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { CalendarOptions } from "../../runs/performance/calendar.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { gridsOf } from "./bar-grids.ts";
 import { findGaps, spacingOf } from "./bar-spacing.ts";
 import { timeText } from "./bar-time.ts";
 import type { Bars, CorporateAction } from "./bar-types.ts";
 import { mergedActions } from "./corporate-actions.ts";
 import { eveMsOf } from "./daily-stamps.ts";
-import { counted, DefectLog, inherited } from "./defects.ts";
+import { DefectLog, inherited } from "./defects.ts";
 import { daysOf, hoursText } from "./market-calendar.ts";
 import { blocksOf, ROW_SLOTS, RowSlot, SpoolWriter } from "./row-spool.ts";
 import { byDate } from "./settle-days.ts";
@@ -107,11 +108,11 @@ export function resample(bars: Bars, options: Resampling): SpooledBars {
   const { tick } = restated > 0 ? gridsOf(() => chunksOf(blocksOf(spool))) : bars;
   const origin = bars.kind === "trades" ? "trades" : `${intervalText(bars.intervalMs)} candles`;
   const hours = options.alignTo === undefined && bars.session !== undefined ? ` ${hoursText(days)}` : "";
-  const note = `Resampled from ${origin} in ${calendar.timeZone}${hours}${partial > 0 ? `; ${counted(partial, "period")} only partly covered` : ""}.`;
+  const note = `Resampled from ${origin} in ${calendar.timeZone}${hours}${partial > 0 ? `; ${plural(partial, "period")} only partly covered` : ""}.`;
   const notes = { defects: [...inherited(bars.defects), ...log.list()], assumptions: [...bars.assumptions, note] };
   if (restated > 0)
     notes.assumptions.push(
-      `Prices before a split or a dividend within a candle were adjusted for it: ${counted(restated, "time")} in ${symbol}.`,
+      `Prices before a split or a dividend within a candle were adjusted for it: ${plural(restated, "time")} in ${symbol}.`,
     );
   return spooledBars({
     spool,

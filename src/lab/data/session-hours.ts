@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/bar-interval.ts";
 import { clockMsOf, clockOf, clockText, daysSinceMonday } from "../../core/trading-days.ts";
 import type { SessionHours } from "./bar-types.ts";
 import { type Block, RowSlot } from "./row-spool.ts";
@@ -6,7 +6,6 @@ import { calendarOf, EVENING_MS, usualClockOf } from "./time-zones.ts";
 
 /** A shorter pause is a break within a session. */
 const NIGHT_MS = 6 * HOUR_MS;
-const MINUTE_MS = 60_000;
 /** A shorter pause is no break at all. */
 const LUNCH_MS = 30 * MINUTE_MS;
 /** The first trade may come a little after the opening. */

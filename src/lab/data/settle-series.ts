@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { namesText } from "../../core/names-text.ts";
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import { gridsOf } from "./bar-grids.ts";
 import { alignRows, findGaps, spacingOf } from "./bar-spacing.ts";
 import type { Spacing } from "./bar-spacing.ts";
@@ -9,7 +10,7 @@ import { DAY_MS, timeText } from "./bar-time.ts";
 import type { BarFacts, BarOptions, SeriesTerms, SessionHours } from "./bar-types.ts";
 import { settleActions } from "./corporate-actions.ts";
 import { eveMsOf } from "./daily-stamps.ts";
-import { counted, inherited } from "./defects.ts";
+import { inherited } from "./defects.ts";
 import { daysOf } from "./market-calendar.ts";
 import { periodOpener } from "./period-labels.ts";
 import { withoutPlaceholders } from "./placeholder-prices.ts";
@@ -92,7 +93,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const extent = extentOf(blocks(TIMES_ONLY));
   if (extent.count === 0) throw new NoBars(`${places[0]}: has no ${kind}${missedPeriod(settled, options)}`);
   if (places.length > 1)
-    assumptions.add(`Files were joined by time: ${symbol} is ${counted(places.length, "file")}, ${namesText(places)}.`);
+    assumptions.add(`Files were joined by time: ${symbol} is ${plural(places.length, "file")}, ${namesText(places)}.`);
   const series = {
     kind,
     symbol,

@@ -1,11 +1,12 @@
 import { UserError } from "../../core/errors.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { Dialect } from "../../store/import/delimited-text.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import { parseBoolean } from "../../store/import/tick-table.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import type { BarFacts, BarOptions } from "./bar-types.ts";
 import { SCALED, scaleRow } from "./corporate-actions.ts";
-import { counted, LINES_PER_FILE } from "./defects.ts";
+import { LINES_PER_FILE } from "./defects.ts";
 import { readAction, readNumber, readTime, readUnusualNumber, unixMs, writtenOffsetMs } from "./field-text.ts";
 import { ActionSlot, LineScanner } from "./line-scanner.ts";
 import { extend, type Reading, type Readings, type Stretch } from "./readings.ts";
@@ -178,7 +179,7 @@ export class TableReader {
     if (this.#targets.size === 0) this.#select("", "");
     for (const [{ assumptions, symbol }, { line, text, count }] of this.#badVolumes)
       assumptions.add(
-        `Where the volume is unknown, --volume-share does not limit fills: ${counted(count, "row")} of ${symbol}, from ${excerpt(text)} in line ${line}.`,
+        `Where the volume is unknown, --volume-share does not limit fills: ${plural(count, "row")} of ${symbol}, from ${excerpt(text)} in line ${line}.`,
       );
     const stray = this.#stray;
     const target = [...this.#targets.values()].find((each) => each !== undefined);

@@ -1,11 +1,11 @@
 import { namesText } from "../../core/names-text.ts";
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { openSeries } from "./bars.ts";
 import { dataFinding, dataFindings } from "./data-findings.ts";
-import { counted } from "./defects.ts";
 import { instrumentsOf } from "./join-readings.ts";
 import { openLegacyUniverse } from "./legacy-universe.ts";
 import { readFiles } from "./read-files.ts";
@@ -63,7 +63,7 @@ export async function openAllSeries(
   const [first] = absent.values();
   if (settled.size === 0) throw first;
   if (readings.skipped.length > 0)
-    warnings.push(`Passed over ${counted(readings.skipped.length, "input")}: ${namesText(readings.skipped, "; ")}.`);
+    warnings.push(`Passed over ${plural(readings.skipped.length, "input")}: ${namesText(readings.skipped, "; ")}.`);
   if (absent.size > 0) {
     const what =
       absent.size === 1 ? "has no bars in the period, and is left out" : "have no bars in the period, and are left out";

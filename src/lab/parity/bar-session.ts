@@ -6,7 +6,6 @@ import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
 import { periodInUtc } from "../../core/bar-interval.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
-import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
 import { Side } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
@@ -127,7 +126,7 @@ export class BarSession {
     desk.observers.add({
       onDecided: ({ agent, market, label }, outcome) => {
         // What a shutdown holds back is sent at the next start.
-        if (desk.kill.engaged.some(({ by }) => by === SHUTDOWN)) return;
+        if (desk.kill.isShuttingDown) return;
         const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
         if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
           watchedOf(agent)?.refusals.push({

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { renameDurably } from "../../store/durable-name.ts";
+import { writeAtomically } from "../../store/write-atomically.ts";
 
 const figure = z.number().nullable();
 const severity = z.enum(["critical", "warning", "not checked", "note", "passed"]);
@@ -98,8 +98,7 @@ export type Verdict = NonNullable<SearchState["verdict"]>;
 /** A kill leaves the old file or the new one. */
 export function writeWhole(path: string, value: unknown): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.part`, JSON.stringify(value), { flush: true });
-  renameDurably(`${path}.part`, path);
+  writeAtomically(path, JSON.stringify(value), { isDurable: true });
 }
 
 /** @throws {UserError} because going on without the file would forget trials, or a used hold-out */

@@ -1,3 +1,4 @@
+import { addTradeToBar } from "../../core/extend-bar.ts";
 import type { Kernel } from "../../kernel/kernel.ts";
 import type { Update } from "./protocol.ts";
 import { ROWS_MAX } from "./reduce.ts";
@@ -45,10 +46,7 @@ export class HistoryTables {
       this.#openBars[market] = this.bars.add(fields, nowNs - (nowNs % barNs));
       return;
     }
-    bar.high = Math.max(bar.high, ticks);
-    bar.low = Math.min(bar.low, ticks);
-    bar.close = ticks;
-    bar.lots += lots;
+    addTradeToBar(bar, ticks, lots);
     this.bars.touch(bar);
   }
 

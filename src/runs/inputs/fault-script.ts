@@ -1,6 +1,5 @@
 import { formatDuration } from "../../core/duration.ts";
-import type { Problem } from "../../core/errors.ts";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, type Problem, UserError } from "../../core/errors.ts";
 import type { ExternalInput } from "../../kernel/external-input.ts";
 import { FaultCommands } from "../../world/fault-commands.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -42,6 +41,6 @@ function readScript(file: string): string {
   try {
     return readText(file, SCENARIO_CHARS_MAX);
   } catch (error) {
-    throw new UserError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`${file} cannot be read: ${errorMessage(error)}`);
   }
 }

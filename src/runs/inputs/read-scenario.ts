@@ -1,5 +1,5 @@
 import { dirname, resolve } from "node:path";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import { SCENARIO_CHARS_MAX, parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -30,7 +30,7 @@ export function readScenarioFile(file: string, onRead?: (path: string) => void, 
   try {
     text = readText(file, SCENARIO_CHARS_MAX);
   } catch (error) {
-    throw new UserError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`${file} cannot be read: ${errorMessage(error)}`);
   }
   const readFile = (path: string): string => {
     onRead?.(path);

@@ -4,8 +4,6 @@ import { clockMsOf, type DayRules, daysSinceMonday, TradingDays } from "../../co
 
 export type { Period } from "../../core/bar-interval.ts";
 
-export const MS_PER_DAY: number = DAY_MS;
-
 /** By day. Tables name the same few thousand days again and again, and `Date` takes a microsecond for each. */
 const dates = new Map<number, string>();
 /** All calendars of a zone share what Intl has answered, and so do all runs of a sweep. */

@@ -1,5 +1,5 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { grouped } from "../summary/grouped.ts";
-import { MS_PER_DAY } from "./calendar.ts";
 
 /** A number with grouped digits, or a dash where it is undefined. */
 export function numberText(value: number | null, decimals = 2): string {
@@ -37,7 +37,7 @@ export function plural(count: number, noun: string): string {
 
 export function spanText(ms: number | null): string {
   if (ms === null) return "-";
-  if (ms >= 2 * MS_PER_DAY) return plural(ms / MS_PER_DAY, "day");
+  if (ms >= 2 * DAY_MS) return plural(ms / DAY_MS, "day");
   if (ms >= 7_200_000) return plural(ms / 3_600_000, "hour");
   return ms >= 120_000 ? plural(ms / 60_000, "minute") : plural(ms / 1_000, "second");
 }

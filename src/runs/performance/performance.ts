@@ -1,5 +1,5 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { ratio } from "../../core/statistics/descriptive.ts";
-import { MS_PER_DAY } from "./calendar.ts";
 import { cagr } from "./statistics/cagr.ts";
 import { calmar } from "./statistics/calmar.ts";
 import { expectancy } from "./statistics/expectancy.ts";
@@ -50,7 +50,7 @@ export function performanceOf(record: TrackRecord): Performance {
     sortino: sortino(excess, periods),
     calmar: calmar({ cagr: growth, maxDrawdown }),
     maxDrawdown,
-    maxDrawdownDays: record.longestDrawdownMs / MS_PER_DAY,
+    maxDrawdownDays: record.longestDrawdownMs / DAY_MS,
     trades: profits.length,
     winRate: winRate(profits),
     profitFactor: profitFactor(profits),
@@ -82,7 +82,7 @@ export function netProfit({ daily, startingCash }: TrackRecord): number {
 }
 
 export function daysOf({ startMs, endMs }: TrackRecord): number {
-  return (endMs - startMs) / MS_PER_DAY;
+  return (endMs - startMs) / DAY_MS;
 }
 
 export function periodsPerYear({ calendar }: TrackRecord): number {

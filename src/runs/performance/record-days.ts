@@ -1,9 +1,10 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { daysSinceMonday } from "../../core/trading-days.ts";
-import { Calendar, dateOfDay, MS_PER_DAY } from "./calendar.ts";
+import { Calendar, dateOfDay } from "./calendar.ts";
 import type { RoundTrip, TrackFill, TrackRecord } from "./track-record.ts";
 
 /** Closes that are this far apart belong to weekly or monthly bars. */
-const LONG_BAR_MS = 5 * MS_PER_DAY;
+const LONG_BAR_MS = 5 * DAY_MS;
 
 export type DatedTrade = RoundTrip & { readonly entryDay: string; readonly exitDay: string };
 

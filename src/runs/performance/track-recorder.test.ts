@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { dailyRecord, DETAILS, fillOn, START_MS } from "../../testing/track-records.ts";
-import { MS_PER_DAY } from "./calendar.ts";
 import { performanceOf } from "./performance.ts";
 import { CURVE_POINTS_MAX, TrackRecorder } from "./track-recorder.ts";
 
@@ -23,7 +23,7 @@ test.each([
   [252, [100, 101, 104, 105]],
 ])("with %i days a year, a gap of two days gives the closes %j", (periodsPerYear, closes) => {
   const recorder = new TrackRecorder({ ...SETUP, calendar: { periodsPerYear } });
-  for (const day of [1, 4, 5]) recorder.mark(START_MS + day * MS_PER_DAY, 100 + day, 1);
+  for (const day of [1, 4, 5]) recorder.mark(START_MS + day * DAY_MS, 100 + day, 1);
   expect(recorder.finish(DETAILS).daily.equity).toEqual(closes);
 });
 
@@ -33,7 +33,7 @@ test("a reversal splits its fee, and funding goes to the trade that was open", (
   recorder.charge({ kind: "funding", agent: "ann", instrument: "ACME", amount: 2 });
   recorder.fill(fillOn(1, -4, 110, 4));
   recorder.charge({ kind: "model", agent: "ann", amount: 5 });
-  recorder.mark(START_MS + 2 * MS_PER_DAY, 113, 105);
+  recorder.mark(START_MS + 2 * DAY_MS, 113, 105);
   expect(recorder.finish(DETAILS)).toMatchObject({
     trades: [{ side: "long", qty: 1, fees: 2, funding: 2, profit: 6 }],
     openTrades: [{ side: "short", qty: 3, fees: 3, profit: 12 }],
@@ -60,7 +60,7 @@ test("fills and trades that waited in a file give the same record", () => {
   const recordOf = (rowsInMemory?: number) => {
     const recorder = new TrackRecorder({ ...SETUP, rowsInMemory });
     for (let day = 1; day <= 21; day++) recorder.fill(fillOn(day, (-1) ** day, 100 + day, 0.1));
-    recorder.mark(START_MS + 22 * MS_PER_DAY, 100, 100);
+    recorder.mark(START_MS + 22 * DAY_MS, 100, 100);
     return recorder.finish(DETAILS);
   };
   expect(recordOf(4).trades).toHaveLength(10);

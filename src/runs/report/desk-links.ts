@@ -1,6 +1,7 @@
-import { copyFileSync, existsSync, renameSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
+import { writeAtomically } from "../../store/write-atomically.ts";
 import { escapeHtml } from "./html.ts";
 import { isPaperAccount } from "../run-directory.ts";
 
@@ -23,13 +24,12 @@ export function linkDeskReports(run: string, desks: readonly string[]): string[]
       (desk) => `<a href="desks/${encodeURIComponent(desk)}/report.html">${escapeHtml(desk)}</a>`,
     );
     const note = `<p>This page describes the market. <strong>Strategy results, by desk: ${links.join(", ")}</strong></p>`;
-    writeFileSync(
-      `${page}.new`,
+    writeAtomically(
+      page,
       boundedFile(page, BytesMax.state)
         .toString()
         .replace("</header>", (end) => note + end),
     );
-    renameSync(`${page}.new`, page);
   }
   return reported.map(reportOf);
 }

@@ -1,5 +1,5 @@
 import { formatTimeOfDay } from "../../core/duration.ts";
-import type { Nanos } from "../../core/units.ts";
+import { type Nanos, NS_PER_DAY } from "../../core/units.ts";
 import { shortened } from "../summary/actors-text.ts";
 import { grouped } from "../summary/grouped.ts";
 import type { Incident } from "../summary/incident.ts";
@@ -8,8 +8,6 @@ import type { Summary } from "../summary/summary.ts";
 import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
 import type { TextTable } from "./table.ts";
-
-const NS_PER_DAY = 86_400e9;
 
 /** Halts and faults, numbered as in the charts. */
 export function incidentSections(summary: Summary): SummarySection[] {

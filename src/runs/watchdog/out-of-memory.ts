@@ -1,4 +1,5 @@
 // What to say when a backtest or a sweep has run out of memory.
+import { plural } from "../performance/figure-text.ts";
 import { heapBytesOf, type JobSize, PROGRAM_BYTES } from "./job-size.ts";
 
 const MIB = 2 ** 20;
@@ -41,10 +42,10 @@ export function hoardingText(size: JobSize, heapBytes: number): string {
 
 function sizeText({ symbols, bars, fills, plotted }: JobSize): string {
   if (symbols === 0) return "its data could not be read to the end";
-  const given = `${counted(bars, "bar")} of ${counted(symbols, "symbol")}`;
+  const given = `${plural(bars, "bar")} of ${plural(symbols, "symbol")}`;
   const made = [
-    ...(fills > 0 ? [counted(fills, "fill")] : []),
-    ...(plotted > 0 ? [counted(plotted, "plotted value")] : []),
+    ...(fills > 0 ? [plural(fills, "fill")] : []),
+    ...(plotted > 0 ? [plural(plotted, "plotted value")] : []),
   ];
   return made.length === 0 ? given : `${given}, with ${made.join(" and ")} so far`;
 }
@@ -57,10 +58,6 @@ function smallerJobText({ symbols, fills, plotted }: JobSize): string {
     ...(plotted > 0 ? ["plot less"] : []),
   ];
   return ways.join(", or ");
-}
-
-function counted(count: number, noun: string): string {
-  return `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 function mibText(bytes: number): string {

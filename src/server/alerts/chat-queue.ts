@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import type { ChatService } from "../../desk/monitor/escalation.ts";
 import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { readRetryAfterMs } from "../../store/retry-after.ts";
@@ -11,7 +12,7 @@ import { UserError } from "../../core/errors.ts";
 /** The pause after a failure doubles up to this. */
 const BACKOFF_MS_MAX = 60_000;
 /** A timer cannot wait for weeks. */
-const ASKED_MS_MAX = 86_400_000;
+const ASKED_MS_MAX = DAY_MS;
 /** Kept free in each message, to say what was dropped. */
 const NOTE_CHARS = 150;
 /** How long a start waits for a chat. */

@@ -1,5 +1,6 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
-import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { ChatService, Notification } from "../../desk/monitor/escalation.ts";
 import { isChat } from "../../desk/monitor/escalation.ts";
@@ -21,7 +22,6 @@ import { decimalsToShow } from "../../runs/summary/grouped.ts";
 import { printable } from "../../core/printable.ts";
 
 const FILE = "notified.json";
-const DAY_MS = NS_PER_DAY / NS_PER_MILLISECOND;
 /** A start that comes later than this is a good time to recall an alert that still holds. */
 const ALERT_KNOWN_MS = 3_600_000;
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
-import { renameSync, writeFileSync } from "node:fs";
 import { z } from "zod";
+import { writeAtomically } from "../../store/write-atomically.ts";
 import { readText } from "../desk/desk-folder.ts";
 
 const memory = z.object({
@@ -34,6 +34,5 @@ export function readNewsMemory(path: string, market: string, log: (text: string)
 
 /** Does not sync, since the desk must not wait for the disk. */
 export function writeNewsMemory(path: string, told: NewsMemory): void {
-  writeFileSync(`${path}.new`, JSON.stringify(told), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  writeAtomically(path, JSON.stringify(told), { mode: 0o600 });
 }

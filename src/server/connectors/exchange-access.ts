@@ -1,4 +1,4 @@
-import { type Problem, UserError } from "../../core/errors.ts";
+import { errorMessage, type Problem, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
@@ -47,11 +47,7 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
         ? exchange.connector(keys)
         : new PaperConnector(exchange, paper, spec.instruments, spec.maySend),
     explain: (error) =>
-      printable(
-        withoutSecrets(error instanceof Error ? error.message : String(error), secrets)
-          .replaceAll(/\s+/g, " ")
-          .slice(0, MESSAGE_CHARS_MAX),
-      ),
+      printable(withoutSecrets(errorMessage(error), secrets).replaceAll(/\s+/g, " ").slice(0, MESSAGE_CHARS_MAX)),
   };
 }
 

@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
@@ -83,7 +84,7 @@ export class ExchangeDesk implements DeskVenues {
     const duration = Math.min(ageNs + options.scenario.duration, NEVER_NS);
     this.services = { [CANDLE_SERVICE]: candleService(accounts) };
     const date = new Date(originUnixMs).toISOString();
-    this.scenario = { ...options.scenario, duration, date, start: (originUnixMs % 86_400_000) * NS_PER_MILLISECOND };
+    this.scenario = { ...options.scenario, duration, date, start: (originUnixMs % DAY_MS) * NS_PER_MILLISECOND };
   }
 
   /** Checks keys, instruments and journal, and announces the accounts. @throws {UserError} if the desk must not trade */

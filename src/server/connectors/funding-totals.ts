@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import type { AccountCharge } from "../../desk/model/venue-account.ts";
 import { decimalSum, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
 import type { LineParts } from "./line-parts.ts";
@@ -5,7 +6,7 @@ import type { LineParts } from "./line-parts.ts";
 /** By then a funding payment is listed. */
 const LAG_MS = 3_600_000;
 /** For so long exchanges list payments. */
-const LISTED_MS = 89 * 86_400_000;
+const LISTED_MS = 89 * DAY_MS;
 
 interface Total {
   /** What the desk had paid when the line opened. */

@@ -2,14 +2,13 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { UserError } from "../../core/errors.ts";
+import { errorText, UserError } from "../../core/errors.ts";
 import { RateWindow } from "../../core/rate-window.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
 import type { Command } from "../../runs/dashboard/protocol.ts";
 import type { CommandStatus } from "../../runs/dashboard/state.ts";
-import { errorText } from "./error-text.ts";
 import type { Action, DashboardSource } from "./source.ts";
 
 const COMMANDS_FILE = "commands.jsonl";

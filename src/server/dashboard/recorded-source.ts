@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { formatTimeOfDay } from "../../core/duration.ts";
+import { errorText } from "../../core/errors.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { DashboardFeed } from "../../runs/dashboard/feed.ts";
@@ -11,7 +12,6 @@ import { reloadFiles } from "../../runs/inputs/load-files.ts";
 import { replayRun } from "../../runs/replay-run.ts";
 import { isBacktest, RunDirectory } from "../../runs/run-directory.ts";
 import type { World } from "../../world/world.ts";
-import { errorText } from "./error-text.ts";
 import { openIntact } from "./intact-journal.ts";
 import { backtestPlayback } from "./playback/backtest-playback.ts";
 import { isSession, sessionMode, sessionPlayback } from "./playback/session-playback.ts";

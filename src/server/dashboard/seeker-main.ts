@@ -1,5 +1,5 @@
 // The entry point of a `SeekerProcess`.
-import { errorText } from "./error-text.ts";
+import { errorText } from "../../core/errors.ts";
 import type { RunLocation } from "./playback/playback.ts";
 import type { Seek } from "./seeker.ts";
 import { Seeker } from "./seeker.ts";

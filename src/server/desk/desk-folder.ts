@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, resolve } from "node:path";
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { boundedFile } from "../../store/bounded-read.ts";
 import { syncName } from "../../store/durable-name.ts";
 
@@ -34,9 +34,7 @@ export class DeskFolder {
       // With a relative path below a deleted working directory, Node retries for ever, and a watcher would never cancel.
       mkdirSync(resolve(this.path), { recursive: true, mode: 0o700 });
     } catch (error) {
-      throw new UserError(
-        `the desk's folder cannot be made: ${error instanceof Error ? error.message : String(error)}`,
-      );
+      throw new UserError(`the desk's folder cannot be made: ${errorMessage(error)}`);
     }
   }
 

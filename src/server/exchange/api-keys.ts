@@ -1,12 +1,12 @@
 import type { KeyObject } from "node:crypto";
 import { createPublicKey, randomBytes } from "node:crypto";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { mismatches } from "../../core/expectation.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { renameDurably } from "../../store/durable-name.ts";
+import { writeAtomically } from "../../store/write-atomically.ts";
 import { parseJson } from "../../venues/broker/params.ts";
 import type { Verifier } from "./signatures.ts";
 import { hmacVerifier, isSame, publicKeyVerifier } from "./signatures.ts";
@@ -85,8 +85,7 @@ export class ApiKeys {
       holds,
       createTime: Date.now(),
     };
-    writeFileSync(`${this.#path}.new`, JSON.stringify([...this.all, key], undefined, 2), { mode: 0o600, flush: true });
-    renameDurably(`${this.#path}.new`, this.#path);
+    writeAtomically(this.#path, JSON.stringify([...this.all, key], undefined, 2), { mode: 0o600, isDurable: true });
     this.#add(key);
     return key;
   }

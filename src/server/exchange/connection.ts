@@ -2,12 +2,13 @@ import { Buffer } from "node:buffer";
 import { writeSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import type { DelayLine } from "./delay-line.ts";
 import type { TimeUnit } from "./time-unit.ts";
 
 /** A client that is this far behind is disconnected. */
 const BACKLOG_BYTES_MAX = 16 << 20;
-const LIFETIME_MS = 86_400_000;
+const LIFETIME_MS = DAY_MS;
 /** Milliseconds between pings, and until a silent client is disconnected. */
 const KEEP_ALIVE = { spot: [20_000, 60_000], usdm: [180_000, 600_000] };
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import { mismatches } from "../../core/expectation.ts";
 import { boundedFile, boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { isGone, thisProcess } from "../../store/desk-journal/process-identity.ts";
@@ -64,7 +64,7 @@ export async function listenForCommands(path: string, exchange: Promise<Exchange
     readBody(request, (body = "") => {
       exchange
         .then((running) => response.end(JSON.stringify(applyControl(running, checkControl(parseJson(body))))))
-        .catch((error: unknown) => response.writeHead(400).end(error instanceof Error ? error.message : String(error)));
+        .catch((error: unknown) => response.writeHead(400).end(errorMessage(error)));
     });
   });
   try {
@@ -72,7 +72,7 @@ export async function listenForCommands(path: string, exchange: Promise<Exchange
     writeFileSync(path, JSON.stringify({ control: url + secretPath, ...thisProcess() }), { mode: 0o600, flag: "wx" });
   } catch (error) {
     server.close();
-    throw new UserError(`cannot claim the session: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`cannot claim the session: ${errorMessage(error)}`);
   }
   return () => {
     server.close().closeAllConnections();

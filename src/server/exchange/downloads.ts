@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { csvRow } from "../../runs/report/results/csv-file.ts";
 import { remember } from "../../venues/broker/history.ts";
 import { newToken } from "./api-keys.ts";
@@ -9,7 +10,7 @@ const DOWNLOADS_KEPT = 20;
 export class Download {
   /** It cannot be guessed, since the link needs no key. */
   readonly id = newToken();
-  readonly expiresMs = Date.now() + 7 * 86_400_000;
+  readonly expiresMs = Date.now() + 7 * DAY_MS;
   readonly #rows: () => readonly object[];
 
   constructor(rows: () => readonly object[]) {

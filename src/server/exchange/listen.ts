@@ -3,7 +3,7 @@ import type { Server } from "node:http";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Server as TcpServer } from "node:net";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 
 export interface ListenOptions {
   readonly host?: string | undefined;
@@ -41,8 +41,6 @@ export async function bind<Kind extends TcpServer>(
     await once(server.listen(port, host), "listening");
     return { server, url: `${origin}:${(server.address() as AddressInfo).port}` };
   } catch (error) {
-    throw new UserError(
-      `cannot listen at ${origin}:${port}: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    throw new UserError(`cannot listen at ${origin}:${port}: ${errorMessage(error)}`);
   }
 }

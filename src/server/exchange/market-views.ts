@@ -1,10 +1,9 @@
-import { DAY_MS, parseInterval, periodInUtc } from "../../core/bar-interval.ts";
+import { parseInterval, periodInUtc } from "../../core/bar-interval.ts";
 import { Side } from "../../model/side.ts";
 import { amountText, over } from "../../venues/broker/amount.ts";
 import type { BrokerMarket } from "../../venues/broker/broker-market.ts";
 import type { AggregateTrade } from "../../venues/broker/tape.ts";
 
-export { DAY_MS };
 export const INTERVALS = "1s 1m 3m 5m 15m 30m 1h 2h 4h 6h 8h 12h 1d 3d 1w 1M".split(" ");
 
 /** Binance writes a month as 1M. */

@@ -1,7 +1,8 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Product } from "../../venues/broker/broker-market.ts";
 
-const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, DAY: 86_400_000 };
+const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, DAY: DAY_MS };
 type Rule = readonly [limit: number, intervalNum: number, interval: keyof typeof INTERVAL_MS];
 
 const WEIGHT: Record<Product, Rule> = { spot: [6_000, 1, "MINUTE"], usdm: [2_400, 1, "MINUTE"] };

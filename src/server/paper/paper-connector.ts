@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
@@ -36,7 +37,7 @@ import { withFeeRates } from "../../venues/remote/fee-rates.ts";
 import { checkMaySend, type MaySend } from "../../venues/connector-error.ts";
 
 /** How far behind the desk's last question about fills the history is kept. */
-const HISTORY_MS = 86_400_000;
+const HISTORY_MS = DAY_MS;
 
 type Charged = Pick<ExchangeFill, "price" | "qty" | "isMaker">;
 

@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync, existsSync } from "node:fs";
+import { mkdirSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
@@ -11,6 +11,7 @@ import { marketDaysOf } from "../../runs/performance/sources/local-calendars.ts"
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/session-results.ts";
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { writeAtomically } from "../../store/write-atomically.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { RowFile } from "./row-file.ts";
@@ -230,8 +231,7 @@ export class DeskResults implements DeskObserver {
       this.#plots.flush();
       this.#charts.flush();
       if (summary === undefined) return;
-      writeFileSync(`${this.#summaryPath}.new`, `${JSON.stringify(summary, undefined, 2)}\n`);
-      renameSync(`${this.#summaryPath}.new`, this.#summaryPath);
+      writeAtomically(this.#summaryPath, `${JSON.stringify(summary, undefined, 2)}\n`);
       this.#trouble = undefined;
     } catch (error) {
       const { message } = error as Error;

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
 import { assert } from "../../core/assert.ts";
 import { crc32c } from "../../core/crc32c.ts";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import { DatasetError } from "./dataset-error.ts";
 import { type DatasetHeader, datasetHeaderSchema, parseDatasetJson } from "./dataset-header.ts";
 import { FILE_HEADER_BYTES, FileHeaderAt, FORMAT_VERSION, HEADER_JSON_BYTES_MAX, MAGIC } from "./dataset-layout.ts";
@@ -93,6 +93,6 @@ function openForReading(path: string): number {
   try {
     return openSync(path, "r");
   } catch (error) {
-    throw new UserError(`${path}: cannot be opened: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`${path}: cannot be opened: ${errorMessage(error)}`);
   }
 }

@@ -1,7 +1,7 @@
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 
 import { assert } from "../../core/assert.ts";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import { syncName } from "../durable-name.ts";
 
 /**
@@ -21,7 +21,7 @@ export class PartialFile {
     try {
       this.#fd = openSync(this.#partialPath, "w");
     } catch (error) {
-      throw new UserError(`${path}: cannot be written: ${error instanceof Error ? error.message : String(error)}`);
+      throw new UserError(`${path}: cannot be written: ${errorMessage(error)}`);
     }
   }
 

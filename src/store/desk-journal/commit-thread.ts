@@ -1,6 +1,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { MessagePort } from "node:worker_threads";
 import { assert } from "../../core/assert.ts";
+import { errorMessage } from "../../core/errors.ts";
 import { JournalCommits } from "./journal-commits.ts";
 import type { CommitThreadData, JournalWork, Lead } from "./journal-commits.ts";
 
@@ -35,7 +36,7 @@ function run(port: MessagePort, data: CommitThreadData): void {
       }
       report({ kind: "durable", ...done });
     } catch (error) {
-      report({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
+      report({ kind: "failed", message: errorMessage(error) });
       isPlanned = true;
       setTimeout(commit, RETRY_MS).unref();
     }

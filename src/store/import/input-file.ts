@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createGunzip, createZstdDecompress, type Gunzip } from "node:zlib";
 
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import type { ReadOptions, TextSource } from "./line-reader.ts";
 
 /** Bytes that are read from disk at a time. */
@@ -160,6 +160,6 @@ function openInput(path: string): number {
   try {
     return openSync(path, "r");
   } catch (error) {
-    throw new UserError(`${path}: cannot be opened: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UserError(`${path}: cannot be opened: ${errorMessage(error)}`);
   }
 }

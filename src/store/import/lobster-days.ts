@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { decimalField } from "./delimited-text.ts";
 import type { ImportOptions } from "./import-types.ts";
@@ -8,8 +9,6 @@ import { LineReader, type ReadOptions, type TextLine, type TextSource } from "./
 import { type LobsterName, parseLobsterName } from "./lobster-names.ts";
 import { DAYS_FROM_FIRST_FRAME_MAX } from "./recording-time.ts";
 import { dataFields, type TableLayout } from "./table-layout.ts";
-
-const MS_PER_DAY = 86_400_000;
 
 export interface LobsterSource extends TextSource, LobsterName {
   readonly layout: TableLayout;
@@ -45,7 +44,7 @@ export function chooseDays(sources: readonly LobsterSource[], { inputPath, symbo
   }
   return chosen.map((messages) => {
     const { ticker, date, levels, place } = messages;
-    if (Date.parse(date) - Date.parse(chosen[0].date) > DAYS_FROM_FIRST_FRAME_MAX * MS_PER_DAY) {
+    if (Date.parse(date) - Date.parse(chosen[0].date) > DAYS_FROM_FIRST_FRAME_MAX * DAY_MS) {
       throw new UserError(`${place}: expected a day at most ${DAYS_FROM_FIRST_FRAME_MAX} days after ${chosen[0].date}`);
     }
     const sameDay = sources.filter(

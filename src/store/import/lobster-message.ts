@@ -1,4 +1,5 @@
 import { type DecimalGrid, DecimalError, decimalGrid, parseDecimal, parseOnGrid } from "../../core/decimal.ts";
+import { NS_PER_DAY } from "../../core/units.ts";
 import { type LineFault, NUMBER_FAULTS } from "./quarantine.ts";
 
 /** LOBSTER's event types, as its ReadMe and later documentation number them. */
@@ -35,7 +36,6 @@ const SECONDS_TO_NS = decimalGrid("0.000000001");
 const WHOLE = decimalGrid("1");
 const FIELDS = 6;
 const NS_DIGITS = 9;
-const NS_PER_DAY = 86_400_000_000_000;
 
 /** Reads `time,type,order id,size,price,direction`. */
 export function parseLobsterMessage(line: string): LobsterMessage | LineFault {

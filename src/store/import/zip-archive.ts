@@ -3,7 +3,7 @@ import { crc32 } from "node:zlib";
 
 import { type Entry, openPromise, type ZipFile } from "yauzl";
 
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import type { ReadOptions, TextSource } from "./line-reader.ts";
 
 /** Entries that a zip may list. A LOBSTER zip has three. */
@@ -34,7 +34,7 @@ export class ZipArchive {
       return new ZipArchive(path, zip, entries);
     } catch (error) {
       zip?.close();
-      throw new UserError(`${path}: is no zip that can be read: ${messageOf(error)}`);
+      throw new UserError(`${path}: is no zip that can be read: ${errorMessage(error)}`);
     }
   }
 
@@ -53,13 +53,13 @@ export class ZipArchive {
     try {
       stream = await this.#zip.openReadStreamPromise(entry);
     } catch (error) {
-      throw new UserError(`${this.path}: ${entry.fileName} cannot be read: ${messageOf(error)}`);
+      throw new UserError(`${this.path}: ${entry.fileName} cannot be read: ${errorMessage(error)}`);
     }
     const pieces = stream[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
     try {
       for (let crc = 0; ;) {
         signal?.throwIfAborted();
-        const piece = await pieces.next().catch(messageOf);
+        const piece = await pieces.next().catch(errorMessage);
         if (typeof piece === "string") return piece;
         if (piece.done === true) return crc === entry.crc32 ? undefined : "its checksum does not match";
         crc = crc32(piece.value, crc);
@@ -74,8 +74,4 @@ export class ZipArchive {
   close(): void {
     this.#zip.close();
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
+import { errorMessage } from "../../core/errors.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { JournalUnusable } from "./journal-error.ts";
 
@@ -15,7 +16,7 @@ export class FileSource implements ByteSource {
     try {
       this.#fd = openSync(path, "r");
     } catch (cause) {
-      throw new JournalUnusable(path, cause instanceof Error ? cause.message : String(cause), cause);
+      throw new JournalUnusable(path, errorMessage(cause), cause);
     }
     const facts = fstatSync(this.#fd);
     if (!facts.isFile()) {

@@ -1,6 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 
 import { assert } from "../../core/assert.ts";
+import { errorMessage } from "../../core/errors.ts";
 import { JournalUnusable } from "./journal-error.ts";
 import { syncName } from "../durable-name.ts";
 
@@ -91,5 +92,5 @@ function attempt<T>(path: string, what: string, action: () => T): T {
 }
 
 function unusable(path: string, what: string, cause: unknown): JournalUnusable {
-  return new JournalUnusable(path, `can not ${what}: ${cause instanceof Error ? cause.message : String(cause)}`, cause);
+  return new JournalUnusable(path, `can not ${what}: ${errorMessage(cause)}`, cause);
 }

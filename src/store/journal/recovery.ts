@@ -1,5 +1,6 @@
 import { truncateSync } from "node:fs";
 
+import { errorMessage } from "../../core/errors.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { isRecordEntryKind } from "./entry-kind.ts";
 import { FileSource } from "./file-source.ts";
@@ -89,7 +90,7 @@ export function truncateTornTail(path: string): JournalReport {
   try {
     truncateSync(path, report.wholeBytes);
   } catch (cause) {
-    throw new JournalUnusable(path, cause instanceof Error ? cause.message : String(cause), cause);
+    throw new JournalUnusable(path, errorMessage(cause), cause);
   }
   return report;
 }

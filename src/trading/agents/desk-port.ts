@@ -16,7 +16,7 @@ import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/sav
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
-import { SHUTDOWN, endsPurchases } from "../../desk/monitor/kill-switch.ts";
+import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import { reachMillionths } from "../../desk/risk/exit-price.ts";
 import { lastMidTicks, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { Side, type SideName } from "../../model/side.ts";
@@ -79,7 +79,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   get isEnding(): boolean {
-    return this.#parts.desk.kill.engaged.some(({ by }) => by === SHUTDOWN);
+    return this.#parts.desk.kill.isShuttingDown;
   }
 
   get originMs(): number {

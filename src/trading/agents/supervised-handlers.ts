@@ -2,6 +2,7 @@ import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Agent, AgentHandlers, Fill, OrderEvent } from "../../agents/port.ts";
 import { HANDLER_NAMES } from "../../agents/create-agent.ts";
 import { DeskFailure } from "../../agents/guard/isolation.ts";
+import { errorMessage } from "../../core/errors.ts";
 
 /** Lets the desk do something that an agent wants. */
 export function serve(act: () => void): void {
@@ -9,7 +10,7 @@ export function serve(act: () => void): void {
     act();
   } catch (error) {
     if (error instanceof DeskFailure) throw error;
-    throw new DeskFailure(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new DeskFailure(errorMessage(error), { cause: error });
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../core/errors.ts";
 import { parseInstant } from "../../store/import/instant-text.ts";
 import { excerpt, type LineFault } from "../../store/import/quarantine.ts";
 
@@ -109,7 +110,7 @@ export function parseBinanceMessage(
   try {
     message = JSON.parse(text);
   } catch (error) {
-    return { code: "bad-json", reason: error instanceof Error ? error.message : String(error) };
+    return { code: "bad-json", reason: errorMessage(error) };
   }
   if (!isFields(message)) return { code: "bad-field", reason: "expected a JSON object behind the time" };
   const stream = typeof message["stream"] === "string" ? message["stream"].replace(/^[^@]*@/, "") : undefined;

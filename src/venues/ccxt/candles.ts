@@ -1,8 +1,9 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { CandleSpan, ExchangeCandle } from "../connector.ts";
 import { finishedCandles, type CandleRow } from "../candle-pages.ts";
-import { DAY_MS, allInPeriods } from "./pages.ts";
+import { allInPeriods } from "./pages.ts";
 import type { Dialect } from "./dialect.ts";
 import type { PaidRate } from "../../agents/strategy/paid-rates.ts";
 

@@ -1,4 +1,5 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import type {
   AccountFacts,
   AccountListener,
@@ -23,7 +24,6 @@ import type { CcxtVenue } from "./ccxt-venue.ts";
 import { checkCredentials } from "./key-permissions.ts";
 import { filtersOf } from "./listing.ts";
 import { refuseRounding, unsupported } from "./order-checks.ts";
-import { DAY_MS } from "./pages.ts";
 import type { RequestKind } from "./rate-bucket.ts";
 import { SocketSession } from "./socket-session.ts";
 import { tokenPrice } from "./token-price.ts";

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../core/errors.ts";
 import type { RequestOutcome } from "../connector.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
@@ -45,5 +46,5 @@ export function reasonOf({ name, message }: Error, { reasons = [] }: Dialect): s
 
 /** ccxt quotes addresses with their queries, which hold signatures and session tokens. */
 export function messageOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).replaceAll(/(:\/\/[^\s?]+)\?\S*/g, "$1");
+  return errorMessage(error).replaceAll(/(:\/\/[^\s?]+)\?\S*/g, "$1");
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { DAY_MS, allInPeriods, allPages, periodsOf } from "./pages.ts";
+import { DAY_MS } from "../../core/bar-interval.ts";
+import { allInPeriods, allPages, periodsOf } from "./pages.ts";
 
 const ROWS = Array.from({ length: 200 }, (_, i) => ({ id: String(i), timestamp: (Math.floor(i / 3) * DAY_MS) / 20 }));
 const PERIODS = periodsOf({ sinceMs: 0, nowMs: 4 * DAY_MS, days: 1 });

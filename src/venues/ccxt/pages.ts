@@ -1,4 +1,4 @@
-export const DAY_MS = 86_400_000;
+import { DAY_MS } from "../../core/bar-interval.ts";
 
 /** Follows cursors to the last page. */
 export async function allPages<Row>(

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { amount } from "../ccxt/amounts.ts";
 import type { CandleSpan, ExchangeCandle, ExchangeSpec, InstrumentFilters } from "../connector.ts";
@@ -6,7 +7,7 @@ import { finishedCandles, type CandleRow } from "../candle-pages.ts";
 import { productRow } from "./answers.ts";
 import type { CoinbaseRest } from "./rest.ts";
 
-const GRANULARITIES_MS = [86_400_000, 21_600_000, 3_600_000, 900_000, 300_000, 60_000];
+const GRANULARITIES_MS = [DAY_MS, 21_600_000, 3_600_000, 900_000, 300_000, 60_000];
 const number = amount.transform(Number);
 const PAGE_CANDLES = 300;
 /** The lowest tier's. */

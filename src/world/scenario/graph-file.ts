@@ -1,3 +1,4 @@
+import { errorMessage } from "../../core/errors.ts";
 import type { Finding } from "./finding.ts";
 import type { Scenario } from "./schema.ts";
 
@@ -25,7 +26,7 @@ export function inlineGraph(
     const topology = { ...network.topology, text: readFile(file) };
     return { scenario: { ...scenario, network: { ...network, topology } }, findings: [] };
   } catch (error) {
-    const message = `cannot be read: ${error instanceof Error ? error.message : String(error)}`;
+    const message = `cannot be read: ${errorMessage(error)}`;
     return { scenario, findings: [{ path: [...path, "file"], message }] };
   }
 }

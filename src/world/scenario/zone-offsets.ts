@@ -1,9 +1,8 @@
-import { WEEK_MS } from "../../core/bar-interval.ts";
+import { MINUTE_MS, WEEK_MS } from "../../core/bar-interval.ts";
 
 /** From each Unix time on, local time less UTC. Both are in milliseconds. */
 export type ZoneOffsets = readonly (readonly [fromMs: number, offsetMs: number])[];
 
-const MINUTE_MS = 60_000;
 /** The start of 2070, from which the last offset stays. */
 const END_MS = 3_155_760_000_000;
 

@@ -1,9 +1,8 @@
 import { isBuiltin } from "node:module";
-import { basename, resolve } from "node:path";
+import { basename } from "node:path";
 
-import { modulesOf } from "../../../runs/inputs/agent-modules.ts";
 import { isPythonFile } from "../../../runs/python/python-modules.ts";
-import { boundedFile, BytesMax } from "../../../store/bounded-read.ts";
+import { strategySources } from "../strategy-sources.ts";
 
 /** So many dates, or so many values in one list, are a series and no settings. */
 const SERIES_DATES = 8;
@@ -13,7 +12,6 @@ const VALUE = /(?<![\w.])(?:\d[\d.]*|true|false)\b|["'](?:buy|sell|long|short|fl
 /** What ends a list in code. */
 const LIST_END = /=|\w\(|;\s*\n/;
 const PACKED = /[\w+/]{200}/;
-const COMMENT = /^[ \t]*(?:\/\/|\/?\*|#).*/gm;
 
 const IMPORTED =
   /(?:^(?!import type\b)(?:import|export|\}).{0,400}\bfrom|\b(?:import|require)\() ?["']([^."'][^"'\n]*)["']/gm;
@@ -45,13 +43,11 @@ export function unseenDataOf(file: string | undefined): UnseenData {
   const sources: string[] = [];
   let hasVariables = false;
   let readsFiles = false;
-  for (const path of modulesOf(resolve(file)).filter((each) => /\.(?:[cm]?[jt]s|py)$/.test(each))) {
-    const text = boundedFile(path, BytesMax.text).toString();
+  for (const { path, text, code } of strategySources(file)) {
     if (text.startsWith("# Written by tradeswarm")) {
       hasVariables = true;
       continue;
     }
-    const code = text.replaceAll(COMMENT, "");
     if (holdsSeries(code)) sources.push(`the data in ${basename(path)}`);
     sources.push(...channelsOf(path, code).map((name) => `what comes from ${name}`));
     readsFiles ||= READS_FILES.test(code);

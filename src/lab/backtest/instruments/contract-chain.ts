@@ -4,10 +4,10 @@ import { UserError } from "../../../core/errors.ts";
 import { contractOf, descriptionOf } from "../../../model/instrument-description.ts";
 import type { InstrumentDescription, InstrumentDescriptions } from "../../../model/instrument-description.ts";
 import type { Calendar } from "../../../runs/performance/calendar.ts";
+import { plural } from "../../../runs/performance/figure-text.ts";
 import type { Finding } from "../../../runs/performance/track-record.ts";
 import { timeText } from "../../data/bar-time.ts";
 import type { CorporateAction } from "../../data/bar-types.ts";
-import { counted } from "../../data/defects.ts";
 import { blocksOf, copyRow, ROW_SLOTS, SpoolWriter } from "../../data/row-spool.ts";
 import { blocksWithin, chunksOf, extentOf, spooledBars } from "../../data/spooled-bars.ts";
 import type { SpooledBars } from "../../data/spooled-bars.ts";
@@ -93,7 +93,7 @@ function chain(
     if (!held.opens.has(fromMs)) late.push(`${held.bars.symbol} at ${timeText(fromMs)}`);
   }
   if (late.length > 0) {
-    const sentence = `In ${counted(late.length, "roll")} of ${root} the contracts have no bar in common (${namesText(late)}), so the old one was sold at its last close and the move to the next opening was missed: give contracts that overlap.`;
+    const sentence = `In ${plural(late.length, "roll")} of ${root} the contracts have no bar in common (${namesText(late)}), so the old one was sold at its last close and the move to the next opening was missed: give contracts that overlap.`;
     findings.push({ check: "late rolls", severity: "warning", sentence });
   }
   findings.push({

@@ -1,9 +1,9 @@
 import { namesText } from "../../../core/names-text.ts";
 import { DAY_MS, WEEK_MS, intervalText } from "../../../core/bar-interval.ts";
 import { contractOf } from "../../../model/instrument-description.ts";
+import { plural } from "../../../runs/performance/figure-text.ts";
 import type { Finding } from "../../../runs/performance/track-record.ts";
 import { timeText } from "../../data/bar-time.ts";
-import { counted } from "../../data/defects.ts";
 import { hoursText } from "../../data/market-calendar.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { feesOf } from "./bar-market.ts";
@@ -137,7 +137,7 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     "warning",
     ({ offGrid }) => (offGrid?.count ?? 0) > 0,
     (names, { offGrid, tick }) =>
-      `Prices of ${names} were rounded to the tick (${counted(offGrid?.count ?? 0, "row")} to ${tick}, first at ${timeText(offGrid?.firstMs ?? 0)}): use a finer --tick.`,
+      `Prices of ${names} were rounded to the tick (${plural(offGrid?.count ?? 0, "row")} to ${tick}, first at ${timeText(offGrid?.firstMs ?? 0)}): use a finer --tick.`,
   );
   about(
     "dividends",

@@ -1,5 +1,5 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { ln } from "../../../core/portable-math.ts";
-import { MS_PER_DAY } from "../../../runs/performance/calendar.ts";
 import type { Bars } from "../../data/bar-types.ts";
 
 const MINUTE_MS = 60_000;
@@ -19,8 +19,8 @@ const known = new WeakMap<Bars, readonly DayLiquidity[]>();
  * Variance and volume both grow with time, so part of a day gives the same ratio. A day without volume keeps the last one.
  */
 export function dailyImpact(bars: Bars): (timeMs: number) => DayLiquidity {
-  const firstDay = Math.floor(bars.firstMs / MS_PER_DAY);
-  const dayOf = (timeMs: number): number => Math.floor(Math.min(timeMs, bars.lastMs) / MS_PER_DAY) - firstDay;
+  const firstDay = Math.floor(bars.firstMs / DAY_MS);
+  const dayOf = (timeMs: number): number => Math.floor(Math.min(timeMs, bars.lastMs) / DAY_MS) - firstDay;
   const days = known.get(bars) ?? measure(bars, dayOf);
   known.set(bars, days);
   return (timeMs) => days[Math.max(0, dayOf(timeMs))];

@@ -1,5 +1,5 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { deviation, mean } from "../../../core/statistics/descriptive.ts";
-import { MS_PER_DAY } from "../calendar.ts";
 import { numberText, percentText, plural, spanText } from "../figure-text.ts";
 import { daysOf, netProfit, periodsPerYear } from "../performance.ts";
 import { circularShiftTest } from "../statistics/circular-shift.ts";
@@ -74,7 +74,7 @@ export function checkTiming({ record, returns, isInvested }: Evidence): Outcome 
   const { daily, fills, trades, instrument } = record;
   if (isInvested || returns.length < DAYS_MIN || trades.length < 2 || netProfit(record) <= 0) return undefined;
   if (fills.some((fill) => fill.instrument !== instrument)) return undefined;
-  if (mean(trades.map(({ entryMs, exitMs }) => exitMs - entryMs)) < 2 * MS_PER_DAY) return undefined;
+  if (mean(trades.map(({ entryMs, exitMs }) => exitMs - entryMs)) < 2 * DAY_MS) return undefined;
   // A price that reaches zero has no returns.
   if (daily.price.some((price) => price <= 0)) return undefined;
   let next = 0;

@@ -1,5 +1,5 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { exp, ln } from "../../../core/portable-math.ts";
-import { MS_PER_DAY } from "../calendar.ts";
 import { returnsOf } from "./returns.ts";
 
 /** A smaller difference between two returns comes from floating point, and must not make a Sharpe ratio. */
@@ -7,7 +7,7 @@ const ROUNDING_MAX = 1e-11;
 
 /** What 1 grows to at a yearly rate: (1 + rate)^(days / 365). The result is the same on every machine. */
 export function growthAt(yearlyRate: number, spanMs: number): number {
-  return exp((ln(1 + yearlyRate) * spanMs) / (365 * MS_PER_DAY));
+  return exp((ln(1 + yearlyRate) * spanMs) / (365 * DAY_MS));
 }
 
 /** Each period's return, less what cash earned in the same period. @param cashGrowth at the times of the values */

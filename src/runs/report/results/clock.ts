@@ -1,11 +1,12 @@
-import { Calendar, MS_PER_DAY } from "../../performance/calendar.ts";
+import { DAY_MS } from "../../../core/bar-interval.ts";
+import { Calendar } from "../../performance/calendar.ts";
 import { spanText } from "../../performance/figure-text.ts";
 import { daysOf } from "../../performance/performance.ts";
 import type { TrackRecord } from "../../performance/track-record.ts";
 
 const STEPS_MS = [1, 2, 5, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 14_400, 21_600, 43_200]
   .map((seconds) => seconds * 1_000)
-  .concat([1, 2, 7, 14].map((days) => days * MS_PER_DAY));
+  .concat([1, 2, 7, 14].map((days) => days * DAY_MS));
 const STEPS_MONTHS = [1, 2, 3, 6, 12, 24, 60, 120, 240];
 const TICKS_MAX = 7;
 
@@ -28,7 +29,7 @@ export class ReportClock {
   full(timeMs: number): string {
     const local = this.#local(timeMs);
     if (this.#record.isUndated !== true) return local.slice(0, daysOf(this.#record) < 2 ? 19 : 16);
-    return (this.#record.endMs > MS_PER_DAY ? `${dayText(timeMs)} ` : "") + local.slice(11, 19);
+    return (this.#record.endMs > DAY_MS ? `${dayText(timeMs)} ` : "") + local.slice(11, 19);
   }
 
   brief(timeMs: number): string {
@@ -50,7 +51,7 @@ export class ReportClock {
     for (let at = Math.ceil((startMs + offsetMs) / stepMs) * stepMs; at < endMs + offsetMs; at += stepMs) {
       const iso = new Date(at).toISOString();
       const date = isUndated === true ? dayText(at) : iso.slice(5, 10);
-      const isNewDay = at % MS_PER_DAY === 0 && endMs - startMs > MS_PER_DAY;
+      const isNewDay = at % DAY_MS === 0 && endMs - startMs > DAY_MS;
       ticks.push([at - offsetMs, isNewDay ? date : iso.slice(11, stepMs < 60_000 ? 19 : 16)]);
     }
     return ticks;
@@ -78,5 +79,5 @@ export class ReportClock {
 }
 
 function dayText(timeMs: number): string {
-  return `day ${Math.floor(timeMs / MS_PER_DAY) + 1}`;
+  return `day ${Math.floor(timeMs / DAY_MS) + 1}`;
 }

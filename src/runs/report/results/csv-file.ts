@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
-import { dateOfDay, MS_PER_DAY } from "../../performance/calendar.ts";
+import { DAY_MS } from "../../../core/bar-interval.ts";
+import { dateOfDay } from "../../performance/calendar.ts";
 
 const PIECE_BYTES = 2 ** 17;
 /** More than any number or time takes. */
@@ -103,12 +104,12 @@ export class CsvFile {
     if (!(timeMs >= 0 && timeMs < YEAR_10000_MS)) return this.#addText(timeCell(timeMs));
 
     const wholeMs = Math.floor(timeMs);
-    const day = Math.floor(wholeMs / MS_PER_DAY);
+    const day = Math.floor(wholeMs / DAY_MS);
     if (day !== this.#day) {
       this.#day = day;
       this.#date = dateOfDay(day);
     }
-    const clockMs = (wholeMs - day * MS_PER_DAY) | 0;
+    const clockMs = (wholeMs - day * DAY_MS) | 0;
     const seconds = (clockMs / 1_000) | 0;
     this.#addIfPlain(this.#date);
     this.#addByte(LETTER_T).#addDigits((seconds / 3_600) | 0, 2);

@@ -1,9 +1,9 @@
 import { fork } from "node:child_process";
 import { extname } from "node:path";
+import { errorText } from "../../../core/errors.ts";
 import type { SessionRecorder } from "../../../lab/parity/session-recorder.ts";
 import type { DashboardFeed } from "../../../runs/dashboard/feed.ts";
 import type { RunStatus } from "../../../runs/dashboard/state.ts";
-import { errorText } from "../error-text.ts";
 import type { DeskMessage } from "./desk-source.ts";
 import type { DeskDashboardOptions, ServerMessage } from "./server-main.ts";
 

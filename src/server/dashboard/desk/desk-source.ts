@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../../core/assert.ts";
-import { UserError } from "../../../core/errors.ts";
+import { errorText, UserError } from "../../../core/errors.ts";
 import type { WrittenTape } from "../../../lab/parity/session-tape.ts";
 import type { Update } from "../../../runs/dashboard/protocol.ts";
 import { filterHistory, reduce } from "../../../runs/dashboard/reduce.ts";
@@ -14,7 +14,6 @@ import { checkCommand } from "../check-command.ts";
 import type { Point } from "../playback/playback.ts";
 import { RunArchive } from "../run-archive.ts";
 import type { Action, ControlCommand, DashboardSource } from "../source.ts";
-import { errorText } from "../error-text.ts";
 import { SessionTrades } from "../trades/session-trades.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
 import { earlierStarts, joined } from "./earlier-starts.ts";

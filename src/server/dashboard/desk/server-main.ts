@@ -2,11 +2,11 @@
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { errorText } from "../../../core/errors.ts";
 import { boundedText, BytesMax } from "../../../store/bounded-read.ts";
 import { DeskFolder } from "../../desk/desk-folder.ts";
 import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
-import { errorText } from "../error-text.ts";
 import { type DeskMessage, DeskSource } from "./desk-source.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
 

@@ -1,12 +1,11 @@
 import { createReadStream, existsSync, globSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";
-import { UserError } from "../../../core/errors.ts";
+import { errorText, UserError } from "../../../core/errors.ts";
 import type { ListedRun } from "../../../runs/dashboard/protocol.ts";
 import { boundedFile, boundedLines, BytesMax } from "../../../store/bounded-read.ts";
 import { DeskFolder } from "../../desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../../desk/heartbeat.ts";
-import { errorText } from "../error-text.ts";
 
 const FIGURES = ["totalReturn", "sharpe", "maxDrawdown", "trades"] as const;
 const STAMP = /(?:^|\/)([^/]+)\/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z[^/]*(.*)/;

@@ -1,6 +1,6 @@
+import { errorText } from "../../../core/errors.ts";
 import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
-import { errorText } from "../error-text.ts";
 import { RecordedSource } from "../recorded-source.ts";
 import type { ArchiveOptions } from "../run-archive.ts";
 

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
@@ -6,7 +6,7 @@ import type { SentMessage } from "../../../fix/sequence-store.ts";
 import { MemoryStore } from "../../../fix/sequence-store.ts";
 import { FIX_VERSIONS } from "../../../fix/tags.ts";
 import { boundedFile, BytesMax } from "../../../store/bounded-read.ts";
-import { renameDurably } from "../../../store/durable-name.ts";
+import { writeAtomically } from "../../../store/write-atomically.ts";
 import { parseJson } from "../../../venues/broker/params.ts";
 import type { AcceptorParts } from "./fix-client.ts";
 
@@ -103,7 +103,6 @@ export class LastingStore extends JournaledStore {
     this.#appendedChars = isWhole ? 0 : this.#appendedChars + line.length;
     if (!isWhole) return appendFileSync(this.#path, line);
     mkdirSync(dirname(this.#path), { recursive: true });
-    writeFileSync(`${this.#path}.new`, `${JSON.stringify(this.owner)}\n${line}`, { flush: true });
-    renameDurably(`${this.#path}.new`, this.#path);
+    writeAtomically(this.#path, `${JSON.stringify(this.owner)}\n${line}`, { isDurable: true });
   }
 }

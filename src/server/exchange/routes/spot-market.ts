@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { amountText, DECIMALS } from "../../../venues/broker/amount.ts";
 import { refuse } from "../../../venues/broker/api-error.ts";
 import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
@@ -5,7 +6,7 @@ import { OPEN_ORDERS_MAX, PREVENTION_MODES } from "../../../venues/broker/client
 import type { Params } from "../../../venues/broker/params.ts";
 import { SPOT_TYPES } from "../../../venues/broker/spot/spot-checks.ts";
 import { SpotLimit } from "../../../venues/broker/spot/spot-filters.ts";
-import { candleStart, DAY_MS, depthOf, spanMs, tickerOf, touchOf } from "../market-views.ts";
+import { candleStart, depthOf, spanMs, tickerOf, touchOf } from "../market-views.ts";
 import { aggTrades, gridFilters, klines, serverTime, trades, zoneOffsetMs } from "./market-reads.ts";
 import type { PublicCall, Route } from "./route.ts";
 import { byLimit, bySymbol, open, PAGE, perMarket, selectMarkets, statusOf } from "./route.ts";

@@ -1,8 +1,8 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { refuse } from "../../../venues/broker/api-error.ts";
 import type { UsdmAccount } from "../../../venues/broker/usdm/usdm-account.ts";
 import { usdmOrder } from "../../../venues/broker/usdm/usdm-payloads.ts";
 import { Download } from "../downloads.ts";
-import { DAY_MS } from "../market-views.ts";
 import type { PublicCall, Route } from "./route.ts";
 import { open } from "./route.ts";
 import { incomeRow, read, tradeRow } from "./usdm-account.ts";

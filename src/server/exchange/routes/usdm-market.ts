@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { amountText, DECIMALS, ONE, ZERO_TEXT } from "../../../venues/broker/amount.ts";
 import { refuse } from "../../../venues/broker/api-error.ts";
 import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
@@ -12,7 +13,7 @@ import {
 import { openLotsOf } from "../../../venues/broker/usdm/positioning.ts";
 import type { UsdmBroker } from "../../../venues/broker/usdm/usdm-broker.ts";
 import { PRICE_BOUND, TIMES_IN_FORCE, USDM_TYPES } from "../../../venues/broker/usdm/usdm-checks.ts";
-import { DAY_MS, depthOf, tickerOf, touchOf, updateId } from "../market-views.ts";
+import { depthOf, tickerOf, touchOf, updateId } from "../market-views.ts";
 import { aggTrades, gridFilters, klines, serverTime, trades } from "./market-reads.ts";
 import { type PublicCall, type Route, byLimit, bySymbol, open, PAGE, page, perMarket, statusOf } from "./route.ts";
 

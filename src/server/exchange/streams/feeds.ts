@@ -1,9 +1,10 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { amountText, ONE } from "../../../venues/broker/amount.ts";
 import type { Broker } from "../../../venues/broker/broker.ts";
 import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
 import { UsdmBroker } from "../../../venues/broker/usdm/usdm-broker.ts";
 import { averagePriceText } from "../../../venues/broker/usdm/usdm-payloads.ts";
-import { aggregateOf, candleStart, DAY_MS, INTERVALS, spanMs, tickerOf } from "../market-views.ts";
+import { aggregateOf, candleStart, INTERVALS, spanMs, tickerOf } from "../market-views.ts";
 import type { Feed } from "./book-feeds.ts";
 import { bookTicker, contractFields, depthDiffs, partialDepth } from "./book-feeds.ts";
 

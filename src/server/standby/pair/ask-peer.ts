@@ -1,4 +1,4 @@
-import { errorText } from "../../dashboard/error-text.ts";
+import { errorText } from "../../../core/errors.ts";
 import type { DeskFolder } from "../../desk/desk-folder.ts";
 import { readPairing } from "./pair-file.ts";
 import { PairLink } from "./pair-link.ts";

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import type { Redis } from "ioredis";
+import { errorText } from "../../../core/errors.ts";
 import { withOptionalPackages } from "../../../store/optional-package.ts";
 import { redisAddress } from "../../../store/redis-address.ts";
-import { errorText } from "../../dashboard/error-text.ts";
 
 /** A record counts only on the run of the server that wrote it: after a restart or failover it may be an old one. */
 const PRELUDE = `

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Server } from "node:tls";
-import { errorText } from "../../dashboard/error-text.ts";
+import { errorText } from "../../../core/errors.ts";
 import { haltOfEverything } from "../../desk/kill-latch.ts";
 import type { Address } from "../../session/open-session.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";

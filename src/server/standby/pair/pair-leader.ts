@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorText } from "../../../core/errors.ts";
 import type { JournalReplica } from "../../../store/desk-journal/journal-replica.ts";
-import { errorText } from "../../dashboard/error-text.ts";
 import type { KillLatch } from "../../desk/kill-latch.ts";
 import type { PairLeaseOptions } from "./pair-lease.ts";
 import { PairLease } from "./pair-lease.ts";

@@ -28,7 +28,6 @@ import type { UserSocket } from "./user-socket.ts";
 import { withFeeRates } from "../../remote/fee-rates.ts";
 
 export const PAGE_ROWS = 1_000;
-export const DAY_MS = 86_400_000;
 const FEES_MS = 3_600_000;
 
 export type FeeRates = Pick<InstrumentFilters, "makerFee" | "takerFee">;

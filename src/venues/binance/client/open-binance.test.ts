@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import type { Connector, Exchange, ExchangeOrderRequest } from "../../connector.ts";
-import { DAY_MS } from "./binance-connector.ts";
 import { openBinance } from "./open-binance.ts";
 
 const NOW_MS = 20_000 * DAY_MS + 30_000;

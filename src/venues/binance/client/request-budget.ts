@@ -1,10 +1,11 @@
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { readRetryAfterMs } from "../../../store/retry-after.ts";
 
 /** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
 const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8, history: 0.6 } as const;
 /** The same for the count of orders, of which the rest is kept for exits. */
 const ORDERS_SHARE = 0.9;
-const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: 86_400_000 } as const;
+const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: DAY_MS } as const;
 /** A request that leaves this close to the end of a window may be counted in either window. */
 const EDGE_MS = 500;
 /** The pause without a `Retry-After`: 403 is the firewall's limit, 429 a warning, 418 a ban of two minutes or more. */

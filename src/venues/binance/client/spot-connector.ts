@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
 import type {
   AccountFacts,
@@ -13,7 +14,7 @@ import { ConnectorError } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import { amountField, idField, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
-import { BinanceConnector, DAY_MS, PAGE_ROWS } from "./binance-connector.ts";
+import { BinanceConnector, PAGE_ROWS } from "./binance-connector.ts";
 import { readSpotMovements } from "./spot-movements.ts";
 import { SpotStops } from "./spot-stops.ts";
 import { UserSocket } from "./user-socket.ts";

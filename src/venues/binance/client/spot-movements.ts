@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import type { BalanceMovement } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import { amountField } from "./answers.ts";
@@ -6,7 +7,7 @@ import type { BinanceRest, Query } from "./rest.ts";
 import { NO_SUCH_ROUTE, RECV_WINDOW_MS } from "./rest.ts";
 
 /** The longest span of these lists is 90 days. */
-const SPAN_MS = 89 * 86_400_000;
+const SPAN_MS = 89 * DAY_MS;
 const WALLETS = ["UMFUTURE", "CMFUTURE", "MARGIN", "FUNDING"] as const;
 /** Credited, or credited and not yet free to withdraw. */
 const DEPOSITED: ReadonlySet<number> = new Set([1, 6]);

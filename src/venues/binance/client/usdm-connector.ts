@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
 import type {
   AccountFacts,
@@ -11,7 +12,7 @@ import type {
 } from "../../connector.ts";
 import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
-import { BinanceConnector, DAY_MS, PAGE_ROWS } from "./binance-connector.ts";
+import { BinanceConnector, PAGE_ROWS } from "./binance-connector.ts";
 import { NO_SUCH_ROUTE, RECV_WINDOW_MS } from "./rest.ts";
 import { ALGO_PREFIX, readAlgoUpdate, UsdmStops } from "./usdm-stops.ts";
 import { UserSocket } from "./user-socket.ts";

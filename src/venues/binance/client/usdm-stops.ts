@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import type { ExchangeOrder, ExchangeOrderRequest } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import {
@@ -18,7 +19,7 @@ import { NO_SUCH_ROUTE } from "./rest.ts";
 
 /** Algo orders are numbered apart from other orders. */
 export const ALGO_PREFIX = "algo-";
-const CHILD_KEPT_MS = 3 * 86_400_000;
+const CHILD_KEPT_MS = 3 * DAY_MS;
 
 interface AlgoOrder extends ExchangeOrder {
   readonly childId: string | undefined;

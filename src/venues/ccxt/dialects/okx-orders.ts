@@ -1,5 +1,6 @@
 import type { MarketInterface } from "ccxt";
 import { z } from "zod";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import type { OrderReference } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import type { FillQuery, FillRow, OrderRow, StopRequest } from "../account.ts";
@@ -8,7 +9,7 @@ import { amount, amountOrZero, negated, side } from "../amounts.ts";
 import type { Params } from "../dialect.ts";
 import { invoke } from "../dialect.ts";
 import { MissingRoute } from "../outcome.ts";
-import { DAY_MS, allPages } from "../pages.ts";
+import { allPages } from "../pages.ts";
 
 const PAGE_ROWS = 100;
 const CANCELS_MAX = 20;

@@ -1,5 +1,6 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { z } from "zod";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
 import type {
   BalanceMovement,
@@ -13,7 +14,6 @@ import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { cannotTrade } from "../key-permissions.ts";
 import { leastQty } from "../listing.ts";
-import { DAY_MS } from "../pages.ts";
 import { fillRow, OkxOrders, orderRow } from "./okx-orders.ts";
 
 /** The bills of trades, liquidations, funding and deleveraging. */

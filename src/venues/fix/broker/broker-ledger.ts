@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { DAY_MS } from "../../../core/bar-interval.ts";
 import type { ConnectorMemory } from "../../connector-memory.ts";
 import type {
   AccountListener,
@@ -18,7 +19,7 @@ import { KeptMap } from "./kept-map.ts";
 /** How long an ended order outlasts the desk's last reconciliation. */
 const ENDED_MS = 120_000;
 /** The same for a trade, which the broker may still cancel, unless there are too many. */
-const TRADED_MS = 86_400_000;
+const TRADED_MS = DAY_MS;
 const FILLS_KEPT = 5_000;
 const FORGOTTEN_AT_ONCE = 2_000;
 
