@@ -11,6 +11,8 @@ type Token = ReturnType<MarkdownRenderer["parse"]>[number];
 export function readAsOnGitHub(markdown: MarkdownRenderer): void {
   markdown.core.ruler.push("repository-pages", (state) => {
     const { relativePath = "" } = state.env as Partial<MarkdownEnv>;
+    // The theme has no style for indented code.
+    for (const block of state.tokens) if (block.type === "code_block") block.type = "fence";
     const tokens = state.tokens.flatMap(({ children }) => children ?? []);
     for (const [at, token] of tokens.entries()) {
       // Vue would evaluate double braces.

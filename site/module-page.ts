@@ -11,6 +11,11 @@ const BARE_RETURNS = /^#+ Returns\n\n[^#\n]+\n\n(?=#|\*\*\*)/gm;
 /** These are numbered across the page, so one new field would change many lines. */
 const ROW_ANCHORS = /<a id="[^"]*"><\/a> /g;
 
+/** Where a reader should begin on a long page. */
+const MAIN_EXPORTS: Partial<Record<string, readonly string[]>> = {
+  agents: ["defineAgent", "RunningAgent", "TradeOptions", "PlainExits", "PlainHolding", "Indicators", "BarSettings"],
+};
+
 /** Makes a page of the manual from TypeDoc's Markdown for a module. */
 export function modulePage({ name, summary }: PublicModule, markdown: string): string {
   const body = markdown
@@ -19,7 +24,9 @@ export function modulePage({ name, summary }: PublicModule, markdown: string): s
     .replaceAll(ROW_ANCHORS, "")
     .replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[$1](../../$1)")
     .replace(`## ${SUPPORTING}\n`, "$&\nThe signatures above use these types. This module does not export them.\n");
-  const page = `# tradeswarm/${name}\n\n${NOTICE}\n\n${summary} See also the [other modules](README.md).\n\n${body}`;
+  const mainLinks = MAIN_EXPORTS[name]?.map((main) => `[\`${main}\`](#)`);
+  const start = mainLinks === undefined ? "" : `Most used: ${mainLinks.join(", ")}.\n\n`;
+  const page = `# tradeswarm/${name}\n\n${NOTICE}\n\n${summary} See also the [other modules](README.md).\n\n${start}${body}`;
   return withGitHubAnchors(page);
 }
 

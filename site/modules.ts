@@ -2,7 +2,6 @@ import assert from "node:assert";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import manifest from "../package.json" with { type: "json" };
 import { ROOT } from "./folders.ts";
 
 export interface PublicModule {
@@ -14,13 +13,21 @@ export interface PublicModule {
   readonly isCommitted: boolean;
 }
 
+interface Manifest {
+  readonly name: string;
+  readonly version: string;
+  readonly description: string;
+  readonly exports: Readonly<Record<string, string | { readonly types: readonly string[] }>>;
+}
+
+export const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as Manifest;
 export const REFERENCE = "docs/reference/api";
 const COMMITTED = ["agents", "lab"];
 
 /** The package's exports, the committed ones first. */
 export function publicModules(): PublicModule[] {
   const modules: PublicModule[] = [];
-  for (const [path, target] of Object.entries(manifest.exports)) {
+  for (const [path, target] of Object.entries(MANIFEST.exports)) {
     if (typeof target === "string") continue;
     const name = path.replace("./", "");
     const source = join(ROOT, target.types[0]);

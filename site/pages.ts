@@ -8,8 +8,13 @@ import type { ReferencePage } from "./reference.ts";
 export function gatherPages(reference: readonly ReferencePage[]): void {
   for (const path of ["docs", ...globSync("*.md", { cwd: ROOT })])
     cpSync(join(ROOT, path), join(PAGES, path), { recursive: true });
-  for (const { path, text } of reference) writePage(path, text);
+  for (const { path, text } of reference) writePage(path, withModuleLinks(text));
   writePage("docs/runbooks/README.md", runbookList());
+}
+
+/** The committed list of modules cannot link to pages that only the site has. */
+function withModuleLinks(text: string): string {
+  return text.replaceAll(/^## tradeswarm\/(\w+)$/gm, "$&\n\n[Signatures and types]($1.md)");
 }
 
 /** The manual links to the runbooks' folder, which a static site cannot show. */

@@ -1,6 +1,6 @@
 import assert from "node:assert";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 
 import { Application, Converter } from "typedoc";
 import type { Context, DeclarationReflection, ProjectReflection } from "typedoc";
@@ -52,13 +52,29 @@ export async function renderReference(): Promise<ReferencePage[]> {
     const project = app.converter.convert([entryPoint]);
     hideInheritance(project);
     await app.generateOutputs(project);
-    const body = readFileSync(join(TYPEDOC_OUT, "README.md"), "utf8");
-    const text = modulePage(module, body);
-    pages.push({ path: `${REFERENCE}/${module.name}.md`, text, isCommitted: module.isCommitted });
+    pages.push(...writtenPages(module));
     sections.push(listSection(module, exported));
   }
   assert(!app.logger.hasErrors(), "TypeDoc reported errors");
   return [{ path: `${REFERENCE}/README.md`, text: listPage(sections), isCommitted: true }, ...pages];
+}
+
+/** What TypeDoc has just written: the module's page, and one for each namespace that it exports. */
+function writtenPages(module: PublicModule): ReferencePage[] {
+  const nameOf = (file: string): string => {
+    const stem = basename(file, ".md");
+    return stem === "README" ? module.name : `${module.name}.${stem}`;
+  };
+  return globSync("**/*.md", { cwd: TYPEDOC_OUT }).map((file) => {
+    const name = nameOf(file);
+    const markdown = readFileSync(join(TYPEDOC_OUT, file), "utf8");
+    const relinked = markdown.replaceAll(
+      /\]\(([\w./]+\.md)[^)]*\)/g,
+      (_link, target: string) => `](${nameOf(target)}.md)`,
+    );
+    const text = modulePage({ ...module, name }, relinked);
+    return { path: `${REFERENCE}/${name}.md`, text, isCommitted: module.isCommitted };
+  });
 }
 
 /** Each type lists all of its members, so a reader need not know which base declares them. */
@@ -72,11 +88,10 @@ function hideInheritance(project: ProjectReflection): void {
   }
 }
 
-function listSection({ name, summary, isCommitted }: PublicModule, exported: readonly DeclarationReflection[]): string {
+function listSection({ name, summary }: PublicModule, exported: readonly DeclarationReflection[]): string {
   const values = exported.filter((child) => !child.kindOf(TYPE_KINDS));
   const names = values.map((value) => `\`${value.name}\``).toSorted();
-  const link = isCommitted ? ` [Reference](${name}.md).` : "";
-  return `## tradeswarm/${name}\n\n${summary}${link}\n\n${names.join(", ")}\n`;
+  return `## tradeswarm/${name}\n\n${summary}\n\n${names.join(", ")}\n`;
 }
 
 function listPage(sections: readonly string[]): string {

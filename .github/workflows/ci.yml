@@ -21,7 +21,20 @@ jobs:
       fail-fast: false
       matrix:
         part:
-          [unit, examples, model, simulations, workflow, slow, connectors, chain, fleet, python, ppo, package, browser]
+          - unit
+          - examples
+          - model
+          - simulations
+          - workflow
+          - site
+          - slow
+          - connectors
+          - chain
+          - fleet
+          - python
+          - ppo
+          - package
+          - browser
     steps:
       - uses: actions/checkout@v5
         with:

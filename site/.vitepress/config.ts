@@ -1,16 +1,22 @@
+import { readFileSync } from "node:fs";
+
 import { slug } from "github-slugger";
 import { defineConfig } from "vitepress";
 
-import manifest from "../../package.json" with { type: "json" };
 import { HTML, PAGES } from "../folders.ts";
 import { readAsOnGitHub } from "../github-markdown.ts";
-import { REFERENCE } from "../modules.ts";
+import { MANIFEST, REFERENCE } from "../modules.ts";
 import { sidebar } from "../sidebar.ts";
 
+const STYLE = readFileSync(new URL("style.css", import.meta.url), "utf8");
+
 export default defineConfig({
-  title: manifest.name,
-  description: manifest.description,
-  head: [["link", { rel: "icon", href: "data:," }]],
+  title: MANIFEST.name,
+  description: MANIFEST.description,
+  head: [
+    ["link", { rel: "icon", href: "data:," }],
+    ["style", {}, STYLE],
+  ],
   srcDir: PAGES,
   outDir: HTML,
   metaChunk: true,
@@ -25,13 +31,14 @@ export default defineConfig({
       { text: "Commands", link: "/docs/reference/cli" },
       { text: "API", link: `/${REFERENCE}/` },
       { text: "Runbooks", link: "/docs/runbooks/" },
-      { text: manifest.version, link: "/docs/live/upgrades" },
+      { text: MANIFEST.version, link: "/docs/live/upgrades" },
     ],
     sidebar: sidebar(),
     outline: [2, 3],
     search: {
       provider: "local",
       options: {
+        _render: (text, env, markdown) => (text.startsWith("# Moved\n") ? "" : markdown.render(text, env)),
         miniSearch: {
           searchOptions: {
             combineWith: "AND",
