@@ -159,7 +159,7 @@ function readTraders(
     all.push({ ...rival, name: isTaken ? `${rival.name}-${all.length + 1}` : rival.name, label, isAnonymised: false });
   }
   if (anonymise === true)
-    all.push({ ...first, name: `${first.name}-anonymised`, label: "anonymised twin", isAnonymised: true });
+    all.push({ ...first, name: `${first.name}-anonymised`, label: "anonymised copy", isAnonymised: true });
   return all;
 }
 

@@ -9,7 +9,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   rehearse: [
     ["tradeswarm rehearse scenarios/futures/three-exchanges.yaml", "one desk at Binance, Coinbase and a CME broker"],
   ],
-  report: [["tradeswarm report runs/latest", "the results of a paper or live desk so far"]],
+  report: [["tradeswarm report runs/latest", "the latest run's results, and where its report is"]],
   parity: [["tradeswarm parity runs/latest", "whether a backtest decides as the paper session did"]],
   serve: [
     ["tradeswarm serve scenarios/desk/two-strategies.yaml", "its market in real time; desks trade there from outside"],

@@ -68,8 +68,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     });
 
   command("report")
-    .description("write the report of a paper or live desk, also while it trades")
-    .argument("<run>", "folder of a paper run, or of a desk's results")
+    .description("show the results and report of any run, including a desk that is still trading")
+    .argument("<run>", "folder of a run, such as runs/latest, or of a desk's results")
     .addOption(json)
     .action(async (run: string, options: { readonly json?: boolean }) => {
       const { reportCommand } = await import("../operate/report-command.ts");
