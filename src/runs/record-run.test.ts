@@ -45,6 +45,7 @@ test("a run leaves manifest, journal, result and report, and `latest` points to 
   expect(failure).toBeUndefined();
   expect(readdirSync(directory.path).sort()).toEqual([
     "journal.tsj",
+    "kind.json",
     "manifest.json",
     "report.html",
     "result.json",

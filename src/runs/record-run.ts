@@ -11,6 +11,7 @@ import { rewriteDecisions, writeDecisions } from "./decisions/decision-file.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
 import type { OperatorJournal } from "./journal-recorder.ts";
+import { stateKind } from "./kinds/run-files.ts";
 import type { Manifest } from "./manifest.ts";
 import type { Results } from "./performance/results.ts";
 import { resultsOf, resultFigures } from "./performance/results.ts";
@@ -84,6 +85,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   const onResumed = earlier && rewriteDecisions(world.desks, directory.path);
   if (earlier === undefined) {
     writeDecisions(world.desks, directory.path);
+    stateKind(directory.path, "simulation");
     directory.writeJson("manifest.json", manifest);
     session.begin(directory.journal, manifest);
   }

@@ -1,27 +1,13 @@
-import { existsSync, globSync, mkdirSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { errorMessage, UserError } from "../core/errors.ts";
 import { syncName } from "../store/durable-name.ts";
 import { writerSuffix } from "../store/s3/store-paths.ts";
+import { contestRuns } from "./kinds/run-files.ts";
+import { kindOf, type RunKind } from "./kinds/run-kinds.ts";
 
 /** Runs that may begin in the same second under the same name. */
 const SAME_SECOND_MAX = 100;
-
-/** What a backtest on bars keeps in place of a journal. */
-export const BACKTEST_FILE = "backtest.json";
-
-export function isBacktest(folder: string): boolean {
-  return existsSync(join(folder, BACKTEST_FILE));
-}
-
-/** Whether a run has only its desks' results, as that of `paper` at an exchange has. */
-export function isPaperAccount(folder: string): boolean {
-  return (
-    existsSync(join(folder, "desks")) &&
-    !existsSync(join(folder, "journal.tsj")) &&
-    globSync("*/summary.json", { cwd: join(folder, "desks") }).length > 0
-  );
-}
 
 /** The files of one run. */
 export class RunDirectory {
@@ -73,12 +59,8 @@ export class RunDirectory {
     const folder = resolve(path.endsWith(".tsj") ? dirname(path) : path);
     if (!existsSync(join(folder, "journal.tsj"))) {
       refuseContest(path);
-      if (isBacktest(folder))
-        throw new UserError(`${path} is a backtest on bars, which has no journal: see its report.html and CSV files`);
-      if (isPaperAccount(folder))
-        throw new UserError(
-          `${path} is of a paper account, which has no simulated market: see tradeswarm report and parity, or trade with paper --simulated`,
-        );
+      const kind = kindOf(folder);
+      if (kind !== undefined) throw new UserError(`${path} is ${kind.noun}, ${withoutJournal(kind)}`);
       throw new UserError(`${path} is no run: there is no journal.tsj in ${folder}`);
     }
     return new RunDirectory(realpathSync(folder));
@@ -105,13 +87,6 @@ export class RunDirectory {
   }
 }
 
-/** The runs below a contest's folder; none for any other path. */
-export function contestRuns(path: string): readonly string[] {
-  return globSync("*/seed-*/journal.tsj", { cwd: path })
-    .map((file) => join(path, dirname(file)))
-    .sort();
-}
-
 /** @throws {UserError} with a run of each entrant, if the path is a contest's folder */
 export function refuseContest(path: string): void {
   const examples = contestRuns(path).filter(
@@ -119,6 +94,14 @@ export function refuseContest(path: string): void {
   );
   if (examples.length > 0)
     throw new UserError(`${path} holds several runs. Name one, such as:\n  ${examples.join("\n  ")}`);
+}
+
+/** Why a run has no market's journal to read, and what to use instead. */
+function withoutJournal({ replay }: RunKind): string {
+  if (replay === "journal") return "but there is no journal.tsj in it";
+  if (replay === "tapes")
+    return "which has no simulated market: see tradeswarm report and parity, or trade with paper --simulated";
+  return "which has no journal of a market: see tradeswarm report";
 }
 
 /** @returns false where it was there before: another run of this second took it */

@@ -103,6 +103,12 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   expect(readFileSync(place.file("runs/latest/equity.csv"), "utf8")).toBe(result("equity.csv"));
   const parity = await place.json("parity", "runs/latest");
   expect(parity).toMatchObject({ differences: 0, sessions: [{ hasEnded: false }, { epoch: 2, hasEnded: true }] });
+  expect(await place.json("replay", "runs/latest/desks/alpha")).toEqual(parity);
+  for (const run of ["runs/latest", "runs/latest/desks/alpha"])
+    expect(await place.json("report", run)).toMatchObject({ desks: [{ name: "alpha" }] });
+  expect((await place.run("report", "desks/alpha")).stderr).toContain(
+    "is a desk's state folder, and has no report. Name its paper run",
+  );
 });
 
 test("when the command itself is killed, its processes cancel everything and end", async () => {

@@ -31,6 +31,7 @@ describe("run", () => {
     const run = /\nrun {11}(\S+)\n$/.exec(stdout)?.[1] ?? "";
     expect(readdirSync(place.file(run)).sort()).toEqual([
       "journal.tsj",
+      "kind.json",
       "manifest.json",
       "report.html",
       "result.json",

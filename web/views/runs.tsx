@@ -116,7 +116,7 @@ export function RunsView(): ReactNode {
                 ["Drawdown", 8, ({ figures }) => percentText(figures.maxDrawdown)],
                 ["Trades", 7, ({ figures }) => numberText(figures.trades)],
                 ["Time, UTC", 13, ({ timeMs }) => dateText(timeMs)],
-                ["Kind", 8, ({ kind }) => <span className="tag">{labelText(kind)}</span>, "text"],
+                ["Kind", 10, ({ kind }) => <span className="tag">{labelText(kind)}</span>, "text"],
                 [
                   "Folder",
                   24,

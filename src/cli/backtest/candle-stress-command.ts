@@ -9,6 +9,7 @@ import { type CandleStress, runsAtMost, runStress, type StressPlan } from "../..
 import { DEFAULT_SHOCKS, shockOf } from "../../lab/stress/candles/shocks.ts";
 import { candleStressPage } from "../../lab/stress/candles/stress-page.ts";
 import { doubtOf, stressFindings, stressTables, worstLossLines } from "../../lab/stress/candles/stress-text.ts";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
@@ -65,6 +66,7 @@ export async function candleStressCommand(
     method: HISTORY_RULES.redrawn,
     run: withStoreUrls(directory.path),
   };
+  stateKind(directory.path, "candle-stress");
   directory.writeJson("stress.json", summary);
   writeFileSync(directory.report, candleStressPage(stress, command));
   if (options.json !== true) logInstruments(terminal, record.instruments);

@@ -1,9 +1,12 @@
 import { relative } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { reloadFiles } from "../../runs/inputs/load-files.ts";
+import { contestRuns } from "../../runs/kinds/run-files.ts";
+import { kindOf, runMeantBy } from "../../runs/kinds/run-kinds.ts";
 import { readOutline, replayRun } from "../../runs/replay-run.ts";
-import { contestRuns, isBacktest, RunDirectory, isPaperAccount } from "../../runs/run-directory.ts";
+import { refuseContest, RunDirectory } from "../../runs/run-directory.ts";
 import { stateOf } from "../../runs/state.ts";
 import { forkRun } from "./fork.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
@@ -29,22 +32,36 @@ export interface ReplayCommandOptions {
   readonly quiet?: boolean | undefined;
 }
 
-/** `tradeswarm replay <run>`, or all runs of a contest in turn. @returns the exit code */
-export async function replayCommand(run: string, options: ReplayCommandOptions): Promise<number> {
-  const runs = options.until === undefined && options.json !== true ? contestRuns(run) : [];
-  if (runs.length === 0) return replayOne(run, options);
-  for (const each of runs) {
-    createTerminal(options).out(each);
-    const exitCode = await replayOne(each, options);
+/** `tradeswarm replay <run>`, for a run of any kind. @returns the exit code */
+export async function replayCommand(path: string, options: ReplayCommandOptions): Promise<number> {
+  const run = runMeantBy(path);
+  const kind = kindOf(run);
+  if (kind === undefined) return replayJournal(path, options);
+  const { replay } = kind;
+  if (typeof replay === "object") {
+    const command = kind.describe?.(run).command;
+    const ending = command === undefined ? "" : `:\n  ${printable(command)}`;
+    throw new UserError(`${run} is ${kind.noun}, which cannot be replayed. ${replay.instead}${ending}`);
+  }
+  if (replay === "backtest") return (await import("../backtest/replay-backtest.ts")).replayBacktest(run, options);
+  if (replay === "tapes" && (options.until ?? options.fork) === undefined)
+    return (await import("../trade/parity-command.ts")).parityCommand(run, options);
+  return replay === "each run" ? replayContest(run, options) : replayJournal(run, options);
+}
+
+async function replayContest(contest: string, options: ReplayCommandOptions): Promise<number> {
+  if (options.until !== undefined || options.json === true) refuseContest(contest);
+  const runs = contestRuns(contest);
+  if (runs.length === 0) throw new UserError(`${contest} is a contest, but holds no journal of its runs`);
+  for (const run of runs) {
+    createTerminal(options).out(run);
+    const exitCode = await replayJournal(run, options);
     if (exitCode !== ExitCode.ok) return exitCode;
   }
   return ExitCode.ok;
 }
 
-async function replayOne(run: string, options: ReplayCommandOptions): Promise<number> {
-  if (isBacktest(run)) return (await import("../backtest/replay-backtest.ts")).replayBacktest(run, options);
-  if (isPaperAccount(run) && (options.until ?? options.fork) === undefined)
-    return (await import("../trade/parity-command.ts")).parityCommand(run, options);
+async function replayJournal(run: string, options: ReplayCommandOptions): Promise<number> {
   const { until, fork, set, data, json, quiet } = options;
   if (fork === true && until === undefined)
     throw new UserError("--fork needs --until: where does the new run part from the old one?");

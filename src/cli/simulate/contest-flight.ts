@@ -10,6 +10,7 @@ import { contestSections, contestTitle } from "../../lab/contest/contest-section
 import type { Contest } from "../../lab/contest/contest.ts";
 import { costCeiling } from "../../lab/contest/contest.ts";
 import { runContest } from "../../lab/contest/run-contest.ts";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -37,6 +38,7 @@ export async function flyContest(
   const directory = (): RunDirectory => {
     if (created !== undefined) return created;
     created = RunDirectory.create(resolve(parts.runs), parts.name, new Date());
+    stateKind(created.path, "contest");
     onDirectory?.(created);
     return created;
   };

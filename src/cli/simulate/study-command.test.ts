@@ -35,7 +35,7 @@ test("a study is printed and written down, and its command makes the same number
   expect(stdout).toMatch(/^Means of 2 seeds, with 95 % intervals$/m);
   const [run] = readdirSync(join(folder, "latency-arbitrage"));
   const path = join(folder, "latency-arbitrage", run);
-  expect(readdirSync(path).sort()).toEqual(["report.html", "result.json"]);
+  expect(readdirSync(path).sort()).toEqual(["kind.json", "report.html", "result.json"]);
   const result = JSON.parse(readFileSync(join(path, "result.json"), "utf8")) as Record<string, unknown>;
   expect(result).toMatchObject({
     command: "tradeswarm study latency-arbitrage --seed 7 --seeds 2 --set simulatedSeconds=10",

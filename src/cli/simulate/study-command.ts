@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { packStudy } from "../../lab/fleet/pack-work.ts";
 import { STUDIES, findStudy } from "../../lab/studies/registry.ts";
@@ -75,6 +76,7 @@ export async function studyCommand(name: string | undefined, options: StudyComma
   const run = { ...samples, parameters, command: commandText(study, { ...options, ...input }, samples.seeds) };
   const result = resultOf(study, run);
   const directory = RunDirectory.create(resolve(options.out), study.name, new Date());
+  stateKind(directory.path, "study");
   directory.writeJson("result.json", result);
   writeFileSync(directory.report, renderStudyReport(study, result));
   if (options.json === true) terminal.outJson(result);

@@ -1,10 +1,11 @@
 import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
+import { BACKTEST_FILE, stateKind } from "../../runs/kinds/run-files.ts";
 import { currentVersions } from "../../runs/manifest.ts";
 import type { ResultFigures, Results } from "../../runs/performance/results.ts";
 import type { Costs } from "../../runs/performance/track-record.ts";
 import { countTrials, trialOf } from "../../runs/performance/trials.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
-import { BACKTEST_FILE, RunDirectory } from "../../runs/run-directory.ts";
+import { RunDirectory } from "../../runs/run-directory.ts";
 import type { DataSources } from "./backtest-data.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
 import { dataFiles, fundingHash, sealed } from "./backtest-manifest.ts";
@@ -110,6 +111,7 @@ export function storeBacktest(
     ...(storing.period && { period: storing.period }),
     ...(storing.trader && { trader: storing.trader }),
   });
+  stateKind(run, "backtest");
   directory.writeJson(BACKTEST_FILE, manifest);
   const trials = countTrials({ runs, data: inputs.sha256 }, [trialOf(record)]);
   const results = writeResults(run, {

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { escapeHtml, tableOf } from "../../runs/report/html.ts";
@@ -32,6 +33,7 @@ export function writeResearch(search: Search, cautions: readonly string[]): Rese
     return join(search.folder, name);
   };
   mkdirSync(join(search.folder, "trials"), { recursive: true });
+  stateKind(search.folder, "research");
   for (const { number, code, figures } of trials) if (figures !== undefined) write(`trials/trial-${number}.ts`, code);
   const found = verdict?.isFound === true ? trials.find(({ number }) => number === opened?.trial) : undefined;
   return {

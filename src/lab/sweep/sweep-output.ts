@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
@@ -37,6 +38,7 @@ export function storeSweep(sweep: JudgedSweep, command: string): { directory: Ru
   const { runs, inputs } = sweep.plan;
   const directory = RunDirectory.create(runs, `${inputs.name}-sweep`, new Date());
   const summary = { ...sweepSummary(sweep), run: withStoreUrls(directory.path) };
+  stateKind(directory.path, sweep.walkForward === undefined ? "sweep" : "walk-forward");
   directory.writeJson("sweep.json", summary);
   writeFileSync(join(directory.path, "sweep.csv"), sweepCsv(sweep));
   writeResults(directory.child("best").path, sweep.results.record);

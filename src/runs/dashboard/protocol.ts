@@ -18,13 +18,14 @@
 // Any failure is `{ "error": "why" }` with a status of 400 or above.
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
+import type { KindLabel } from "../kinds/kind-name.ts";
 import type { DashboardState, ScopeName } from "./state.ts";
 
 /** A row of the list of all runs. */
 export interface ListedRun {
   readonly folder: string;
   readonly name: string;
-  readonly kind: "backtest" | "sweep" | "simulation" | "study" | "paper" | "live" | "desk" | "unknown";
+  readonly kind: KindLabel | "unknown";
   /** Unix time of its start, or else of its last change. */
   readonly timeMs: number;
   /** Its data, seed or parameters. */

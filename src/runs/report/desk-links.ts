@@ -2,8 +2,8 @@ import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { writeAtomically } from "../../store/write-atomically.ts";
+import { isPaperAccount } from "../kinds/run-files.ts";
 import { escapeHtml } from "./html.ts";
-import { isPaperAccount } from "../run-directory.ts";
 
 /**
  * Links a paper market's report to those of its desks, which other processes may finish after it.

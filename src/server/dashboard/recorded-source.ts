@@ -9,8 +9,10 @@ import type { Update } from "../../runs/dashboard/protocol.ts";
 import { runInfo } from "../../runs/dashboard/run-info.ts";
 import type { RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
 import { reloadFiles } from "../../runs/inputs/load-files.ts";
+import { isBacktest } from "../../runs/kinds/run-files.ts";
+import { kindOf } from "../../runs/kinds/run-kinds.ts";
 import { replayRun } from "../../runs/replay-run.ts";
-import { isBacktest, RunDirectory } from "../../runs/run-directory.ts";
+import { RunDirectory } from "../../runs/run-directory.ts";
 import type { World } from "../../world/world.ts";
 import { openIntact } from "./intact-journal.ts";
 import { backtestPlayback } from "./playback/backtest-playback.ts";
@@ -38,8 +40,8 @@ export class RecordedSource implements DashboardSource {
 
   /** @throws {UserError} if the folder holds no run */
   constructor(options: ArchiveOptions, signal: AbortSignal) {
-    const isRun =
-      isBacktest(options.folder) || existsSync(join(options.folder, "manifest.json")) || isSession(options.folder);
+    const kind = kindOf(options.folder)?.name;
+    const isRun = kind === "backtest" || kind === "simulation" || isSession(options.folder);
     const folder = relative(".", isRun ? realpathSync(options.folder) : RunDirectory.open(options.folder).path) || ".";
     this.#options = { ...options, folder };
     this.archive = new RunArchive(this.#options, () => ({

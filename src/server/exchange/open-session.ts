@@ -4,6 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { CORRECTIONS } from "../../runs/corrections.ts";
 import { guardsOf } from "../../runs/flight.ts";
 import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Manifest } from "../../runs/manifest.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
@@ -66,6 +67,7 @@ export async function openSession(options: SessionOptions): Promise<Session> {
   const world = new World(scenario, { ...loaded, journal, ...guardsOf(draft, undefined) });
   const directory = RunDirectory.create(runs, scenario.name, new Date());
   const manifest = { ...draft, files: withPathsFrom(directory.path, loaded.files) };
+  stateKind(directory.path, "simulation");
   directory.writeJson("manifest.json", manifest);
   journal.begin(directory.journal, manifest);
   return new Session({ ...loaded, world, journal, directory, pace });

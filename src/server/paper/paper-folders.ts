@@ -1,14 +1,12 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { PAPER_RUN_FILE, stateKind } from "../../runs/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { putAside } from "../../store/put-aside.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { readText, replaceFile } from "../desk/desk-folder.ts";
-
-/** Holds the path of the run that has a paper account's results. */
-const RUN_FILE = "paper-run.txt";
 
 /** What in a scenario only a simulated market can do; undefined if paper accounts at its exchanges will serve. */
 export function needOfSimulation(scenario: Scenario): string | undefined {
@@ -40,15 +38,16 @@ export function paperRun(
 ): string {
   const earlier = folders
     .flatMap((folder) => {
-      const path = readText(folder.file(RUN_FILE));
+      const path = readText(folder.file(PAPER_RUN_FILE));
       return path === undefined ? [] : [resolve(folder.path, path.trim())];
     })
     .find((path) => existsSync(path));
   const { path } =
     earlier === undefined ? RunDirectory.create(runs, name, new Date()) : RunDirectory.resume(runs, earlier);
+  stateKind(path, "paper");
   for (const folder of folders) {
     folder.create();
-    replaceFile(folder.file(RUN_FILE), `${relative(folder.path, path)}\n`);
+    replaceFile(folder.file(PAPER_RUN_FILE), `${relative(folder.path, path)}\n`);
   }
   return path;
 }

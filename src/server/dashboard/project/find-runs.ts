@@ -1,17 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
+import { KIND_FILE, statedKind } from "../../../runs/kinds/run-files.ts";
+import { RUN_MARKS } from "../../../runs/kinds/run-kinds.ts";
 
-/** A folder with one of these is a run. */
-const MARKS = [
-  "backtest.json",
-  "sweep.json",
-  "manifest.json",
-  "journal.tsj",
-  "result.json",
-  "summary.json",
-  "report.html",
-  "journal.db",
-];
 const DEPTH_MAX = 5;
 /** Sweeps, backtests and downloads keep their caches and trials here. */
 const NOT_RUNS = /^\.|^downloads$/;
@@ -33,9 +24,11 @@ function runsIn(folder: string, depth: number): string[] {
     // A desk that holds its results is listed as those.
     if (has("journal.db") && isMarked(join(folder, "results"))) return [join(folder, "results")];
     // A contest has a run for each entrant.
-    if (has("journal.db") || (has("result.json") && !has("manifest.json")))
-      return [folder, ...below().filter(isMarked)];
-    if (MARKS.some(has) || (depth > 1 && has("desks"))) return [folder];
+    const mayBeContest = has(KIND_FILE)
+      ? statedKind(folder) === "contest"
+      : has("result.json") && !has("manifest.json");
+    if (has("journal.db") || mayBeContest) return [folder, ...below().filter(isMarked)];
+    if (RUN_MARKS.some(has) || (depth > 1 && has("desks"))) return [folder];
     const found = depth < DEPTH_MAX ? below() : [];
     return depth === 0 || found.some(isMarked) ? found : [folder];
   } catch {
@@ -44,5 +37,5 @@ function runsIn(folder: string, depth: number): string[] {
 }
 
 function isMarked(folder: string): boolean {
-  return [...MARKS, "desks"].some((name) => existsSync(join(folder, name)));
+  return [...RUN_MARKS, "desks"].some((name) => existsSync(join(folder, name)));
 }
