@@ -1,4 +1,3 @@
-import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { assert } from "../../core/assert.ts";
 import { parseDecimal } from "../../core/decimal.ts";
 import type { InstrumentDescription, MarginAmount } from "../../model/instrument-description.ts";
@@ -6,7 +5,6 @@ import { inheritTerms, type MarketTerms } from "../backtest/instruments/market-t
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { BacktestOptions } from "../backtest/stage.ts";
 import type { BarChunk, Bars } from "../data/bar-types.ts";
-import { marketColumn } from "../data/own/market-columns.ts";
 import { type History, realSeriesOf } from "../histories/other-history.ts";
 import type { RealSeries } from "../histories/real-series.ts";
 
@@ -29,8 +27,8 @@ export function scaledMarket(real: History & BacktestSettings, scaling: Scaling)
   const [bars, ...others] = all.map(({ terms }) =>
     terms.bars.role === "rates" ? terms.bars : scaledBars(terms, scaling),
   );
-  const openColumn = scaling.hasColumns === true ? scaledColumns(all, scaling.price) : undefined;
-  return { bars, others, openColumn, cash: real.cash * scaling.price * scaling.qty };
+  const moveColumn = scaling.hasColumns === true ? scaledColumns(all, scaling.price) : undefined;
+  return { bars, others, moveColumn, cash: real.cash * scaling.price * scaling.qty };
 }
 
 function scaledBars(terms: MarketTerms, scaling: Scaling): Bars {
@@ -86,11 +84,10 @@ function scaledCharges(stated: InstrumentDescription, { price, qty }: Scaling): 
   return { ...stated, ...(scaledFees && { fees: scaledFees }), ...(scaledMargin && { margin: scaledMargin }) };
 }
 
-function scaledColumns(all: readonly RealSeries[], factor: number): OpenColumn {
-  return ({ name, market }) => {
-    const series = all.find(({ terms }) => terms.bars.symbol === market.symbol);
-    assert(series?.terms.bars.source !== undefined, "the real run has opened this column");
-    const column = marketColumn(series.terms.bars.source, name);
+function scaledColumns(all: readonly RealSeries[], factor: number): History["moveColumn"] {
+  return (column, symbol) => {
+    const series = all.find(({ terms }) => terms.bars.symbol === symbol);
+    assert(series !== undefined, "a column belongs to one of the instruments");
     const { openMs, close } = series.rows;
     const ratios = close.map((price, row) => (column.at(openMs[row])?.value ?? NaN) / price).filter(Number.isFinite);
     const near = ratios.filter((ratio) => ratio > 1 / PRICE_LIKE_FACTOR && ratio < PRICE_LIKE_FACTOR);
