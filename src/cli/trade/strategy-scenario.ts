@@ -157,7 +157,7 @@ export function buildScenario(
   const { limits, switches } = limitsOf(strategy, flags, existing);
   if (leverage !== undefined && leverage > 1)
     throw new UserError(
-      `--leverage above 1 needs a scenario, since a budget lends nothing. Put --print-scenario in its place, and save the output. Replace the desk's budget by credit: { ${quote}: ${Math.ceil(cash * (leverage - 1))} }, give the agent capital: ${cash} and leverage: ${leverage}, and bound its positions with the limit grossExposureMax`,
+      `--leverage above 1 needs a scenario, since a budget lends nothing. Put --print-scenario in its place, and save the output. Replace the desk's budget by credit: { ${quote}: ${Math.ceil(cash * (leverage - 1))} }, give the agent capital: ${cash} and leverage: ${leverage}, and bound its positions with the limit grossExposureMax. Without a budget, loss limits in percent count against the whole account, so set dailyLossMax and drawdownMax as amounts`,
     );
   const group = {
     file,
