@@ -24,10 +24,10 @@ for (const file of process.argv.slice(2)) {
       `- CPU seconds: ${fitting} for the fit, ${judging} for the report, ${flying} for one of its days.`,
     ].join("\n"),
     table(
-      ["figure", "judged half", "twin", "fitted half", "default"],
+      ["figure", "judged half", "twin", "with maker", "fitted half", "default"],
       figures.map((each) => [
-        `${each.label}${each.unit.startsWith("a ") ? "" : ","} ${each.unit}`,
-        ...[each.real, each.twin, each.otherHalf, each.default].map((value) => short(value, 3)),
+        `${each.label}${each.unit === "" || each.unit.startsWith("a ") ? "" : ","} ${each.unit}`,
+        ...[each.real, each.twin, each.withMaker ?? null, each.otherHalf, each.default].map((value) => short(value, 3)),
       ]),
     ),
     table(

@@ -11,6 +11,7 @@ import type { VenueActor } from "../venues/simulated/venue-actor.ts";
 import type { TwinFlowOptions } from "../venues/twin/twin-flow.ts";
 import { TwinFlow } from "../venues/twin/twin-flow.ts";
 import { RECORDED_CREDIT_UNITS } from "./scenario/amounts.ts";
+import type { DrivenSection } from "./scenario/driven-sections.ts";
 
 /** Recorded order flow, and the grids that it is counted in. */
 export interface DrivingRecording {
@@ -27,6 +28,13 @@ export interface DrivenBook {
   readonly actor: VenueActor;
   readonly listed: Listed;
   readonly ledger: Ledger;
+}
+
+/** A book that a recording or a twin drives in this run. */
+export interface Driven extends DrivenSection {
+  /** Its place among the world's markets. */
+  readonly market: number;
+  readonly accounts: { readonly maker: number; readonly taker: number };
 }
 
 /** Lets a recording drive a book. */

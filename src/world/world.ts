@@ -32,8 +32,9 @@ import { amountsOf, openDeskAccounts, openSessions } from "./desk/desk-accounts.
 import type { Desk } from "../trading/desk.ts";
 import { DeskActor } from "../trading/desk-actor.ts";
 import { DeskWatcher } from "../trading/desk-watcher.ts";
-import type { DrivenBook, DrivingRecording } from "./driven-books.ts";
+import type { Driven, DrivenBook, DrivingRecording } from "./driven-books.ts";
 import { driveByRecording, driveByTwin, driveLive } from "./driven-books.ts";
+import { drivenSectionsOf } from "./scenario/driven-sections.ts";
 import { instrumentsOf, marketOf, marketsOf } from "./markets.ts";
 import { createLink } from "./network.ts";
 import { Observer } from "./observer.ts";
@@ -112,6 +113,7 @@ export class World {
   readonly recordedFlow: RecordedFlow | undefined;
   readonly liveFlow: LiveFlow | undefined;
   readonly twinFlow: TwinFlow | undefined;
+  readonly driven: readonly Driven[];
   /** Where the venues settle at the replicas of a ledger. */
   readonly replicated: ReplicatedLedger | undefined;
   readonly exchange: Exchange | undefined;
@@ -188,13 +190,18 @@ export class World {
       scheduleMarketHalts(actor, scenario, index);
       scheduleSessions(actor, scenario, index);
     });
-    this.surveillance = watchVenues(scenario, this.venues, options.surveillance ?? detectorsOf(scenario));
     const { recorded, twin, seed } = scenario;
     this.recording = options.recording;
     if (recorded !== undefined && options.recording !== undefined)
       this.recordedFlow = driveByRecording(this.#bookOf(recorded), options.recording, recorded.speed);
     [this.liveFlow] = liveBooksOf(scenario).map((book, _, all) => driveLive(this.#bookOf(book), all.length));
     this.twinFlow = twin && driveByTwin(this.#bookOf(twin), { ...twin, seed });
+    this.driven = drivenSectionsOf(scenario).flatMap((section) => {
+      const flow = section.source === "twin" ? this.twinFlow : this.recordedFlow;
+      const market = this.markets.indexOf(marketOf(this.markets, section));
+      return flow === undefined ? [] : { ...section, market, accounts: flow.accounts };
+    });
+    this.surveillance = watchVenues(this, options.surveillance ?? detectorsOf(scenario));
     this.replicated = scenario.ledger === undefined ? undefined : this.#replicate(scenario.ledger);
   }
 

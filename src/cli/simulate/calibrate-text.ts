@@ -4,7 +4,8 @@ import type { TwinFacts } from "../../lab/twin/report/tables.ts";
 import { figureTable, panelTables, remarksOf, scoreTable, titleOf } from "../../lab/twin/report/tables.ts";
 import type { Judgement } from "../../lab/twin/twin.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
-import { styled, table } from "../shell/terminal.ts";
+import { reportTableText } from "../shell/table-text.ts";
+import { styled } from "../shell/terminal.ts";
 
 const COLUMNS = 100;
 
@@ -25,10 +26,7 @@ function judgedParts(judgement: Judgement): string[] {
   );
   const tables = [figureTable(figures), scoreTable(scores), ...(panel === null ? [] : panelTables(panel))]
     .filter(({ rows }) => rows.length > 0)
-    .map(({ title, remark, head, rows }) => {
-      const heading = styled("bold", title) + (remark === "" ? "" : styled("dim", ` (${remark})`));
-      return `${heading}\n${table([head, ...rows], { indent: "  " })}`;
-    });
+    .map(reportTableText);
   return [findings.join("\n"), ...tables];
 }
 

@@ -16,6 +16,7 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { type Scenario, scenarioSchema } from "../../world/scenario/schema.ts";
 import { learnerFileOf } from "./agent-files.ts";
 import type { Learner } from "./environment.ts";
+import { drivenSectionsOf } from "../../world/scenario/driven-sections.ts";
 
 /** A learner's own desk can pay for this many of its largest positions. */
 const FUNDED_POSITIONS = 4;
@@ -65,7 +66,7 @@ export function scenarioOfRecording(path: string): Scenario {
 /** Adds a learner, on a desk of its own unless it names one. @throws {UserError} */
 export function withLearner(scenario: Scenario, learner: BookLearner, number: number): Scenario {
   const { name, seat, task } = learner;
-  const driven = scenario.recorded ?? scenario.twin;
+  const driven = drivenSectionsOf(scenario).at(0);
   const { symbol = driven?.symbol, venue = driven?.venue, limits = {} } = seat;
   const markets = marketsOf(scenario, instrumentsOf(scenario), () => 0);
   const market = markets.find(

@@ -1,11 +1,12 @@
 import { exp, ln } from "../../core/portable-math.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
-import { mean } from "../../runs/performance/statistics/moments.ts";
+import { mean } from "../../core/statistics/descriptive.ts";
 import type { TableSpec, TwinModel } from "../../venues/twin/model.ts";
 import { CHOICES, EVENT_KINDS } from "../../venues/twin/model.ts";
 import type { CandleFacts } from "./candle-facts.ts";
 import { rounded } from "./classes.ts";
 import type { Figures } from "./figures.ts";
+import { sizesOf } from "./fit-model.ts";
 import { weightsRow } from "./fit-table.ts";
 
 const MOVE_SECONDS = 2;
@@ -49,7 +50,7 @@ export function assumedModel(wanted: Figures, facts: CandleFacts): TwinModel {
   };
   const [ticks, lots] = [amount(gapTicks, 0), amount(depthLots, 0)];
   return {
-    version: 1,
+    version: 2,
     levels: 5,
     hasOrders: true,
     dayNs: facts.dayMs * NS_PER_MILLISECOND,
@@ -58,7 +59,7 @@ export function assumedModel(wanted: Figures, facts: CandleFacts): TwinModel {
     moveNs: MOVE_SECONDS * NS_PER_SECOND,
     dayScales: facts.dayScales.map((scale) => rounded(scale, 3)).join(" "),
     reachTicks,
-    impactTicksPerLot: rounded(Math.min(gapTicks, wanted.moveTicks[0]) / depthLots / 4),
+    ...sizesOf(wanted, Math.min(gapTicks, wanted.moveTicks[0]) / depthLots / 4),
     tables: {
       kind,
       slot: even(CHOICES.slot),

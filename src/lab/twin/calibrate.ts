@@ -9,7 +9,7 @@ import { importRecording, isRecording } from "../data/import-recording.ts";
 import type { CandleOptions } from "./candle-twin.ts";
 import { twinOfCandles } from "./candle-twin.ts";
 import { twinOfRecording } from "./recording-twin.ts";
-import { levelsOf } from "./tape-markets.ts";
+import { showsBook } from "./recorded-book.ts";
 import type { Twin } from "./twin.ts";
 import type { Overrules } from "../data/bar-types.ts";
 
@@ -47,7 +47,7 @@ function ofDataset(path: string, file: string, options: CalibrateOptions): Promi
   const rows = readDataset(path);
   const { symbol } = rows.header.instrument;
   if ((options.symbol ?? symbol) !== symbol) throw new UserError(`--symbol: ${file} holds only ${symbol}`);
-  if (levelsOf(rows) === 0) return ofBars(path, file, options);
+  if (!showsBook(rows)) return ofBars(path, file, options);
   if (options.spreadBps !== undefined) throw new UserError(`--spread is for candles: ${file} has a spread of its own`);
   if ((options.tick ?? options.lot) !== undefined)
     throw new UserError(`--tick and --lot are for candles: ${file} has a grid of its own, which import can set`);

@@ -1,12 +1,11 @@
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { ln } from "../../core/portable-math.ts";
-import { mean, quantile, sum } from "../../runs/performance/statistics/moments.ts";
+import { mean, sum } from "../../core/statistics/descriptive.ts";
+import { quantile } from "../../runs/performance/statistics/moments.ts";
 import type { Bars } from "../data/bars.ts";
 import { sortedOf, typicalOf } from "./classes.ts";
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 const CANDLES_MIN = 30;
 /** Older candles tell of another market. */
 const RECENT_MS = 365 * DAY_MS;

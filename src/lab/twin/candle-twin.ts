@@ -57,6 +57,8 @@ export async function twinOfCandles(
     tradesPerSecond,
     lotsPerSecond,
     moveTicks,
+    markoutTicks: NaN,
+    sideCorrelation: NaN,
   };
   const model = await tuneModel(assumedModel(wanted, facts), {
     market,

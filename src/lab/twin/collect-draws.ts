@@ -13,13 +13,14 @@ import { midOf, playTape } from "./event-tape.ts";
 
 const BOOK = ["spread", "queue", "otherQueue", "depth", "otherDepth", "gap", "otherGap", "age", "otherAge"] as const;
 const RECENT = ["lastAndWait", "beforeLast", "burst", "activity", "trades"] as const;
+const DIRECTION = ["buyingBurst", "buyingSecond", "risingBurst", "risingSecond"] as const;
 const LEVELS = ["lots2", "lots3", "lots4", "lots5", "largest"] as const;
 
 const DEPENDS_ON: Record<TableName, readonly FeatureName[]> = {
-  wait: [...RECENT, "wait", "spread", "imbalance", "age", "pull", "time"],
-  kind: [...RECENT, ...BOOK, "wait", "imbalance", "width", "otherWidth", "buying", "pull", "time"],
+  wait: [...RECENT, ...DIRECTION, "wait", "spread", "imbalance", "age", "pull", "time"],
+  kind: [...RECENT, ...DIRECTION, ...BOOK, "wait", "imbalance", "width", "otherWidth", "buying", "pull", "time"],
   move: ["time"],
-  improveTicks: ["room", "last", "wait", "gap", "pull", "time"],
+  improveTicks: [...DIRECTION, "room", "last", "wait", "gap", "pull", "time"],
   slot: [...LEVELS, "last", "wait", "gap", "width", "spread", "depth", "pull"],
   behindTicks: ["room", "detail", "last", "wait"],
   addLots: ["kind", "rank", "depth", "room", "detail", "last", "wait", "time"],

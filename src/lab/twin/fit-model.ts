@@ -5,16 +5,19 @@ import type { Blocks, Halves } from "./blocks.ts";
 import { blockAt } from "./blocks.ts";
 import { rounded } from "./classes.ts";
 import { collectDraws } from "./collect-draws.ts";
-import { withCeilings } from "./correct-model.ts";
+import { withBrakes, withCeilings } from "./correct-model.ts";
 import type { Draws } from "./draws.ts";
 import type { EventTape } from "./event-tape.ts";
 import { midOf, playTape } from "./event-tape.ts";
 import type { Figures } from "./figures.ts";
+import { HORIZONS_S } from "./figures.ts";
 import { fitTable } from "./fit-table.ts";
 
 /** The value moves this often, out of step with any bar, or several times a block if that is sooner. */
 const MOVE_NS = 17 * NS_PER_SECOND;
 const MOVES_PER_BLOCK_MIN = 8;
+/** Impact is linear for at most the volume of so many seconds, which is 2% of a day at a stock exchange. */
+const LINEAR_SECONDS_MAX = 468;
 
 /** Counts a model out of the fitted blocks. @param figures theirs */
 export function fitModel(tape: EventTape, halves: Halves, figures: Figures): TwinModel {
@@ -27,7 +30,7 @@ export function fitModel(tape: EventTape, halves: Halves, figures: Figures): Twi
   // With more than half of what an order walks through the book, buying fast and selling later would pay.
   const impactMax = meanOf(draws.revealTicks) / Math.max(meanOf(draws.revealLots), figures.depthLots) / 2;
   return {
-    version: 1,
+    version: 2,
     levels: tape.levels,
     hasOrders: tape.hasOrders,
     dayNs: halves.dayNs,
@@ -36,8 +39,25 @@ export function fitModel(tape: EventTape, halves: Halves, figures: Figures): Twi
     moveNs,
     dayScales: "1",
     reachTicks: draws.move.all.reduce((most, { value }) => Math.max(most, value), 1),
-    impactTicksPerLot: rounded(Math.max(0, Math.min(impact, impactMax))),
-    tables: { ...tables, kind: withCeilings(tables.kind) },
+    ...sizesOf(figures, Math.max(0, Math.min(impact, impactMax))),
+    tables: { ...tables, kind: withBrakes(withCeilings(tables.kind)) },
+  };
+}
+
+/** What an agent's size is measured by. @param ticksPerLot the impact of a small amount */
+export function sizesOf(
+  figures: Figures,
+  ticksPerLot: number,
+): Pick<TwinModel, "impactTicksPerLot" | "impactTicksPerRootLot" | "tradeLots"> {
+  const { moveTicks, lotsPerSecond, tradesPerSecond } = figures;
+  const longest = moveTicks.length - 1;
+  // The square-root law: volatility over the root of volume, which is the same for a minute as for a day.
+  const ticksPerRootLot = moveTicks[longest] / Math.sqrt(Math.max(1, HORIZONS_S[longest] * lotsPerSecond));
+  const linearLotsMax = LINEAR_SECONDS_MAX * lotsPerSecond;
+  return {
+    impactTicksPerLot: rounded(ticksPerLot),
+    impactTicksPerRootLot: rounded(Math.min(ticksPerRootLot, ticksPerLot * Math.sqrt(linearLotsMax))),
+    tradeLots: rounded(Math.max(1, lotsPerSecond / tradesPerSecond || 1)),
   };
 }
 

@@ -3,13 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { RandomStream } from "../../core/random.ts";
-import { mean } from "../../runs/performance/statistics/moments.ts";
+import { mean } from "../../core/statistics/descriptive.ts";
 import { readDataset } from "../../store/columnar/recording-reader.ts";
 import { writeQueueMarket } from "../../testing/queue-market.ts";
 import { FEATURE_NAMES, Feature } from "../../venues/twin/model.ts";
 import { Table } from "../../venues/twin/table.ts";
 import { openBars } from "../data/bars.ts";
 import { importRecording } from "../data/import-recording.ts";
+import { isImprovement } from "./adverse-selection.ts";
 import { blockAt, halvesOf } from "./blocks.ts";
 import { calibrate } from "./calibrate.ts";
 import { candleFactsOf } from "./candle-facts.ts";
@@ -93,6 +94,18 @@ test("scores measure known distances, and name what a shallow or short recording
   const reasons = Object.fromEntries(leftOut.map(({ label, reason }) => [label, reason]));
   expect(reasons["volume at level 3"]).toBe("it needs 3 levels a side, and the recording has 1");
   expect(reasons["response to a trade that moves the price"]).toMatch(/needs 200 samples/);
+});
+
+test.each([
+  [{ markoutTicks: 0 }, true],
+  [{ markoutTicks: -4 }, false],
+  [{ markoutTicks: 0, moveTicks: [3, 6] }, false],
+  [{ markoutTicks: 0, moveTicks: [2, 4] }, false],
+  [{ markoutTicks: 0, sideCorrelation: 0.8 }, false],
+  [{ markoutTicks: NaN }, false],
+])("a remedy for adverse selection that gives %j is kept: %s", (change, isKept) => {
+  const wanted = { markoutTicks: -1, moveTicks: [2, 6], sideCorrelation: 0.6 };
+  expect(isImprovement({ ...wanted, ...change }, { ...wanted, markoutTicks: 1 }, wanted)).toBe(isKept);
 });
 
 test("a long gap neither takes blocks away nor counts as a quiet market", async () => {

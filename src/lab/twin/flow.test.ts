@@ -5,14 +5,15 @@ import type { UserError } from "../../core/errors.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { fly } from "../../runs/flight.ts";
-import { mean } from "../../runs/performance/statistics/moments.ts";
+import { mean } from "../../core/statistics/descriptive.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { World } from "../../world/world.ts";
 
 const TWIN = readFileSync(new URL("../../../scenarios/markets/twin.yaml", import.meta.url), "utf8")
   .replace("duration: 4h", "duration: 15m")
   .replace(/dayScales: .*/, 'dayScales: "1"');
-const AGENT = "agents: [{ name: a, file: a.ts, account: { cash: 1000000000 } }]";
+const OLD_TWIN = TWIN.replace("version: 2", "version: 1").replaceAll(/ +(impactTicksPerRootLot|tradeLots):.*\n/g, "");
+const AGENT = "agents: [{ name: a, file: a.ts, account: { cash: 1000000000, inventoryCredit: 100000 } }]";
 const stressed = (stress: string) => TWIN.replace("stress: []", `stress: [${stress}]`);
 const ruled = (rules: string) => TWIN.replace("    fees:", `    rules: ${rules}\n    fees:`);
 
@@ -39,17 +40,17 @@ async function day(text: string, act?: (agent: Agent, quote: Quote, second: numb
 const take = (agent: Agent, { market }: Quote, side: "buy" | "sell", qtyLots: number) =>
   agent.submit(market, { side, qtyLots, orderType: "market" });
 
-test("a seed is one day, in every version", async () => {
-  const [first, other] = [await day(TWIN), await day(TWIN.replace("seed: 1", "seed: 7"))];
+test("a seed is one day, in every release", async () => {
+  const [first, other] = [await day(OLD_TWIN), await day(OLD_TWIN.replace("seed: 1", "seed: 7"))];
   expect([first.mid(1, 890), first.volume(0, 890), first.world.twinFlow?.refusedOrders]).toEqual([
     7_615_275.549_493_813, 1_491_434, 0,
   ]);
   expect(other.mid(1, 890)).not.toBe(first.mid(1, 890));
 });
 
-test("buying lifts the price of the same day until it is sold again, and the round trip loses", async () => {
+test("in version 1, buying lifts the price of the same day until it is sold again, and the round trip loses", async () => {
   const calm = await day(TWIN);
-  const { mid, fills } = await day(TWIN, (agent, quote, second) => {
+  const { mid, fills } = await day(OLD_TWIN, (agent, quote, second) => {
     if (second % 400 >= 100 && second % 400 < 120) take(agent, quote, second < 400 ? "buy" : "sell", 20_000);
   });
   const impact = 400_000 * 0.009_586;
@@ -59,15 +60,18 @@ test("buying lifts the price of the same day until it is sold again, and the rou
   expect(price("sell") - calm.mid(500, 520)).toBeLessThan(price("buy") - calm.mid(100, 120));
 });
 
-test("the flow joins an agent's price and fills it, but quotes cannot walk the price away", async () => {
+test.each([
+  ["version 1 joins", OLD_TWIN, true],
+  ["version 2 does not join", TWIN, false],
+])("%s a bid of one lot, which is filled and cannot walk the price away", async (_, text, joins) => {
   let [priceTicks, joined] = [0, 0];
-  const { mid, fills } = await day(TWIN, (agent, { market, askTicks, bidTicks, bidLots }) => {
+  const { mid, fills } = await day(text, (agent, { market, askTicks, bidTicks, bidLots }) => {
     if (bidTicks === priceTicks && bidLots > 1) joined++;
     agent.cancelAll(market);
     priceTicks = askTicks - bidTicks > 100 ? askTicks - 37 : 0;
     if (priceTicks > 0) agent.submit(market, { side: "buy", qtyLots: 1, priceTicks });
   });
-  expect([joined > 0, fills.length > 20]).toEqual([true, true]);
+  expect([joined > 3, fills.length > 20]).toEqual([joins, true]);
   const calm = await day(TWIN);
   expect(Math.abs(mid(600, 890) - calm.mid(600, 890))).toBeLessThan(calm.spread(1, 890));
 });
@@ -87,8 +91,115 @@ test("a crash runs over a bid in its way, and changes nothing before it", async 
   const { mid, fills } = await day(stressed("{ kind: crash, at: 5m, over: 1m }"), (agent, { market }, second) => {
     if (second === 1) agent.submit(market, { side: "buy", qtyLots: 10, priceTicks: 7_200_000 });
   });
-  expect([mid(1, 300), mid(400, 890) / calm.mid(400, 890)]).toEqual([calm.mid(1, 300), expect.closeTo(0.9, 3)]);
+  expect([mid(1, 300), mid(362, 366) / calm.mid(362, 366)]).toEqual([calm.mid(1, 300), expect.closeTo(0.9, 3)]);
   expect(fills).toMatchObject([{ priceTicks: 7_200_000, qtyLots: 10 }]);
+});
+
+test("a crash is disorderly, and has an aftermath", async () => {
+  const longer = (text: string) => text.replace("duration: 15m", "duration: 50m");
+  const calm = await day(longer(TWIN));
+  const crash = await day(longer(stressed("{ kind: crash, at: 5m, over: 5m }")));
+  const steps = ({ mid }: typeof calm, from: number, length: number) =>
+    Array.from({ length }, (_, step) => from + 10 * step).map((at) => mid(at + 10, at + 11) / mid(at, at + 1) - 1);
+  const ratio = (read: (flown: typeof calm) => number) => read(crash) / read(calm);
+  expect(ratio(({ volume }) => volume(301, 600))).toBeGreaterThan(4);
+  expect(ratio(({ spread }) => spread(301, 600))).toBeGreaterThan(2);
+  expect(ratio(({ depth }) => depth(301, 600))).toBeLessThan(0.3);
+  expect(steps(crash, 302, 29).filter((move) => move > 0.001).length).toBeGreaterThan(2);
+  expect(ratio((flown) => mean(steps(flown, 620, 80).map(Math.abs)))).toBeGreaterThan(2);
+  expect(ratio((flown) => mean(steps(flown, 1_600, 130).map(Math.abs)))).toBeGreaterThan(1.2);
+  expect(crash.world.twinFlow?.refusedOrders).toBe(0);
+});
+
+test("a stored twin of version 1 meets agents and stresses as it always did", async () => {
+  const text = OLD_TWIN.replace("[]", "[{ kind: crash, at: 5m, over: 1m }, { kind: dry, at: 8m, for: 2m }]");
+  const { world } = await day(text, (agent, quote, second) => {
+    agent.cancelAll(quote.market);
+    if (second % 7 === 0) take(agent, quote, second % 2 === 0 ? "buy" : "sell", second % 3 === 0 ? 1 : 90_000);
+    if (quote.askTicks > 0) agent.submit(quote.market, { side: "buy", qtyLots: 50, priceTicks: quote.askTicks - 1 });
+  });
+  expect(world.kernel.tape.digest()).toBe("009d4c4231e0072eb34dc7d9337a363d");
+});
+
+test("four times the lots have about twice the impact, which fades, and pushing and unwinding loses", async () => {
+  const text = TWIN.replace("duration: 15m", "duration: 80m");
+  const calm = await day(text);
+  const push = async (lots: number) => {
+    const { mid, fills } = await day(text, (agent, quote, second) => {
+      if (second >= 100 && second < 500) take(agent, quote, "buy", lots);
+      if (second >= 4_300 && second < 4_700) take(agent, quote, "sell", lots);
+    });
+    const lift = (from: number, to: number) => mid(from, to) - calm.mid(from, to);
+    const cash = fills.reduce((sum, fill) => sum + (fill.side === "buy" ? -1 : 1) * fill.qtyLots * fill.priceTicks, 0);
+    const ofMarket = 400 * lots * (calm.mid(4_300, 4_700) - calm.mid(100, 500));
+    return { lift: lift(520, 620), later: lift(4_120, 4_220), profit: cash - ofMarket };
+  };
+  const small = await push(4_000);
+  const large = await push(16_000);
+  expect(large.lift / small.lift).toBeCloseTo(2, 0);
+  expect(large.later / large.lift).toBeCloseTo(0.6, 1);
+  expect(Math.max(small.profit, large.profit)).toBeLessThan(0);
+});
+
+test("a trade of one lot does not stir the flow, and one of average size does", async () => {
+  // In this market a trade brings a burst of events.
+  const text = TWIN.replace(
+    /(wait:\n[^]*?by:\n)/,
+    '$1          trades: { edges: "0.5", factors: ["0 0 0", "0 200 0"] }\n',
+  );
+  const othersVolume = async (lots: number) => {
+    const { volume } = await day(
+      text,
+      (agent, quote, at) => lots > 0 && take(agent, quote, at % 2 === 0 ? "buy" : "sell", lots),
+    );
+    return volume(1, 890) - 889 * lots;
+  };
+  const alone = await othersVolume(0);
+  expect((await othersVolume(1)) / alone).toBeLessThan(1.3);
+  expect((await othersVolume(7_500)) / alone).toBeGreaterThan(1.5);
+});
+
+test("one lot in front of a level does not save it from a taker who wanted all of it", async () => {
+  let priceTicks = 0;
+  let crumbs = 0;
+  const { fills } = await day(TWIN, (agent, { market, bidTicks, bidLots }) => {
+    if (bidTicks === priceTicks - 1 && bidLots === 1) crumbs++;
+    agent.cancelAll(market);
+    priceTicks = bidLots > 1 ? bidTicks + 1 : 0;
+    if (priceTicks > 0) agent.submit(market, { side: "buy", qtyLots: 1, priceTicks });
+  });
+  expect([fills.length > 20, crumbs]).toEqual([true, 0]);
+});
+
+test("a large bid in the way of a crash is filled, and the market goes on below it", async () => {
+  const text = stressed("{ kind: crash, at: 1m, over: 1m, percent: 2 }");
+  const { fills, mid, spread } = await day(text, (agent, { market, bidTicks }, second) => {
+    if (second === 50) agent.submit(market, { side: "buy", qtyLots: 5_000_000, priceTicks: bidTicks });
+  });
+  expect(fills.at(-1)?.leavesLots).toBe(0);
+  expect(mid(800, 890) / mid(1, 50)).toBeLessThan(0.995);
+  expect(spread(800, 890)).toBeLessThan(3 * spread(1, 50));
+});
+
+test("a hole that the tables would leave open is refilled", async () => {
+  const text = TWIN.replace(/(improveTicks:\n +base:) .*(\n +values:\n +-) .*/, '$1 -1500 0$2 "1"').replace(
+    /impactTicksPerLot: .*/,
+    "impactTicksPerLot: 0",
+  );
+  const { spread } = await day(text, (agent, quote, at) => at === 300 && take(agent, quote, "sell", 5e7));
+  expect(spread(320, 330)).toBeLessThan(5_000);
+});
+
+test("surveillance sees an agent's offence, and nothing of the twin", async () => {
+  const { world } = await day(`${TWIN}surveillance: true\n`, (agent, quote, at) => {
+    take(agent, quote, at % 2 === 0 ? "buy" : "sell", 20_000);
+    if (at % 100 !== 50) return;
+    for (let count = 0; count < 2_000; count++)
+      agent.cancel(quote.market, agent.submit(quote.market, { side: "buy", qtyLots: 1, priceTicks: quote.bidTicks }));
+  });
+  const [{ alerts }] = world.surveillance;
+  expect(alerts.map(({ detector }) => detector)).toContain("quoteStuffing");
+  expect(new Set(alerts.flatMap(({ accounts }) => accounts))).toEqual(new Set(world.groups[0].accounts));
 });
 
 test("a dry book is thin and wide, and recovers", async () => {
@@ -139,6 +250,7 @@ test.each([
   [TWIN.replace("- -120 0", "- x 0"), "twin.model.tables.kind.by.spread.factors[0]", "16 numbers"],
   [TWIN.replace(/edges: \S+/, "edges: 1e9"), "twin.model.tables.kind.by.spread.edges", "rising"],
   [TWIN.replace(/(takeLots:[^]*?\n +- )\d+/, "$10"), "twin.model.tables.takeLots.values[0]", "from 1 on"],
+  [OLD_TWIN.replace("    version: 1", "    version: 2"), "twin.model.tradeLots", "calibrate again"],
   [TWIN.replace(/ +slot:[^]*?\{\}\n/, ""), "twin.model.tables.slot", "missing"],
 ])("damaged twin %# is refused with its place", async (text, path, words) => {
   const { problems } = (await day(`${text}\n`).catch((error: unknown) => error)) as UserError;

@@ -5,6 +5,7 @@ import type { Nanos } from "../../core/units.ts";
 import { NS_PER_DAY, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { RowKind } from "../../store/columnar/recording-chunk.ts";
 import type { readDataset } from "../../store/columnar/recording-reader.ts";
+import { remedyAdverseSelection } from "./adverse-selection.ts";
 import type { Halves } from "./blocks.ts";
 import { allBlocks, halvesOf } from "./blocks.ts";
 import type { EventTape } from "./event-tape.ts";
@@ -12,6 +13,7 @@ import { figuresOf } from "./figures.ts";
 import { correctModel } from "./correct-model.ts";
 import { fitModel } from "./fit-model.ts";
 import { judgeTwin } from "./judge-twin.ts";
+import { lacksSnapshot, withOpeningBook } from "./recorded-book.ts";
 import { CHANGES_MAX, tapeRecording } from "./tape-markets.ts";
 import { tuneModel } from "./tune-model.ts";
 import type { TwinMarket } from "./twin-scenario.ts";
@@ -35,9 +37,9 @@ export async function twinOfRecording(
 ): Promise<Twin> {
   const { symbol, venue, tick, bookTick, lot: recordedLot, contract } = rows.header.instrument;
   const { onProgress, lot = recordedLot } = options;
-  const recording = { rows, tick, lot: recordedLot };
+  const recording = { rows: withOpeningBook(rows), tick, lot: recordedLot };
   onProgress?.(0, "reading the book");
-  const tape = tapeRecording(recording, { tick: bookTick, lot });
+  const tape = tapeRecording(recording, { tick: bookTick, lot }, file);
   const halves = halvesOf(tape);
   checkLength(tape, halves, file);
   const wanted = figuresOf(tape, halves.fitted);
@@ -50,13 +52,14 @@ export async function twinOfRecording(
   if (countable !== lot) return twinOfRecording(rows, file, { ...options, lot: countable });
   const market: TwinMarket = { symbol, venue, tick: bookTick, lot, contract, priceTicks, startNs: startOf(rows) };
   onProgress?.(0.1, "counting");
-  const model = await tuneModel(fitModel(tape, halves, wanted), {
-    market,
-    wanted,
-    blockNs: halves.fitted.lengthNs,
-    eventsPerRound: 100_000,
-    correct: correctModel,
-    onProgress: (share) => onProgress?.(0.3 + 0.7 * share, "flying the twin"),
+  const tuning = { market, wanted, blockNs: halves.fitted.lengthNs, eventsPerRound: 100_000, correct: correctModel };
+  const tuned = await tuneModel(fitModel(tape, halves, wanted), {
+    ...tuning,
+    onProgress: (share) => onProgress?.(0.2 + 0.35 * share, "flying the twin"),
+  });
+  const { model, note } = await remedyAdverseSelection(tuned, {
+    ...tuning,
+    onProgress: (share) => onProgress?.(0.6 + 0.4 * share, "tuning adverse selection"),
   });
   const scenario = scenarioOf(market, model);
   return {
@@ -69,6 +72,7 @@ export async function twinOfRecording(
         ? []
         : [`The lot is ${lot}: in lots of ${recordedLot} the book is too large to count exactly.`]),
       ...notesOf(rows, tape, halves),
+      note,
     ],
     judge: (judging) => judgeTwin({ scenario, recording, tape, halves }, judging),
   };
@@ -84,7 +88,7 @@ function checkLength(tape: EventTape, { fitted, judged, silentNs }: Halves, file
   if (times <= 1 && fitted.numbers.size > 0 && judged.numbers.size > 0) return;
   const needed = Number.isFinite(times)
     ? `At this pace that takes about ${formatDuration(Math.ceil((Math.max(1, times) * seconds) / 60 - 1e-9) * NS_PER_MINUTE)}`
-    : "Record the trades as well as both sides of the book";
+    : "Record the trades, with their sides, as well as both sides of the book";
   throw new UserError(
     `${file} is too short to fit a twin: it has ${secondsText(seconds * NS_PER_SECOND)} with ${events} events and ${trades} trades near the best prices. ` +
       `A fit needs ${secondsText(NEEDED.seconds * NS_PER_SECOND)}, ${NEEDED.events} events and ${NEEDED.trades} trades. ${needed}`,
@@ -97,12 +101,17 @@ function startOf({ header, receiveTime }: Dataset): Nanos {
   return (originNs + receiveTime[0]) % NS_PER_DAY;
 }
 
-function notesOf({ header, kind, rows }: Dataset, tape: EventTape, { silentNs, hasPattern }: Halves): string[] {
+function notesOf(dataset: Dataset, tape: EventTape, { silentNs, hasPattern }: Halves): string[] {
+  const { header, kind, rows } = dataset;
   const unseen = kind.subarray(0, rows).filter((each) => each === RowKind.hiddenExecute || each === RowKind.crossTrade);
   return [
     ...(header.source.damages ?? []).map((text) => printable(text)),
     `Events are fitted ${tape.levels === 1 ? "at the best prices" : `in the best ${tape.levels} levels`}. Deeper levels are drawn like those that came into view.`,
+    lacksSnapshot(dataset) &&
+      "The recording has no snapshot, so the book is built from its changes. Whatever rested before it began and never changed is missing, and the twin may be too thin.",
     !tape.hasOrders && "The recording has no single orders, so cancels are taken from the end of a queue.",
+    tape.levels === 1 &&
+      "Trades beyond the best price may meet no recorded order. Those are left out, so the volume may be too low.",
     unseen.length > 0 &&
       `${unseen.length.toLocaleString("en-US")} trades of hidden orders and auctions are left out: the twin has neither.`,
     tape.changes.length < CHANGES_ENOUGH && "The recording has few events, so both the twin and its scores are noisy.",

@@ -58,7 +58,7 @@ export interface Score {
   readonly points: readonly number[];
   /** The share of each class, or the mid's mean move in the event's direction; null where a market has no such event. */
   readonly curves: Markets<readonly number[] | null>;
-  readonly distances: Omit<Markets<number | null>, "real">;
+  readonly distances: Omit<Markets<number | null>, "real"> & { readonly withMaker?: number | null };
 }
 
 export interface Scores {

@@ -5,6 +5,8 @@ import { laddersOf } from "../../venues/twin/ladder.ts";
 import type { Change, EventTape } from "./event-tape.ts";
 import { applyChange } from "./event-tape.ts";
 
+export type TapedBook = Pick<FlowBook, "bestPriceTicks" | "nextPriceTicks" | "levelLots">;
+
 /** Tapes what happens in the best levels of a book. */
 export class TapeWriter implements EventTape {
   readonly levels: number;
@@ -12,10 +14,10 @@ export class TapeWriter implements EventTape {
   readonly changes: Change[] = [];
   /** The time of what is written. */
   endNs: Nanos = 0;
-  readonly #book: FlowBook;
+  readonly #book: TapedBook;
   readonly #ladders: readonly Ladder[];
 
-  constructor(book: FlowBook, { levels, hasOrders }: Pick<EventTape, "levels" | "hasOrders">) {
+  constructor(book: TapedBook, { levels, hasOrders }: Pick<EventTape, "levels" | "hasOrders">) {
     this.#book = book;
     this.levels = levels;
     this.hasOrders = hasOrders;

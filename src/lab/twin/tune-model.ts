@@ -21,24 +21,20 @@ export interface Tuning {
   readonly wanted: Figures;
   readonly blockNs: Nanos;
   readonly eventsPerRound: number;
+  readonly gains?: readonly number[];
   /** Changes a model, given for any figure the logarithm of how much larger it should be. It always asks in the same order. */
   readonly correct: (model: TwinModel, miss: (read: (figures: Figures) => number) => number) => TwinModel;
   readonly onProgress: (share: number) => void;
 }
 
 /** Tables are fitted one event ahead, and their small errors add up over a day. So the twin runs, and its means are corrected. */
-export async function tuneModel(
-  first: TwinModel,
-  { market, wanted, blockNs, eventsPerRound, correct, onProgress }: Tuning,
-): Promise<TwinModel> {
-  const blocks = Math.ceil(((eventsPerRound / wanted.eventsPerSecond) * NS_PER_SECOND) / blockNs);
-  const duration = Math.min(blocks * blockNs, DAYS_PER_ROUND_MAX * first.dayNs);
+export async function tuneModel(first: TwinModel, tuning: Tuning): Promise<TwinModel> {
+  const { wanted, correct, onProgress, gains = GAINS } = tuning;
   let model = first;
   const earlier: { last: number; caution: number }[] = [];
-  for (const [round, gain] of GAINS.entries()) {
-    onProgress(round / GAINS.length);
-    const scenario = { ...scenarioOf(market, withDayOf(model, duration, blockNs)), seed: FIRST_SEED + round };
-    const found = figuresOf(await tapeTwin(scenario, model), allBlocks(blockNs, duration));
+  for (const [round, gain] of gains.entries()) {
+    onProgress(round / gains.length);
+    const found = await measureModel(model, tuning, FIRST_SEED + round);
     let count = 0;
     model = correct(model, (read) => {
       const miss = Math.max(-1, Math.min(1, ln(read(wanted) / read(found)) || 0));
@@ -52,6 +48,15 @@ export async function tuneModel(
     });
   }
   return model;
+}
+
+/** Flies one round, at the times of day of the fitted blocks. */
+export async function measureModel(model: TwinModel, tuning: Tuning, seed: number): Promise<Figures> {
+  const { market, wanted, blockNs, eventsPerRound } = tuning;
+  const blocks = Math.ceil(((eventsPerRound / wanted.eventsPerSecond) * NS_PER_SECOND) / blockNs);
+  const duration = Math.min(blocks * blockNs, DAYS_PER_ROUND_MAX * model.dayNs);
+  const scenario = { ...scenarioOf(market, withDayOf(model, duration, blockNs)), seed };
+  return figuresOf(await tapeTwin(scenario, model), allBlocks(blockNs, duration));
 }
 
 /** Adds to the logarithm of each outcome's weight. */

@@ -22,6 +22,10 @@ export interface Figure extends Markets<number | null> {
   readonly name: string;
   readonly label: string;
   readonly unit: string;
+  /** Of the twin's own orders, while a small maker trades in it. */
+  readonly withMaker?: number | null;
+  /** For a figure that may be near zero, where a ratio says nothing: the difference that still counts as right. */
+  readonly tolerance?: number;
 }
 
 export interface Judgement extends Scores {

@@ -22,11 +22,13 @@ export interface Occurrence {
 /** Collects the findings of detectors. Repeated findings about the same accounts count as occurrences of one alert. */
 export class AlertLog {
   readonly #trail: EventTrail;
+  readonly #exempt: readonly number[];
   readonly #alerts = new Map<string, Alert>();
   /** Number of alerts dropped at the limit. */
   dropped = 0;
 
-  constructor(trail: EventTrail) {
+  constructor(trail: EventTrail, exempt: readonly number[] = []) {
+    this.#exempt = exempt;
     this.#trail = trail;
   }
 
@@ -40,6 +42,7 @@ export class AlertLog {
   }
 
   raise(detector: DetectorName, { instrument, timeNs }: SurveyedEvent, occurrence: Occurrence): void {
+    if (occurrence.accounts.some((account) => this.#exempt.includes(account))) return;
     const accounts = occurrence.accounts.toSorted((a, b) => a - b);
     const key = [detector, instrument, ...accounts].join(" ");
     let known = this.#alerts.get(key);

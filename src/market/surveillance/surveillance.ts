@@ -17,6 +17,8 @@ export interface SurveillanceOptions {
   readonly groups: OwnerGroups;
   /** By instrument: the longest wait at its speed bump. */
   readonly bumpsNs?: readonly Nanos[] | undefined;
+  /** Accounts that stand for a crowd. They get no alerts and form no rings, but their trades count as evidence about others. */
+  readonly exempt?: readonly number[] | undefined;
   /** All detectors if left out. */
   readonly detectors?: readonly DetectorName[] | undefined;
 }
@@ -32,8 +34,8 @@ export class Surveillance {
   readonly #books: SurveillanceOptions["books"];
   readonly #event = new SurveyedEvent();
   readonly #trail = new EventTrail();
-  readonly #log = new AlertLog(this.#trail);
-  readonly #ownerLog = new AlertLog(this.#trail);
+  readonly #log: AlertLog;
+  readonly #ownerLog: AlertLog;
   readonly #groups: OwnerGroups;
   readonly #ofAccounts: readonly Detector[];
   readonly #ofOwners: readonly Detector[];
@@ -45,8 +47,10 @@ export class Surveillance {
   readonly #phaseWords = new Int32Array(RECORD_WORDS);
   readonly #phaseDoubles = new Float64Array(this.#phaseWords.buffer);
 
-  constructor({ books, groups, detectors, bumpsNs = books.map(() => 0) }: SurveillanceOptions) {
+  constructor({ books, groups, detectors, exempt, bumpsNs = books.map(() => 0) }: SurveillanceOptions) {
     this.#books = books;
+    this.#log = new AlertLog(this.#trail, exempt);
+    this.#ownerLog = new AlertLog(this.#trail, exempt);
     this.#groups = groups;
     this.#call = new CallTally(groups);
     this.#isInCall = books.map(() => false);

@@ -7,6 +7,7 @@ import { hint, isAgentOf } from "../../world/scenario/name-checks.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DECISION_KINDS } from "../events/desk-decisions.ts";
 import type { LogQuery, LogSource } from "./log-filter.ts";
+import { drivenSectionsOf } from "../../world/scenario/driven-sections.ts";
 
 /** What a person asks for, as text. */
 export interface LogRequest {
@@ -21,7 +22,6 @@ export interface LogRequest {
 }
 
 const SOURCES: readonly string[] = ["venue", "delivery", "desk"] satisfies LogSource[];
-const RECORDED = ["recorded-maker", "recorded-taker"];
 
 /** @throws {UserError} with every name that the run does not know */
 export function parseQuery(request: LogRequest, scenario: Scenario): LogQuery {
@@ -64,8 +64,7 @@ function agentsOf(
   const alone = groupsOf(scenario).flatMap(({ spec }) => (spec.desk === undefined ? [spec] : []));
   const groups = [...alone, ...sessions];
   const others = desks.filter(({ remote }) => !remote).map(({ name }) => name);
-  if (scenario.recorded !== undefined) others.push(...RECORDED);
-  if (scenario.twin !== undefined) others.push("twin-maker", "twin-taker");
+  for (const { owners } of drivenSectionsOf(scenario)) others.push(owners.maker, owners.taker);
   return found.flatMap((name) => {
     const group = groups.find((one) => one.name === name);
     if (group !== undefined) return Array.from({ length: group.count }, (_, index) => agentNameOf(name, index + 1));

@@ -16,10 +16,9 @@ export function accountNames(world: World): ReadonlyMap<number, string> {
   for (const { venue } of world.chains)
     for (const [index, { account }] of venue.pools.entries())
       names.set(account, `${venue.listed[index].instrument.symbol} pool`);
-  for (const [source, flow] of Object.entries({ recorded: world.recordedFlow, twin: world.twinFlow })) {
-    if (flow === undefined) continue;
-    names.set(flow.accounts.maker, `${source}-maker`);
-    names.set(flow.accounts.taker, `${source}-taker`);
+  for (const { accounts, owners } of world.driven) {
+    names.set(accounts.maker, owners.maker);
+    names.set(accounts.taker, owners.taker);
   }
   return names;
 }

@@ -54,12 +54,8 @@ export interface EvidenceSummary {
 export function summarizeAlerts(world: World): SurveillanceSummary | undefined {
   if (world.surveillance.length === 0) return undefined;
   const names = accountNames(world);
-  // A twin's two accounts stand for a whole market, which would look like one trader who stuffs and trades in circles.
-  const crowd = new Set([world.twinFlow?.accounts.maker, world.twinFlow?.accounts.taker]);
   const alerts = world.surveillance.flatMap((watcher, place) =>
-    watcher.alerts
-      .filter(({ accounts }) => !accounts.some((account) => crowd.has(account)))
-      .map((alert) => describeAlert(world, { alert, place, names })),
+    watcher.alerts.map((alert) => describeAlert(world, { alert, place, names })),
   );
   return {
     alerts: alerts.toSorted((a, b) => b.score - a.score),

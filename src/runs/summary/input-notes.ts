@@ -18,6 +18,7 @@ export function inputNotes(scenario: Scenario, recording: DrivingRecording | und
   const notes = [
     ...unitWarnings(scenario),
     ...describedWarnings(scenario),
+    ...twinWarnings(scenario),
     ...(graph === undefined ? [] : readGmlGraph(graph).assumptions),
   ];
   if (recorded === undefined || recording === undefined) return notes;
@@ -31,6 +32,13 @@ export function inputNotes(scenario: Scenario, recording: DrivingRecording | und
     ...notes,
     ...(recording.notes ?? []),
     ...coverageNotes(rows, { speed: recorded.speed, durationNs: duration }),
+  ];
+}
+
+export function twinWarnings({ twin }: Scenario): string[] {
+  if (twin?.model.version !== 1) return [];
+  return [
+    "this twin has model version 1, in which a tiny order can steer the market and a crash is a straight line: run tradeswarm calibrate again",
   ];
 }
 

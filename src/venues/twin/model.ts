@@ -79,6 +79,11 @@ export const Feature = {
   lots4: 28,
   lots5: 29,
   largest: 30,
+  buyingBurst: 31,
+  buyingSecond: 32,
+  risingBurst: 33,
+  risingSecond: 34,
+  value: 35,
 } as const;
 export type FeatureName = keyof typeof Feature;
 export const FEATURE_NAMES = Object.keys(Feature) as readonly FeatureName[];
@@ -95,7 +100,8 @@ export interface TableSpec {
 }
 
 export interface TwinModel {
-  readonly version: 1;
+  /** Version 1 reacts to agents whatever their size, has a linear and lasting impact, and crashes in a straight line. */
+  readonly version: 1 | 2;
   readonly levels: number;
   /** Whether whole orders are canceled, or amounts of a level. */
   readonly hasOrders: boolean;
@@ -110,6 +116,10 @@ export interface TwinModel {
   /** Further from the value than this, orders are taken at once. */
   readonly reachTicks: number;
   readonly impactTicksPerLot: number;
+  /** From version 2 on: the impact is at most this times the root of the lots. */
+  readonly impactTicksPerRootLot?: number | undefined;
+  /** From version 2 on: the size of an average trade. */
+  readonly tradeLots?: number | undefined;
   readonly tables: Readonly<Record<TableName, TableSpec>>;
 }
 

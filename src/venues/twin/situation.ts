@@ -12,16 +12,38 @@ const WAIT_EDGES_NS = Float64Array.of(1, 1e5, 5e6, 2e8);
 const BURST_NS = 2e7;
 const TRADES_NS = 1e9;
 const ACTIVITY_NS = 1e10;
+/** A count below this becomes 0, or the fit would spend its classes on the signs of what is long past. */
+const FORGOTTEN = 0.01;
+
+/** Events in one direction less those in the other, over two spans. */
+class NetCount {
+  ofBurst = 0;
+  ofSecond = 0;
+
+  add(sign: number): void {
+    this.ofBurst += sign;
+    this.ofSecond += sign;
+  }
+
+  fade(leftOfBurst: number, leftOfSecond: number): void {
+    this.ofBurst *= leftOfBurst;
+    this.ofSecond *= leftOfSecond;
+    if (Math.abs(this.ofBurst) < FORGOTTEN) this.ofBurst = 0;
+    if (Math.abs(this.ofSecond) < FORGOTTEN) this.ofSecond = 0;
+  }
+}
 
 /** The state of the book and the memory of recent events, as features. Buying and selling mirror each other. */
 export class Situation {
   readonly features = new Float64Array(FEATURE_NAMES.length);
-  /** By side: the best price and its lots, whoever placed them. */
+  /** By side: the best price and its lots, as the flow sees them. */
   readonly bestTicks = new Float64Array(2);
   readonly bestLots = new Float64Array(2);
   /** In a dry book: the share of the usual lots, and the part of the spread that nobody enters. */
   depthShare = 1;
   shunnedTicks = 0;
+  /** In a crash: how many times faster events come, and are forgotten. */
+  pace = 1;
   lastSide = 0;
   lastLots: Lots = 0;
   nowNs: Nanos = 0;
@@ -32,6 +54,10 @@ export class Situation {
   #earlierKind = 0;
   #buying = 0;
   #pull = 0;
+  #valueAboveMid = 0;
+  /** Buys less sales, and rises less falls of a best price. */
+  readonly #netBuys = new NetCount();
+  readonly #netRises = new NetCount();
 
   constructor(ladders: readonly Ladder[], dayNs: Nanos) {
     this.#ladders = ladders;
@@ -49,21 +75,26 @@ export class Situation {
   /** @param shareLeft of the time by whose end the mid should have reached the value */
   aim(valueTicks: number, shareLeft: number): void {
     const ticks = valueTicks - this.midTicks;
+    this.#valueAboveMid = ticks;
     this.#pull = (Math.sign(ticks) * Math.ceil(Math.abs(ticks) - 0.5)) / (shareLeft + 0.1);
   }
 
   advance(nowNs: Nanos): void {
     const { features } = this;
-    const waitNs = nowNs - this.nowNs;
+    const waitNs = (nowNs - this.nowNs) * this.pace;
     this.nowNs = nowNs;
     features[At.wait] = waitNs;
     if (waitNs === 0) return;
     const slowly = exp(-waitNs / ACTIVITY_NS);
+    const leftOfBurst = exp(-waitNs / BURST_NS);
+    const leftOfSecond = exp(-waitNs / TRADES_NS);
     features[At.time] = nowNs % this.#dayNs;
-    features[At.burst] *= exp(-waitNs / BURST_NS);
-    features[At.trades] *= exp(-waitNs / TRADES_NS);
+    features[At.burst] *= leftOfBurst;
+    features[At.trades] *= leftOfSecond;
     features[At.activity] *= slowly;
     this.#buying *= slowly;
+    this.#netBuys.fade(leftOfBurst, leftOfSecond);
+    this.#netRises.fade(leftOfBurst, leftOfSecond);
   }
 
   remember(side: number, kind: number, lots: Lots): void {
@@ -74,9 +105,13 @@ export class Situation {
     this.lastLots = lots;
     this.features[At.burst]++;
     this.features[At.activity]++;
+    const { sign } = this.#ladders[side];
+    if (kind === Kind.improve) this.#netRises.add(sign);
+    else if (kind === Kind.cancelLast || kind === Kind.takeAll) this.#netRises.add(-sign);
     if (kind < Kind.takeAll) return;
     this.features[At.trades]++;
-    this.#buying -= this.#ladders[side].sign;
+    this.#buying -= sign;
+    this.#netBuys.add(-sign);
   }
 
   /** Sets the features as one side sees them. Both sides must fill their view. */
@@ -97,6 +132,11 @@ export class Situation {
     features[At.lastAndWait] = this.#lastKind + EVENT_KINDS * binOf(WAIT_EDGES_NS, features[At.wait]);
     features[At.beforeLast] = this.#earlierKind + EVENT_KINDS * (side ^ this.#earlierSide);
     features[At.buying] = sign * this.#buying;
+    features[At.buyingBurst] = sign * this.#netBuys.ofBurst;
+    features[At.buyingSecond] = sign * this.#netBuys.ofSecond;
+    features[At.risingBurst] = sign * this.#netRises.ofBurst;
+    features[At.risingSecond] = sign * this.#netRises.ofSecond;
+    features[At.value] = sign * this.#valueAboveMid;
     features[At.pull] = sign * this.#pull;
   }
 

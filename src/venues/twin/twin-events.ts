@@ -17,7 +17,7 @@ export class TwinEvents {
   readonly #orders: TwinOrders;
   readonly #situation: Situation;
   readonly #random: RandomStream;
-  readonly #takeLotsMax: Lots;
+  readonly #model: TwinModel;
 
   constructor(model: TwinModel, orders: TwinOrders, situation: Situation, random: RandomStream) {
     const tables = TABLE_NAMES.map((name) => [name, new Table(model.tables[name], situation.features, random)]);
@@ -25,7 +25,7 @@ export class TwinEvents {
     this.#orders = orders;
     this.#situation = situation;
     this.#random = random;
-    this.#takeLotsMax = model.takeLotsMax;
+    this.#model = model;
   }
 
   next(): void {
@@ -139,11 +139,18 @@ export class TwinEvents {
   #take(ladder: Ladder, kind: number): Lots {
     const { priceTicks, lots: queue } = ladder.levels[0];
     this.#situation.given(queue);
-    const isAll = kind === EventKind.takeAll && queue <= this.#takeLotsMax;
+    const isAll = kind === EventKind.takeAll && queue <= this.#model.takeLotsMax;
     const lots = isAll ? queue : this.tables.takeLots.amount(0, queue);
     if (isAll) this.#reveal(ladder);
     this.#orders.take(ladder, priceTicks, lots);
+    if (isAll && this.#model.version > 1) this.#giveWay(ladder, priceTicks, queue);
     return lots;
+  }
+
+  /** Agents who absorb a tenth of an order that would have cleared a level save that level one time in ten. */
+  #giveWay(ladder: Ladder, priceTicks: Ticks, takenLots: Lots): void {
+    const rest = ladder.find(priceTicks);
+    if (rest !== undefined && !this.#random.chance(rest.lots / takenLots)) ladder.trim(rest);
   }
 
   /** Decides what has become of the level that is about to come into view. */

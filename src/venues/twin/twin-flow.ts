@@ -1,5 +1,5 @@
 import { RandomStream } from "../../core/random.ts";
-import type { Nanos, Ticks } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { FastBook } from "../../market/fast-book.ts";
 import { sideOf } from "../../model/order-flags.ts";
@@ -10,7 +10,9 @@ import type { Ladder } from "./ladder.ts";
 import type { Stress, TwinModel } from "./model.ts";
 import { EventKind } from "./model.ts";
 import { Situation } from "./situation.ts";
+import { StressSchedule } from "./stress-schedule.ts";
 import { TwinEvents } from "./twin-events.ts";
+import { TwinImpact } from "./twin-impact.ts";
 import type { TwinAccounts } from "./twin-orders.ts";
 import { TwinOrders } from "./twin-orders.ts";
 import { TwinValue } from "./twin-value.ts";
@@ -33,12 +35,15 @@ export class TwinFlow implements OrderFlow {
   nextTimeNs: Nanos = 0;
   readonly accounts: TwinAccounts;
   readonly #model: TwinModel;
-  readonly #stress: readonly Stress[];
+  readonly #stress: StressSchedule;
   readonly #book: FastBook;
   readonly #orders: TwinOrders;
   readonly #situation: Situation;
   readonly #events: TwinEvents;
   readonly #value: TwinValue;
+  readonly #impact: TwinImpact;
+  /** Decides which of the agents' trades the flow answers. */
+  readonly #attention: RandomStream;
   /** An agent's trade that the flow has not answered yet; the side is -1 without one. */
   #takenSide = -1;
   #takenKind = 0;
@@ -46,18 +51,25 @@ export class TwinFlow implements OrderFlow {
   constructor({ model, stress, book, accounts, seed }: TwinFlowOptions) {
     this.accounts = accounts;
     this.#model = model;
-    this.#stress = stress;
+    this.#stress = new StressSchedule(stress, model.version, seed);
+    this.#impact = new TwinImpact(model);
+    this.#attention = RandomStream.named(seed, "twin", "attention");
     this.#book = book;
     this.#orders = new TwinOrders(book, accounts, model);
     this.#situation = new Situation(this.#orders.ladders, model.dayNs);
     this.#events = new TwinEvents(model, this.#orders, this.#situation, RandomStream.named(seed, "twin", "events"));
     const { referencePriceTicks } = book.rules;
-    this.#value = new TwinValue(model, stress, referencePriceTicks, RandomStream.named(seed, "twin", "value"));
+    this.#value = new TwinValue(model, this.#stress, referencePriceTicks, RandomStream.named(seed, "twin", "value"));
   }
 
   /** Orders that the venue did not take, or that could not trade. */
   get refusedOrders(): number {
     return this.#orders.refused;
+  }
+
+  /** How much of a present price these accounts have made by their own trades; negative if they have pushed it down. */
+  ownImpactTicks(accounts: readonly number[], priceTicks: number): number {
+    return this.#impact.ownTicks(accounts, priceTicks - this.#valueAt(this.#situation.nowNs));
   }
 
   emit(nowNs: Nanos, _book: FlowBook, execute: Execute): void {
@@ -81,23 +93,37 @@ export class TwinFlow implements OrderFlow {
       this.#takenSide = -1;
       situation.face(situation.lastSide);
       const waitNs = tables.wait.amount();
-      if (waitNs > 0) return waitNs;
+      if (waitNs > 0) return Math.ceil(waitNs / situation.pace);
     }
     return PAUSE_NS;
   }
 
-  /** Takes in a trade of its book. One that an agent began is an event like any other, and asks for a new wait. */
+  /** Takes in a trade of its book. */
   onTrade(words: Int32Array, at: number): void {
-    const { maker, taker } = this.accounts;
     const ladder = this.#orders.ladders[1 - sideOf(words[at + TradeWord.takerFlags])];
     const priceTicks = words[at + TradeWord.priceTicks];
     const lots = words[at + TradeWord.qtyLots];
+    const maker = words[at + TradeWord.makerOwner];
+    const taker = words[at + TradeWord.takerOwner];
+    const isOwnMaker = maker === this.accounts.maker;
+    const isOwnTaker = taker === this.accounts.taker || taker === this.accounts.maker;
     const level = ladder.find(priceTicks);
-    if (level !== undefined && words[at + TradeWord.makerOwner] === maker) ladder.fill(level, lots);
-    const owner = words[at + TradeWord.takerOwner];
-    if (owner === taker || owner === maker) return;
-    this.#takenSide = ladder.side;
-    this.#takenKind = this.#book.levelLots(ladder.side, priceTicks) === 0 ? EventKind.takeAll : EventKind.takePart;
+    if (level !== undefined && isOwnMaker) ladder.fill(level, lots);
+    if (isOwnTaker) {
+      if (!isOwnMaker) this.#impact.addTrade(maker, ladder.sign * lots, 0);
+      return;
+    }
+    const sweptTicks = (ladder.levels.at(0)?.priceTicks ?? priceTicks) - priceTicks;
+    if (isOwnMaker) this.#impact.addTrade(taker, -ladder.sign * lots, sweptTicks);
+    this.#answer(ladder, priceTicks, lots);
+  }
+
+  /** An agent's trade is an event like any other, and asks for a new wait. A tenth of an average trade is one, one time in ten. */
+  #answer({ side }: Ladder, priceTicks: Ticks, lots: Lots): void {
+    const { tradeLots = 1 } = this.#model;
+    if (this.#takenSide !== side && lots < tradeLots && !this.#attention.chance(lots / tradeLots)) return;
+    this.#takenSide = side;
+    this.#takenKind = this.#book.levelLots(side, priceTicks) === 0 ? EventKind.takeAll : EventKind.takePart;
     this.nextTimeNs = this.#situation.nowNs;
   }
 
@@ -106,7 +132,9 @@ export class TwinFlow implements OrderFlow {
     const book = this.#book;
     const situation = this.#situation;
     if (book.phase !== TradingPhase.continuous) return false;
-    this.#setDepth(nowNs);
+    this.#setDepth(this.#stress.multipleAt(nowNs, "depth"));
+    situation.pace = this.#stress.multipleAt(nowNs, "pace");
+    this.#impact.advance(nowNs);
     const shareLeft = this.#value.advance(nowNs);
     const valueTicks = this.#valueAt(nowNs);
     for (const ladder of this.#orders.ladders) {
@@ -121,17 +149,22 @@ export class TwinFlow implements OrderFlow {
         ladder.keep(0);
         return false;
       }
-      situation.bestTicks[side] = book.bestPriceTicks(side);
-      situation.bestLots[side] = book.levelLots(side, book.bestPriceTicks(side));
+      const bestTicks = this.#bestTicksOf(ladder);
+      situation.bestTicks[side] = bestTicks;
+      situation.bestLots[side] = this.#model.version === 1 ? book.levelLots(side, bestTicks) : ladder.levels[0].lots;
     }
     situation.aim(valueTicks, shareLeft);
     return true;
   }
 
+  /** The flow goes by its own orders. If it followed agents' quotes, as in version 1, one lot could set the price for hundreds. */
+  #bestTicksOf({ side, levels }: Ladder): Ticks {
+    return this.#model.version === 1 ? this.#book.bestPriceTicks(side) : levels[0].priceTicks;
+  }
+
   #valueAt(nowNs: Nanos): number {
-    const book = this.#book;
-    const boughtLots = -book.position(this.accounts.maker) - book.position(this.accounts.taker);
-    return Math.max(this.#model.levels + 2 * this.#model.spreadTicks, this.#value.ticksAt(nowNs, boughtLots));
+    const leastTicks = this.#model.levels + 2 * this.#model.spreadTicks;
+    return Math.max(leastTicks, this.#value.ticksAt(nowNs) + this.#impact.ticks);
   }
 
   /** Where an empty side begins again: behind the value, the other side, and the trade that emptied it. */
@@ -153,12 +186,16 @@ export class TwinFlow implements OrderFlow {
     const { side, sign } = ladder;
     const limitTicks = Math.round(valueTicks + sign * reachTicks);
     if (sign * (book.bestPriceTicks(side) - limitTicks) <= 0) return false;
+    const isLeftBehind = sign * (this.#bestTicksOf(ladder) - limitTicks) > 0;
+    // In a panic takers reach the flow's own orders before those are moved.
+    if (this.#stress.isPanic(nowNs)) this.#orders.take(ladder, limitTicks + sign, takeLotsMax);
     ladder.trimBefore(0, limitTicks);
     this.#events.restock(ladder, limitTicks);
     if (sign * (book.bestPriceTicks(side) - limitTicks) > 0) this.#orders.take(ladder, limitTicks + sign, takeLotsMax);
+    if (!isLeftBehind || ladder.levels.length === 0) return true;
     const other = this.#orders.ladders[1 - side];
-    const priceTicks = book.bestPriceTicks(side) + sign * (Math.round(spreadTicks) + situation.shunnedTicks);
-    if (ladder.levels.length > 0 && other.rankOf(priceTicks) === 0) this.#events.add(other, priceTicks);
+    const priceTicks = this.#bestTicksOf(ladder) + sign * (Math.round(spreadTicks) + situation.shunnedTicks);
+    if (other.rankOf(priceTicks) === 0) this.#events.add(other, priceTicks);
     return true;
   }
 
@@ -173,12 +210,8 @@ export class TwinFlow implements OrderFlow {
   }
 
   /** A book that dries up loses lots at every level, and its spread widens by the root of that. */
-  #setDepth(nowNs: Nanos): void {
+  #setDepth(share: number): void {
     const situation = this.#situation;
-    let share = 1;
-    for (const stress of this.#stress)
-      if (stress.kind === "dry" && nowNs >= stress.at && nowNs < stress.at + stress.for)
-        share = Math.min(share, stress.depth);
     if (share === situation.depthShare) return;
     const change = share / situation.depthShare;
     const shunnedTicks = Math.round(this.#model.spreadTicks * (1 / Math.sqrt(share) - 1));

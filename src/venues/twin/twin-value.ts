@@ -1,8 +1,9 @@
 import { exp } from "../../core/portable-math.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { Nanos } from "../../core/units.ts";
-import type { Stress, TwinModel } from "./model.ts";
+import type { TwinModel } from "./model.ts";
 import { FEATURE_NAMES, Feature, numbersOf } from "./model.ts";
+import type { StressSchedule } from "./stress-schedule.ts";
 import { Table } from "./table.ts";
 
 /**
@@ -11,7 +12,7 @@ import { Table } from "./table.ts";
  */
 export class TwinValue {
   readonly #model: TwinModel;
-  readonly #stress: readonly Stress[];
+  readonly #stress: StressSchedule;
   readonly #startTicks: number;
   readonly #random: RandomStream;
   readonly #dayScales: readonly number[];
@@ -22,7 +23,7 @@ export class TwinValue {
   #scale = 1;
   #dayEndNs = 0;
 
-  constructor(model: TwinModel, stress: readonly Stress[], startTicks: number, random: RandomStream) {
+  constructor(model: TwinModel, stress: StressSchedule, startTicks: number, random: RandomStream) {
     this.#model = model;
     this.#stress = stress;
     this.#ticks = this.#startTicks = startTicks;
@@ -39,19 +40,15 @@ export class TwinValue {
       for (; this.#nextNs >= this.#dayEndNs; this.#dayEndNs += dayNs)
         this.#scale = this.#dayScales[this.#random.integer(0, this.#dayScales.length - 1)];
       this.#features[Feature.time] = this.#nextNs % dayNs;
-      const ticks = (this.#random.chance(0.5) ? 1 : -1) * this.#scale * this.#moves.amount();
+      const scale = this.#scale * this.#stress.multipleAt(this.#nextNs, "volatility");
+      const ticks = (this.#random.chance(0.5) ? 1 : -1) * scale * this.#moves.amount();
       this.#ticks *= exp(ticks / this.#startTicks);
     }
     return (this.#nextNs - nowNs) / moveNs;
   }
 
-  /** @param boughtLots by agents, net. Their impact depends on nothing else, so a round trip leaves none. */
-  ticksAt(nowNs: Nanos, boughtLots: number): number {
-    let ticks = this.#ticks;
-    for (const stress of this.#stress) {
-      if (stress.kind === "crash" && nowNs > stress.at)
-        ticks *= 1 - (stress.percent / 100) * Math.min(1, (nowNs - stress.at) / stress.over);
-    }
-    return ticks + this.#model.impactTicksPerLot * boughtLots;
+  /** The value without agents' impact. */
+  ticksAt(nowNs: Nanos): number {
+    return this.#stress.crashedTicks(nowNs, this.#ticks);
   }
 }

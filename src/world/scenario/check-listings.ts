@@ -11,6 +11,7 @@ import { groupsOf } from "./groups.ts";
 import type { Scenario } from "./schema.ts";
 import { liveBooksOf } from "./exchange-venues.ts";
 import { MARGIN_CREDIT_UNITS, marginedAssets } from "./described-instruments.ts";
+import { drivenSectionsOf } from "./driven-sections.ts";
 
 /** A market that drives a book has an account for the orders that rest, and one for those that take. */
 const DRIVING_ACCOUNTS = 2;
@@ -90,7 +91,7 @@ function checkAmounts(scenario: Scenario, places: readonly Place[]): Finding[] {
   const margined = marginedAssets(scenario);
   const supply = codes.map((code) => (margined.has(code) ? BigInt(MARGIN_CREDIT_UNITS) : 0n));
   const live = liveBooksOf(scenario);
-  for (const { symbol, venue } of [scenario.recorded ?? [], scenario.twin ?? [], live].flat()) {
+  for (const { symbol, venue } of [drivenSectionsOf(scenario), live].flat()) {
     const driven = market(symbol, venue);
     for (const asset of driven === undefined ? [] : [driven.baseAsset, driven.quoteAsset]) {
       supply[asset] += BigInt(DRIVING_ACCOUNTS * Math.floor(RECORDED_CREDIT_UNITS / Math.max(1, live.length)));

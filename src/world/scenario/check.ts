@@ -26,6 +26,7 @@ import { NEVER_NS } from "../../core/instants.ts";
 import { DURATION } from "./fields.ts";
 import { UserError } from "../../core/errors.ts";
 import { checkDescribed } from "./check-described.ts";
+import { drivenSectionsOf } from "./driven-sections.ts";
 
 /** The longest run: as long as a fundamental's path can be. */
 export const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
@@ -144,13 +145,12 @@ function checkNames(scenario: Scenario): Finding[] {
 
 /** Symbols and venues that are named must be there. */
 function checkReferences(scenario: Scenario): Finding[] {
-  const { venues, fundamentals, recorded, live, twin } = scenario;
+  const { venues, fundamentals, live } = scenario;
   const named: { readonly path: Path; readonly symbol?: string | undefined; readonly venue?: string | undefined }[] = [
     ...groupsOf(scenario).map(({ path, spec }) => ({ path, symbol: spec.symbol, venue: spec.venue })),
     ...fundamentals.map(({ symbol }, i) => ({ path: ["fundamentals", i], symbol })),
-    ...(recorded === undefined ? [] : [{ path: ["recorded"], symbol: recorded.symbol, venue: recorded.venue }]),
+    ...drivenSectionsOf(scenario).map(({ source, symbol, venue }) => ({ path: [source], symbol, venue })),
     ...(live === undefined ? [] : [{ path: ["live"], symbol: live.symbol, venue: live.venue }]),
-    ...(twin === undefined ? [] : [{ path: ["twin"], symbol: twin.symbol, venue: twin.venue }]),
   ];
   const everywhere = [...new Set(venues.flatMap(({ instruments }) => instruments.map((spec) => spec.symbol)))];
   const byVenue = new Map(venues.map((place) => [place, place.instruments.map((spec) => spec.symbol)]));

@@ -30,7 +30,7 @@ const table = z.strictObject({
 
 const model = z
   .strictObject({
-    version: z.literal(1).describe("Version of the model's format"),
+    version: z.literal([1, 2]).describe("Version of the model; `calibrate` writes 2"),
     levels: z.int().min(1).max(LEVELS_MAX).describe("Price levels of each side whose events are modelled"),
     hasOrders: z.boolean().describe("Whether whole orders are canceled, or amounts of a level"),
     dayNs: z.int().min(1e9).describe("The daily pattern repeats after this time"),
@@ -47,6 +47,12 @@ const model = z
       .min(0.5)
       .describe("Orders further than this on the wrong side of the value are taken at once"),
     impactTicksPerLot: z.number().min(0).describe("How far each lot that agents have bought lifts the value"),
+    impactTicksPerRootLot: z
+      .number()
+      .min(0)
+      .optional()
+      .describe("In version 2: the lift is at most this times the root of those lots"),
+    tradeLots: z.number().min(1).optional().describe("In version 2: the size of an average trade"),
     tables: z
       .record(z.enum(TABLE_NAMES), table)
       .superRefine((tables, context) => {
@@ -57,6 +63,13 @@ const model = z
       // Strict validators refuse required keys that are not listed as properties.
       .meta({ required: undefined, minProperties: TABLE_NAMES.length })
       .describe("One for each part of an event"),
+  })
+  .superRefine((fitted, context) => {
+    for (const field of ["impactTicksPerRootLot", "tradeLots"] as const) {
+      if (fitted.version === 1 || fitted[field] !== undefined) continue;
+      const message = "missing; a model of version 2 needs it, so run tradeswarm calibrate again";
+      context.addIssue({ code: "custom", path: [field], message });
+    }
   })
   .describe("What `tradeswarm calibrate` has fitted");
 

@@ -24,6 +24,13 @@ export interface PanelMarket {
 
 /** Lets one rule trade alone in a market's first book. */
 export async function flyRule(rule: AgentFactory, market: PanelMarket): Promise<RuleTape> {
+  const { world, owner } = worldWithRule(rule, market);
+  const finish = startTape(world, owner);
+  await fly(world, { clock: systemClock });
+  return finish();
+}
+
+export function worldWithRule(rule: AgentFactory, market: PanelMarket): { world: World; owner: number } {
   // Colocation gives the rule the same latency whatever the scenario's network is.
   const colocation = { delay: `${LATENCY_NS}ns` };
   const account = { cash: "0", inventoryCredit: "0" };
@@ -43,9 +50,7 @@ export async function flyRule(rule: AgentFactory, market: PanelMarket): Promise<
   // Funds must never be what stops a rule, on any grid.
   ledger.deposit(owner, quoteAsset, Math.floor(ledger.unissued(quoteAsset) / 2));
   ledger.grantCredit(owner, baseAsset, Math.floor(ledger.unissued(baseAsset) / 2));
-  const finish = startTape(world, owner);
-  await fly(world, { clock: systemClock });
-  return finish();
+  return { world, owner };
 }
 
 /** @returns a function that ends the tape */

@@ -23,7 +23,7 @@ export const PANEL_RULES: readonly PanelRule[] = [
     name: "touch maker",
     kind: "maker",
     description: "Quotes the best bid and ask, anew each second",
-    create: ({ orderLots }) => every(1, requoting(orderLots, 0)),
+    create: touchMaker,
   },
   {
     name: "patient maker",
@@ -85,7 +85,11 @@ export const PANEL_RULES: readonly PanelRule[] = [
 
 const SIDES = ["buy", "sell"] as const;
 
-function every(seconds: number, onQuote: Decide): AgentFactory {
+export function touchMaker({ orderLots }: PanelScale): AgentFactory {
+  return every(1, requoting(orderLots, 0));
+}
+
+export function every(seconds: number, onQuote: Decide): AgentFactory {
   return ({ market }) => ({
     onStart: (agent) => agent.subscribe(market, { mode: "snapshots", intervalNs: seconds * NS_PER_SECOND }),
     onQuote,

@@ -52,13 +52,13 @@ export async function runPanel({ scenario, recording, judged, onProgress }: Pane
   };
 }
 
-function recordedMarket(scenario: Scenario, recording: DrivingRecording): PanelMarket {
+export function recordedMarket(scenario: Scenario, recording: DrivingRecording): PanelMarket {
   const [{ symbol }] = scenario.venues[0].instruments;
   const flow = { twin: undefined, population: [], recorded: { symbol, speed: 1 } };
   return { scenario: { ...scenario, ...flow }, recording };
 }
 
-function scaleOf({ venues, duration }: Scenario, { rows, lot }: DrivingRecording): PanelScale {
+export function scaleOf({ venues, duration }: Scenario, { rows, lot }: DrivingRecording): PanelScale {
   const sizes: number[] = [];
   for (let row = 0; row < rows.rows; row++)
     if (rows.kind[row] === RowKind.trade || rows.kind[row] === RowKind.orderExecute) sizes.push(rows.qty[row]);

@@ -5,6 +5,7 @@ import type { Score } from "../scores.ts";
 import type { Figure, Judgement } from "../twin.ts";
 
 const FIGURE_MISS_MAX = 0.3;
+const MAKER_EFFECT_MAX = 0.2;
 const TOTAL_VARIATION_MAX = 0.1;
 const RANK_CORRELATION_MIN = 0.7;
 const SEVERITIES = ["critical", "warning", "note", "passed"];
@@ -20,7 +21,17 @@ export const CLOSE_MEANS = `A score is close within twice the distance between t
 
 /** What a user must know before trusting a twin. Flattery comes first. */
 export function twinFindings({ panel, figures, scores, leftOut }: Judgement): Finding[] {
-  const findings = [...panelFindings(panel), ...figureFindings(figures), ...scoreFindings(scores)];
+  const findings = [
+    ...panelFindings(panel),
+    ...figureFindings(figures),
+    ...figures.flatMap(differenceFindings),
+    ...makerFindings(figures),
+    ...scoreFindings(scores),
+  ]
+    // An assumed book was tuned to the very figures that it meets, so it has passed nothing.
+    .map((finding): Finding =>
+      panel === null && finding.severity === "passed" ? { ...finding, severity: "note" } : finding,
+    );
   if (panel !== null && leftOut.length > 0) {
     const sentence = `The recording cannot support ${plural(leftOut.length, "score")}, named below.`;
     findings.push({ check: "left out", severity: "note", sentence });
@@ -33,8 +44,8 @@ export function isClose({ type, distances: { twin, otherHalf } }: Score): boolea
 }
 
 /** How far the twin is above the real figure, as a share of it. */
-export function missOf({ real, twin }: Figure): number | null {
-  return real === null || twin === null || real === 0 ? null : twin / real - 1;
+export function missOf({ real, twin, tolerance }: Figure): number | null {
+  return real === null || twin === null || real === 0 || tolerance !== undefined ? null : twin / real - 1;
 }
 
 function panelFindings(panel: PanelResult | null): Finding[] {
@@ -69,6 +80,23 @@ function figureFindings(figures: readonly Figure[]): Finding[] {
   const excuse = unsteady.length === 0 ? "" : ` The recording's other half misses ${unsteady.length} of these too.`;
   const found = tally("figures", compared.length, misses, `within ${100 * FIGURE_MISS_MAX}% of the real market`);
   return found.map((finding) => ({ ...finding, sentence: finding.sentence + excuse }));
+}
+
+function differenceFindings({ name, label, unit, real, twin, tolerance }: Figure): Finding[] {
+  if (tolerance === undefined || real === null || twin === null) return [];
+  const amount = (value: number): string => `${numberText(value)} ${unit}`.trim();
+  const flattery =
+    name === "markout" && twin - real > tolerance ? " Expect your limit orders to do worse with real money." : "";
+  const sentence = `The ${label} is ${amount(twin)} on the twin and ${amount(real)} on the recording.${flattery}`;
+  return [{ check: name, severity: Math.abs(twin - real) <= tolerance ? "passed" : "warning", sentence }];
+}
+
+function makerFindings(figures: readonly Figure[]): Finding[] {
+  const { twin = null, withMaker = null } = figures.find(({ name }) => name === "volume") ?? {};
+  if (twin === null || twin === 0 || withMaker === null) return [];
+  const change = withMaker / twin - 1;
+  const sentence = `With a small maker in the twin, the others trade ${numberText(100 * Math.abs(change), 0)}% ${change < 0 ? "less" : "more"}.`;
+  return [{ check: "presence", severity: Math.abs(change) < MAKER_EFFECT_MAX ? "passed" : "warning", sentence }];
 }
 
 function scoreFindings(scores: readonly Score[]): Finding[] {

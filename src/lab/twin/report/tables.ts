@@ -6,8 +6,15 @@ import type { Score } from "../scores.ts";
 import type { Figure, Judgement, Twin } from "../twin.ts";
 import { CLOSE_MEANS, isClose, missOf } from "./findings.ts";
 
-export const MARKET_NAMES = { real: "real", twin: "twin", otherHalf: "other half", default: "default" } as const;
+export const MARKET_NAMES = {
+  real: "real",
+  twin: "twin",
+  withMaker: "with maker",
+  otherHalf: "other half",
+  default: "default",
+} as const;
 export const RIVALS = ["twin", "otherHalf", "default"] as const;
+const COLUMNS = ["twin", "withMaker", "otherHalf", "default"] as const;
 const SOURCES = { orders: "single orders", levels: "price levels", candles: "prices without a book" } as const;
 
 export type TwinFacts = Pick<Twin, "symbol" | "source" | "notes">;
@@ -17,12 +24,13 @@ export function titleOf({ symbol, source }: TwinFacts): string {
 }
 
 export function figureTable(figures: readonly Figure[]): ReportTable {
-  const others = RIVALS.slice(1).filter((market) => figures.some((figure) => figure[market] !== null));
+  const others = COLUMNS.slice(1).filter((market) => figures.some((figure) => typeof figure[market] === "number"));
   const rows = figures.map((figure) => {
-    const miss = missOf(figure);
-    const [real, twin, ...rest] = (["real", "twin", ...others] as const).map((market) => shortText(figure[market]));
-    const label = figure.unit.startsWith("a ") ? `${figure.label} ${figure.unit}` : `${figure.label}, ${figure.unit}`;
-    return [label, real, twin, miss === null ? "-" : `${signed(numberText(100 * miss, 0))}%`, ...rest];
+    const [real, twin, ...rest] = (["real", "twin", ...others] as const).map((market) =>
+      shortText(figure[market] ?? null),
+    );
+    const unit = figure.unit.startsWith("a ") ? ` ${figure.unit}` : `, ${figure.unit}`;
+    return [figure.unit === "" ? figure.label : figure.label + unit, real, twin, missText(figure), ...rest];
   });
   const head = ["", "real", "twin", "off by", ...others.map((market) => MARKET_NAMES[market])];
   return { title: "Figures", remark: others.length > 0 ? "real is the half that the fit never saw" : "", head, rows };
@@ -32,10 +40,10 @@ export function scoreTable(scores: readonly Score[]): ReportTable {
   return {
     title: "Distances",
     remark: "to the real half: total variation from 0 to 1, or ticks for a response",
-    head: ["", ...RIVALS.map((market) => MARKET_NAMES[market]), ""],
+    head: ["", ...COLUMNS.map((market) => MARKET_NAMES[market]), ""],
     rows: scores.map((score) => [
       score.label,
-      ...RIVALS.map((market) => numberText(score.distances[market], 3)),
+      ...COLUMNS.map((market) => numberText(score.distances[market] ?? null, 3)),
       isClose(score) ? "close" : "far",
     ]),
   };
@@ -77,6 +85,13 @@ export function remarksOf({ notes }: TwinFacts, judgement?: Judgement): [string,
 /** Three significant digits. */
 export function shortText(value: number | null): string {
   return value === null ? "-" : amountText(Number(value.toPrecision(3)));
+}
+
+function missText(figure: Figure): string {
+  const { real, twin, tolerance } = figure;
+  if (tolerance !== undefined && real !== null && twin !== null) return signed(numberText(twin - real));
+  const miss = missOf(figure);
+  return miss === null ? "-" : `${signed(numberText(100 * miss, 0))}%`;
 }
 
 function panelMethod({ latencyNs, orderLots, paceSeconds }: PanelResult): string {
