@@ -72,9 +72,14 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
 }
 
 /** By symbol: the bid and ask at which the desk values positions, in its reporting asset. A side never quoted is 0. */
-export function exitPrices(desk: Desk): Record<string, readonly number[]> {
+export function exitPrices(
+  desk: Desk,
+  impactTicksOf: (market: number, priceTicks: number) => number = () => 0,
+): Record<string, readonly number[]> {
   const quotes = desk.options.listing.markets.map(({ listed }, market) => {
-    const prices = desk.equity.exitTicksOf(market).map((ticks) => reportedPrice(desk, { market, ticks }));
+    const prices = desk.equity
+      .exitTicksOf(market)
+      .map((ticks) => reportedPrice(desk, { market, ticks: ticks - impactTicksOf(market, ticks) }));
     return [listed.instrument.symbol, prices] as const;
   });
   // The first venue that quotes a symbol wins.

@@ -17,7 +17,11 @@ export interface DeskBookSummary {
 }
 
 /** By strategy, and the house's where it has any: agents' books, added up. Together they are the desk's profit. */
-export function booksOf(desk: Desk, text: (units: number) => string): readonly DeskBookSummary[] {
+export function booksOf(
+  desk: Desk,
+  text: (units: number) => string,
+  impactOf: (agent: number) => number,
+): readonly DeskBookSummary[] {
   const { roster, equity } = desk;
   const summed = (agents: readonly number[], part: keyof ProfitParts): number =>
     agents.reduce((sum, agent) => sum + equity.partsOf(agent)[part], 0);
@@ -30,7 +34,7 @@ export function booksOf(desk: Desk, text: (units: number) => string): readonly D
     name,
     realized: text(summed(agents, "realizedUnits")),
     realizedFifo: text(summed(agents, "realizedFifoUnits")),
-    unrealized: text(summed(agents, "unrealizedUnits")),
+    unrealized: text(summed(agents, "unrealizedUnits") - agents.reduce((sum, agent) => sum + impactOf(agent), 0)),
     fees: text(summed(agents, "feeUnits")),
     funding: text(summed(agents, "fundingUnits")),
   }));

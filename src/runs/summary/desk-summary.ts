@@ -96,12 +96,20 @@ export interface DeskAgentSummary {
   readonly ended: Readonly<Record<string, number>>;
 }
 
-export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
+/** @param impactOf the part of an agent's profit that is only the desk's own impact on the price, and is left out */
+export function summarizeDesk(
+  desk: Desk,
+  audit?: AuditSummary,
+  impactOf: (agent: number) => number = () => 0,
+): DeskSummary {
   const { record, roster, path } = desk;
   const { assets } = path.portfolio.listing.assets;
   const { code, decimals } = assets[path.risk.desk.valuation.reportingAsset];
   const text = (units: number): string =>
     Number.isFinite(units) ? unitsText(BigInt(Math.round(units)), decimals) : "?";
+  const profitOf = (agent: number): number => desk.equity.profitOf(agent) - impactOf(agent);
+  const impactOfStrategy = (strategy: number): number =>
+    roster.agents.reduce((sum, _, agent) => sum + (roster.strategyOf[agent] === strategy ? impactOf(agent) : 0), 0);
   const agents = roster.agents.flatMap((name, agent): DeskAgentSummary[] => {
     const strategy = roster.strategies[roster.strategyOf[agent]];
     if (strategy === undefined) return [];
@@ -109,7 +117,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
       {
         name,
         strategy,
-        profit: text(desk.equity.profitOf(agent)),
+        profit: text(profitOf(agent)),
         intents: record.intents[agent],
         fills: record.fills[agent],
         denied: Object.fromEntries(record.denials[agent]),
@@ -122,7 +130,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
   return {
     name: desk.name,
     asset: code,
-    profit: text(roster.agents.reduce((sum, _, agent) => sum + desk.equity.profitOf(agent), 0)),
+    profit: text(roster.agents.reduce((sum, _, agent) => sum + profitOf(agent), 0)),
     agents,
     ...(record.notices.size > 0 && { notices: Object.fromEntries(record.notices) }),
     ...(desk.decisions.totals.length > 0 && { aiTraders: desk.decisions.totals }),
@@ -133,7 +141,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
         name,
         state,
         reason: last?.reason,
-        profit: text(profitUnits),
+        profit: text(profitUnits - impactOfStrategy(strategy)),
         orders: score.orders,
         fills: score.fills,
         fillRatePercent: per(fillRateMillionths(score), 10_000),
@@ -142,7 +150,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
       };
     }),
     ...summarizeEnsemble(desk, text),
-    books: booksOf(desk, text),
+    books: booksOf(desk, text, impactOf),
     executions: record.executions.map(({ agent, algorithm, report }) => ({
       agent: roster.agents[agent],
       algorithm,

@@ -1,6 +1,6 @@
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { Samples } from "../../world/observer.ts";
-import { correlation, deviation, mean } from "../performance/statistics/moments.ts";
+import { correlation, deviation, mean } from "../../core/statistics/descriptive.ts";
 
 export interface MarketStatistics {
   /** Mean of ask less bid over the samples with both sides, in ticks; NaN when there is none. */

@@ -4,6 +4,7 @@ import { Side } from "../../model/side.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import { wholeUnits } from "../../world/scenario/amounts.ts";
 import type { Group, World } from "../../world/world.ts";
+import { ownImpactTicks } from "./own-impact.ts";
 
 /** @param held returns the units of an asset that the group holds in all */
 export type ProfitMeter = (held: (asset: number) => bigint) => string;
@@ -23,19 +24,20 @@ export function profitMeter(world: World, group: Group): ProfitMeter {
     let profit = 0n;
     for (let asset = 0; asset < given.length; asset++) {
       const units = held(asset) - given[asset];
-      profit += asset === quoteAsset ? units : valueOf(world, { units, asset, quoteAsset });
+      profit += asset === quoteAsset ? units : valueOf(world, group, { units, asset, quoteAsset });
     }
     return unitsText(profit, assets[quoteAsset].decimals);
   };
 }
 
 /** What an amount is worth at the last price, or at the bid where there was no trade; 0 where no market has the pair. */
-function valueOf(world: World, amount: { units: bigint; asset: number; quoteAsset: number }): bigint {
-  for (const market of world.markets) {
+function valueOf(world: World, group: Group, amount: { units: bigint; asset: number; quoteAsset: number }): bigint {
+  for (const [place, market] of world.markets.entries()) {
     const { actor, listed } = world.listing(market);
     if (listed.baseAsset !== amount.asset || listed.quoteAsset !== amount.quoteAsset) continue;
     const book = actor.venue.books[market.index];
-    const priceTicks = BigInt(book.lastPriceTicks || book.bestPriceTicks(Side.buy));
+    const markTicks = book.lastPriceTicks || book.bestPriceTicks(Side.buy);
+    const priceTicks = BigInt(markTicks - ownImpactTicks(world, group.accounts, place, markTicks));
     if (priceTicks !== 0n) return (amount.units * priceTicks * BigInt(listed.tickLotUnits)) / BigInt(listed.lotUnits);
   }
   return 0n;

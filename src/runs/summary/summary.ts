@@ -35,6 +35,7 @@ import type { BehaviourSummary } from "../behaviour/behaviour.ts";
 import { type ChainSummary, summarizeChains } from "./chain-summary.ts";
 import type { BenchmarkPerformance } from "../performance/benchmark-performance.ts";
 import type { TradeGroups } from "../performance/trade-groups.ts";
+import { deskImpactUnits } from "./own-impact.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
@@ -174,7 +175,9 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     reason,
   }));
   const simulatedNs = ended === "time" || ended === "idle" ? world.endNs : world.kernel.nowNs;
-  const desks = world.desks.map((desk, place) => summarizeDesk(desk, auditOf(world, place)));
+  const desks = world.desks.map((desk, place) =>
+    summarizeDesk(desk, auditOf(world, place), (agent) => deskImpactUnits(world, desk, agent)),
+  );
   const leaders = summarizeLeaders(world, simulatedNs);
   const profitOf = (group: Group): GroupSummary =>
     summarizeGroup(world, group, (asset) =>

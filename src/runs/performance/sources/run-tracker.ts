@@ -1,3 +1,4 @@
+import { assert } from "../../../core/assert.ts";
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { SpillingList } from "../../../store/spilling-list.ts";
@@ -7,8 +8,10 @@ import { exitPrices } from "../../events/desk-fills.ts";
 import { eventsOf } from "../../events/event-stream.ts";
 import type { RunEvent } from "../../events/run-event.ts";
 import type { RunState } from "../../events/run-state.ts";
+import { deskImpactUnits, ownImpactTicks } from "../../summary/own-impact.ts";
 import type { Summary } from "../../summary/summary.ts";
 import { executionCosts } from "../execution-costs.ts";
+import { moneyText } from "../figure-text.ts";
 import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
@@ -48,6 +51,9 @@ export class RunTracker {
   readonly #accounts: ReadonlySet<number | undefined>;
   readonly #held = new Map<string, number>();
   #cash = 0;
+  /** On a twin: the groups of those agents, and what each group holds of the twin's symbol. */
+  readonly #groupOfAgent = new Map<string, Party>();
+  readonly #heldOfTwin = new Map<Party, number>();
   /** By market, in ordinary units; 0 while unknown. */
   readonly #prices: { bid: number; ask: number; last: number }[];
   readonly #charges = new SpillingList<TrackCharge>(ROWS_IN_MEMORY);
@@ -117,8 +123,10 @@ export class RunTracker {
     const quotesByDesk: ReturnType<typeof exitPrices>[] = [];
     return ({ agent, instrument, side }) => {
       const desk = this.#desks.findIndex(({ roster }) => roster.agents.includes(agent));
-      if (desk < 0) return this.#lastPrice(instrument);
-      quotesByDesk[desk] ??= exitPrices(this.#desks[desk]);
+      if (desk < 0) return this.#lastPrice(instrument) - this.#priceImpact(this.#groupOfAgent.get(agent), instrument);
+      quotesByDesk[desk] ??= exitPrices(this.#desks[desk], (market, ticks) =>
+        ownImpactTicks(this.#world, this.#desks[desk].accounts, market, ticks),
+      );
       return quotesByDesk[desk][instrument]?.[side === "buy" ? 0 : 1];
     };
   }
@@ -165,6 +173,14 @@ export class RunTracker {
     const bought = (side === "buy" ? qty : -qty) * (pointValue ?? 1);
     this.#cash -= bought * price + fee;
     this.#held.set(instrument, (this.#held.get(instrument) ?? 0) + bought);
+    if (instrument === this.#world.scenario.twin?.symbol) {
+      const account = isMaker ? trade.counterAccount : trade.account;
+      const group =
+        this.#groupOfAgent.get(agent) ?? this.#parties.find(({ accounts }) => accounts.some((own) => own === account));
+      assert(group !== undefined, "a tracked account belongs to a party");
+      this.#groupOfAgent.set(agent, group);
+      this.#heldOfTwin.set(group, (this.#heldOfTwin.get(group) ?? 0) + bought);
+    }
     const costs = executionCosts({ side, price, qty: Math.abs(bought) }, { bid, ask, isMaker });
     this.#addFill({
       timeMs: this.#timeMs(trade.timeNs),
@@ -186,7 +202,7 @@ export class RunTracker {
 
   #mark(timeNs: number): void {
     this.#recorder?.openTrades.mark(this.#exitPrices());
-    let profit = this.#cash;
+    let profit = this.#cash - this.#ownImpact();
     for (const [symbol, qty] of this.#held) profit += qty * this.#lastPrice(symbol);
     for (const { roster, equity } of this.#desks)
       for (const agent of roster.agents.keys()) profit += equity.profitOf(agent) / this.#unitsPerWhole;
@@ -195,6 +211,25 @@ export class RunTracker {
       return this.#recorder.mark(this.#timeMs(timeNs), this.#startingCash + profit, price);
     this.#waiting.push([this.#timeMs(timeNs), profit, price]);
     if (this.#prices.every((_, market) => this.#midPrice(market) > 0)) this.#begin();
+  }
+
+  /** How much of the open positions' value their owners have made themselves, by moving a twin's price. */
+  #ownImpact(): number {
+    const { twin } = this.#world.scenario;
+    if (twin === undefined) return 0;
+    let amount = 0;
+    for (const [group, qty] of this.#heldOfTwin) amount += qty * this.#priceImpact(group, twin.symbol);
+    for (const desk of this.#desks)
+      for (const agent of desk.roster.agents.keys())
+        amount += deskImpactUnits(this.#world, desk, agent) / this.#unitsPerWhole;
+    return amount;
+  }
+
+  #priceImpact(group: Party | undefined, symbol: string): number {
+    if (group === undefined) return 0;
+    const market = this.#pricedMarket(symbol);
+    const tick = Number(this.#opening.markets[market].tick);
+    return tick * ownImpactTicks(this.#world, group.accounts, market, Math.round(this.#prices[market].last / tick));
   }
 
   #begin(): TrackRecorder {
@@ -235,9 +270,13 @@ export class RunTracker {
   }
 
   #lastPrice(symbol: string): number {
-    return (
-      this.#prices.find(({ last }, market) => last > 0 && this.#opening.markets[market].symbol === symbol)?.last ?? 0
-    );
+    const market = this.#pricedMarket(symbol);
+    return market < 0 ? 0 : this.#prices[market].last;
+  }
+
+  /** The first market of a symbol that has a last price; -1 without one. */
+  #pricedMarket(symbol: string): number {
+    return this.#prices.findIndex(({ last }, market) => last > 0 && this.#opening.markets[market].symbol === symbol);
   }
 
   #timeMs(timeNs: number): number {
@@ -250,6 +289,12 @@ export class RunTracker {
     if (setAside.length > 0 || ended === "failed") {
       const sentence = `${setAside.at(0)?.agent ?? "The run"} failed before the end: fix the error and run again.`;
       findings.push({ check: "failure", severity: "critical", sentence });
+    }
+    const impact = this.#ownImpact();
+    if (impact !== 0) {
+      const amount = `${moneyText(Math.abs(impact))} ${this.#opening.assets[this.#asset].code}`;
+      const sentence = `Open positions are valued without their own impact on the price. At the last price the result would be ${amount} ${impact > 0 ? "higher" : "lower"}.`;
+      findings.push({ check: "impact", severity: "note", sentence });
     }
     if (this.#leftOut.size > 0) {
       const sentence = `These results leave out what is not counted in ${this.#opening.assets[this.#asset].code}: ${[...this.#leftOut].join(", ")}.`;
