@@ -69,7 +69,7 @@ test.for(KINDS)("report, replay and the list know a $kind, also an old one", PAT
   const { kind, label = kind, command, shows, refusal } = row;
   expect((await run(`${command} ${kind}`)).stderr).not.toContain("error:");
   const folder = resolve(findRuns([place.file(kind)])[0]);
-  if (kind !== "twin-stress") expect(statedKind(folder)).toBe(kind);
+  expect(statedKind(folder)).toBe(kind);
   for (const isOld of [false, true]) {
     if (isOld) rmSync(join(folder, "kind.json"), { force: true });
     expect(await describeRun(folder)).toMatchObject({ kind: label, problem: null });

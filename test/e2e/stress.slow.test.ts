@@ -61,6 +61,28 @@ test("the worst day is flown again by its command, and is a run like any other",
   expect(Number((JSON.parse(fork.stdout) as Summary).desks[0].profit)).toBeGreaterThan(worst.profit / 4);
 });
 
+test("a crash finds a position that is held for only half a minute", PATIENCE, async () => {
+  place.write(
+    "brief.ts",
+    `export const bars = { interval: "30s" };
+    let count = 0;
+    export default ({ market }) => ({
+      onBar(agent, { close }) {
+        if (++count === 1) agent.submit(market, { side: "buy", orderType: "market", qty: 5000 / close });
+        else agent.close(market);
+      },
+    });`,
+  );
+  const options = "brief.ts --market twin.yaml --days 1 --stress crash=20% --stress crash@random";
+  const result = await place.json("stress", ...options.split(" "));
+  const [calm, aimed, random] = (result as unknown as StressResult).conditions.map(({ days }) => days[0]);
+  expect(aimed.strike?.heldQty).toBeGreaterThan(0);
+  expect(aimed.profit).toBeLessThan(calm.profit - 50);
+  expect(random.profit).toBe(calm.profit);
+  expect(String(result["findings"])).toContain("crash@random: on 1 of 1 day the strategy held no ACME");
+  expect(await place.json(...aimed.command.split(" ").slice(1))).toMatchObject({ tape: aimed.tape });
+});
+
 test("a strategy that fails is reported, and fails the command", PATIENCE, async () => {
   const { code, stdout } = await place.run("stress", ...HOLDER, "--days=1", "--stress=calm", "--set=plan=fail");
   expect(stdout).toMatch(/failed on 1 of 1 day.*boom.*never traded/s);
@@ -71,6 +93,7 @@ test.each([
   [[...HOLDER, "--interval", "1h"], "the day lasts only 10m"],
   [[...HOLDER, "--symbol", "OTHER"], `lists only ${symbol}`],
   [[...HOLDER, "--stress", "outage=3m"], "(outage=2m)"],
+  [[...HOLDER, "--leverage", "10"], "margin.initial"],
   [[...HOLDER, "--days", "10001"], "at most 10000"],
   [["holder.ts", "--market", "day.tsd"], "calibrate makes one"],
   [["holder.ts", "--market", join(ROOT, "scenarios/default.yaml")], "crash needs a twin"],

@@ -15,15 +15,19 @@ import { createTerminal } from "../shell/terminal.ts";
 
 const LAUNCHER = fileURLToPath(new URL("../../../bin/tradeswarm.js", import.meta.url));
 
+/** The arguments of a command, or a function that makes them once an earlier run of the list has ended. */
+export type SeparateRun = readonly string[] | { readonly after: number; readonly args: () => readonly string[] };
+
 /**
  * Runs `tradeswarm run` commands side by side, shows the progress, and keeps only their summaries.
+ * @param onSummary may read the run's folder, which is removed afterwards
  * @returns false if interrupted
  * @throws {UserError} if a run does not finish; the others are stopped
  */
 export async function runSeparately(
-  commands: readonly (readonly string[])[],
+  commands: readonly SeparateRun[],
   options: { readonly workers?: number | undefined; readonly quiet?: boolean | undefined },
-  onSummary: (summary: Summary, run: number) => void,
+  onSummary: (summary: Summary, run: number, folder: string) => void,
 ): Promise<boolean> {
   const { workers = availableParallelism() } = options;
   const count = commands.length;
@@ -32,20 +36,37 @@ export async function runSeparately(
   const failure = new AbortController();
   const signal = AbortSignal.any([interrupt.signal, failure.signal]);
   const startMs = performance.now();
-  let [next, done] = [0, 0];
-  const work = async (): Promise<void> => {
-    for (let run = next++; run < count && !signal.aborted; run = next++) {
-      onSummary(await runAlone(commands[run], signal), run);
-      done++;
-      // The first runs end at about the same time.
-      const leftMs = ((performance.now() - startMs) / Math.max(done, Math.min(workers, count))) * (count - done);
-      bar.update(done / count, `${done} of ${count} runs, about ${spanText(leftMs)} left`);
-    }
+  const waiting = [...commands.keys()];
+  const running = new Map<number, Promise<void>>();
+  const ended = new Set<number>();
+  const isReady = (run: number): boolean => {
+    const command = commands[run];
+    return !("after" in command) || ended.has(command.after);
+  };
+  const fly = async (run: number): Promise<void> => {
+    const command = commands[run];
+    const args = "after" in command ? command.args() : command;
+    await runAlone(args, signal, (summary, folder) => onSummary(summary, run, folder));
+    const done = ended.add(run).size;
+    // The first runs end at about the same time.
+    const leftMs = ((performance.now() - startMs) / Math.max(done, Math.min(workers, count))) * (count - done);
+    bar.update(done / count, `${done} of ${count} runs, about ${spanText(leftMs)} left`);
   };
   bar.update(0, `0 of ${count} runs`);
-  await Promise.all(
-    Array.from({ length: Math.min(workers, count) }, () => work().catch((error: unknown) => failure.abort(error))),
-  );
+  while (waiting.length > 0 && !signal.aborted) {
+    const place = running.size < workers ? waiting.findIndex(isReady) : -1;
+    if (place < 0) {
+      await Promise.race(running.values());
+      continue;
+    }
+    const [run] = waiting.splice(place, 1);
+    const flight = fly(run).catch((error: unknown) => failure.abort(error));
+    running.set(
+      run,
+      flight.finally(() => running.delete(run)),
+    );
+  }
+  await Promise.all(running.values());
   bar.clear();
   interrupt.release();
   if (interrupt.signal.aborted) return false;
@@ -54,7 +75,11 @@ export async function runSeparately(
 }
 
 /** Each run gets a process, so that no state in an agent's module carries over to the next. */
-async function runAlone(args: readonly string[], signal: AbortSignal): Promise<Summary> {
+async function runAlone(
+  args: readonly string[],
+  signal: AbortSignal,
+  onSummary: (summary: Summary, folder: string) => void,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "tradeswarm-"));
   const child = spawn(process.execPath, [LAUNCHER, ...args, "--runs", folder, "--json", "--quiet"]);
   const stop = (): void => void child.kill();
@@ -62,8 +87,9 @@ async function runAlone(args: readonly string[], signal: AbortSignal): Promise<S
   try {
     const [out, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
     // The exit code does not decide: a run that misses its expectations still has a result.
-    const summary = out.startsWith("{") && child.signalCode === null ? (JSON.parse(out) as Summary) : undefined;
-    if (summary?.ended === "time" || summary?.ended === "idle") return summary;
+    const summary =
+      out.startsWith("{") && child.signalCode === null ? (JSON.parse(out) as Summary & { run: string }) : undefined;
+    if (summary?.ended === "time" || summary?.ended === "idle") return onSummary(summary, summary.run);
     throw new UserError(`tradeswarm ${args.map(shellWord).join(" ")} did not finish:\n${errors.slice(-4_000).trim()}`);
   } finally {
     signal.removeEventListener("abort", stop);

@@ -1,14 +1,21 @@
 import { writeFileSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
+import { formatDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { checkCostConfirmed } from "../../lab/backtest/paid-calls.ts";
 import { CALM, conditionOf, DEFAULT_STRESSES } from "../../lab/stress/conditions.ts";
 import { stressFindings } from "../../lab/stress/stress-findings.ts";
 import { stressPage, stressSections, stressTitle, worstDayText } from "../../lab/stress/stress-report.ts";
 import { type Day, dayOf, type StressResult, summarizeConditions, worstDayOf } from "../../lab/stress/stress-result.ts";
+import { holdingsOf, type Strike, strikeOf } from "../../lab/stress/strike.ts";
 import { modelUsersOf } from "../../runs/inputs/scenario-models.ts";
+import { stateKind } from "../../runs/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
+import { twinWarnings } from "../../runs/summary/input-notes.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { reportsOf } from "../../world/scenario/check-desks.ts";
+import { originMsOf } from "../../world/scenario/origin-of.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
 import { CONFIRM_COST } from "../backtest/luck-options.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
@@ -16,7 +23,7 @@ import { readMarket, scenarioInMarket } from "../trade/market-scenario.ts";
 import { openStrategy, simulatedArgs } from "../trade/strategy-commands.ts";
 import type { StrategyFlags } from "../trade/strategy-options.ts";
 import { costText } from "./contest-flight.ts";
-import { runSeparately } from "./separate-runs.ts";
+import { runSeparately, type SeparateRun } from "./separate-runs.ts";
 import { sectionText } from "./summary-text.ts";
 
 const DAYS_MAX = 10_000;
@@ -51,23 +58,14 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   terminal.log(lines.join("\n"));
   if (strategy.intervalMs !== undefined)
     terminal.log(
-      "warning: a twin's day starts flat, so it understates what a strategy on bars can lose. With --data and your candles, stress strikes its largest position",
+      "warning: a twin's day starts flat, so it misses positions that take days to build. With --data and your candles, stress strikes those too",
     );
+  for (const warning of twinWarnings(scenario)) terminal.log(`warning: ${warning}`);
   if (modelUsersOf(scenario).length > 0) terminal.log(costText([scenario], days * names.length));
 
-  const commands = Array.from({ length: days }, (_, day) =>
-    names.map((name) => [
-      "run",
-      file,
-      ...simulatedArgs({ ...options, stress: name === CALM ? [] : [name] }),
-      "--seed",
-      String(seed + day),
-    ]),
-  ).flat();
-  const flown: Day[] = [];
-  const isComplete = await runSeparately(commands, options, (summary, run) => {
-    flown[run] = dayOf(summary, commandLine(commands[run]));
-  });
+  const twinSymbol = strategy.symbols.find((each) => each === scenario.twin?.symbol);
+  const symbol = twinSymbol ?? strategy.symbols[0];
+  const { flown, isComplete } = await flyDays({ file, names, scenario, symbol }, options);
   const wholeDays = isComplete ? days : Math.floor(leadingCount(flown) / names.length);
   if (!isComplete) terminal.log(`interrupted: ${wholeDays} of ${days} days were flown under every condition`);
   if (wholeDays === 0) return ExitCode.interrupted;
@@ -78,6 +76,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
     strategy: strategy.name,
     market: market.scenario.name,
     asset: reportsOf(scenario, scenario.desks[0]),
+    symbol,
     dayNs: scenario.duration,
     barNs: scenario.agents[0].barInterval ?? null,
     settings: lines,
@@ -94,6 +93,39 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   return flown.some(({ failure }) => failure !== null) ? ExitCode.failed : ExitCode.ok;
 }
 
+/** Flies each seed's calm day, and then its stresses, which aim at what it held. @returns the days by seed, then by condition */
+async function flyDays(
+  { file, names, scenario, symbol }: { file: string; names: readonly string[]; scenario: Scenario; symbol: string },
+  options: StressCommandOptions,
+): Promise<{ flown: Day[]; isComplete: boolean }> {
+  const lot = Number(scenario.venues[0].instruments.find((each) => each.symbol === symbol)?.lot);
+  const aimed = new Map<number, { readonly stress: string; readonly strike: Strike }>();
+  const argsOf = (run: number): string[] => {
+    const stress = [aimed.get(run)?.stress ?? []].flat();
+    const seed = options.seed + Math.floor(run / names.length);
+    return ["run", file, ...simulatedArgs({ ...options, stress }), "--seed", String(seed)];
+  };
+  const commands = Array.from({ length: options.days * names.length }, (_, run): SeparateRun => {
+    const calm = run - (run % names.length);
+    return run === calm ? argsOf(run) : { after: calm, args: () => argsOf(run) };
+  });
+  const flown: Day[] = [];
+  const isComplete = await runSeparately(commands, options, (summary, run, folder) => {
+    flown[run] = { ...dayOf(summary, commandLine(argsOf(run))), strike: aimed.get(run)?.strike };
+    if (aimed.has(run)) return;
+    const fills = boundedFile(join(folder, "fills.csv"), BytesMax.state).toString();
+    const holdings = holdingsOf(fills, { symbol, lot, originMs: originMsOf(scenario) });
+    for (const [place, name] of names.entries()) {
+      if (name === CALM) continue;
+      const condition = conditionOf(name, { seed: summary.seed, duration: scenario.duration });
+      const strike = strikeOf(condition, holdings);
+      const stress = strike.atNs === condition.atNs ? name : `${name}@${formatDuration(strike.atNs)}`;
+      aimed.set(run + place, { stress, strike });
+    }
+  });
+  return { flown, isComplete };
+}
+
 /** Runs end out of order, so an interrupted list has holes. */
 function leadingCount(flown: readonly (Day | undefined)[]): number {
   return [...flown, undefined].indexOf(undefined);
@@ -103,6 +135,7 @@ function publish(result: StressResult, options: StressCommandOptions): void {
   const terminal = createTerminal(options);
   const stored = { ...result, findings: stressFindings(result), worst: worstDayOf(result) };
   const directory = RunDirectory.create(resolve(options.runs), `${result.strategy}-stress`, new Date());
+  stateKind(directory.path, "twin-stress");
   directory.writeJson("result.json", stored);
   writeFileSync(directory.report, stressPage(result));
   const report = relative(process.cwd(), directory.report);

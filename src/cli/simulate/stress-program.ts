@@ -23,7 +23,7 @@ const TWIN_ONLY = ["days", "duration", "latency"];
 const DESCRIPTIONS: Partial<Record<string, string>> = {
   "--market": "a twin from calibrate; with --data, how realistic the market is, as for a backtest",
   "--stress":
-    "gap=10% (with --data), dry=10% (on a twin), crash=10%, rally=10% or outage=4h; sizes are optional, and + combines them; may be repeated (default: gap and outage; on a twin crash, dry and outage)",
+    "gap=10% (with --data), dry=10% (on a twin), crash=10%, rally=10% or outage=15m; sizes are optional, + combines them, and on a twin @2h sets the time; may be repeated (default: gap and outage; on a twin crash, dry and outage)",
   "--fee": "fee on each fill, such as 0.05% or 5bp (default: 0.1% with --data, else the twin's)",
   "--leverage": "largest position as a multiple of equity; above 1 it needs --data",
   "--time-zone": "time zone for trading days and for timestamps that have none (default: UTC)",
@@ -56,6 +56,10 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
     if (flags.market === undefined) throw new UserError("expected --data with candles, or --market with a twin");
     const foreign = dataOnly.find((option) => isGiven(option.attributeName()));
     if (foreign !== undefined) throw new UserError(`${foreign.long} needs --data, found --market ${flags.market}`);
+    if ((flags.leverage ?? 1) > 1)
+      throw new UserError(
+        "--leverage above 1 needs --data. On a twin, state a future's margin instead, as in --instrument ES:margin.initial=12000",
+      );
     const { stressCommand } = await import("./stress-command.ts");
     return exitWith(await stressCommand(file, flags as StressCommandOptions));
   });

@@ -25,6 +25,11 @@ describe("a day's condition", () => {
     expect(conditionOf("calm", DAY)).toMatchObject({ shocks: [], outages: [] });
   });
 
+  it("begins when the user says", () => {
+    expect(conditionOf("crash+dry@9h", DAY).shocks).toMatchObject([{ at: "9h" }, { at: "9h" }]);
+    expect(conditionOf("crash@random", DAY).shocks).toEqual(conditionOf("crash", DAY).shocks);
+  });
+
   it("fits into a short day", () => {
     expect(conditionOf("dry", { seed: 1, duration: 6 * NS_PER_MINUTE }).shocks).toMatchObject([{ for: "1m12s" }]);
   });
@@ -32,6 +37,10 @@ describe("a day's condition", () => {
   it.each([
     "",
     "flood",
+    "crash@",
+    "crash@noon",
+    "crash@1h@2h",
+    "outage@9h50m",
     "crash+",
     "crash=10",
     "crash=0%",

@@ -2,6 +2,7 @@ import { formatDuration } from "../../core/duration.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { countsText } from "../../runs/report/summary-section.ts";
 import { type Estimate, sideOf } from "../study/estimate.ts";
+import { conditionOf } from "./conditions.ts";
 import { type ConditionResult, type Day, type StressResult, sumCounts } from "./stress-result.ts";
 
 const FEW_BARS = 30;
@@ -20,15 +21,20 @@ export function stressFindings(result: StressResult): string[] {
     found.push(
       `The strategy failed on ${failed.length} of ${plural(days.length, "day")}. Such days are included in the figures. The first failure: ${failed[0].failure}\nRepeat it with: ${failed[0].command}`,
     );
+  const ruined = days.filter(({ drawdown }) => drawdown >= 1);
+  if (ruined.length > 0)
+    found.push(`The account lost all its equity on ${ruined.length} of ${plural(days.length, "day")}.`);
   if (idle.length === days.length)
     found.push(`The strategy never traded, so these days say nothing about it. ${whyIdle(idle, result)}`);
   else {
     if (idle.length > 0)
       found.push(`It did not trade on ${idle.length} of ${days.length} days. ${whyIdle(idle, result)}`);
-    found.push(...verdicts(result));
+    found.push(...missedStrikes(result), ...verdicts(result));
   }
   if (days.some(({ denied }) => "budget" in denied || "freeBalance" in denied))
-    found.push("Its cash did not cover all of its orders: --cash gives it more.");
+    found.push(
+      "Its cash did not cover all of its orders: --cash gives it more. A future is paid in full unless you state its margin, as in --instrument ES:margin.initial=12000.",
+    );
   found.push(...notices.slice(0, NOTICES_SHOWN).map((notice) => `The desk noted: ${notice}`));
   if (notices.length > NOTICES_SHOWN) found.push(`--json has ${plural(notices.length - NOTICES_SHOWN, "more note")}.`);
   const { barNs, dayNs } = result;
@@ -39,9 +45,27 @@ export function stressFindings(result: StressResult): string[] {
   return found;
 }
 
+function missedStrikes({ conditions, symbol, dayNs }: StressResult): string[] {
+  return conditions.flatMap(({ name, days }) => {
+    const { isTimed, hurtSide } = conditionOf(name, { seed: 0, duration: dayNs });
+    const held = days.flatMap(({ strike }) => strike?.heldQty ?? []);
+    const flat = held.filter((qty) => qty === 0).length;
+    const favoured = held.filter((qty) => qty * hurtSide < 0).length;
+    const lead = (count: number): string => `${name}: on ${count} of ${plural(days.length, "day")} the strategy`;
+    const absence = isTimed ? `held no ${symbol} when the stress began` : `never held ${symbol} in time for the stress`;
+    const side = hurtSide > 0 ? "short" : "long";
+    const opposite = hurtSide > 0 ? "rally" : "crash";
+    return [
+      flat > 0 && `${lead(flat)} ${absence}. Such days do not show what a position can lose.`,
+      favoured > 0 &&
+        `${lead(favoured)} was ${side} when the stress began. What a ${side} can lose shows under --stress ${opposite}.`,
+    ].filter((sentence) => sentence !== false);
+  });
+}
+
 function whyIdle(days: readonly Day[], { barNs, dayNs }: StressResult): string {
   if (days.every(({ failure }) => failure !== null)) return "It failed before its first fill.";
-  if (days.every(({ intents }) => intents === 0)) {
+  if (days.every(({ intents, denied }) => intents === 0 && Object.keys(denied).length === 0)) {
     const warmUp =
       barNs === null
         ? ""

@@ -14,7 +14,7 @@ function resultOf(profits: Record<string, number[]>, each: Partial<Day> = {}): S
       days: values.map((profit, seed) => ({ ...PLAIN, seed, profit, failure: null, command: name + seed, ...each })),
     })),
   );
-  const names = { command: "", strategy: "dip", market: "twin", asset: "USD" };
+  const names = { command: "", strategy: "dip", market: "twin", asset: "USD", symbol: "ACME" };
   return { format: 1, ...names, dayNs: 6.5 * NS_PER_HOUR, barNs: null, settings: [], conditions };
 }
 
@@ -45,13 +45,27 @@ describe("the report of many days", () => {
 
   it.each<[Partial<Day>, RegExp]>([
     [{ intents: 0 }, /never traded.*sent no order.*warm up.*the 6 bars.*only 6 whole bars of 1h/],
-    [{ denied: { budget: 4 } }, /never traded.*\(budget 8\).*--cash/],
+    [{ intents: 0, denied: { budget: 4 } }, /never traded.*\(budget 8\).*--cash/],
     [{ denied: { invalidIntent: 4 } }, /never traded.*less than one lot/],
     [{ ended: { canceled: 4 } }, /never traded.*\(canceled 8\)/],
     [{ failure: "boom" }, /^The strategy failed on 2 of 2 days.*boom\nRepeat it with: calm0.*before its first fill/],
   ])("says why nothing was traded: %j", (day, reason) => {
     const idle = { ...resultOf({ calm: [0, 0] }, { fills: 0, ...day }), barNs: NS_PER_HOUR };
     expect(stressFindings(idle).join(" ")).toMatch(reason);
+  });
+
+  it.each([
+    [0, "crash: on 2 of 2 days the strategy never held ACME"],
+    [-3, "was short when the stress began. What a short can lose shows under --stress rally"],
+  ])("says that a crash found a position of %d", (heldQty, words) => {
+    const struck = resultOf({ calm: [0, 0], crash: [0, 0] }, { strike: { atNs: 1, heldQty } });
+    expect(stressFindings(struck).join(" ")).toContain(words);
+  });
+
+  it("names a ruin first, even after a single day", () => {
+    expect(stressFindings(resultOf({ calm: [-5] }, { drawdown: 1.6 }))[0]).toContain(
+      "lost all its equity on 1 of 1 day",
+    );
   });
 
   it("draws each day, even a single one, and keeps an agent's text as text", () => {

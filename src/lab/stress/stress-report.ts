@@ -1,5 +1,5 @@
 import { formatDuration } from "../../core/duration.ts";
-import { moneyText, numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
+import { amountText, moneyText, numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
 import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import type { SummarySection } from "../../runs/report/summary-section.ts";
@@ -13,12 +13,16 @@ export function stressTitle({ strategy, market, dayNs, conditions: [{ days }] }:
 }
 
 export function worstDayText(result: StressResult): string {
-  const { condition, seed, profit } = worstDayOf(result);
-  return `The worst day was seed ${seed} (${condition}), with ${moneyText(profit)} ${result.asset}. To fly it again and watch:`;
+  const { condition, seed, profit, strike } = worstDayOf(result);
+  const held =
+    strike === undefined
+      ? ""
+      : ` When the stress began, its position was ${amountText(strike.heldQty)} ${result.symbol}.`;
+  return `The worst day was seed ${seed} (${condition}), with ${moneyText(profit)} ${result.asset}.${held} To fly it again and watch:`;
 }
 
 /** The tables of the terminal and of the page, with a column for each condition. */
-export function stressSections({ conditions, asset }: StressResult): SummarySection[] {
+export function stressSections({ conditions, asset, symbol }: StressResult): SummarySection[] {
   const head = ["", ...conditions.map(({ name }) => name)];
   const row = (label: string, cell: (each: ConditionResult, at: number) => string): string[] => [
     label,
@@ -46,6 +50,7 @@ export function stressSections({ conditions, asset }: StressResult): SummarySect
       row("losing days", ({ losingShare }) => percentText(losingShare)),
       row("median drawdown", ({ drawdown }) => percentText(drawdown.median)),
       row("worst drawdown", ({ drawdown }) => percentText(drawdown.max)),
+      row(`largest position struck, ${symbol}`, ({ days }, at) => (at === 0 ? "" : amountText(largestStruck(days)))),
       row("median fills", ({ fills }) => numberText(fills.median, 0)),
     ],
     "Days with trouble": [
@@ -97,6 +102,11 @@ export function stressPage(result: StressResult): string {
     `<h2>How it was made</h2><pre>${escapeHtml([command, "", ...settings].join("\n"))}</pre></main>`,
   ].join("\n");
   return pageOf({ title, body, style: `${REPORT_STYLE} p, pre { white-space: pre-wrap; overflow-wrap: anywhere; }` });
+}
+
+function largestStruck(days: readonly Day[]): number {
+  const positions = days.map(({ strike }) => strike?.heldQty ?? 0);
+  return positions.reduce((largest, qty) => (Math.abs(qty) > Math.abs(largest) ? qty : largest));
 }
 
 function marginText({ mean, high }: Estimate): string {

@@ -2,14 +2,17 @@ import { assert } from "../../core/assert.ts";
 import { quantile } from "../../runs/performance/statistics/moments.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
 import { type Estimate, estimate } from "../study/estimate.ts";
+import type { Strike } from "./strike.ts";
 
-/** A strategy's days under each condition. Money is in `asset`, after fees, with open positions at the closing mark. */
+/** A strategy's days under each condition. Money is in `asset`, after fees, with open positions at the closing mark less their own impact. */
 export interface StressResult {
   readonly format: 1;
   readonly command: string;
   readonly strategy: string;
   readonly market: string;
   readonly asset: string;
+  /** The instrument whose position the stresses aim at. */
+  readonly symbol: string;
   readonly dayNs: number;
   /** Null for a strategy without bars. */
   readonly barNs: number | null;
@@ -50,6 +53,8 @@ export interface Day {
   readonly notices: readonly string[];
   /** Why the agent was set aside. */
   readonly failure: string | null;
+  /** Left out on a calm day. */
+  readonly strike?: Strike | undefined;
   /** The journal hash, which `command` reproduces. */
   readonly tape: string;
   readonly command: string;
