@@ -71,7 +71,11 @@ export const LAYERS: readonly Layer[] = [
     folder: "llm",
     holds: "clients of language models, and the scripted stand-in; they work outside of the kernel",
   },
-  { level: 7, folder: "venues", holds: "exchanges, one folder each: wire format, feed, port, rules, importer" },
+  {
+    level: 7,
+    folder: "venues",
+    holds: "clients of real exchanges, simulated venues, twins, and the fill models of backtests",
+  },
   {
     level: 8,
     folder: "world",
