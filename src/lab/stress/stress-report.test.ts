@@ -45,6 +45,7 @@ describe("the report of many days", () => {
 
   it.each<[Partial<Day>, RegExp]>([
     [{ intents: 0 }, /never traded.*sent no order.*warm up.*the 6 bars.*only 6 whole bars of 1h/],
+    [{ denied: { budget: 4 } }, /never traded.*\(budget 8\).*--cash/],
     [{ intents: 0, denied: { budget: 4 } }, /never traded.*\(budget 8\).*--cash/],
     [{ denied: { invalidIntent: 4 } }, /never traded.*less than one lot/],
     [{ ended: { canceled: 4 } }, /never traded.*\(canceled 8\)/],

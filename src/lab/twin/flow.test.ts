@@ -14,8 +14,8 @@ const TWIN = readFileSync(new URL("../../../scenarios/markets/twin.yaml", import
   .replace(/dayScales: .*/, 'dayScales: "1"');
 const OLD_TWIN = TWIN.replace("version: 2", "version: 1").replaceAll(/ +(impactTicksPerRootLot|tradeLots):.*\n/g, "");
 const AGENT = "agents: [{ name: a, file: a.ts, account: { cash: 1000000000, inventoryCredit: 100000 } }]";
-const stressed = (stress: string) => TWIN.replace("stress: []", `stress: [${stress}]`);
-const ruled = (rules: string) => TWIN.replace("    fees:", `    rules: ${rules}\n    fees:`);
+const stressed = (stress: string, twin = TWIN) => twin.replace("stress: []", `stress: [${stress}]`);
+const ruled = (rules: string, twin = TWIN) => twin.replace("    fees:", `    rules: ${rules}\n    fees:`);
 
 async function day(text: string, act?: (agent: Agent, quote: Quote, second: number) => unknown) {
   const quotes: Quote[] = [];
@@ -86,12 +86,16 @@ test("the book comes back after an order has taken a whole side", async () => {
   expect(volume(330, 890)).toBeGreaterThan(0);
 });
 
-test("a crash runs over a bid in its way, and changes nothing before it", async () => {
-  const calm = await day(TWIN);
-  const { mid, fills } = await day(stressed("{ kind: crash, at: 5m, over: 1m }"), (agent, { market }, second) => {
+// The aftermath of version 2 is more volatile than the calm day, so its depth is measured as the fall ends.
+test.each([
+  [1, OLD_TWIN, 400, 890],
+  [2, TWIN, 362, 366],
+])("in version %i, a crash runs over a bid in its way, and changes nothing before it", async (_, twin, from, to) => {
+  const calm = await day(twin);
+  const { mid, fills } = await day(stressed("{ kind: crash, at: 5m, over: 1m }", twin), (agent, { market }, second) => {
     if (second === 1) agent.submit(market, { side: "buy", qtyLots: 10, priceTicks: 7_200_000 });
   });
-  expect([mid(1, 300), mid(362, 366) / calm.mid(362, 366)]).toEqual([calm.mid(1, 300), expect.closeTo(0.9, 3)]);
+  expect([mid(1, 300), mid(from, to) / calm.mid(from, to)]).toEqual([calm.mid(1, 300), expect.closeTo(0.9, 3)]);
   expect(fills).toMatchObject([{ priceTicks: 7_200_000, qtyLots: 10 }]);
 });
 
@@ -111,14 +115,22 @@ test("a crash is disorderly, and has an aftermath", async () => {
   expect(crash.world.twinFlow?.refusedOrders).toBe(0);
 });
 
-test("a stored twin of version 1 meets agents and stresses as it always did", async () => {
-  const text = OLD_TWIN.replace("[]", "[{ kind: crash, at: 5m, over: 1m }, { kind: dry, at: 8m, for: 2m }]");
+test.each([
+  ["1", OLD_TWIN, "009d4c4231e0072eb34dc7d9337a363d"],
+  [
+    "1, with halts,",
+    ruled("{ circuitBreaker: { movePercent: 5, halt: 1m } }", OLD_TWIN),
+    "687dadba893850d66029c84f5f2d05da",
+  ],
+  ["2", TWIN, "ed025f7d6ee7337a65d24c3fabe1b7d9"],
+])("a stored twin of version %s meets agents and stresses as it always did", async (_, twin, hash) => {
+  const text = stressed("{ kind: crash, at: 5m, over: 1m }, { kind: dry, at: 8m, for: 2m }", twin);
   const { world } = await day(text, (agent, quote, second) => {
     agent.cancelAll(quote.market);
     if (second % 7 === 0) take(agent, quote, second % 2 === 0 ? "buy" : "sell", second % 3 === 0 ? 1 : 90_000);
     if (quote.askTicks > 0) agent.submit(quote.market, { side: "buy", qtyLots: 50, priceTicks: quote.askTicks - 1 });
   });
-  expect(world.kernel.tape.digest()).toBe("009d4c4231e0072eb34dc7d9337a363d");
+  expect(world.kernel.tape.digest()).toBe(hash);
 });
 
 test("four times the lots have about twice the impact, which fades, and pushing and unwinding loses", async () => {
