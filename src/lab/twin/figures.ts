@@ -1,5 +1,6 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import { autocorrelations } from "../realism/moments.ts";
 import type { Blocks } from "./blocks.ts";
 import { blockAt } from "./blocks.ts";
 import type { EventTape } from "./event-tape.ts";
@@ -101,10 +102,10 @@ function sideCorrelationOf(trades: readonly Trade[]): number {
   const takers = trades.filter(
     ({ timeNs, sign }, at) => at === 0 || timeNs !== trades[at - 1].timeNs || sign !== trades[at - 1].sign,
   );
-  const average = takers.reduce((total, { sign }) => total + sign, 0) / takers.length;
-  let products = 0;
-  for (let at = 1; at < takers.length; at++) products += (takers[at].sign - average) * (takers[at - 1].sign - average);
-  return products / (takers.length - 1) / (1 - average * average);
+  const signs = takers.map(({ sign }) => sign);
+  const [overAll] = autocorrelations(signs, [1]);
+  // There is one pair fewer than there are takers.
+  return (overAll * signs.length) / (signs.length - 1);
 }
 
 function moveOver(seconds: number, mids: readonly number[], blocks: Blocks): number {

@@ -118,7 +118,7 @@ export class TwinFlow implements OrderFlow {
     this.#answer(ladder, priceTicks, lots);
   }
 
-  /** An agent's trade is an event like any other, and asks for a new wait. A tenth of an average trade is one, one time in ten. */
+  /** An agent's trade is an event like any other, and asks for a new wait. A small trade is noticed with a chance in proportion to its size. */
   #answer({ side }: Ladder, priceTicks: Ticks, lots: Lots): void {
     const { tradeLots = 1 } = this.#model;
     if (this.#takenSide !== side && lots < tradeLots && !this.#attention.chance(lots / tradeLots)) return;

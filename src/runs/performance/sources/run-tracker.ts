@@ -121,9 +121,16 @@ export class RunTracker {
   /** Values open trades as their owner's equity does at this moment. */
   #exitPrices(): (entry: TrackFill) => number | undefined {
     const quotesByDesk: ReturnType<typeof exitPrices>[] = [];
+    const twinSymbol = this.#world.scenario.twin?.symbol;
+    const impactByGroup = new Map<Party | undefined, number>();
+    if (twinSymbol !== undefined)
+      for (const group of this.#heldOfTwin.keys()) impactByGroup.set(group, this.#priceImpact(group, twinSymbol));
     return ({ agent, instrument, side }) => {
       const desk = this.#desks.findIndex(({ roster }) => roster.agents.includes(agent));
-      if (desk < 0) return this.#lastPrice(instrument) - this.#priceImpact(this.#groupOfAgent.get(agent), instrument);
+      if (desk < 0) {
+        const impact = instrument === twinSymbol ? impactByGroup.get(this.#groupOfAgent.get(agent)) : undefined;
+        return this.#lastPrice(instrument) - (impact ?? 0);
+      }
       quotesByDesk[desk] ??= exitPrices(this.#desks[desk], (market, ticks) =>
         ownImpactTicks(this.#world, this.#desks[desk].accounts, market, ticks),
       );
@@ -225,8 +232,7 @@ export class RunTracker {
     return amount;
   }
 
-  #priceImpact(group: Party | undefined, symbol: string): number {
-    if (group === undefined) return 0;
+  #priceImpact(group: Party, symbol: string): number {
     const market = this.#pricedMarket(symbol);
     const tick = Number(this.#opening.markets[market].tick);
     return tick * ownImpactTicks(this.#world, group.accounts, market, Math.round(this.#prices[market].last / tick));
