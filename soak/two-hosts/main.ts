@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
 import { milliseconds, wholeNumber } from "../../src/cli/shell/option-values.ts";
-import { quantile } from "../../src/runs/performance/statistics/moments.ts";
+import { quantile } from "../../src/core/statistics/descriptive.ts";
 import { ObservedMarket } from "../../src/testing/desk/observed-market.ts";
 import { canMakeNamespaces, makeHosts, PRIVATE } from "./network.ts";
 import type { Fault } from "./rounds.ts";

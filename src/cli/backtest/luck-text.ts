@@ -1,7 +1,7 @@
 import { LUCK, type Luck } from "../../lab/luck/luck.ts";
 import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
-import { quantile } from "../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../core/statistics/descriptive.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
 
 /** The verdict was asked for, so it gets a paragraph of its own, also if it is good. */

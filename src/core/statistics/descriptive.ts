@@ -43,6 +43,15 @@ export function correlation(x: readonly number[], y: readonly number[]): number 
   return ratio(centredProducts(x, y), (x.length - 1) * deviation(x) * deviation(y)) ?? NaN;
 }
 
+/** Interpolates linearly between order statistics, as numpy does by default. */
+export function quantile(values: readonly number[], share: number): number | null {
+  if (values.length === 0) return null;
+  const sorted = Float64Array.from(values).toSorted();
+  const rank = share * (sorted.length - 1);
+  const below = Math.floor(rank);
+  return sorted[below] + (rank - below) * (sorted[Math.ceil(rank)] - sorted[below]);
+}
+
 /** A quotient, or null where it is undefined. */
 export function ratio(numerator: number, denominator: number): number | null {
   const quotient = numerator / denominator;

@@ -1,7 +1,7 @@
 import { namesText } from "../../core/names-text.ts";
 import { numberText, percentText, signed } from "../../runs/performance/figure-text.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
-import { quantile } from "../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../core/statistics/descriptive.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 import type { CheckedBacktest } from "../backtest/checked-backtest.ts";

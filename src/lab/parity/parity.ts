@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { existsSync, globSync, realpathSync, statSync } from "node:fs";
+import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { AgentFactory } from "../../agents/port.ts";
@@ -15,7 +15,8 @@ import { FAILS } from "./decisions.ts";
 import type { Difference, Rerun } from "./rerun-session.ts";
 import { rerunSession } from "./rerun-session.ts";
 import type { TapeHeader } from "./session-tape.ts";
-import { checkTape, tapeName } from "./session-tape.ts";
+import { deskTapes, tapeName } from "../../runs/kinds/run-files.ts";
+import { checkTape } from "./session-tape.ts";
 import type { BarSession } from "./bar-session.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 
@@ -39,7 +40,7 @@ export interface Cause {
 export function findTapes(run: string): string[] {
   if (statSync(run, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UserError(`there is no folder ${run}`);
-  const names = globSync([tapeName("*"), `desks/*/${tapeName("*")}`], { cwd: realpathSync(run) });
+  const names = deskTapes(run);
   if (names.length === 0)
     throw new UserError(
       `${run}: expected a session of tradeswarm paper or live --results, found no ${tapeName("*")}; tradeswarm replay checks other runs`,

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 
-import { checkTape, tapeName } from "./session-tape.ts";
+import { tapeName } from "../../runs/kinds/run-files.ts";
+import { checkTape } from "./session-tape.ts";
 
 test.each([
   [undefined, { budget: 500, sharesAccount: false, recoveriesMax: 0 }],

@@ -42,10 +42,6 @@ export interface WrittenTape {
   readonly timeNs: Nanos;
 }
 
-export function tapeName(epoch: number | "*"): string {
-  return `session-${epoch}.ndjson.gz`;
-}
-
 /** Leaves out a last line that a crash has torn. @throws {UserError} if the tape is damaged elsewhere */
 export async function* readTape(
   path: string,

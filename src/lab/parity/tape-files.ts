@@ -1,6 +1,6 @@
 import { globSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { tapeName } from "./session-tape.ts";
+import { tapeName } from "../../runs/kinds/run-files.ts";
 
 /** Tapes must not fill the disk that the desk's journal needs. */
 const BYTES_MAX = 2 ** 30;

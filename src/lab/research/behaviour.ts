@@ -2,7 +2,7 @@ import { DAY_MS } from "../../core/bar-interval.ts";
 import { resultsByPeriod } from "../../runs/performance/breakdown.ts";
 import { percentText, plural, spanText } from "../../runs/performance/figure-text.ts";
 import { exposure } from "../../runs/performance/statistics/exposure.ts";
-import { quantile } from "../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../core/statistics/descriptive.ts";
 import type { RoundTrip, TrackRecord } from "../../runs/performance/track-record.ts";
 import { meanWeight, positionsOf } from "./bets.ts";
 

@@ -2,6 +2,7 @@ import { formatDuration, parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND, type Nanos } from "../../core/units.ts";
+import { percentOf } from "./candles/stress-size.ts";
 
 export const CALM = "calm";
 export const DEFAULT_STRESSES = ["crash", "dry", "outage"] as const;
@@ -91,13 +92,4 @@ export function conditionOf(text: string, day: { readonly seed: number; readonly
     outages,
     meaning: meanings.join(", and ") || "the market as its file describes it",
   };
-}
-
-/** Reads the size of a stress. @throws {UserError} */
-export function percentOf(kind: string, percentMax: number, size = "10%"): number {
-  const percent = Number(/^(\d*\.?\d+)%$/.exec(size)?.[1]);
-  if (percent > 0 && percent <= percentMax) return percent;
-  throw new UserError(
-    `--stress: expected a percentage above 0 and up to ${percentMax}, such as ${kind}=5%, found ${kind}=${size}`,
-  );
 }

@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import { quantile } from "../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../core/statistics/descriptive.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
 import { type Estimate, estimate } from "../study/estimate.ts";
 import type { Strike } from "./strike.ts";

@@ -1,6 +1,6 @@
 import { numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
 import type { Performance } from "../../runs/performance/performance.ts";
-import { quantile } from "../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../core/statistics/descriptive.ts";
 import { csvRow } from "../../runs/report/results/csv-file.ts";
 import type { JudgedSweep } from "./judge-sweep.ts";
 import type { Sweep } from "./run-sweep.ts";

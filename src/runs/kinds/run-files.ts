@@ -56,6 +56,21 @@ export function deskSummaries(folder: string): string[] {
   return globSync("{,desks/*/}summary.json", { cwd: realpathSync(folder) }).sort();
 }
 
+/** The file in which a desk records its inputs, from one start to the next. */
+export function tapeName(epoch: number | "*"): string {
+  return `session-${epoch}.ndjson.gz`;
+}
+
+/** The tapes of the paper or live desks in a folder, relative to it. */
+export function deskTapes(folder: string): string[] {
+  return existsSync(folder) ? globSync(`{,desks/*/}${tapeName("*")}`, { cwd: realpathSync(folder) }) : [];
+}
+
+/** Whether the folder holds the tapes of paper or live desks. */
+export function isSession(folder: string): boolean {
+  return deskTapes(folder).length > 0;
+}
+
 /** Where a desk keeps its results, if its folder tells. */
 export function resultsOfDesk(folder: string): string | undefined {
   const place = hasFile(folder, PAPER_RUN_FILE)

@@ -7,13 +7,13 @@ import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
 import { fly, guardsOf } from "../../runs/flight.ts";
 import { reloadFiles } from "../../runs/inputs/load-files.ts";
-import { isBacktest } from "../../runs/kinds/run-files.ts";
+import { isBacktest, isSession } from "../../runs/kinds/run-files.ts";
 import type { JournalOutline } from "../../runs/replay-run.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { World } from "../../world/world.ts";
 import { openIntact } from "./intact-journal.ts";
 import { backtestPlayback } from "./playback/backtest-playback.ts";
-import { isSession, sessionPlayback } from "./playback/session-playback.ts";
+import { sessionPlayback } from "./playback/session-playback.ts";
 import type { Playback, Point, RunLocation } from "./playback/playback.ts";
 
 /** One step back tends to follow another, so a restart keeps this many moments before its target. */

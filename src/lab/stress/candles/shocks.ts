@@ -4,7 +4,7 @@ import type { Rates } from "../../backtest/instruments/rates.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { longestRowMs, type RealSeries } from "../../histories/real-series.ts";
 import type { Strike } from "../../histories/strike.ts";
-import { percentOf } from "../conditions.ts";
+import { percentOf } from "./stress-size.ts";
 import { type Episode, Episodes, moveAgainst } from "./episodes.ts";
 import type { Holdings } from "./positions.ts";
 

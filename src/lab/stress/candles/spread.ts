@@ -1,5 +1,5 @@
 import { LOSS_LIMITS } from "../../../desk/model/limits.ts";
-import { quantile } from "../../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../../core/statistics/descriptive.ts";
 import type { Span } from "./spans.ts";
 
 /** Of fractions, where a loss is negative. */

@@ -1,5 +1,5 @@
 import { NS_PER_SECOND } from "../../../core/units.ts";
-import { quantile } from "../../../runs/performance/statistics/moments.ts";
+import { quantile } from "../../../core/statistics/descriptive.ts";
 import { RowKind } from "../../../store/columnar/recording-chunk.ts";
 import type { DrivingRecording } from "../../../world/driven-books.ts";
 import type { Scenario } from "../../../world/scenario/schema.ts";

@@ -1,6 +1,5 @@
 import { RandomStream } from "../../../core/random.ts";
-import { DEVIATION_MIN } from "../../../core/statistics/descriptive.ts";
-import { quantile } from "./moments.ts";
+import { DEVIATION_MIN, quantile } from "../../../core/statistics/descriptive.ts";
 
 const BLOCK_DAYS = 15;
 const BLOCKS_MIN = 6;

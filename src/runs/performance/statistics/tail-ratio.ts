@@ -1,5 +1,4 @@
-import { ratio } from "../../../core/statistics/descriptive.ts";
-import { quantile } from "./moments.ts";
+import { quantile, ratio } from "../../../core/statistics/descriptive.ts";
 
 /** Tail ratio: |95% quantile / 5% quantile| of the returns, as in empyrical. */
 export function tailRatio(returns: readonly number[]): number | null {

@@ -1,4 +1,4 @@
-import { quantile } from "./moments.ts";
+import { quantile } from "../../../core/statistics/descriptive.ts";
 
 /**
  * Historical value at risk: the quantile of the returns at `tail` (0.05 for 95%), as in empyrical.

@@ -1,4 +1,4 @@
-import { ratio, sum } from "../../../core/statistics/descriptive.ts";
+import { quantile, ratio, sum } from "../../../core/statistics/descriptive.ts";
 import type { PeriodResult } from "../../performance/breakdown.ts";
 import { resultsByPeriod } from "../../performance/breakdown.ts";
 import { amountText, moneyText, numberText, percentText, signed, spanText } from "../../performance/figure-text.ts";
@@ -9,7 +9,6 @@ import { expectancyRatio } from "../../performance/statistics/expectancy.ts";
 import { expectedShortfall } from "../../performance/statistics/expected-shortfall.ts";
 import { exposure } from "../../performance/statistics/exposure.ts";
 import { excessKurtosis } from "../../performance/statistics/kurtosis.ts";
-import { quantile } from "../../performance/statistics/moments.ts";
 import { probabilisticSharpe } from "../../performance/statistics/probabilistic-sharpe.ts";
 import { profitFactor } from "../../performance/statistics/profit-factor.ts";
 import { excessReturnsOf } from "../../performance/statistics/risk-free.ts";

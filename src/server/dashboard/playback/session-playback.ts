@@ -1,4 +1,4 @@
-import { existsSync, globSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { AgentFactory } from "../../../agents/port.ts";
@@ -7,7 +7,7 @@ import { errorText, UserError } from "../../../core/errors.ts";
 import { findTapes } from "../../../lab/parity/parity.ts";
 import { TapedDesk } from "../../../lab/parity/rerun-session.ts";
 import type { TapeHeader, TapeLine, WrittenTape } from "../../../lab/parity/session-tape.ts";
-import { readTape, tapeName } from "../../../lab/parity/session-tape.ts";
+import { readTape } from "../../../lab/parity/session-tape.ts";
 import { DashboardFeed } from "../../../runs/dashboard/feed.ts";
 import { loadFreshAgent } from "../../../runs/inputs/agent-modules.ts";
 import { locate } from "../../../runs/inputs/load-files.ts";
@@ -23,11 +23,6 @@ interface Epoch {
   readonly path: string;
   readonly header: TapeHeader;
   readonly taped: TapedDesk;
-}
-
-/** Whether the folder holds the tapes of paper or live desks. */
-export function isSession(folder: string): boolean {
-  return globSync([tapeName("*"), `desks/*/${tapeName("*")}`], { cwd: folder }).length > 0;
 }
 
 /** A paper desk's results are inside the run of its market. */
