@@ -33,7 +33,7 @@ const SLOW = [
   "test/recordings/*.test.ts",
   "test/import/{binance-recordings,lobster-recording}.test.ts",
   "test/ops/prometheus.test.ts",
-  "src/server/live-feed/live-feed.test.ts",
+  "src/live/live-feed/live-feed.test.ts",
   "src/lab/studies/surveillance/study.test.ts",
 ];
 const SOAK = ["{src,test}/**/*.soak.ts"];

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { assert } from "../src/core/assert.ts";
-import { estimate } from "../src/lab/study/estimate.ts";
+import { estimate } from "../src/runs/performance/statistics/estimate.ts";
 
 const HELPERS_STARTED_MS = 50;
 const CAN_PIN = spawnSync("taskset", ["--version"]).status === 0;

@@ -6,7 +6,7 @@
  * effects come through the kernel's context, and arithmetic uses only what IEEE 754 rounds exactly.
  */
 
-/** Relative to `src/`. `venues` holds I/O adapters too, so only those without any are listed. */
+/** Relative to `src/`. `venues` and `connectors` hold I/O too, so only parts of them are listed. */
 export const DETERMINISTIC_FOLDERS: readonly string[] = [
   "core",
   "model",
@@ -17,7 +17,7 @@ export const DETERMINISTIC_FOLDERS: readonly string[] = [
   "desk",
   "agents",
   "trading",
-  "venues/remote",
+  "connectors/remote",
   "venues/simulated",
   "world",
 ];
@@ -70,7 +70,7 @@ export const BANNED_GLOBALS: readonly BannedGroup[] = [
   },
   {
     names: ["fetch", "WebSocket", "EventSource", "XMLHttpRequest", "localStorage", "sessionStorage"],
-    why: "I/O belongs to store/, cli/, lab/, server/ and venue adapters.",
+    why: "I/O belongs to store/, connectors/, and the layers from runs/ upwards.",
   },
   {
     names: ["process", "navigator", "console", "globalThis", "global"],

@@ -3,7 +3,7 @@
 import type { Agent, AgentFactory, Quote } from "../src/agents/port.ts";
 import { sum } from "../src/core/statistics/descriptive.ts";
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../src/core/units.ts";
-import { estimate } from "../src/lab/study/estimate.ts";
+import { estimate } from "../src/runs/performance/statistics/estimate.ts";
 import { flyRule, type PanelMarket } from "../src/lab/twin/panel/fly-rule.ts";
 import { every } from "../src/lab/twin/panel/rules.ts";
 import { recordedMarket } from "../src/lab/twin/panel/run-panel.ts";

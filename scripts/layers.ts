@@ -71,30 +71,30 @@ export const LAYERS: readonly Layer[] = [
     folder: "llm",
     holds: "clients of language models, and the scripted stand-in; they work outside of the kernel",
   },
-  {
-    level: 7,
-    folder: "venues",
-    holds: "clients of real exchanges, simulated venues, twins, and the fill models of backtests",
-  },
+  { level: 7, folder: "venues", holds: "simulated venues: order books, twins, pools, and the local exchange's broker" },
   {
     level: 8,
+    folder: "connectors",
+    holds: "clients of real services: Binance, Coinbase, ccxt, FIX, Databento, Ethereum",
+  },
+  {
+    level: 9,
     folder: "world",
     holds: "the composition of a run from a scenario file: venues, population, network, faults, desks",
   },
-  { level: 9, folder: "runs", holds: "recording, replay, forks, summary, report and compliance log of a run" },
+  { level: 10, folder: "runs", holds: "recording, replay, forks, summary, report and compliance log of a run" },
+  { level: 11, folder: "data", holds: "market data files and the user's own series: reading, checking, downloading" },
+  { level: 12, folder: "backtest", holds: "backtests and their fill models, sweeps, luck, stress on candles, parity" },
+  { level: 13, folder: "lab", holds: "fitting twins, training, research, contests, studies, workers behind a queue" },
+  { level: 13, folder: "exchange", holds: "the local exchange's server: REST, streams and FIX" },
   {
-    level: 10,
-    folder: "lab",
-    holds: "market data files, backtests, sweeps, parity, contests, studies, workers behind a queue",
+    level: 14,
+    folder: "live",
+    holds: "desks, markets and watchers as processes; the link to an exchange, paper accounts, notifications, MCP",
   },
-  {
-    level: 11,
-    folder: "server",
-    holds:
-      "desks, markets and watchers as processes; connectors, paper accounts, the local exchange, dashboard, MCP, notifications",
-  },
-  { level: 12, folder: "cli", holds: "the commands, one folder for each task" },
-  { level: 13, folder: "api", holds: "what the package exports, one file per module" },
+  { level: 15, folder: "dashboard", holds: "the dashboard's server, and the playback of runs" },
+  { level: 16, folder: "cli", holds: "the commands, one folder for each task" },
+  { level: 17, folder: "api", holds: "what the package exports, one file per module" },
 ];
 
 /**

@@ -1,7 +1,7 @@
 import { ALERT_KINDS } from "../src/desk/monitor/alert-kinds.ts";
 import { BREAKER_MEASURES } from "../src/desk/monitor/breaker-measures.ts";
-import type { MetricEntry } from "../src/server/metrics/metric-table.ts";
-import { METRICS } from "../src/server/metrics/metric-table.ts";
+import type { MetricEntry } from "../src/live/metrics/metric-table.ts";
+import { METRICS } from "../src/live/metrics/metric-table.ts";
 
 /** Every alert of a desk, with the page that says what to do. */
 export function renderAlerts(): string {

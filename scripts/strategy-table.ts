@@ -1,6 +1,6 @@
 // Runs each strategy in each market, and writes the table of docs/strategies/strategies.md: `npm run table:strategies`.
 import { readFileSync, writeFileSync } from "node:fs";
-import { estimate, sideOf } from "../src/lab/study/estimate.ts";
+import { estimate, sideOf } from "../src/runs/performance/statistics/estimate.ts";
 import { flyScenario } from "../src/lab/study/fly-scenario.ts";
 import { summarize } from "../src/runs/summary/summary.ts";
 import type { Trial } from "../src/testing/strategy-markets.ts";

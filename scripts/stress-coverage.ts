@@ -1,13 +1,13 @@
 /** Counts the real months that were worse than `stress` foresaw from the years before, for docs/backtesting/stress.md. */
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { loadInputs } from "../src/lab/backtest/backtest-inputs.ts";
-import { settingsOf } from "../src/lab/backtest/settings.ts";
-import { DEFAULT_HISTORIES } from "../src/lab/histories/history-counts.ts";
-import { runStress } from "../src/lab/stress/candles/run-stress.ts";
-import type { Span } from "../src/lab/stress/candles/spans.ts";
-import { Lanes, type Workers } from "../src/lab/sweep/lanes.ts";
-import { sweepInputsOf } from "../src/lab/sweep/run-variant.ts";
+import { loadInputs } from "../src/backtest/backtest-inputs.ts";
+import { settingsOf } from "../src/backtest/settings.ts";
+import { DEFAULT_HISTORIES } from "../src/backtest/histories/history-counts.ts";
+import { runStress } from "../src/backtest/stress/run-stress.ts";
+import type { Span } from "../src/backtest/stress/spans.ts";
+import { Lanes, type Workers } from "../src/backtest/sweep/lanes.ts";
+import { sweepInputsOf } from "../src/backtest/sweep/run-variant.ts";
 
 const STRATEGIES = ["examples/strategies/dip.ts", "examples/strategies/trend.ts", "test/histories/hold.ts"];
 const data = process.argv.slice(2);

@@ -1,9 +1,9 @@
 // The child process of the exchange bench: the exchange, or a bare server that gives one fixed answer at once.
 import { WebSocketServer } from "ws";
 import { readSingleRun } from "../../src/runs/inputs/read-scenario.ts";
-import { ExchangeServer } from "../../src/server/exchange/exchange-server.ts";
-import { listen } from "../../src/server/exchange/listen.ts";
-import { EXCHANGE_SCENARIO as file } from "../../src/server/exchange/open-session.ts";
+import { ExchangeServer } from "../../src/exchange/exchange-server.ts";
+import { listen } from "../../src/exchange/listen.ts";
+import { EXCHANGE_SCENARIO as file } from "../../src/exchange/open-session.ts";
 
 const [kind, argument] = process.argv.slice(2);
 

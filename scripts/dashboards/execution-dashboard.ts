@@ -1,4 +1,4 @@
-import { METRICS } from "../../src/server/metrics/metric-table.ts";
+import { METRICS } from "../../src/live/metrics/metric-table.ts";
 import type { Dashboard } from "./panel.ts";
 import { chart, line, of, perSecond, quantile, row, share } from "./panels.ts";
 

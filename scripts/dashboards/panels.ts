@@ -1,4 +1,4 @@
-import { METRICS } from "../../src/server/metrics/metric-table.ts";
+import { METRICS } from "../../src/live/metrics/metric-table.ts";
 import type { Panel, Query } from "./panel.ts";
 
 type MetricName = keyof typeof METRICS;

@@ -10,10 +10,10 @@ export interface Area {
 export const MONEY_CODE: readonly Area[] = [
   {
     name: "a backtest's account",
-    sources: ["venues/bars/margin-account", "lab/backtest/{portfolio/shared-account,instruments/rates}"],
+    sources: ["backtest/bars/margin-account", "backtest/{portfolio/shared-account,instruments/rates}"],
     tests: [
       "margin-account shared-account instruments/rates",
-      "test/backtests src/lab/backtest/run-backtest src/lab/backtest/portfolio test/strategies/portfolios",
+      "test/backtests src/backtest/run-backtest src/backtest/portfolio test/strategies/portfolios",
     ],
   },
   {
@@ -23,8 +23,8 @@ export const MONEY_CODE: readonly Area[] = [
   },
   {
     name: "a paper account",
-    sources: ["server/paper/paper-account"],
-    tests: ["src/server/paper/paper-"],
+    sources: ["live/paper/paper-account"],
+    tests: ["src/live/paper/paper-"],
   },
   {
     name: "a desk's margin",
@@ -51,7 +51,7 @@ export const MONEY_CODE: readonly Area[] = [
   },
   {
     name: "a flatten without the desk",
-    sources: ["server/halt/position-{closer,tally}"],
+    sources: ["live/halt/position-{closer,tally}"],
     tests: ["position-closer", "--mode slow test/exchange/kill test/exchange/flatten"],
   },
 ];

@@ -1,7 +1,7 @@
 /** Backtests and sweeps from a program. */
-export type { BarArrays, BarRow } from "../lab/data/bars-of-arrays.ts";
-export type { BacktestCall, BacktestResult } from "../lab/program/backtest.ts";
-export { backtest } from "../lab/program/backtest.ts";
-export type { SweepCall, SweepResult } from "../lab/program/sweep.ts";
-export { sweep } from "../lab/program/sweep.ts";
+export type { BarArrays, BarRow } from "../data/bars-of-arrays.ts";
+export type { BacktestCall, BacktestResult } from "../backtest/program/backtest.ts";
+export { backtest } from "../backtest/program/backtest.ts";
+export type { SweepCall, SweepResult } from "../backtest/program/sweep.ts";
+export { sweep } from "../backtest/program/sweep.ts";
 export type { InstrumentDescription, InstrumentDescriptions } from "../model/instrument-description.ts";

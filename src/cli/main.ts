@@ -1,6 +1,6 @@
 import { Command, CommanderError } from "commander";
 import { ExitCode, UserError } from "../core/errors.ts";
-import { withConsole } from "../lab/backtest/agent-console.ts";
+import { withConsole } from "../backtest/agent-console.ts";
 import { withStoreUrls } from "../store/s3/store-paths.ts";
 import { READER_GONE } from "./shell/interrupt.ts";
 import { createProgram } from "./program.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 
-import type { Address } from "../server/session/open-session.ts";
+import type { Address } from "../live/session/open-session.ts";
 
 /** Anything longer than a heartbeat is a message. */
 const MESSAGE_BYTES_MIN = 8;

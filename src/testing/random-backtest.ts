@@ -1,6 +1,6 @@
 import { DAY_MS, HOUR_MS } from "../core/bar-interval.ts";
 import { RandomStream } from "../core/random.ts";
-import type { BacktestOptions } from "../lab/backtest/run-backtest.ts";
+import type { BacktestOptions } from "../backtest/run-backtest.ts";
 import { HISTORY_START_MS, randomBars, randomFunding } from "./random-history.ts";
 import { randomStrategy } from "./random-strategy.ts";
 

@@ -1,6 +1,6 @@
 import { DAY_MS, HOUR_MS } from "../core/bar-interval.ts";
 import type { RandomStream } from "../core/random.ts";
-import type { Bars, CorporateAction, Funding } from "../lab/data/bar-types.ts";
+import type { Bars, CorporateAction, Funding } from "../data/bar-types.ts";
 
 /** A Monday. */
 export const HISTORY_START_MS: number = Date.UTC(2024, 0, 1);

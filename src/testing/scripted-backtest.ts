@@ -2,9 +2,9 @@ import { defineAgent } from "../agents/define-agent.ts";
 import type { Market } from "../agents/market.ts";
 import type { DecimalOrder } from "../agents/new-order.ts";
 import type { Fill, OrderEvent, RunningAgent } from "../agents/port.ts";
-import type { BacktestOptions, BacktestRecord } from "../lab/backtest/run-backtest.ts";
-import { runBacktest } from "../lab/backtest/run-backtest.ts";
-import type { Bars } from "../lab/data/bar-types.ts";
+import type { BacktestOptions, BacktestRecord } from "../backtest/run-backtest.ts";
+import { runBacktest } from "../backtest/run-backtest.ts";
+import type { Bars } from "../data/bar-types.ts";
 
 /** Open, high, low, close and optionally volume; or one price for all four. */
 export type Row = number | readonly number[];

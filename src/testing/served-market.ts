@@ -1,5 +1,5 @@
 import { discardingJournal } from "../kernel/journal-port.ts";
-import { MarketServer } from "../server/market/market-server.ts";
+import { MarketServer } from "../live/market/market-server.ts";
 import { World } from "../world/world.ts";
 import { scenarioOf } from "./scenario-text.ts";
 

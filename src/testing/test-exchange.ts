@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { WebSocket } from "ws";
-import type { KeyRequest } from "../server/exchange/api-keys.ts";
-import type { ExchangeOptions } from "../server/exchange/exchange-server.ts";
-import { ExchangeServer } from "../server/exchange/exchange-server.ts";
-import { EXCHANGE_SCENARIO } from "../server/exchange/open-session.ts";
+import type { KeyRequest } from "../exchange/api-keys.ts";
+import type { ExchangeOptions } from "../exchange/exchange-server.ts";
+import { ExchangeServer } from "../exchange/exchange-server.ts";
+import { EXCHANGE_SCENARIO } from "../exchange/open-session.ts";
 import { parseScenario } from "../world/scenario/parse.ts";
 
 export interface TestExchangeOptions extends Pick<

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { onTestFinished } from "vitest";
-import { fieldsOfLine } from "../venues/databento/live/gateway-session.ts";
+import { fieldsOfLine } from "../connectors/databento/live/gateway-session.ts";
 import {
   dbnHead,
   definitionRecord,

@@ -7,7 +7,7 @@ import { systemClock } from "../../src/kernel/system-clock.ts";
 import { RecordKind } from "../../src/model/record.ts";
 import { structuredRecords } from "../../src/model/structured.ts";
 import { fly } from "../../src/runs/flight.ts";
-import { withClient } from "../../src/server/mcp/client-seat.ts";
+import { withClient } from "../../src/live/mcp/client-seat.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { ModelAnswer } from "../../src/agents/ai/model-protocol.ts";
 import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
-import { DeskMetrics } from "../../src/server/metrics/desk-metrics.ts";
+import { DeskMetrics } from "../../src/live/metrics/desk-metrics.ts";
 import type { Model } from "./trader-flight.ts";
 import { BUY, calls, CONCLUSION, flyTrader, inTurn, says, SELL } from "./trader-flight.ts";
 

@@ -3,12 +3,12 @@ import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import type { ModelAnswer, ModelRequest } from "../../src/agents/ai/model-protocol.ts";
 import type { Facts } from "../../src/agents/decision-event.ts";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
-import { loadInputs } from "../../src/lab/backtest/backtest-inputs.ts";
-import { settingsOf } from "../../src/lab/backtest/settings.ts";
-import type { GivenSettings } from "../../src/lab/backtest/settings.ts";
-import { pairingOf, regimesOf } from "../../src/lab/backtest/trader/evaluation.ts";
-import { fitTrader, tradedSeries } from "../../src/lab/backtest/trader/fit-trader.ts";
-import { runTrader } from "../../src/lab/backtest/trader/run-trader.ts";
+import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { settingsOf } from "../../src/backtest/settings.ts";
+import type { GivenSettings } from "../../src/backtest/settings.ts";
+import { pairingOf, regimesOf } from "../../src/backtest/trader/evaluation.ts";
+import { fitTrader, tradedSeries } from "../../src/backtest/trader/fit-trader.ts";
+import { runTrader } from "../../src/backtest/trader/run-trader.ts";
 import type { TrackRecord } from "../../src/runs/performance/track-record.ts";
 import { aiTraderParameters } from "../../src/world/scenario/ai-trader-schema.ts";
 

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
-import { backtest, type BacktestCall } from "../../src/lab/program/backtest.ts";
-import { sweep } from "../../src/lab/program/sweep.ts";
+import { backtest, type BacktestCall } from "../../src/backtest/program/backtest.ts";
+import { sweep } from "../../src/backtest/program/sweep.ts";
 import type { Finding } from "../../src/runs/performance/track-record.ts";
 import { cli, fileOf, folderOf, scratch, START_MS } from "../data/files.ts";
 

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import axe from "axe-core";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 
-import { keyOf } from "../../src/server/session/handshake.ts";
+import { keyOf } from "../../src/live/session/handshake.ts";
 
 const SECRET = "the secret of a simulated venue";
 const ROOT = join(import.meta.dirname, "..", "..");

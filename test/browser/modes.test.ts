@@ -3,8 +3,8 @@ import { join } from "node:path";
 
 import { afterAll, afterEach, expect, test } from "vitest";
 
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { KillLatch } from "../../src/server/desk/kill-latch.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { KillLatch } from "../../src/live/desk/kill-latch.ts";
 import { DashboardClient } from "../../src/testing/dashboard-client.ts";
 import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
 import { button, holdEnter, panel, press, shownEvent, shows } from "./page.ts";

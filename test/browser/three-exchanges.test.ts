@@ -5,8 +5,8 @@ import { join } from "node:path";
 
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
-import { requestDesk } from "../../src/server/control/control-socket.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { Harness } from "./harness.ts";
 import { panel, shows } from "./page.ts";

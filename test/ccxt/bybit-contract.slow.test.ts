@@ -1,4 +1,4 @@
-import { connectorContract } from "../../src/server/connectors/connector.contract.ts";
+import { connectorContract } from "../../src/live/exchange-link/connector.contract.ts";
 import { behindFront } from "./exchange-front.ts";
 
 connectorContract(behindFront("bybit"));

@@ -1,6 +1,6 @@
 import { createPrivateKey, verify } from "node:crypto";
 import type { WebSocket } from "ws";
-import { decimalSum } from "../../src/venues/remote/exchange-amounts.ts";
+import { decimalSum } from "../../src/connectors/remote/exchange-amounts.ts";
 import type { Fields, Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
 import type { Order } from "./venue-model.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { decimalSum } from "../../src/venues/remote/exchange-amounts.ts";
+import { decimalSum } from "../../src/connectors/remote/exchange-amounts.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { eventually, startVenue } from "./setup.ts";

@@ -1,5 +1,5 @@
 import { onTestFinished, vi } from "vitest";
-import { depthOf } from "../../src/server/exchange/market-views.ts";
+import { depthOf } from "../../src/exchange/market-views.ts";
 import type { ConnectorSubject, Front } from "../../src/testing/desk/connected-desk.ts";
 import { PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
 import type { TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
@@ -8,8 +8,8 @@ import { amountOf, amountText, over } from "../../src/venues/broker/amount.ts";
 import type { Broker } from "../../src/venues/broker/broker.ts";
 import type { ClientFill, ClientOrder } from "../../src/venues/broker/client-order.ts";
 import type { Values } from "../../src/venues/broker/params.ts";
-import { decimalOf } from "../../src/venues/ccxt/amounts.ts";
-import { CcxtConnector } from "../../src/venues/ccxt/ccxt-connector.ts";
+import { decimalOf } from "../../src/connectors/ccxt/amounts.ts";
+import { CcxtConnector } from "../../src/connectors/ccxt/ccxt-connector.ts";
 import type { Backing, Fault, Levels, LoopbackVenue } from "./loopback-venue.ts";
 import { KEYS } from "./loopback-venue.ts";
 import type { EXCHANGES } from "./setup.ts";

@@ -1,9 +1,9 @@
 import { expect, test, vi } from "vitest";
 import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
-import { AccountSnapshots } from "../../src/server/connectors/account-snapshots.ts";
-import { ExchangeOrders } from "../../src/server/connectors/exchange-orders.ts";
+import { AccountSnapshots } from "../../src/live/exchange-link/account-snapshots.ts";
+import { ExchangeOrders } from "../../src/live/exchange-link/exchange-orders.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
-import { AccountPoll } from "../../src/venues/ccxt/account-poll.ts";
+import { AccountPoll } from "../../src/connectors/ccxt/account-poll.ts";
 import { behindFront } from "./exchange-front.ts";
 
 // The account's poll and the desk's comparisons read the same list of fills, each by its own timer.

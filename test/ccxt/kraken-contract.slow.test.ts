@@ -1,6 +1,6 @@
 import { afterAll, beforeAll } from "vitest";
-import { connectorContract } from "../../src/server/connectors/connector.contract.ts";
-import { KRAKEN } from "../../src/venues/ccxt/dialects/kraken.ts";
+import { connectorContract } from "../../src/live/exchange-link/connector.contract.ts";
+import { KRAKEN } from "../../src/connectors/ccxt/dialects/kraken.ts";
 import { behindFront } from "./exchange-front.ts";
 
 // Kraken allows a read every three seconds, at which each case would take minutes. Orders keep their limit.

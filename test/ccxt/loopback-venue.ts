@@ -6,9 +6,9 @@ import { text } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
 import type { WebSocket } from "ws";
 import { WebSocketServer } from "ws";
-import { decimalOf, onGrid, quotient } from "../../src/venues/ccxt/amounts.ts";
-import type { ExchangeSpec } from "../../src/venues/connector.ts";
-import { decimalSum } from "../../src/venues/remote/exchange-amounts.ts";
+import { decimalOf, onGrid, quotient } from "../../src/connectors/ccxt/amounts.ts";
+import type { ExchangeSpec } from "../../src/connectors/connector.ts";
+import { decimalSum } from "../../src/connectors/remote/exchange-amounts.ts";
 import type { Fill, Order, Rule, Terms } from "./venue-model.ts";
 import { BITCOIN, isReached } from "./venue-model.ts";
 

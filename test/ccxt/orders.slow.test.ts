@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ExchangeFill, ExchangeOrder } from "../../src/venues/connector.ts";
+import type { ExchangeFill, ExchangeOrder } from "../../src/connectors/connector.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { connect, EXCHANGES, eventually, startVenue } from "./setup.ts";
 

@@ -1,8 +1,8 @@
 import ccxt from "ccxt";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { Account } from "../../src/venues/ccxt/account.ts";
-import { openCcxt } from "../../src/venues/ccxt/open-ccxt.ts";
-import type { Connector, ExchangeSpec } from "../../src/venues/connector.ts";
+import { Account } from "../../src/connectors/ccxt/account.ts";
+import { openCcxt } from "../../src/connectors/ccxt/open-ccxt.ts";
+import type { Connector, ExchangeSpec } from "../../src/connectors/connector.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { eventually, follow, startVenue } from "./setup.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { ExchangeFill, ExchangeOrder } from "../../src/venues/connector.ts";
+import type { ExchangeFill, ExchangeOrder } from "../../src/connectors/connector.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { connect, eventually, startVenue } from "./setup.ts";
 

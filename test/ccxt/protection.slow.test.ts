@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
-import { KRAKEN } from "../../src/venues/ccxt/dialects/kraken.ts";
+import { KRAKEN } from "../../src/connectors/ccxt/dialects/kraken.ts";
 import { behindFront } from "./exchange-front.ts";
 import { EXCHANGES } from "./setup.ts";
 

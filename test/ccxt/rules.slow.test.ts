@@ -1,6 +1,6 @@
 import { generateKeyPairSync, verify } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { openExchange } from "../../src/venues/exchanges.ts";
+import { openExchange } from "../../src/connectors/exchanges.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { connect, EXCHANGES, startVenue } from "./setup.ts";
 import { Workplace } from "../e2e/command-line.ts";

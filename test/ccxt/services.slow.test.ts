@@ -1,12 +1,12 @@
 import ccxt from "ccxt";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { publicFilters } from "../../src/server/connectors/listed-scenario.ts";
-import { openExchange } from "../../src/venues/exchanges.ts";
+import { publicFilters } from "../../src/live/exchange-link/listed-scenario.ts";
+import { openExchange } from "../../src/connectors/exchanges.ts";
 import { connect, startVenue } from "./setup.ts";
-import { openCcxt } from "../../src/venues/ccxt/open-ccxt.ts";
+import { openCcxt } from "../../src/connectors/ccxt/open-ccxt.ts";
 import { UserError } from "../../src/core/errors.ts";
-import { invoke } from "../../src/venues/ccxt/dialect.ts";
-import { accessExchange } from "../../src/server/connectors/exchange-access.ts";
+import { invoke } from "../../src/connectors/ccxt/dialect.ts";
+import { accessExchange } from "../../src/live/exchange-link/exchange-access.ts";
 import { minuteCandles } from "./venue-model.ts";
 
 test("Kraken's Auto Earn counts with its asset, and staked coins do not", async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
-import type { ExchangeFill, ExchangeOrder } from "../../src/venues/connector.ts";
+import type { ExchangeFill, ExchangeOrder } from "../../src/connectors/connector.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { connect, EXCHANGES, eventually, startVenue } from "./setup.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { backtest } from "../../src/api/lab.ts";
-import { type BarOptions, type Bars, openBars } from "../../src/lab/data/bars.ts";
+import { type BarOptions, type Bars, openBars } from "../../src/data/bars.ts";
 import { cli, closesOf, daysCsv, fileOf, scratch, weekday } from "./files.ts";
 
 /** Three bonus shares for ten on the fourth day, and a dividend of 1 on the eighth. A holder gains nothing. */

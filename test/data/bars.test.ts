@@ -4,9 +4,9 @@ import { tableFromArrays, tableToIPC } from "@uwdata/flechette";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { HOUR_MS } from "../../src/lab/data/bar-time.ts";
-import { type Bars, openBars, openFunding } from "../../src/lab/data/bars.ts";
-import { resample } from "../../src/lab/data/resample.ts";
+import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { type Bars, openBars, openFunding } from "../../src/data/bars.ts";
+import { resample } from "../../src/data/resample.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { fileOf, HEADER, hoursCsv, rowsOf, START_MS as T } from "./files.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 
 import { main } from "../../src/cli/main.ts";
-import type { Bars } from "../../src/lab/data/bars.ts";
+import type { Bars } from "../../src/data/bars.ts";
 
 export const HEADER = "time,open,high,low,close,volume";
 /** Tuesday, 16 January 2024. */

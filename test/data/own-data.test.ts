@@ -5,11 +5,11 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
-import { timeText } from "../../src/lab/data/bar-time.ts";
-import { copyTo, withDatabase } from "../../src/lab/data/database.ts";
-import { extraFiles } from "../../src/lab/data/own/extra-files.ts";
-import { ownRows } from "../../src/lab/data/own/own-table.ts";
-import { type OwnFileOptions, readOwnData } from "../../src/lab/data/own/read-own-data.ts";
+import { timeText } from "../../src/data/bar-time.ts";
+import { copyTo, withDatabase } from "../../src/data/database.ts";
+import { extraFiles } from "../../src/data/own/extra-files.ts";
+import { ownRows } from "../../src/data/own/own-table.ts";
+import { type OwnFileOptions, readOwnData } from "../../src/data/own/read-own-data.ts";
 import { mutated } from "../fuzz/mutated-text.ts";
 import { fileOf, scratch } from "./files.ts";
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-import type { SeriesTerms } from "../../src/lab/data/bar-types.ts";
-import { type Bars, openBars } from "../../src/lab/data/bars.ts";
-import { resample } from "../../src/lab/data/resample.ts";
+import type { SeriesTerms } from "../../src/data/bar-types.ts";
+import { type Bars, openBars } from "../../src/data/bars.ts";
+import { resample } from "../../src/data/resample.ts";
 import { cli, closesOf, daysCsv, fileOf, rowsOf, scratch, weekday } from "./files.ts";
 
 const [RAW, SPLIT, ADJUSTED] = [

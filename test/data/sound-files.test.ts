@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { backtest } from "../../src/api/lab.ts";
-import { openBars } from "../../src/lab/data/bars.ts";
+import { openBars } from "../../src/data/bars.ts";
 import { cli, daysCsv, fileOf, folderOf, HEADER, scratch, START_MS, weekday } from "./files.ts";
 
 const MINUTE_MS = 60_000;

@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
-import { type BarOptions, openBars } from "../../src/lab/data/bars.ts";
-import { isGuess } from "../../src/lab/data/source-conventions.ts";
-import { openUniverse } from "../../src/lab/data/universe.ts";
+import { type BarOptions, openBars } from "../../src/data/bars.ts";
+import { isGuess } from "../../src/data/source-conventions.ts";
+import { openUniverse } from "../../src/data/universe.ts";
 import { describedInBacktest } from "../../src/model/known-symbols.ts";
 import { cli, closesOf, fileOf, HEADER, rowsOf, START_MS, weekday } from "./files.ts";
 

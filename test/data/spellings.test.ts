@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { symbolAt } from "../../src/cli/trade/named-exchange.ts";
-import { openBars } from "../../src/lab/data/bars.ts";
-import { openUniverse } from "../../src/lab/data/universe.ts";
-import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
+import { openBars } from "../../src/data/bars.ts";
+import { openUniverse } from "../../src/data/universe.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { cli, closesOf, fileOf, folderOf, HEADER, hoursCsv, scratch, START_MS } from "./files.ts";
 
 const MARKS = ["", "_", "/"];

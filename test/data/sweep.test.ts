@@ -2,11 +2,11 @@ import { appendFileSync, globSync, readFileSync, truncateSync, writeFileSync } f
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
-import { loadInputs } from "../../src/lab/backtest/backtest-inputs.ts";
-import { settingsOf } from "../../src/lab/backtest/settings.ts";
-import { RunCache } from "../../src/lab/sweep/run-cache.ts";
-import type { JudgedSweep } from "../../src/lab/sweep/judge-sweep.ts";
-import type { RunSummary } from "../../src/lab/sweep/run-variant.ts";
+import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { settingsOf } from "../../src/backtest/settings.ts";
+import { RunCache } from "../../src/backtest/sweep/run-cache.ts";
+import type { JudgedSweep } from "../../src/backtest/sweep/judge-sweep.ts";
+import type { RunSummary } from "../../src/backtest/sweep/run-variant.ts";
 import { cli, fileOf, hoursCsv } from "./files.ts";
 
 /** It counts in a module variable, which must not survive a run. */

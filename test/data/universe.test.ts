@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-import type { BarOptions } from "../../src/lab/data/bar-types.ts";
-import { barsOfArrays } from "../../src/lab/data/bars-of-arrays.ts";
-import { copyTo, sqlPath, withDatabase } from "../../src/lab/data/database.ts";
-import { parseColumns } from "../../src/lab/data/named-columns.ts";
-import { openUniverse } from "../../src/lab/data/universe.ts";
+import type { BarOptions } from "../../src/data/bar-types.ts";
+import { barsOfArrays } from "../../src/data/bars-of-arrays.ts";
+import { copyTo, sqlPath, withDatabase } from "../../src/data/database.ts";
+import { parseColumns } from "../../src/data/named-columns.ts";
+import { openUniverse } from "../../src/data/universe.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { cli, closesOf, daysCsv, fileOf, folderOf, rowsOf, scratch, weekday } from "./files.ts";
 

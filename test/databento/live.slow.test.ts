@@ -4,11 +4,11 @@ import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { quotesAt, specOf } from "../../src/cli/trade/named-exchange.ts";
 import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
-import { accessExchange } from "../../src/server/connectors/exchange-access.ts";
+import { accessExchange } from "../../src/live/exchange-link/exchange-access.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { GATEWAY_KEY, TestGateway } from "../../src/testing/test-gateway.ts";
-import { openExchange } from "../../src/venues/exchanges.ts";
+import { openExchange } from "../../src/connectors/exchanges.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 

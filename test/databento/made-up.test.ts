@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
 import { UserError } from "../../src/core/errors.ts";
-import { openBars } from "../../src/lab/data/bars.ts";
-import { openUniverse } from "../../src/lab/data/universe.ts";
-import { writeBars } from "../../src/lab/data/write-bars.ts";
+import { openBars } from "../../src/data/bars.ts";
+import { openUniverse } from "../../src/data/universe.ts";
+import { writeBars } from "../../src/data/write-bars.ts";
 import { RowKind } from "../../src/store/columnar/recording-chunk.ts";
 import { extent } from "../../src/testing/extent.ts";
 import {
@@ -18,8 +18,8 @@ import {
   orderRecord,
   quoteRecord,
 } from "../../src/testing/made-up-dbn.ts";
-import { DbnDecoder } from "../../src/venues/databento/dbn/decoder.ts";
-import { DbnError } from "../../src/venues/databento/dbn/metadata.ts";
+import { DbnDecoder } from "../../src/connectors/databento/dbn/decoder.ts";
+import { DbnError } from "../../src/connectors/databento/dbn/metadata.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { folderOf, recordingOf } from "./folder.ts";
 import { roundTrip } from "./round-trip.ts";

@@ -1,18 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type Bars, openBars } from "../../src/lab/data/bars.ts";
-import { resample } from "../../src/lab/data/resample.ts";
-import { openUniverse } from "../../src/lab/data/universe.ts";
+import { type Bars, openBars } from "../../src/data/bars.ts";
+import { resample } from "../../src/data/resample.ts";
+import { openUniverse } from "../../src/data/universe.ts";
 import { CommandWord } from "../../src/model/command.ts";
 import { RecordKind } from "../../src/model/record.ts";
 import { Side } from "../../src/model/side.ts";
 import { type RecordingChunk, RowKind } from "../../src/store/columnar/recording-chunk.ts";
-import { readDefinition } from "../../src/venues/databento/dbn/definition.ts";
-import { type DbnRecord, RecordType } from "../../src/venues/databento/dbn/record.ts";
-import { readRecords, withDbnFiles } from "../../src/venues/databento/import/dbn-files.ts";
+import { readDefinition } from "../../src/connectors/databento/dbn/definition.ts";
+import { type DbnRecord, RecordType } from "../../src/connectors/databento/dbn/record.ts";
+import { readRecords, withDbnFiles } from "../../src/connectors/databento/import/dbn-files.ts";
 import { RecordedFlow } from "../../src/venues/simulated/recorded-flow.ts";
-import { BookTape } from "../../src/venues/ticks/book-tape.ts";
+import { BookTape } from "../../src/backtest/ticks/book-tape.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { folderOf, recordingOf } from "./folder.ts";
 

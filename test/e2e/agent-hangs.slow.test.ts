@@ -11,8 +11,8 @@ import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { expect, onTestFinished, test } from "vitest";
 
 import type { Summary } from "../../src/runs/summary/summary.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
 import { POPULATION } from "../../src/testing/scenario-text.ts";
 import { badAgentFixture } from "./bad-agent.ts";
 

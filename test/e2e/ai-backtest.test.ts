@@ -1,9 +1,9 @@
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Baselines } from "../../src/lab/backtest/trader/evaluation.ts";
+import type { Baselines } from "../../src/backtest/trader/evaluation.ts";
 import { reduce } from "../../src/runs/dashboard/reduce.ts";
-import { backtestPlayback } from "../../src/server/dashboard/playback/backtest-playback.ts";
+import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import { apiError, chatCompletion, modelServer } from "../ai/model-server.ts";
 import { standInChat } from "../ai/stand-in-chat.ts";
 import { ROOT, type Started, Workplace } from "./command-line.ts";

@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 
 import { afterAll, expect, onTestFinished } from "vitest";
 
-import { keyOf } from "../../src/server/session/handshake.ts";
+import { keyOf } from "../../src/live/session/handshake.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 

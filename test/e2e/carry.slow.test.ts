@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
 
 import type { CandleAnswer } from "../../src/agents/strategy/candle-service.ts";
-import { candleService } from "../../src/server/connectors/candle-service.ts";
-import { openBinance } from "../../src/venues/binance/client/open-binance.ts";
+import { candleService } from "../../src/live/exchange-link/candle-service.ts";
+import { openBinance } from "../../src/connectors/binance/client/open-binance.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { Workplace } from "./command-line.ts";
 

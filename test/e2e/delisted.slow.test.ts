@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
 import { type Started, Workplace } from "./command-line.ts";
 

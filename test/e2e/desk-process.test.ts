@@ -4,11 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
-import { requestDesk } from "../../src/server/control/control-socket.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
-import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
-import { keyOf } from "../../src/server/session/handshake.ts";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
+import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
+import { keyOf } from "../../src/live/session/handshake.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import type { Started } from "./command-line.ts";
 import { Workplace } from "./command-line.ts";

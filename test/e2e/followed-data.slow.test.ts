@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
+import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { type Started, Workplace } from "./command-line.ts";
 

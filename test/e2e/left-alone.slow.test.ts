@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 
 import { RandomStream } from "../../src/core/random.ts";
-import { requestDesk } from "../../src/server/control/control-socket.ts";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk, PRODUCTS, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";

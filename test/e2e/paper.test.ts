@@ -7,10 +7,10 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { formatTimeOfDay } from "../../src/core/duration.ts";
 import { NS_PER_DAY, NS_PER_HOUR } from "../../src/core/units.ts";
-import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
+import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { KillLatch } from "../../src/server/desk/kill-latch.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { KillLatch } from "../../src/live/desk/kill-latch.ts";
 import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { Workplace } from "./command-line.ts";
 import type { Started } from "./command-line.ts";

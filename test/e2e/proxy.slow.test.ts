@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { readProxySettings } from "../../src/store/proxy-settings.ts";
 import { useProxy } from "../../src/store/proxy.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
-import { dialFix } from "../../src/venues/fix/fix-socket.ts";
+import { dialFix } from "../../src/connectors/fix/fix-socket.ts";
 import { KEYS } from "../ccxt/loopback-venue.ts";
 import { eventually, startVenue } from "../ccxt/setup.ts";
 import { Workplace } from "./command-line.ts";

@@ -4,8 +4,8 @@ import { join, resolve } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 
 import { statedKind } from "../../src/runs/kinds/run-files.ts";
-import { describeRun } from "../../src/server/dashboard/project/describe-run.ts";
-import { findRuns } from "../../src/server/dashboard/project/find-runs.ts";
+import { describeRun } from "../../src/dashboard/project/describe-run.ts";
+import { findRuns } from "../../src/dashboard/project/find-runs.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 

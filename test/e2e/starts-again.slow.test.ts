@@ -3,10 +3,10 @@ import { writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { isAlive, readHeartbeat } from "../../src/server/desk/heartbeat.ts";
-import { KillLatch } from "../../src/server/desk/kill-latch.ts";
-import { Gateway } from "../../src/server/exchange/gateway.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { isAlive, readHeartbeat } from "../../src/live/desk/heartbeat.ts";
+import { KillLatch } from "../../src/live/desk/kill-latch.ts";
+import { Gateway } from "../../src/exchange/gateway.ts";
 import { ChatServer } from "../../src/testing/chat-server.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";

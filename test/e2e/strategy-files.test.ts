@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { withDesks } from "../../src/runs/inputs/bar-desks.ts";
 import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
-import { listen } from "../../src/server/exchange/listen.ts";
+import { listen } from "../../src/exchange/listen.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 import { deskNameOf } from "../../src/cli/trade/desk-name.ts";

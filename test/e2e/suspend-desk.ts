@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 
 import { expect } from "vitest";
 
-import type { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
+import type { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
 
 /** Suspends `tradeswarm live`, and waits for the desk's own process, which follows some tens of milliseconds later. */
 export async function suspendDesk(command: ChildProcess, folder: DeskFolder): Promise<void> {

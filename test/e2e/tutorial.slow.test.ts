@@ -1,16 +1,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
-import { openLocalExchange } from "../../src/server/exchange/local-exchange.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
+import { openLocalExchange } from "../../src/live/local-exchange.ts";
 import { ChatServer } from "../../src/testing/chat-server.ts";
-import { LOCAL_KEYS } from "../../src/venues/local.ts";
+import { LOCAL_KEYS } from "../../src/connectors/local.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Started } from "./command-line.ts";
 import { ROOT, Workplace } from "./command-line.ts";
-import { listen } from "../../src/server/exchange/listen.ts";
-import { readBody } from "../../src/server/exchange/rest.ts";
+import { listen } from "../../src/exchange/listen.ts";
+import { readBody } from "../../src/exchange/rest.ts";
 
 const PAGE = readFileSync(join(ROOT, "docs/start/tutorial.md"), "utf8");
 const place = new Workplace();

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import ccxt from "ccxt";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { FeedText } from "../../src/venues/paper/feed-text.ts";
-import { openCoinbase } from "../../src/venues/coinbase/open-coinbase.ts";
-import { passphraseOf } from "../../src/venues/local.ts";
+import type { FeedText } from "../../src/connectors/feeds/feed-text.ts";
+import { openCoinbase } from "../../src/connectors/coinbase/open-coinbase.ts";
+import { passphraseOf } from "../../src/connectors/local.ts";
 import { order, PATIENCE, scene, SPOT, symbol, tradeAt } from "./scene.ts";
 
 async function standIn() {

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { readOutline } from "../../src/runs/replay-run.ts";
-import type { ControlAnswer } from "../../src/server/exchange/control.ts";
+import type { ControlAnswer } from "../../src/exchange/control.ts";
 import { TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
 import { balancesOf, order, scene, SPOT, statusesOf } from "./scene.ts";
 

@@ -6,7 +6,7 @@ import type { Field, FixMessage } from "../../src/fix/message.ts";
 import { MemoryStore } from "../../src/fix/sequence-store.ts";
 import type { FixSession } from "../../src/fix/session.ts";
 import type { InitiatorTerms } from "../../src/fix/session-terms.ts";
-import { dialFix, sessionOn } from "../../src/venues/fix/fix-socket.ts";
+import { dialFix, sessionOn } from "../../src/connectors/fix/fix-socket.ts";
 import type { TestExchange } from "../../src/testing/test-exchange.ts";
 import { standardDictionary } from "../fix/dictionaries.ts";
 import { recordingPath } from "../recordings.ts";

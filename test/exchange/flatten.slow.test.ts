@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { killCommand } from "../../src/cli/operate/kill-command.ts";
-import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
-import { exchangeContactOf, writeContact } from "../../src/server/desk/venue-contact.ts";
+import { holdingsOf } from "../../src/live/desk/holdings-status.ts";
+import { exchangeContactOf, writeContact } from "../../src/live/desk/venue-contact.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 

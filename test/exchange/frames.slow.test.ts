@@ -4,8 +4,8 @@ import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { WebSocketServer } from "ws";
-import { REQUEST_BYTES_MAX } from "../../src/server/exchange/gateway.ts";
-import { readMessages } from "../../src/server/exchange/read-messages.ts";
+import { REQUEST_BYTES_MAX } from "../../src/exchange/gateway.ts";
+import { readMessages } from "../../src/exchange/read-messages.ts";
 import { order, scene, SPOT } from "./scene.ts";
 
 const HEADERS = { upgrade: "websocket", "sec-websocket-version": "13", "sec-websocket-key": `${"a".repeat(22)}==` };

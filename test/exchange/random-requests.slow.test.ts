@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { ROUTES } from "../../src/server/exchange/gateway.ts";
+import { ROUTES } from "../../src/exchange/gateway.ts";
 import type { Body } from "../../src/testing/test-exchange.ts";
 import { amountOf, sumOf } from "../../src/venues/broker/amount.ts";
 import { order, scene, SPOT, symbol, USDM } from "./scene.ts";

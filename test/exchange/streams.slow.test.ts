@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Depth } from "../../src/server/exchange/market-views.ts";
+import type { Depth } from "../../src/exchange/market-views.ts";
 import { order, PATIENCE, scene, SPOT, statusesOf, symbol, tradeAt } from "./scene.ts";
 
 type Diff = Record<"U" | "u" | "pu", number> & Record<"a" | "b", string[][]>;

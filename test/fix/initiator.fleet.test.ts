@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { exchangeContactOf } from "../../src/server/desk/venue-contact.ts";
-import { withPublicListings } from "../../src/server/connectors/listed-scenario.ts";
-import { haltFromOutside } from "../../src/server/halt/halt-from-outside.ts";
+import { exchangeContactOf } from "../../src/live/desk/venue-contact.ts";
+import { withPublicListings } from "../../src/live/exchange-link/listed-scenario.ts";
+import { haltFromOutside } from "../../src/live/halt/halt-from-outside.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { cutsAndKills } from "./cuts-and-kills.ts";

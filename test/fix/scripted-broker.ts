@@ -5,7 +5,7 @@ import { timestampOf } from "../../src/fix/message.ts";
 import type { NamedFields } from "../../src/fix/trading-tags.ts";
 import { Tag } from "../../src/fix/trading-tags.ts";
 import { LiveDesk } from "../../src/testing/desk/connected-desk.ts";
-import type { FixSettings } from "../../src/venues/fix/fix-settings.ts";
+import type { FixSettings } from "../../src/connectors/fix/fix-settings.ts";
 import type { QuickFixAcceptor } from "./quickfix-acceptor.ts";
 
 const CONTRACT = { symbol: "ES", securityType: "FUT", maturityMonthYear: "209903" };

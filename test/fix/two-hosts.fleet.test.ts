@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { askDesk } from "../../src/testing/desk/observed-market.ts";
 import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { importedPackages, packageDifference } from "../../src/lab/sweep/imported-packages.ts";
+import { importedPackages, packageDifference } from "../../src/backtest/sweep/imported-packages.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

@@ -2,10 +2,10 @@ import { connect, nkeys } from "@nats-io/transport-node";
 import { expect, onTestFinished, test } from "vitest";
 
 import { SIGNAL } from "../../src/desk/signal/pool/signal-pool.contract.ts";
-import { busAddress, type OpenBusLink } from "../../src/server/bus/bus-link.ts";
-import { describeBus, TestMember } from "../../src/server/bus/bus.contract.ts";
-import { NatsLink } from "../../src/server/bus/nats-link.ts";
-import { RedisLink } from "../../src/server/bus/redis-link.ts";
+import { busAddress, type OpenBusLink } from "../../src/live/bus/bus-link.ts";
+import { describeBus, TestMember } from "../../src/live/bus/bus.contract.ts";
+import { NatsLink } from "../../src/live/bus/nats-link.ts";
+import { RedisLink } from "../../src/live/bus/redis-link.ts";
 import { redisAddress } from "../../src/store/redis-address.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { describeWithPrograms } from "../programs.ts";

@@ -4,11 +4,11 @@ import type { AddressInfo } from "node:net";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 
 import { SIGNAL } from "../../src/desk/signal/pool/signal-pool.contract.ts";
-import type { OpenBusLink } from "../../src/server/bus/bus-link.ts";
-import { busAddress, UNCONFIRMED_BYTES_MAX } from "../../src/server/bus/bus-link.ts";
-import { describeBus, TestMember } from "../../src/server/bus/bus.contract.ts";
-import { NatsLink } from "../../src/server/bus/nats-link.ts";
-import { peerMessage } from "../../src/server/peers/peer-carrier.contract.ts";
+import type { OpenBusLink } from "../../src/live/bus/bus-link.ts";
+import { busAddress, UNCONFIRMED_BYTES_MAX } from "../../src/live/bus/bus-link.ts";
+import { describeBus, TestMember } from "../../src/live/bus/bus.contract.ts";
+import { NatsLink } from "../../src/live/bus/nats-link.ts";
+import { peerMessage } from "../../src/live/peers/peer-carrier.contract.ts";
 import { describeWithPrograms } from "../programs.ts";
 import { NATS, PASSWORD, RealNats, until } from "./servers.ts";
 

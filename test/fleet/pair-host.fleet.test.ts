@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from "vitest";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { askPeer } from "../../src/server/standby/pair/ask-peer.ts";
-import { LeaseKeeper } from "../../src/server/standby/pair/lease-keeper.ts";
-import type { PairHostOptions } from "../../src/server/standby/pair/pair-host.ts";
-import { PairHost } from "../../src/server/standby/pair/pair-host.ts";
-import { PairLink } from "../../src/server/standby/pair/pair-link.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { askPeer } from "../../src/live/standby/pair/ask-peer.ts";
+import { LeaseKeeper } from "../../src/live/standby/pair/lease-keeper.ts";
+import type { PairHostOptions } from "../../src/live/standby/pair/pair-host.ts";
+import { PairHost } from "../../src/live/standby/pair/pair-host.ts";
+import { PairLink } from "../../src/live/standby/pair/pair-link.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { freePort } from "../ops/running-prometheus.ts";
 import { Workplace } from "../e2e/command-line.ts";

@@ -230,7 +230,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     for (const name of ["bin", "src", "package.json"])
       cpSync(join(ROOT, name), checkout.file(name), { recursive: true });
     symlinkSync(join(ROOT, "node_modules"), checkout.file("node_modules"));
-    appendFileSync(checkout.file("src/lab/backtest/bar-loop.ts"), "// edited\n");
+    appendFileSync(checkout.file("src/backtest/bar-loop.ts"), "// edited\n");
     const other = worker(otherVersion);
     await other.waitForLog("takes jobs");
     vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "3s");

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 import { SIGNAL } from "../../src/desk/signal/pool/signal-pool.contract.ts";
-import { TestMember } from "../../src/server/bus/bus.contract.ts";
-import { RedisLink } from "../../src/server/bus/redis-link.ts";
-import { LeaseKeeper } from "../../src/server/standby/pair/lease-keeper.ts";
+import { TestMember } from "../../src/live/bus/bus.contract.ts";
+import { RedisLink } from "../../src/live/bus/redis-link.ts";
+import { LeaseKeeper } from "../../src/live/standby/pair/lease-keeper.ts";
 import { redisAddress } from "../../src/store/redis-address.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { freePort } from "../ops/running-prometheus.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
-import { type LuckOutcome, testLuck } from "../../src/lab/luck/luck.ts";
+import { type LuckOutcome, testLuck } from "../../src/backtest/luck/luck.ts";
 import { FAMILIES } from "./families.ts";
 import { marketOf } from "./markets.ts";
 

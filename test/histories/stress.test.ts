@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
-import { type LabOptions, prepare } from "../../src/lab/program/options.ts";
-import { workersFor } from "../../src/lab/program/workers.ts";
-import { runStress } from "../../src/lab/stress/candles/run-stress.ts";
-import { shockOf } from "../../src/lab/stress/candles/shocks.ts";
-import { spanOf } from "../../src/lab/stress/candles/spans.ts";
-import { doubtOf, stressFindings, worstLossLines } from "../../src/lab/stress/candles/stress-text.ts";
+import { type LabOptions, prepare } from "../../src/backtest/program/options.ts";
+import { workersFor } from "../../src/backtest/program/workers.ts";
+import { runStress } from "../../src/backtest/stress/run-stress.ts";
+import { shockOf } from "../../src/backtest/stress/shocks.ts";
+import { spanOf } from "../../src/backtest/stress/spans.ts";
+import { doubtOf, stressFindings, worstLossLines } from "../../src/backtest/stress/stress-text.ts";
 import { EquityPath } from "../../src/runs/performance/equity-path.ts";
 import { type Day, days } from "../backtests/markets.ts";
 import hold from "./hold.ts";

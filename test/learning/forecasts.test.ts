@@ -10,13 +10,13 @@ import { RandomStream } from "../../src/core/random.ts";
 import { MODEL_FORMAT, modelText, readModel } from "../../src/learning/model-file.ts";
 import type { LoadedModel } from "../../src/learning/model-file.ts";
 import { deskView } from "../../src/runs/dashboard/desk-view.ts";
-import { DeskMetrics } from "../../src/server/metrics/desk-metrics.ts";
+import { DeskMetrics } from "../../src/live/metrics/desk-metrics.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { BAR_MS, candlesOf, inBacktest, inSimulation, START_MS } from "../../src/testing/strategy-hosts.ts";
 import type { Prices } from "../../src/testing/strategy-hosts.ts";
 import { closeOf, failuresOf } from "../strategies/script.ts";
 import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
-import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 
 const FEATURES: ModelFeatures = { change: { indicator: "roc", parameters: [1] } };

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { PolicyReport } from "../../src/cli/learn/policy-text.ts";
 import { TRAINING_SEEDS } from "../../src/learning/cross-entropy.ts";
 import { MODEL_FORMAT, modelText } from "../../src/learning/model-file.ts";
-import { backtestPlayback } from "../../src/server/dashboard/playback/backtest-playback.ts";
+import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { Workplace } from "../e2e/command-line.ts";

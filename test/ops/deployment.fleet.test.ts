@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 
 import { createProgram } from "../../src/cli/program.ts";
-import { keyOf } from "../../src/server/session/handshake.ts";
+import { keyOf } from "../../src/live/session/handshake.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { until } from "../fleet/servers.ts";
 import { describeWithPrograms } from "../programs.ts";

@@ -4,7 +4,7 @@ import { DESK_DASHBOARD } from "../../scripts/dashboards/desk-dashboard.ts";
 import { EXECUTION_DASHBOARD } from "../../scripts/dashboards/execution-dashboard.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { DeskWatch } from "../../src/server/desk-watch.ts";
+import { DeskWatch } from "../../src/live/desk-watch.ts";
 import { deskScenarioText } from "../../src/testing/desk/desk-scenario-text.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";

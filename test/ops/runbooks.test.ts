@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 
 import { createProgram } from "../../src/cli/program.ts";
 import { ALERT_KINDS } from "../../src/desk/monitor/alert-kinds.ts";
-import { METRICS } from "../../src/server/metrics/metric-table.ts";
+import { METRICS } from "../../src/live/metrics/metric-table.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..");
 const FOLDER = "docs/runbooks";

@@ -5,10 +5,10 @@ import { once } from "node:events";
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { requestDesk } from "../../src/server/control/control-socket.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
-import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
+import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
 import type { ChatServer } from "../../src/testing/chat-server.ts";
 import type { TestAccount } from "../../src/testing/test-exchange.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
-import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
+import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
 import { ChatServer } from "../../src/testing/chat-server.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { FaultyLine } from "./faulty-line.ts";

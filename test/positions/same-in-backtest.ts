@@ -1,5 +1,5 @@
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
-import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import type { Holding, StrategyView } from "./judge/evidence.ts";
 import { demand, isSamePrice } from "./judge/evidence.ts";

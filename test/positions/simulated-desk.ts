@@ -5,10 +5,10 @@ import type { CandleQuestion } from "../../src/agents/strategy/candle-service.ts
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { buildScenario } from "../../src/cli/trade/strategy-scenario.ts";
 import { SIDE_NAMES } from "../../src/model/side.ts";
-import type { AlertSender } from "../../src/server/alerts/alert-sender.ts";
-import { DeskNews } from "../../src/server/alerts/desk-news.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
+import type { AlertSender } from "../../src/live/alerts/alert-sender.ts";
+import { DeskNews } from "../../src/live/alerts/desk-news.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { holdingsOf } from "../../src/live/desk/holdings-status.ts";
 import type { UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";

@@ -6,10 +6,10 @@ import { WebSocketServer } from "ws";
 import { decimalGrid, parseOnGrid } from "../../src/core/decimal.ts";
 import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { Side } from "../../src/model/side.ts";
-import { FollowedMarket } from "../../src/server/live-feed/followed-market.ts";
-import { exchangeInfoAnswer } from "../../src/venues/binance/client/answers.ts";
-import { listingOf } from "../../src/venues/binance/client/listings.ts";
-import { openExchange } from "../../src/venues/exchanges.ts";
+import { FollowedMarket } from "../../src/live/live-feed/followed-market.ts";
+import { exchangeInfoAnswer } from "../../src/connectors/binance/client/answers.ts";
+import { listingOf } from "../../src/connectors/binance/client/listings.ts";
+import { openExchange } from "../../src/connectors/exchanges.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { framesOf } from "./venue-frames.ts";
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { decimalGrid } from "../../src/core/decimal.ts";
 import { FEED_RULES, type FeedRules } from "../../src/model/feed-rules.ts";
-import { readBinanceMessage } from "../../src/venues/binance/messages.ts";
+import { readBinanceMessage } from "../../src/connectors/binance/messages.ts";
 import { IngestedFeed } from "./ingested-feed.ts";
 
 const INSTRUMENT = { market: 0, symbol: "A", tick: decimalGrid("1"), lot: decimalGrid("1") };

@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { settingsOf } from "../../src/lab/backtest/settings.ts";
+import { settingsOf } from "../../src/backtest/settings.ts";
 import { feedbackOf } from "../../src/lab/research/brief.ts";
 import { modelChoice } from "../../src/lab/research/model-choice.ts";
 import { writeResearch } from "../../src/lab/research/research-report.ts";
 import { runTrial, type TrialAnswer, type TrialJob } from "../../src/lab/research/run-trial.ts";
 import type { Search } from "../../src/lab/research/search.ts";
-import { ResearchTools } from "../../src/server/mcp/research-tools.ts";
+import { ResearchTools } from "../../src/live/mcp/research-tools.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";
 import { chatCompletion, modelServer } from "../ai/model-server.ts";
 import { PLANTED, proposing, searchOf } from "./open-search.ts";

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
-import { barsOfArrays } from "../../src/lab/data/bars-of-arrays.ts";
-import { backtest, tradingOf } from "../../src/lab/program/backtest.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
+import { barsOfArrays } from "../../src/data/bars-of-arrays.ts";
+import { backtest, tradingOf } from "../../src/backtest/program/backtest.ts";
 import { proxyAgent } from "../../src/lab/research/sandbox/proxy-agent.ts";
 import { checkedScript } from "../../src/lab/research/sandbox/subset.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { briefOf, progressOf } from "../../src/lab/research/brief.ts";
 import { modelTrial } from "../../src/lab/research/model-researcher.ts";
 import { deflated } from "../../src/lab/research/verdict.ts";
-import { CLIENT_CAUTIONS, ResearchTools } from "../../src/server/mcp/research-tools.ts";
+import { CLIENT_CAUTIONS, ResearchTools } from "../../src/live/mcp/research-tools.ts";
 import { chatCompletion, modelServer } from "../ai/model-server.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";
 import type { MadeUpBar } from "../../src/testing/made-up-market.ts";

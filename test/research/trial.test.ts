@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { settingsOf } from "../../src/lab/backtest/settings.ts";
+import { settingsOf } from "../../src/backtest/settings.ts";
 import { briefOf, feedbackOf } from "../../src/lab/research/brief.ts";
 import { dependenciesIn, isHindsightCheck } from "../../src/lab/research/hindsight.ts";
 import type { Figures } from "../../src/lab/research/search-files.ts";

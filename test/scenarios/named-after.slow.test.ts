@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { pairedDifference } from "../../src/lab/study/estimate.ts";
+import { pairedDifference } from "../../src/runs/performance/statistics/estimate.ts";
 import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
 import { type Summary, summarize } from "../../src/runs/summary/summary.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NS_PER_DAY } from "../../src/core/units.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { SIDE_NAMES, Side } from "../../src/model/side.ts";
-import { differencesOf, holdingText, holdingsOf, waitingOf } from "../../src/server/desk/holdings-status.ts";
+import { differencesOf, holdingText, holdingsOf, waitingOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import type { UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 

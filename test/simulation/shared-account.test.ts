@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from "vitest";
 import { HOUSE } from "../../src/desk/model/roster.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { Side } from "../../src/model/side.ts";
-import { differencesOf } from "../../src/server/desk/holdings-status.ts";
+import { differencesOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;

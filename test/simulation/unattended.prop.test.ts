@@ -4,7 +4,7 @@ import { RandomStream } from "../../src/core/random.ts";
 import type { Exits } from "../../src/desk/model/exits.ts";
 import { HOUSE } from "../../src/desk/model/roster.ts";
 import { Side } from "../../src/model/side.ts";
-import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
+import { holdingsOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import type { UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 import { extent } from "../../src/testing/extent.ts";

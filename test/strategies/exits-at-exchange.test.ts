@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import type { AgentFactory } from "../../src/agents/port.ts";
-import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
+import { holdingsOf } from "../../src/live/desk/holdings-status.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import type { Steps } from "./script.ts";

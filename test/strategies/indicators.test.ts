@@ -6,7 +6,7 @@ import type { Indicator, Indicators } from "../../src/agents/strategy/indicators
 import { INDICATORS } from "../../src/agents/strategy/indicators/indicator-table.ts";
 import { HOUR_MS } from "../../src/core/bar-interval.ts";
 import type { UserError } from "../../src/core/errors.ts";
-import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import type { Row } from "../../src/testing/scripted-backtest.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 

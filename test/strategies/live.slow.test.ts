@@ -1,8 +1,8 @@
 // The shipped strategies as a user runs them. examples.test.ts does the same on given prices, where nothing may differ.
 import { existsSync, readFileSync } from "node:fs";
 import { afterAll, test, vi } from "vitest";
-import type { BarComparison } from "../../src/lab/parity/compare-on-bars.ts";
-import type { Parity } from "../../src/lab/parity/parity.ts";
+import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts";
+import type { Parity } from "../../src/backtest/parity/parity.ts";
 import type { FillRow } from "../../src/runs/summary/session-results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";

@@ -1,6 +1,6 @@
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import type { BarComparison } from "../../src/lab/parity/compare-on-bars.ts";
+import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

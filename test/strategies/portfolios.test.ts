@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
-import { loadInputs } from "../../src/lab/backtest/backtest-inputs.ts";
-import type { BacktestRecord } from "../../src/lab/backtest/run-backtest.ts";
-import { openBacktest, runBacktest } from "../../src/lab/backtest/run-backtest.ts";
-import { joinFolds } from "../../src/lab/sweep/walk-forward.ts";
+import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import type { BacktestRecord } from "../../src/backtest/run-backtest.ts";
+import { openBacktest, runBacktest } from "../../src/backtest/run-backtest.ts";
+import { joinFolds } from "../../src/backtest/sweep/walk-forward.ts";
 import { writeResults } from "../../src/runs/report/results/write-results.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { BAR_MS, inBacktest, START_MS } from "../../src/testing/strategy-hosts.ts";

@@ -7,7 +7,7 @@ import type { Indicator, Indicators } from "../../src/agents/strategy/indicators
 import { DAY_MS, HOUR_MS, MONTH_MS, periodInUtc } from "../../src/core/bar-interval.ts";
 import type { UserError } from "../../src/core/errors.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { type BacktestOptions, runBacktest } from "../../src/lab/backtest/run-backtest.ts";
+import { type BacktestOptions, runBacktest } from "../../src/backtest/run-backtest.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import type { RunningAgent } from "../../src/api/agents.ts";
 

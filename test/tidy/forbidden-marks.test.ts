@@ -94,7 +94,7 @@ const OTHER_READERS = {
     "chain/local/deploy-uniswap",
     "runs/manifest",
     "runs/report/report",
-    "server/dashboard/files",
+    "dashboard/files",
   ],
   "/proc": ["runs/watchdog/main-thread-time", "runs/watchdog/related-processes", "store/desk-journal/process-identity"],
   "our own child process, or a terminal": [
@@ -102,15 +102,10 @@ const OTHER_READERS = {
     "cli/simulate/separate-runs",
     "cli/trade/keys-command",
     "cli/shell/supervisor",
-    "server/paper/supervised-process",
+    "live/paper/supervised-process",
   ],
-  "a check of the size first": [
-    "cli/launch",
-    "llm/chat-completions",
-    "server/dashboard/access",
-    "server/dashboard/dashboard-server",
-  ],
-  "the memory limit of the agent that reads": ["lab/backtest/checks/cut-files"],
+  "a check of the size first": ["cli/launch", "llm/chat-completions", "dashboard/access", "dashboard/dashboard-server"],
+  "the memory limit of the agent that reads": ["backtest/checks/cut-files"],
 };
 
 test("whatever is read whole, or by lines, has a limit", () => {

@@ -55,7 +55,7 @@ const DETERMINISM: readonly Planted[] = [
   ),
   plant("src/world/read.ts", 'export { readFileSync } from "node:fs";', "no-restricted-imports"),
   plant("src/venues/simulated/clock.ts", "export const x = Date.now();", "no-restricted-globals"),
-  plant("src/venues/live/clock.ts", "export const x = Date.now();", undefined),
+  plant("src/connectors/binance/clock.ts", "export const x = Date.now();", undefined),
   plant("src/kernel/wall-driver.ts", "export const x = performance.now();", undefined),
   plant("src/kernel/clock.test.ts", "export const x = Date.now();", undefined),
   plant("src/store/clock.ts", "export const x = Date.now();", undefined),

@@ -1,13 +1,13 @@
 import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
-import type { BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
-import type { BacktestRequest } from "../../lab/backtest/backtest-request.ts";
-import type { BacktestSettings } from "../../lab/backtest/settings.ts";
+import type { BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestRequest } from "../../backtest/backtest-request.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
 import { collect, milliseconds, positive, wholeNumber } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import { AN_INTERVAL, parseFixedInterval, parseInterval } from "../../core/bar-interval.ts";
-import { extraFiles } from "../../lab/data/own/extra-files.ts";
+import { extraFiles } from "../../data/own/extra-files.ts";
 import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
 
@@ -153,8 +153,8 @@ export async function requestOfFlags(
 ): Promise<{ sources: BacktestSources; settings: BacktestSettings }> {
   // Loaded late, because every command reads this file.
   const [{ settleRequest }, { parseColumns }] = await Promise.all([
-    import("../../lab/backtest/backtest-request.ts"),
-    import("../../lab/data/named-columns.ts"),
+    import("../../backtest/backtest-request.ts"),
+    import("../../data/named-columns.ts"),
   ]);
   const fixedRates = pairs("--rate", flags.rate) as Record<string, number>;
   const wrong = Object.entries(fixedRates).find(([, value]) => !(Number.isFinite(value) && value > 0));

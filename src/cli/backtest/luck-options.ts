@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { HISTORIES_MAX } from "../../lab/histories/history-counts.ts";
+import { HISTORIES_MAX } from "../../backtest/histories/history-counts.ts";
 import { aboveZero } from "../shell/option-values.ts";
 
 export const CONFIRM_COST = "--confirm-cost";

@@ -1,4 +1,4 @@
-import { LUCK, type Luck } from "../../lab/luck/luck.ts";
+import { LUCK, type Luck } from "../../backtest/luck/luck.ts";
 import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";

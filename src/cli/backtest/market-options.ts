@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
-import type { LayerData, MarketLayer, MarketModel } from "../../lab/backtest/layers/market-layers.ts";
-import { DEFAULT_MODEL, MARKET_LAYERS, obstacleTo, planOf } from "../../lab/backtest/layers/market-layers.ts";
-import type { QueueModelName } from "../../venues/ticks/queue-models.ts";
-import { QUEUE_MODELS } from "../../venues/ticks/queue-models.ts";
+import type { LayerData, MarketLayer, MarketModel } from "../../backtest/layers/market-layers.ts";
+import { DEFAULT_MODEL, MARKET_LAYERS, obstacleTo, planOf } from "../../backtest/layers/market-layers.ts";
+import type { QueueModelName } from "../../backtest/ticks/queue-models.ts";
+import { QUEUE_MODELS } from "../../backtest/ticks/queue-models.ts";
 import { rate } from "./backtest-options.ts";
 import { milliseconds, positive } from "../shell/option-values.ts";
 

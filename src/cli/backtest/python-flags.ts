@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import type { OutsideTest } from "../../lab/backtest/checks/outside-tests.ts";
+import type { OutsideTest } from "../../backtest/checks/outside-tests.ts";
 import { collect } from "../shell/option-values.ts";
 
 /** The hidden options that the Python package gives to `backtest`, `sweep` and `train`. */
@@ -23,6 +23,6 @@ export function addPythonFlags(command: Command): Command {
 /** @throws {UserError} */
 export async function outsideTestsOf({ lookAheadTest }: PythonFlags): Promise<OutsideTest[] | undefined> {
   if (lookAheadTest === undefined) return undefined;
-  const { parseOutsideTest } = await import("../../lab/backtest/checks/outside-tests.ts");
+  const { parseOutsideTest } = await import("../../backtest/checks/outside-tests.ts");
   return lookAheadTest.map((text) => parseOutsideTest(text));
 }

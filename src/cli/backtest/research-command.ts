@@ -4,7 +4,7 @@ import { issuesText } from "../../agents/ai/closed-schema.ts";
 import { historyStamp } from "../../agents/ai/history.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { loadData } from "../../lab/backtest/backtest-data.ts";
+import { loadData } from "../../backtest/backtest-data.ts";
 import { dayOf } from "../../lab/research/hold-out.ts";
 import { modelChoice } from "../../lab/research/model-choice.ts";
 import { expectedCostText, modelTrial, usdText } from "../../lab/research/model-researcher.ts";
@@ -15,15 +15,15 @@ import { standInProposal } from "../../lab/research/stand-in.ts";
 import { TrialRunner } from "../../lab/research/trial-runner.ts";
 import { outcomeText } from "../../lab/research/verdict.ts";
 import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
-import { CLIENT_CAUTIONS, RESEARCH_OFFER, ResearchTools } from "../../server/mcp/research-tools.ts";
+import { CLIENT_CAUTIONS, RESEARCH_OFFER, ResearchTools } from "../../live/mcp/research-tools.ts";
 import { aiTraderParameters } from "../../world/scenario/ai-trader-schema.ts";
 import { stepAfterBacktest } from "../shell/next-step.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
-import { makingText, ownNotes } from "../../lab/backtest/extra-data.ts";
-import { isVendorColumn } from "../../lab/data/own/further-table.ts";
+import { makingText, ownNotes } from "../../backtest/extra-data.ts";
+import { isVendorColumn } from "../../data/own/further-table.ts";
 
 export interface ResearchOptions extends BacktestFlags {
   readonly trials: number;
@@ -157,7 +157,7 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
 /** Until the client hangs up. */
 async function serve(search: Search, cautions: readonly string[]): Promise<number> {
   const { serveStdio } = await import("@modelcontextprotocol/server/stdio");
-  const { mcpServer } = await import("../../server/mcp/mcp-server.ts");
+  const { mcpServer } = await import("../../live/mcp/mcp-server.ts");
   const tools = new ResearchTools(search, cautions);
   const connection = serveStdio(() => mcpServer(RESEARCH_OFFER, tools));
   // The transport pauses stdin when it gives up, as at an oversized message.

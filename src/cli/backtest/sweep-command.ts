@@ -1,23 +1,23 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { withConsole } from "../../lab/backtest/agent-console.ts";
-import { loadInputs } from "../../lab/backtest/backtest-inputs.ts";
-import { judgeSweep, type JudgedSweep } from "../../lab/sweep/judge-sweep.ts";
-import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../lab/sweep/run-sweep.ts";
-import { parseSpace } from "../../lab/sweep/space.ts";
-import { storeSweep } from "../../lab/sweep/sweep-output.ts";
-import { rankingRows, sweepHeadline, sweepSubtitle } from "../../lab/sweep/sweep-tables.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
+import { loadInputs } from "../../backtest/backtest-inputs.ts";
+import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.ts";
+import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
+import { parseSpace } from "../../backtest/sweep/space.ts";
+import { storeSweep } from "../../backtest/sweep/sweep-output.ts";
+import { rankingRows, sweepHeadline, sweepSubtitle } from "../../backtest/sweep/sweep-tables.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
-import { checkRequest, type LuckRequest } from "../../lab/luck/luck-request.ts";
+import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { withWorkers } from "./with-workers.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
-import { OWN_DATA } from "../../lab/backtest/extra-data.ts";
+import { OWN_DATA } from "../../backtest/extra-data.ts";
 import { DataNotices } from "./data-notices.ts";
 
 /** The options with a value that belong to the search. */

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Windows } from "../../lab/sweep/walk-forward.ts";
+import type { Windows } from "../../backtest/sweep/walk-forward.ts";
 import { addBacktestFlags } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";

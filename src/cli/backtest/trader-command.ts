@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { backtestSummary } from "../../lab/backtest/backtest-output.ts";
-import { baselinesOf, comparisonOf, regimesOf } from "../../lab/backtest/trader/evaluation.ts";
-import { randomBaselines } from "../../lab/backtest/trader/random-baseline.ts";
-import { storeTrader } from "../../lab/backtest/trader/stored-trader.ts";
-import { costUsd, failedDecisions, pairingTable, reportedRecord } from "../../lab/backtest/trader/trader-report.ts";
-import { checkCandles } from "../../lab/histories/other-history.ts";
-import { withLuck } from "../../lab/luck/backtest-luck.ts";
+import { backtestSummary } from "../../backtest/backtest-output.ts";
+import { baselinesOf, comparisonOf, regimesOf } from "../../backtest/trader/evaluation.ts";
+import { randomBaselines } from "../../backtest/trader/random-baseline.ts";
+import { storeTrader } from "../../backtest/trader/stored-trader.ts";
+import { costUsd, failedDecisions, pairingTable, reportedRecord } from "../../backtest/trader/trader-report.ts";
+import { checkCandles } from "../../backtest/histories/other-history.ts";
+import { withLuck } from "../../backtest/luck/backtest-luck.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
@@ -20,7 +20,7 @@ import { marketModelOf } from "./market-options.ts";
 import { planTraders } from "./trader-plan.ts";
 import type { TraderFlags, TraderPlan } from "./trader-plan.ts";
 import { type CacheReach, TraderRuns } from "./trader-runs.ts";
-import { ownNotes } from "../../lab/backtest/extra-data.ts";
+import { ownNotes } from "../../backtest/extra-data.ts";
 
 /** Below the folder of runs. */
 const CACHE_FILE = "model-answers.jsonl";

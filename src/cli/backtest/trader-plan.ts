@@ -3,26 +3,26 @@ import { historyStamp } from "../../agents/ai/history.ts";
 import { knownCostMicroUsd, tokensOf } from "../../agents/ai/prices.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import type { BacktestInputs, BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
-import { rateText } from "../../lab/backtest/instruments/describe-instruments.ts";
-import { openBacktest } from "../../lab/backtest/run-backtest.ts";
-import type { BacktestSettings } from "../../lab/backtest/settings.ts";
-import { loadCandles, withTrader } from "../../lab/backtest/trader/cast-trader.ts";
-import type { CandleTrader } from "../../lab/backtest/trader/cast-trader.ts";
+import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
+import { rateText } from "../../backtest/instruments/describe-instruments.ts";
+import { openBacktest } from "../../backtest/run-backtest.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
+import { loadCandles, withTrader } from "../../backtest/trader/cast-trader.ts";
+import type { CandleTrader } from "../../backtest/trader/cast-trader.ts";
 import {
   expectedDecisions,
   expectedUsage,
   fitTrader,
   tradedSeries,
   traderBarMs,
-} from "../../lab/backtest/trader/fit-trader.ts";
-import { readTrader } from "../../lab/backtest/trader/read-trader.ts";
-import type { ScenarioTrader } from "../../lab/backtest/trader/read-trader.ts";
+} from "../../backtest/trader/fit-trader.ts";
+import { readTrader } from "../../backtest/trader/read-trader.ts";
+import type { ScenarioTrader } from "../../backtest/trader/read-trader.ts";
 import { moneyText, numberText } from "../../runs/performance/figure-text.ts";
 import { modelCaveats } from "../../runs/performance/findings/models.ts";
 import { isScenarioFile, pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
-import { numericExtraNames } from "../../lab/data/own/market-columns.ts";
+import { numericExtraNames } from "../../data/own/market-columns.ts";
 import { COLUMNS_MAX, type TraderSettings } from "../../agents/ai/settings.ts";
 
 const USD_MAX = 10;

@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import type { BacktestInputs, BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
-import type { BacktestSettings } from "../../lab/backtest/settings.ts";
-import type { Workers } from "../../lab/sweep/lanes.ts";
-import { sweepInputsOf } from "../../lab/sweep/run-variant.ts";
+import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
+import type { Workers } from "../../backtest/sweep/lanes.ts";
+import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import { openFleet } from "./open-fleet.ts";

@@ -1,15 +1,15 @@
 import { printable } from "../../core/printable.ts";
-import { intervalText, timeText } from "../../lab/data/bar-time.ts";
-import { openBars, openSeries } from "../../lab/data/bars.ts";
-import { type CatalogueEntry, openCatalogue, recordingFacts } from "../../lab/data/catalogue.ts";
-import { withDatabase } from "../../lab/data/database.ts";
-import { resample } from "../../lab/data/resample.ts";
-import { openAllSeries } from "../../lab/data/universe.ts";
+import { intervalText, timeText } from "../../data/bar-time.ts";
+import { openBars, openSeries } from "../../data/bars.ts";
+import { type CatalogueEntry, openCatalogue, recordingFacts } from "../../data/catalogue.ts";
+import { withDatabase } from "../../data/database.ts";
+import { resample } from "../../data/resample.ts";
+import { openAllSeries } from "../../data/universe.ts";
 import { type DataOptions, dataTask, factsText, outputPath, saveBars, stemOf } from "./data-task.ts";
 import { table } from "../shell/terminal.ts";
-import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
-import { NoMarketData } from "../../lab/data/readings.ts";
-import { columnNames } from "../../lab/data/own/market-columns.ts";
+import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
+import { NoMarketData } from "../../data/readings.ts";
+import { columnNames } from "../../data/own/market-columns.ts";
 
 export type ResampleOptions = DataOptions & { readonly interval: string; readonly alignTo?: string | undefined };
 

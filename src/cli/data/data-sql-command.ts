@@ -7,10 +7,10 @@ import {
 } from "@duckdb/node-api";
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { openSeries } from "../../lab/data/bars.ts";
-import { openCatalogue } from "../../lab/data/catalogue.ts";
-import { copyTo, withDatabase } from "../../lab/data/database.ts";
-import { formatOf, loadBars } from "../../lab/data/write-bars.ts";
+import { openSeries } from "../../data/bars.ts";
+import { openCatalogue } from "../../data/catalogue.ts";
+import { copyTo, withDatabase } from "../../data/database.ts";
+import { formatOf, loadBars } from "../../data/write-bars.ts";
 import { type DataAnswer, type DataOptions, dataTask, outputPath } from "./data-task.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
 

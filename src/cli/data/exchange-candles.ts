@@ -3,11 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { decimalGrid } from "../../core/decimal.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { timeText } from "../../lab/data/bar-time.ts";
-import { MadeUpPast } from "../../server/exchange/made-up-past.ts";
-import { ConnectorError, type CandleSpan, type ExchangeCandle, type ExchangeSpec } from "../../venues/connector.ts";
-import { openExchange } from "../../venues/exchanges.ts";
-import { isLocal } from "../../venues/local.ts";
+import { timeText } from "../../data/bar-time.ts";
+import { MadeUpPast } from "../../exchange/made-up-past.ts";
+import { ConnectorError, type CandleSpan, type ExchangeCandle, type ExchangeSpec } from "../../connectors/connector.ts";
+import { openExchange } from "../../connectors/exchanges.ts";
+import { isLocal } from "../../connectors/local.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { DataTask } from "./data-task.ts";
 

@@ -1,14 +1,14 @@
 import { basename } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { openSeries } from "../../lab/data/bars.ts";
-import { importRecording, isRecording } from "../../lab/data/import-recording.ts";
-import { WORKBOOK } from "../../lab/data/folder-choice.ts";
+import { openSeries } from "../../data/bars.ts";
+import { importRecording, isRecording } from "../../data/import-recording.ts";
+import { WORKBOOK } from "../../data/folder-choice.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { ImportSummary } from "../../store/import/import-types.ts";
 import { type DataOptions, dataTask, outputPath, saveBars, stemOf } from "./data-task.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { seconds, styled, table } from "../shell/terminal.ts";
-import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
+import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
 import { contractText } from "./contract-text.ts";
 
 export interface ImportCommandOptions extends DataOptions {

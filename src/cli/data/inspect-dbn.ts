@@ -1,10 +1,10 @@
 import { printable } from "../../core/printable.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { contractText } from "./contract-text.ts";
-import { termsOf } from "../../venues/databento/dbn/definition.ts";
-import { DbnDownload } from "../../venues/databento/import/dbn-download.ts";
-import { readRecords, withDbnFiles } from "../../venues/databento/import/dbn-files.ts";
-import type { NamedInstrument } from "../../venues/databento/import/symbology.ts";
+import { termsOf } from "../../connectors/databento/dbn/definition.ts";
+import { DbnDownload } from "../../connectors/databento/import/dbn-download.ts";
+import { readRecords, withDbnFiles } from "../../connectors/databento/import/dbn-files.ts";
+import type { NamedInstrument } from "../../connectors/databento/import/symbology.ts";
 import type { DataAnswer } from "./data-task.ts";
 
 /** Describes DBN files that hold no trades or bars, such as definitions and sampled quotes. */

@@ -28,7 +28,7 @@ import {
 import { unlockSigner, Wallet } from "../../chain/wallet/wallet.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { isOpenOrder } from "../../venues/ethereum/range-keeper.ts";
+import { isOpenOrder } from "../../connectors/ethereum/range-keeper.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
 

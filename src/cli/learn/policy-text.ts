@@ -1,5 +1,5 @@
 import type { Comparison, Evaluation, Outcome } from "../../lab/environments/evaluate-policy.ts";
-import type { Estimate } from "../../lab/study/estimate.ts";
+import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { table } from "../shell/terminal.ts";
 

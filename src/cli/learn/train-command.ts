@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { resolve } from "node:path";
 import { namesText } from "../../core/names-text.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { withConsole } from "../../lab/backtest/agent-console.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
 import { collectSamples, type SampleTable } from "../../lab/train/collect-samples.ts";
 import { trainModel } from "../../lab/train/train-model.ts";
 import { type Declarations, loadDeclarations, loadTrainingData } from "../../lab/train/training-inputs.ts";
@@ -19,8 +19,8 @@ import { writeOutput } from "../shell/write-output.ts";
 import { requestOfFlags, type BacktestFlags } from "../backtest/backtest-options.ts";
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { OWN_DATA, ownNotes, uncheckedColumns } from "../../lab/backtest/extra-data.ts";
-import { withOutsideTests } from "../../lab/backtest/checks/look-ahead.ts";
+import { OWN_DATA, ownNotes, uncheckedColumns } from "../../backtest/extra-data.ts";
+import { withOutsideTests } from "../../backtest/checks/look-ahead.ts";
 import { outsideTestsOf, type PythonFlags } from "../backtest/python-flags.ts";
 
 /** Features that are functions are tried for so many of the symbols. */

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { DeskFolder } from "../../server/desk/desk-folder.ts";
-import { readContact, findContact } from "../../server/desk/venue-contact.ts";
-import { readHeartbeat } from "../../server/desk/heartbeat.ts";
-import { announceExchanges } from "../../server/connectors/exchange-text.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { readContact, findContact } from "../../live/desk/venue-contact.ts";
+import { readHeartbeat } from "../../live/desk/heartbeat.ts";
+import { announceExchanges } from "../../live/exchange-link/exchange-text.ts";
 
 /** Default parent folder of the desks' folders. */
 export const DESKS = "desks";

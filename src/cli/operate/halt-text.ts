@@ -1,6 +1,6 @@
 import { plural } from "../../runs/performance/figure-text.ts";
-import type { OutsideFlatten } from "../../server/halt/flatten-at-exchanges.ts";
-import type { OutsideHalt } from "../../server/halt/halt-from-outside.ts";
+import type { OutsideFlatten } from "../../live/halt/flatten-at-exchanges.ts";
+import type { OutsideHalt } from "../../live/halt/halt-from-outside.ts";
 import { styled } from "../shell/terminal.ts";
 
 /** Whether every venue has confirmed that nothing rests there any more, and the next epoch of the desk begins halted. */

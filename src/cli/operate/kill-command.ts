@@ -7,22 +7,22 @@ import { blockText } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { isAutomatic } from "../../desk/monitor/kill-switch.ts";
-import { requestDesk } from "../../server/control/control-socket.ts";
-import { DeskFolder } from "../../server/desk/desk-folder.ts";
-import type { DeskStatus, KillProgress } from "../../server/desk/desk-status.ts";
-import { holdingText } from "../../server/desk/holdings-status.ts";
-import type { VenueHalt } from "../../server/halt/cancel-session.ts";
-import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
+import { requestDesk } from "../../live/control/control-socket.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { DeskStatus, KillProgress } from "../../live/desk/desk-status.ts";
+import { holdingText } from "../../live/desk/holdings-status.ts";
+import type { VenueHalt } from "../../live/halt/cancel-session.ts";
+import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
 import { DESKS, findDesk } from "./find-desk.ts";
 import { haltText, isFlat, isHalted } from "./halt-text.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 import { killText } from "./status-text.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import type { DeskContact } from "../../server/desk/venue-contact.ts";
-import { contactOf, exchangeContactOf, findContact } from "../../server/desk/venue-contact.ts";
-import type { Address } from "../../server/session/open-session.ts";
-import { announceExchanges } from "../../server/connectors/exchange-text.ts";
+import type { DeskContact } from "../../live/desk/venue-contact.ts";
+import { contactOf, exchangeContactOf, findContact } from "../../live/desk/venue-contact.ts";
+import type { Address } from "../../live/session/open-session.ts";
+import { announceExchanges } from "../../live/exchange-link/exchange-text.ts";
 
 export interface KillCommandOptions {
   readonly grade: KillGrade;
@@ -73,7 +73,7 @@ export async function killCommand(options: KillCommandOptions): Promise<number> 
       });
     else terminal.out(haltText({ ...halt, flatten }));
     if (options.json !== true && !closesAll && !allOrders) {
-      const { journaledLines, journaledStatus } = await import("../../server/halt/journaled-status.ts");
+      const { journaledLines, journaledStatus } = await import("../../live/halt/journaled-status.ts");
       for (const line of journaledLines(journaledStatus(folder))) terminal.out(line);
     }
     return isHalted(halt) && (flatten === undefined || isFlat(flatten)) ? ExitCode.ok : ExitCode.failed;
@@ -111,7 +111,7 @@ async function namedDesk({ scenario: file, venue, desk }: KillCommandOptions): P
   const name = names.length === 1 ? names[0] : basename(desk ?? "");
   if (!names.includes(name))
     throw new UserError(`--desk: expected one of ${names.join(", ")}, found ${desk ?? "nothing"}`);
-  const { withPublicListings } = await import("../../server/connectors/listed-scenario.ts");
+  const { withPublicListings } = await import("../../live/exchange-link/listed-scenario.ts");
   const folder = new DeskFolder(desk === undefined || desk === name ? join(DESKS, name) : desk);
   const contact =
     venue === undefined

@@ -2,9 +2,9 @@ import { createInterface } from "node:readline/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ExitCode, UserError } from "../../core/errors.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
-import type { DeskStatus } from "../../server/desk/desk-status.ts";
-import { differenceText } from "../../server/desk/holdings-status.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
+import { differenceText } from "../../live/desk/holdings-status.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { findDesk } from "./find-desk.ts";
 import { requestRunningDesk } from "./request-running-desk.ts";

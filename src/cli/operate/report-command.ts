@@ -7,7 +7,7 @@ import { hasFile, readRunJson } from "../../runs/kinds/run-files.ts";
 import { kindOf, runMeantBy, reportPathOf, type RunKind } from "../../runs/kinds/run-kinds.ts";
 import { numberText, percentText, signed } from "../../runs/performance/figure-text.ts";
 import { RESULT_FILES } from "../../runs/summary/session-results.ts";
-import { readSummary, writeSessionReport } from "../../server/results/session-report.ts";
+import { readSummary, writeSessionReport } from "../../live/results/session-report.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
 import { resultFigures } from "../../runs/performance/results.ts";
 

@@ -1,8 +1,8 @@
 import { UserError } from "../../core/errors.ts";
-import type { ControlRequest } from "../../server/control/control-requests.ts";
-import { requestDesk } from "../../server/control/control-socket.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
-import type { DeskStatus } from "../../server/desk/desk-status.ts";
+import type { ControlRequest } from "../../live/control/control-requests.ts";
+import { requestDesk } from "../../live/control/control-socket.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 
 /** Has a desk do something that only one that runs can. @throws {UserError} where it does not run, hangs or refuses */

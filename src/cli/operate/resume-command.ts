@@ -2,14 +2,14 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { BLOCK_KINDS } from "../../desk/model/block-kinds.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
-import { requestDesk } from "../../server/control/control-socket.ts";
-import type { DeskStatus } from "../../server/desk/desk-status.ts";
-import { KillLatch } from "../../server/desk/kill-latch.ts";
+import { requestDesk } from "../../live/control/control-socket.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
+import { KillLatch } from "../../live/desk/kill-latch.ts";
 import { findDesk } from "./find-desk.ts";
 import { scopeName } from "./kill-command.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { askPeer } from "../../server/standby/pair/ask-peer.ts";
+import { askPeer } from "../../live/standby/pair/ask-peer.ts";
 import { blockLines } from "./status-text.ts";
 
 export interface ResumeCommandOptions {

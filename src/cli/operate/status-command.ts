@@ -1,17 +1,17 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { isPassing } from "../../desk/monitor/kill-switch.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
-import { requestDesk } from "../../server/control/control-socket.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
-import { readHeartbeat } from "../../server/desk/heartbeat.ts";
-import type { LatchedKill } from "../../server/desk/kill-latch.ts";
-import { KillLatch } from "../../server/desk/kill-latch.ts";
+import { requestDesk } from "../../live/control/control-socket.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { readHeartbeat } from "../../live/desk/heartbeat.ts";
+import type { LatchedKill } from "../../live/desk/kill-latch.ts";
+import { KillLatch } from "../../live/desk/kill-latch.ts";
 import { killBlock } from "../../trading/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
 import { blockLines, statusText } from "./status-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
-import { askPeer } from "../../server/standby/pair/ask-peer.ts";
-import { readExchangeWait } from "../../server/connectors/exchange-wait.ts";
+import { askPeer } from "../../live/standby/pair/ask-peer.ts";
+import { readExchangeWait } from "../../live/exchange-link/exchange-wait.ts";
 
 export interface StatusCommandOptions {
   readonly desk?: string | undefined;
@@ -46,7 +46,7 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
       leader,
       kills: new KillLatch(folder).read(),
     };
-    const { journaledLines, journaledStatus } = await import("../../server/halt/journaled-status.ts");
+    const { journaledLines, journaledStatus } = await import("../../live/halt/journaled-status.ts");
     const journal = journaledStatus(folder);
     if (options.json === true) terminal.outJson({ ...silent, journal });
     else terminal.out([silentText(folder, silent), ...journaledLines(journal)].join("\n"));

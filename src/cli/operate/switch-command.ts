@@ -1,7 +1,7 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
-import { requestDesk } from "../../server/control/control-socket.ts";
+import { requestDesk } from "../../live/control/control-socket.ts";
 import { findDesk } from "./find-desk.ts";
 import type { StatusCommandOptions } from "./status-command.ts";
 import { PATIENCE_MS } from "./status-command.ts";

@@ -5,24 +5,24 @@ import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { HeartbeatWatch } from "../../desk/monitor/heartbeat-watch.ts";
 import { CHANGED_JOURNAL, WATCHER } from "../../desk/monitor/kill-switch.ts";
-import { AlertSender } from "../../server/alerts/alert-sender.ts";
-import { DeskFolder } from "../../server/desk/desk-folder.ts";
-import { endWriter, mayBeAlive, readHeartbeat } from "../../server/desk/heartbeat.ts";
+import { AlertSender } from "../../live/alerts/alert-sender.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { endWriter, mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
 import { chatsOf } from "../../desk/monitor/escalation.ts";
-import { readEscalation } from "../../server/halt/escalation-file.ts";
-import { HaltAlerts } from "../../server/halt/halt-alerts.ts";
-import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
-import { JournalWatch } from "../../server/halt/journal-watch.ts";
-import { DEFAULT_WATCH_POLICY } from "../../server/halt/watch-policy.ts";
+import { readEscalation } from "../../live/halt/escalation-file.ts";
+import { HaltAlerts } from "../../live/halt/halt-alerts.ts";
+import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
+import { JournalWatch } from "../../live/halt/journal-watch.ts";
+import { DEFAULT_WATCH_POLICY } from "../../live/halt/watch-policy.ts";
 import { findDesk } from "./find-desk.ts";
 import { haltText, isHalted } from "./halt-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
-import type { ProcessBeat } from "../../server/desk/heartbeat.ts";
-import { findContact } from "../../server/desk/venue-contact.ts";
-import { announceExchanges } from "../../server/connectors/exchange-text.ts";
-import { askPeer } from "../../server/standby/pair/ask-peer.ts";
-import { HAS_PARENT_OWNER, isDisowned } from "../../server/desk/folder-owner.ts";
+import type { ProcessBeat } from "../../live/desk/heartbeat.ts";
+import { findContact } from "../../live/desk/venue-contact.ts";
+import { announceExchanges } from "../../live/exchange-link/exchange-text.ts";
+import { askPeer } from "../../live/standby/pair/ask-peer.ts";
+import { HAS_PARENT_OWNER, isDisowned } from "../../live/desk/folder-owner.ts";
 
 export interface WatchCommandOptions {
   readonly desk?: string | undefined;
@@ -65,7 +65,7 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
     contact = findContact(folder) ?? contact;
     if (contact !== undefined && "exchanges" in contact && !hasKeys) {
       // A watcher without keys would fail only when it is needed.
-      const { accessExchange } = await import("../../server/connectors/exchange-access.ts");
+      const { accessExchange } = await import("../../live/exchange-link/exchange-access.ts");
       for (const spec of contact.exchanges) await accessExchange(spec);
       if (options.desk !== undefined) announceExchanges(contact);
       hasKeys = true;

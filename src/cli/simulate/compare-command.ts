@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { comparisonTable, conclusionOf, findingsOf } from "../../lab/compare/comparison-text.ts";
 import { compareMeasures } from "../../lab/compare/differences.ts";
 import { type Measures, marketLabel, measuresOf } from "../../lab/compare/measures.ts";
-import { CONFIDENCE } from "../../lab/study/estimate.ts";
+import { CONFIDENCE } from "../../runs/performance/statistics/estimate.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

@@ -3,8 +3,8 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { readFaultScript } from "../../runs/inputs/fault-script.ts";
 import { readScenario } from "../../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
-import type { DashboardAddress } from "../../server/dashboard/dashboard-server.ts";
-import type { MetricsAddress } from "../../server/metrics/metrics-server.ts";
+import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
+import type { MetricsAddress } from "../../live/metrics/metrics-server.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { unitWarnings } from "../../world/scenario/unit-warnings.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
@@ -25,7 +25,7 @@ import { describedWarnings } from "../../world/scenario/check-described.ts";
 import { dayEstimates, modelUsersOf, requireModels } from "../../runs/inputs/scenario-models.ts";
 import { earlierAnswers } from "../../runs/paid-answers.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
-import { loadRunFiles } from "../../lab/data/followed/desk-sources.ts";
+import { loadRunFiles } from "../../data/followed/desk-sources.ts";
 
 export interface RunCommandOptions extends ContestOptions {
   readonly seed?: number | undefined;

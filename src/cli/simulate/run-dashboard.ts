@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import type { DashboardAddress } from "../../server/dashboard/dashboard-server.ts";
-import { DashboardServer } from "../../server/dashboard/dashboard-server.ts";
-import { SimulationSource } from "../../server/dashboard/simulation-source.ts";
+import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
+import { DashboardServer } from "../../dashboard/dashboard-server.ts";
+import { SimulationSource } from "../../dashboard/simulation-source.ts";
 import type { OperatorJournal } from "../../runs/journal-recorder.ts";
 import type { World } from "../../world/world.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";

@@ -8,19 +8,19 @@ import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { Handover } from "../../runs/watchdog/handover.ts";
-import { LAST_ORDERS_MS } from "../../server/desk/attend-desk.ts";
+import { LAST_ORDERS_MS } from "../../live/desk/attend-desk.ts";
 import { summarizeFeeds } from "../../runs/summary/feeds-summary.ts";
-import { LiveFeed, openLiveBooks } from "../../server/live-feed/live-feed.ts";
-import { MarketServer } from "../../server/market/market-server.ts";
-import type { Address } from "../../server/session/open-session.ts";
+import { LiveFeed, openLiveBooks } from "../../live/live-feed/live-feed.ts";
+import { MarketServer } from "../../live/market/market-server.ts";
+import type { Address } from "../../live/session/open-session.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { flyRecorded } from "./recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { summaryText } from "./summary-text.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import type { OpenedMarket } from "../../server/paper/paper-trading.ts";
+import type { OpenedMarket } from "../../live/paper/paper-trading.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
-import { servedScenario } from "../../server/connectors/listed-scenario.ts";
+import { servedScenario } from "../../live/exchange-link/listed-scenario.ts";
 import { withDesks } from "../../runs/inputs/bar-desks.ts";
 
 export interface ServeCommandOptions {

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { formatDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { checkCostConfirmed } from "../../lab/backtest/paid-calls.ts";
+import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
 import { CALM, conditionOf, DEFAULT_STRESSES } from "../../lab/stress/conditions.ts";
 import { stressFindings } from "../../lab/stress/stress-findings.ts";
 import { stressPage, stressSections, stressTitle, worstDayText } from "../../lab/stress/stress-report.ts";

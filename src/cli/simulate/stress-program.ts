@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
-import { MARKET_LAYERS } from "../../lab/backtest/layers/market-layers.ts";
-import { DEFAULT_HISTORIES } from "../../lab/histories/history-counts.ts";
+import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
+import { DEFAULT_HISTORIES } from "../../backtest/histories/history-counts.ts";
 import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
 import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
 import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";

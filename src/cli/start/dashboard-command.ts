@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { ExitCode } from "../../core/errors.ts";
-import type { DashboardAddress } from "../../server/dashboard/dashboard-server.ts";
-import { DashboardServer } from "../../server/dashboard/dashboard-server.ts";
-import { RecordedSource } from "../../server/dashboard/recorded-source.ts";
-import type { ArchiveOptions } from "../../server/dashboard/run-archive.ts";
+import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
+import { DashboardServer } from "../../dashboard/dashboard-server.ts";
+import { RecordedSource } from "../../dashboard/recorded-source.ts";
+import type { ArchiveOptions } from "../../dashboard/run-archive.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { withConsole } from "../../lab/backtest/agent-console.ts";
-import { ProjectSource } from "../../server/dashboard/project/project-source.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
+import { ProjectSource } from "../../dashboard/project/project-source.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { shellWord } from "../shell/shell-word.ts";
 

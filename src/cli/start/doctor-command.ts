@@ -6,7 +6,7 @@ import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { selfTest } from "../../runs/self-test.ts";
 import { verifyJournal } from "../../store/journal/recovery.ts";
-import { caveatsOf } from "../../venues/fix/broker/broker-profile.ts";
+import { caveatsOf } from "../../connectors/fix/broker/broker-profile.ts";
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 

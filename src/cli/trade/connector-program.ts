@@ -5,7 +5,7 @@ import type { CheckFlightOptions } from "./check-flight-command.ts";
 import { httpAddress, milliseconds } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import type { RecordCommandOptions } from "../data/record-command.ts";
-import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
+import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
 import { UNCHECKED_KEY } from "./strategy-options.ts";
 
 export const CONNECTOR_EXAMPLES = {

@@ -3,7 +3,7 @@ import { Option } from "commander";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
-import type { Address } from "../../server/session/open-session.ts";
+import type { Address } from "../../live/session/open-session.ts";
 import type { ClaimCommandOptions } from "../operate/claim-command.ts";
 import type { GiveUpCommandOptions } from "../operate/give-up-command.ts";
 import { portOption } from "../start/dashboard-program.ts";

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { withConsole } from "../../lab/backtest/agent-console.ts";
-import { checkSources, sourcesOf } from "../../lab/data/followed/desk-sources.ts";
-import { extraFiles } from "../../lab/data/own/extra-files.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
+import { checkSources, sourcesOf } from "../../data/followed/desk-sources.ts";
+import { extraFiles } from "../../data/own/extra-files.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 
@@ -52,7 +52,7 @@ export async function checkFirstStart(
 export async function extraDataEndMs(flags: StrategyFlags): Promise<number | undefined> {
   const endsMs: number[] = [];
   for (const source of sourcesOf({ extraData: extraDataOf(flags) }, ".")) {
-    const { readOwnData } = await import("../../lab/data/own/read-own-data.ts");
+    const { readOwnData } = await import("../../data/own/read-own-data.ts");
     const { tables } = await readOwnData(source.path, source);
     endsMs.push(Math.max(...tables.map(({ knownMs }) => knownMs.reduce((last, ms) => Math.max(last, ms), 0))));
   }

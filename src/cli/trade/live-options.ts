@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
-import type { Address } from "../../server/session/open-session.ts";
-import type { MetricsAddress } from "../../server/metrics/metrics-server.ts";
+import type { Address } from "../../live/session/open-session.ts";
+import type { MetricsAddress } from "../../live/metrics/metrics-server.ts";
 import type { PairFlags } from "./live-pair.ts";
 
 export interface LiveCommandOptions extends PairFlags {

@@ -1,13 +1,13 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
-import type { Address } from "../../server/session/open-session.ts";
-import { LEASE_MS } from "../../server/standby/desk-journal-file.ts";
-import { refusePairedFolder } from "../../server/standby/pair/pair-file.ts";
-import { PairHost } from "../../server/standby/pair/pair-host.ts";
-import { PairSuccession } from "../../server/standby/pair/pair-succession.ts";
-import type { Succession } from "../../server/standby/succession.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { Address } from "../../live/session/open-session.ts";
+import { LEASE_MS } from "../../live/standby/desk-journal-file.ts";
+import { refusePairedFolder } from "../../live/standby/pair/pair-file.ts";
+import { PairHost } from "../../live/standby/pair/pair-host.ts";
+import { PairSuccession } from "../../live/standby/pair/pair-succession.ts";
+import type { Succession } from "../../live/standby/succession.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
-import { StartOver } from "../../server/standby/start-over.ts";
+import { StartOver } from "../../live/standby/start-over.ts";
 
 const SECRET_CHARS_MIN = 32;
 const LEASE_MS_MIN = 100;

@@ -1,8 +1,8 @@
 import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
-import type { PaperDesk, Quiet } from "../../server/paper/paper-trading.ts";
+import type { PaperDesk, Quiet } from "../../live/paper/paper-trading.ts";
 import { statusText } from "../operate/status-text.ts";
 import { styled } from "../shell/terminal.ts";
-import type { DeskStatus } from "../../server/desk/desk-status.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
 
 /**
  * A screen of its own, so that what was on the terminal before is there again afterwards. Long lines are cut off: one that

@@ -1,7 +1,7 @@
 import { UserError } from "../../core/errors.ts";
-import type { OpenBusLink } from "../../server/bus/bus-link.ts";
-import { busAddress } from "../../server/bus/bus-link.ts";
-import type { DeskProcess } from "../../server/desk/desk-process.ts";
+import type { OpenBusLink } from "../../live/bus/bus-link.ts";
+import { busAddress } from "../../live/bus/bus-link.ts";
+import type { DeskProcess } from "../../live/desk/desk-process.ts";
 import { withOptionalPackages } from "../../store/optional-package.ts";
 import { redisAddress } from "../../store/redis-address.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -27,7 +27,7 @@ export async function loadBus(
     const { RedisLink } = await withOptionalPackages(
       "--bus",
       ["ioredis"],
-      () => import("../../server/bus/redis-link.ts"),
+      () => import("../../live/bus/redis-link.ts"),
     );
     return (options) => new RedisLink(redis, options);
   }
@@ -35,7 +35,7 @@ export async function loadBus(
   const { NatsLink } = await withOptionalPackages(
     "--bus",
     ["@nats-io/transport-node"],
-    () => import("../../server/bus/nats-link.ts"),
+    () => import("../../live/bus/nats-link.ts"),
   );
   return (options) => new NatsLink(address, options);
 }
@@ -51,7 +51,7 @@ export async function loadTraces(text: string | undefined): Promise<StartTraces 
   const { exportTraces } = await withOptionalPackages(
     "--traces",
     TRACE_PACKAGES,
-    () => import("../../server/traces/export-traces.ts"),
+    () => import("../../live/traces/export-traces.ts"),
   );
   return (desk, log) => exportTraces(desk, url, log);
 }

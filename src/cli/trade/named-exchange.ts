@@ -1,11 +1,11 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { publicFilters } from "../../server/connectors/listed-scenario.ts";
-import type { ExchangeSpec } from "../../venues/connector.ts";
-import { isLocal, localPriceOf } from "../../venues/local.ts";
+import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
+import type { ExchangeSpec } from "../../connectors/connector.ts";
+import { isLocal, localPriceOf } from "../../connectors/local.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
-import { ExchangeDown } from "../../server/connectors/exchange-wait.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
-import { withLastListings } from "../../server/connectors/last-listings.ts";
+import { ExchangeDown } from "../../live/exchange-link/exchange-wait.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { withLastListings } from "../../live/exchange-link/last-listings.ts";
 import { joinedPair } from "../../core/symbol-spelling.ts";
 
 /** An exchange as a command line names it. */

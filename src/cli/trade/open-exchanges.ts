@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import type { ChatService } from "../../desk/monitor/escalation.ts";
-import { ChatNotices } from "../../server/alerts/chat-notices.ts";
-import { ExchangeDesk, type ExchangeDeskOptions } from "../../server/connectors/exchange-desk.ts";
-import { ExchangeDown, waitForExchange } from "../../server/connectors/exchange-wait.ts";
+import { ChatNotices } from "../../live/alerts/chat-notices.ts";
+import { ExchangeDesk, type ExchangeDeskOptions } from "../../live/exchange-link/exchange-desk.ts";
+import { ExchangeDown, waitForExchange } from "../../live/exchange-link/exchange-wait.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { withTitle } from "./desk-name.ts";
 

@@ -2,14 +2,14 @@ import { dirname } from "node:path";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { ExitCode } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import type { Decision } from "../../lab/parity/decisions.ts";
-import type { Parity } from "../../lab/parity/parity.ts";
-import { checkParity, findTapes } from "../../lab/parity/parity.ts";
+import type { Decision } from "../../backtest/parity/decisions.ts";
+import type { Parity } from "../../backtest/parity/parity.ts";
+import { checkParity, findTapes } from "../../backtest/parity/parity.ts";
 import { numberText, plural } from "../../runs/performance/figure-text.ts";
-import { withConsole } from "../../lab/backtest/agent-console.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { timeText } from "../../lab/data/bar-time.ts";
-import { BarSession, type CandleBacktest } from "../../lab/parity/bar-session.ts";
+import { timeText } from "../../data/bar-time.ts";
+import { BarSession, type CandleBacktest } from "../../backtest/parity/bar-session.ts";
 
 export interface ParityCommandOptions {
   readonly agents?: string | undefined;

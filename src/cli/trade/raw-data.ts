@@ -2,8 +2,8 @@ import { hash } from "node:crypto";
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { importRecording } from "../../lab/data/import-recording.ts";
-import { chooseFiles } from "../../lab/data/folder-choice.ts";
+import { importRecording } from "../../data/import-recording.ts";
+import { chooseFiles } from "../../data/folder-choice.ts";
 
 /**
  * Imports the files of `tradeswarm record` or of Databento that `--data` names. The dataset stays beside the runs, whose replays need it,

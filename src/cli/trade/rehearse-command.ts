@@ -3,15 +3,15 @@ import { createTerminal } from "../shell/terminal.ts";
 import { withDesks } from "../../runs/inputs/bar-desks.ts";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { DeskFolder } from "../../server/desk/desk-folder.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { DESKS } from "../operate/find-desk.ts";
-import { findContact } from "../../server/desk/venue-contact.ts";
-import { StandIns } from "../../server/rehearsal/stand-ins.ts";
-import { STAND_IN_KEYS } from "../../venues/local.ts";
+import { findContact } from "../../live/desk/venue-contact.ts";
+import { StandIns } from "../../live/rehearsal/stand-ins.ts";
+import { STAND_IN_KEYS } from "../../connectors/local.ts";
 import { attendDesks } from "./paper-command.ts";
 import type { PaperCommandOptions } from "./paper-command.ts";
 import { isStrategyFile } from "./strategy-options.ts";
-import { claimFolder } from "../../server/desk/folder-owner.ts";
+import { claimFolder } from "../../live/desk/folder-owner.ts";
 
 export type RehearseOptions = Pick<PaperCommandOptions, "desk" | "port" | "quiet">;
 

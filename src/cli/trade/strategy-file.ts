@@ -9,7 +9,7 @@ import { loadFreshAgent, modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { makeOnTrial } from "../../runs/inputs/bar-desks.ts";
 import { readText } from "../../runs/inputs/read-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { isLocal, LOCAL_PRICES } from "../../venues/local.ts";
+import { isLocal, LOCAL_PRICES } from "../../connectors/local.ts";
 import {
   INSTRUMENTS_CHARS_MAX,
   parseInstrumentOption,

@@ -5,7 +5,7 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { CHAT_SERVICES, type ChatService } from "../../desk/monitor/escalation.ts";
-import type { DeadManPolicy } from "../../server/connectors/dead-man-switch.ts";
+import type { DeadManPolicy } from "../../live/exchange-link/dead-man-switch.ts";
 import { fixedInterval, interval, rate } from "../backtest/backtest-options.ts";
 import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";

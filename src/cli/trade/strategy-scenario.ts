@@ -11,7 +11,7 @@ import { scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { extraDataOf } from "./extra-data.ts";
 
 export const CASH = 10_000;

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { isatty } from "node:tty";
 import { chatsOf } from "../../desk/monitor/escalation.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
-import { tryChat } from "../../server/alerts/chat-queue.ts";
-import type { DeskFolder } from "../../server/desk/desk-folder.ts";
-import { readHeartbeat } from "../../server/desk/heartbeat.ts";
-import { journaledStatus } from "../../server/halt/journaled-status.ts";
+import { tryChat } from "../../live/alerts/chat-queue.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { readHeartbeat } from "../../live/desk/heartbeat.ts";
+import { journaledStatus } from "../../live/halt/journaled-status.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 

@@ -5,8 +5,8 @@ import { historySections } from "../../runs/report/history-section.ts";
 import type { SummarySection } from "../../runs/report/summary-section.ts";
 import { countText } from "../../runs/report/summary-section.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
-import type { Difference, Estimate } from "../study/estimate.ts";
-import { CONFIDENCE, sideOf } from "../study/estimate.ts";
+import type { Difference, Estimate } from "../../runs/performance/statistics/estimate.ts";
+import { CONFIDENCE, sideOf } from "../../runs/performance/statistics/estimate.ts";
 import type { ContestResult, RankedEntrant } from "./contest-result.ts";
 import type { ContestRun } from "./run-contest.ts";
 

@@ -18,7 +18,7 @@ import { BookCourse } from "./book-course.ts";
 import { type BookLearner, scenarioOfRecording, scenarioPath, seatSettings, withLearner } from "./book-scenario.ts";
 import type { Environment } from "./environment.ts";
 import { HoldOut, holdOutShare } from "./hold-out.ts";
-import { loadRunFiles } from "../data/followed/desk-sources.ts";
+import { loadRunFiles } from "../../data/followed/desk-sources.ts";
 import { rewardVersion } from "./rewards/reward-version.ts";
 
 const LEARNERS_MAX = 256;

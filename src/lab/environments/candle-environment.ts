@@ -4,15 +4,15 @@ import { readSettings, stepCount } from "../../agents/tasks/task-settings.ts";
 import type { Settings } from "../../agents/tasks/tasks.ts";
 import { intervalText, startOfBar } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import type { Bars } from "../data/bar-types.ts";
-import { type LabOptions, prepare } from "../program/options.ts";
+import type { Bars } from "../../data/bar-types.ts";
+import { type LabOptions, prepare } from "../../backtest/program/options.ts";
 import { CandleCourse } from "./candle-course.ts";
 import type { Environment } from "./environment.ts";
 import { HoldOut, holdOutShare } from "./hold-out.ts";
-import { numericExtraNames } from "../data/own/market-columns.ts";
-import { ownNotes } from "../backtest/extra-data.ts";
+import { numericExtraNames } from "../../data/own/market-columns.ts";
+import { ownNotes } from "../../backtest/extra-data.ts";
 import { ObservedSeries } from "./observed-series.ts";
-import { BarCursor } from "../backtest/bar-cursor.ts";
+import { BarCursor } from "../../backtest/bar-cursor.ts";
 import { rewardVersion } from "./rewards/reward-version.ts";
 
 /** The options of a backtest that a policy's file keeps, and those that belong to the data. */

@@ -6,11 +6,11 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
 import { deviation, mean } from "../../core/statistics/descriptive.ts";
-import { timeText } from "../data/bar-time.ts";
-import type { BarSource } from "../data/bar-types.ts";
-import { isVendorColumn } from "../data/own/further-table.ts";
-import { columnNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
-import { furtherNames } from "../data/own/further-values.ts";
+import { timeText } from "../../data/bar-time.ts";
+import type { BarSource } from "../../data/bar-types.ts";
+import { isVendorColumn } from "../../data/own/further-table.ts";
+import { columnNames, loadColumns, marketColumn } from "../../data/own/market-columns.ts";
+import { furtherNames } from "../../data/own/further-values.ts";
 
 /** The columns of the user's own data that a portfolio observes, over all of its bars. */
 export class ObservedSeries {

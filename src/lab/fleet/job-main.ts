@@ -8,13 +8,13 @@ import { hashFile } from "../../runs/inputs/load-files.ts";
 import { mirror } from "../../store/s3/mirror.ts";
 import { openStore } from "../../store/s3/open-store.ts";
 import { isStoreUrl } from "../../store/s3/store-paths.ts";
-import { loadInputs } from "../backtest/backtest-inputs.ts";
-import { runChecked } from "../backtest/checked-backtest.ts";
-import { spooledBars } from "../data/spooled-bars.ts";
+import { loadInputs } from "../../backtest/backtest-inputs.ts";
+import { runChecked } from "../../backtest/checked-backtest.ts";
+import { spooledBars } from "../../data/spooled-bars.ts";
 import { runHere } from "../study/run-study.ts";
-import { importedPackages, packageDifference } from "../sweep/imported-packages.ts";
-import { sweepInputsOf } from "../sweep/run-variant.ts";
-import { SweepThread } from "../sweep/sweep-thread.ts";
+import { importedPackages, packageDifference } from "../../backtest/sweep/imported-packages.ts";
+import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
+import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
 import type { AgentWork, Outcome, Results, StudyWork, Task, Work } from "./work.ts";
 
 // The process in which a worker runs the jobs of one parcel. Its argument is the folder with the parcel's files.

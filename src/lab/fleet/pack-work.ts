@@ -6,16 +6,16 @@ import { hashFile } from "../../runs/inputs/load-files.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
 import { boundedFile } from "../../store/bounded-read.ts";
 import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
-import type { BacktestInputs, BacktestSources } from "../backtest/backtest-inputs.ts";
-import type { BacktestSettings } from "../backtest/settings.ts";
-import { chooseFiles } from "../data/folder-choice.ts";
+import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
+import { chooseFiles } from "../../data/folder-choice.ts";
 import type { StudyInput } from "../study/study.ts";
-import { codeOf } from "../sweep/code-hash.ts";
-import { importedPackages } from "../sweep/imported-packages.ts";
+import { codeOf } from "../../backtest/sweep/code-hash.ts";
+import { importedPackages } from "../../backtest/sweep/imported-packages.ts";
 import type { AgentWork, Parcel, StudyWork, Work } from "./work.ts";
 import { placesInCode } from "../../runs/inputs/moved-files.ts";
-import type { BarOptions } from "../data/bar-types.ts";
-import { wantedBy } from "../backtest/backtest-inputs.ts";
+import type { BarOptions } from "../../data/bar-types.ts";
+import { wantedBy } from "../../backtest/backtest-inputs.ts";
 
 const MIB = 2 ** 20;
 /** Redis keeps them in memory. */

@@ -1,11 +1,11 @@
 import type { Finding } from "../../runs/performance/track-record.ts";
-import type { BacktestSources } from "../backtest/backtest-inputs.ts";
-import type { CheckedBacktest, Checks } from "../backtest/checked-backtest.ts";
-import type { BacktestSettings } from "../backtest/settings.ts";
-import type { BarFacts, Funding } from "../data/bar-types.ts";
+import type { BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { CheckedBacktest, Checks } from "../../backtest/checked-backtest.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
+import type { BarFacts, Funding } from "../../data/bar-types.ts";
 import type { ArmRunner, ArmTask } from "../study/run-study.ts";
-import type { Packages } from "../sweep/imported-packages.ts";
-import type { RunAnswer, RunTask } from "../sweep/run-variant.ts";
+import type { Packages } from "../../backtest/sweep/imported-packages.ts";
+import type { RunAnswer, RunTask } from "../../backtest/sweep/run-variant.ts";
 
 /** What all jobs of one command share, as JSON. Paths are relative to a worker's scratch folder, or `s3://` URLs. */
 export type Work = (AgentWork | StudyWork) & {

@@ -15,7 +15,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import type { StudyInput } from "../study/study.ts";
 import { DayTape } from "./day-tape.ts";
-import { loadRunFiles } from "../data/followed/desk-sources.ts";
+import { loadRunFiles } from "../../data/followed/desk-sources.ts";
 
 const DEFAULT_SCENARIO = join(import.meta.dirname, "../../../scenarios/default.yaml");
 

@@ -1,7 +1,7 @@
 import { intervalText } from "../../core/bar-interval.ts";
 import { percentText } from "../../runs/performance/figure-text.ts";
-import { feesOf } from "../backtest/instruments/bar-market.ts";
-import { termsOf } from "../backtest/instruments/market-terms.ts";
+import { feesOf } from "../../backtest/instruments/bar-market.ts";
+import { termsOf } from "../../backtest/instruments/market-terms.ts";
 import { indicatorLines } from "./indicator-units.ts";
 import { columnLines } from "./research-columns.ts";
 import { LIMITS } from "./sandbox/engine.ts";

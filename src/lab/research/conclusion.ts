@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { assert } from "../../core/assert.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
-import { type Achieved, type Luck, luckFinding, testLuck } from "../luck/luck.ts";
+import { type Achieved, type Luck, luckFinding, testLuck } from "../../backtest/luck/luck.ts";
 import { eligibleTrials, obstacleOf } from "./candidate.ts";
 import { type TrialRun, yearlyEdge } from "./edge.ts";
 import { dependenciesIn, isHindsightCheck, uncheckedHindsight } from "./hindsight.ts";

@@ -5,7 +5,7 @@ import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { escapeHtml, tableOf } from "../../runs/report/html.ts";
 import { findingsHtml, panelHtml, panelPage, tilesHtml } from "../../runs/report/results/panel-page.ts";
-import { luckFinding } from "../luck/luck.ts";
+import { luckFinding } from "../../backtest/luck/luck.ts";
 import { feedbackOf } from "./brief.ts";
 import { isHindsightCheck } from "./hindsight.ts";
 import { dayOf } from "./hold-out.ts";

@@ -1,12 +1,12 @@
 import { assert } from "../../core/assert.ts";
 import { parseDecimal } from "../../core/decimal.ts";
 import type { InstrumentDescription, MarginAmount } from "../../model/instrument-description.ts";
-import { inheritTerms, type MarketTerms } from "../backtest/instruments/market-terms.ts";
-import type { BacktestSettings } from "../backtest/settings.ts";
-import type { BacktestOptions } from "../backtest/stage.ts";
-import type { BarChunk, Bars } from "../data/bar-types.ts";
-import { type History, realSeriesOf } from "../histories/other-history.ts";
-import type { RealSeries } from "../histories/real-series.ts";
+import { inheritTerms, type MarketTerms } from "../../backtest/instruments/market-terms.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
+import type { BacktestOptions } from "../../backtest/stage.ts";
+import type { BarChunk, Bars } from "../../data/bar-types.ts";
+import { type History, realSeriesOf } from "../../backtest/histories/other-history.ts";
+import type { RealSeries } from "../../backtest/histories/real-series.ts";
 
 /** A column is taken for a price if it mostly stays within this factor of the close. */
 const PRICE_LIKE_FACTOR = 4;

@@ -5,9 +5,9 @@ import { assert } from "../../core/assert.ts";
 import { intervalText, type Period } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { countTrials, trialOf, type Trial } from "../../runs/performance/trials.ts";
-import { openBacktest } from "../backtest/run-backtest.ts";
-import type { Bars } from "../data/bar-types.ts";
-import { lackOfHistory } from "../luck/luck.ts";
+import { openBacktest } from "../../backtest/run-backtest.ts";
+import type { Bars } from "../../data/bar-types.ts";
+import { lackOfHistory } from "../../backtest/luck/luck.ts";
 import { judgeSearch } from "./conclusion.ts";
 import { HOLD_OUT_DAYS_MIN, HoldOut } from "./hold-out.ts";
 import { barsBefore, type TrialAnswer, type TrialJob } from "./run-trial.ts";
@@ -23,7 +23,7 @@ import {
 } from "./search-files.ts";
 import type { JudgedSearch, SearchPlan } from "./search-types.ts";
 import { figuresOf } from "./verdict.ts";
-import { columnsHash, extraNames } from "../data/own/market-columns.ts";
+import { columnsHash, extraNames } from "../../data/own/market-columns.ts";
 import { type ResearchColumns, researchColumns } from "./research-columns.ts";
 
 /** Refused code uses up no trial this many times. A model is paid for each, so there must be an end. */

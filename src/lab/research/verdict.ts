@@ -1,7 +1,7 @@
 import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
 import { resultsOf } from "../../runs/performance/results.ts";
 import { deflatedSharpe } from "../../runs/performance/statistics/deflated-sharpe.ts";
-import type { Luck } from "../luck/luck.ts";
+import type { Luck } from "../../backtest/luck/luck.ts";
 import { behaviourOf } from "./behaviour.ts";
 import { countBets } from "./bets.ts";
 import { type TrialRun, yearlyEdge } from "./edge.ts";

@@ -2,7 +2,7 @@ import { formatDuration, parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND, type Nanos } from "../../core/units.ts";
-import { percentOf } from "./candles/stress-size.ts";
+import { percentOf } from "../../backtest/stress/stress-size.ts";
 
 export const CALM = "calm";
 export const DEFAULT_STRESSES = ["crash", "dry", "outage"] as const;

@@ -3,7 +3,7 @@ import { amountText, moneyText, numberText, percentText, plural, signed } from "
 import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import type { SummarySection } from "../../runs/report/summary-section.ts";
-import type { Estimate } from "../study/estimate.ts";
+import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import { drawIntervals } from "../study/interval-chart.ts";
 import { stressFindings } from "./stress-findings.ts";
 import { type ConditionResult, type Day, type StressResult, worstDayOf } from "./stress-result.ts";

@@ -2,7 +2,7 @@ import { escapeHtml } from "../../runs/report/html.ts";
 import type { Axis } from "./axis.ts";
 import { axisOf } from "./axis.ts";
 import { CHART_WIDTH, LINE_COLOURS, px, svgOf } from "./chart-style.ts";
-import type { Estimate } from "./estimate.ts";
+import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 
 export interface Curve {
   readonly label: string;

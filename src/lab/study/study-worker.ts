@@ -3,7 +3,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../../core/assert.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
-import type { Value } from "./estimate.ts";
+import type { Value } from "../../runs/performance/statistics/estimate.ts";
 import { findStudy } from "../studies/registry.ts";
 import type { ArmTask } from "./run-study.ts";
 import { runHere } from "./run-study.ts";

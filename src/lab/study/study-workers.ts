@@ -2,7 +2,7 @@ import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
-import type { Value } from "./estimate.ts";
+import type { Value } from "../../runs/performance/statistics/estimate.ts";
 import type { ArmRunner, ArmTask } from "./run-study.ts";
 import type { WorkerAnswer } from "./study-worker.ts";
 

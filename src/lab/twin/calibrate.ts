@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { readDataset } from "../../store/columnar/recording-reader.ts";
-import type { BarOptions } from "../data/bars.ts";
-import { openBars } from "../data/bars.ts";
-import { importRecording, isRecording } from "../data/import-recording.ts";
+import type { BarOptions } from "../../data/bars.ts";
+import { openBars } from "../../data/bars.ts";
+import { importRecording, isRecording } from "../../data/import-recording.ts";
 import type { CandleOptions } from "./candle-twin.ts";
 import { twinOfCandles } from "./candle-twin.ts";
 import { twinOfRecording } from "./recording-twin.ts";
 import { showsBook } from "./recorded-book.ts";
 import type { Twin } from "./twin.ts";
-import type { Overrules } from "../data/bar-types.ts";
+import type { Overrules } from "../../data/bar-types.ts";
 
 export type CalibrateOptions = CandleOptions &
   Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "columns"> &

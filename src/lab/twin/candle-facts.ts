@@ -2,7 +2,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { ln } from "../../core/portable-math.ts";
 import { mean, quantile, sum } from "../../core/statistics/descriptive.ts";
-import type { Bars } from "../data/bars.ts";
+import type { Bars } from "../../data/bars.ts";
 import { sortedOf, typicalOf } from "./classes.ts";
 
 const CANDLES_MIN = 30;

@@ -4,7 +4,7 @@ import { NS_PER_MILLISECOND, NS_PER_MINUTE } from "../../core/units.ts";
 import { describedByName } from "../../model/known-symbols.ts";
 import type { TableSpec } from "../../venues/twin/model.ts";
 import { positiveDecimal } from "../../world/scenario/fields.ts";
-import type { Bars } from "../data/bars.ts";
+import type { Bars } from "../../data/bars.ts";
 import { assumedModel } from "./assumed-model.ts";
 import { allBlocks } from "./blocks.ts";
 import type { CandleFacts } from "./candle-facts.ts";

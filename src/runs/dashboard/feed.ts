@@ -3,7 +3,7 @@ import type { Kernel } from "../../kernel/kernel.ts";
 import { PHASE_NAMES, PhaseChangedWord } from "../../model/phase.ts";
 import { TradeWord } from "../../model/report.ts";
 import type { Desk } from "../../trading/desk.ts";
-import { hasPlayMoney } from "../../venues/local.ts";
+import { hasPlayMoney } from "../../connectors/local.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import { AgentRows } from "./agent-rows.ts";

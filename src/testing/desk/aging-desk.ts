@@ -7,10 +7,10 @@ import { runInNewContext } from "node:vm";
 import { expect } from "vitest";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_DAY, NS_PER_SECOND } from "../../core/units.ts";
-import { DeskResults } from "../../server/results/desk-results.ts";
-import { writeSessionReport } from "../../server/results/session-report.ts";
-import { leadAtOnce } from "../../server/standby/await-lead.ts";
-import { DeskJournalFile } from "../../server/standby/desk-journal-file.ts";
+import { DeskResults } from "../../live/results/desk-results.ts";
+import { writeSessionReport } from "../../live/results/session-report.ts";
+import { leadAtOnce } from "../../live/standby/await-lead.ts";
+import { DeskJournalFile } from "../../live/standby/desk-journal-file.ts";
 import { vacantDesk } from "../../world/desk/standalone-desk.ts";
 import { UnattendedDesk } from "./unattended-desk.ts";
 

@@ -10,7 +10,7 @@ import { RecordKind } from "../../model/record.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
 import type { Desk } from "../../trading/desk.ts";
-import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
+import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { assert } from "../../core/assert.ts";
-import { DeskFolder } from "../../server/desk/desk-folder.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { ObservedMarket } from "./observed-market.ts";
 import { DESK } from "./observed-market.ts";
 import type { DeskRigOptions } from "./spawned-desk.ts";

@@ -5,14 +5,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
-import { DeskFolder } from "../../server/desk/desk-folder.ts";
-import { DeskProcess } from "../../server/desk/desk-process.ts";
-import type { DeskStatus } from "../../server/desk/desk-status.ts";
-import type { Address } from "../../server/session/open-session.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { DeskProcess } from "../../live/desk/desk-process.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
+import type { Address } from "../../live/session/open-session.ts";
 import type { World } from "../../world/world.ts";
 import { SpawnedDesk } from "./spawned-desk.ts";
 import { worldFaults } from "./world-faults.ts";
-import { ServedVenues } from "../../server/desk/served-venues.ts";
+import { ServedVenues } from "../../live/desk/served-venues.ts";
 import { askDesk, BUSY_DESK, DESK, ObservedMarket, until } from "./observed-market.ts";
 
 /**

@@ -6,7 +6,7 @@ import type { OutgoingOrder, VenueOrderEvent } from "../../desk/model/venue-port
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
+import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 
 export interface ModelOrder extends Pick<
   OutgoingOrder,

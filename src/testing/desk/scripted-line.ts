@@ -4,17 +4,17 @@ import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import { createInstrument } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { Connector, ExchangeFill, InstrumentFilters } from "../../venues/connector.ts";
-import type { LineMessage } from "../../venues/remote/exchange-adapter.ts";
-import { withFeeUnits } from "../../venues/remote/exchange-amounts.ts";
-import { AccountSnapshots } from "../../server/connectors/account-snapshots.ts";
-import type { DeadManPolicy } from "../../server/connectors/dead-man-switch.ts";
-import { DeadManSwitch } from "../../server/connectors/dead-man-switch.ts";
-import { ExchangeFills } from "../../server/connectors/exchange-fills.ts";
-import type { DeskBooks, LineParts } from "../../server/connectors/line-parts.ts";
-import { PriceBands } from "../../server/connectors/price-bands.ts";
-import { ExchangeOrders } from "../../server/connectors/exchange-orders.ts";
-import { ExchangeTerms } from "../../server/connectors/exchange-terms.ts";
+import type { Connector, ExchangeFill, InstrumentFilters } from "../../connectors/connector.ts";
+import type { LineMessage } from "../../connectors/remote/exchange-adapter.ts";
+import { withFeeUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { AccountSnapshots } from "../../live/exchange-link/account-snapshots.ts";
+import type { DeadManPolicy } from "../../live/exchange-link/dead-man-switch.ts";
+import { DeadManSwitch } from "../../live/exchange-link/dead-man-switch.ts";
+import { ExchangeFills } from "../../live/exchange-link/exchange-fills.ts";
+import type { DeskBooks, LineParts } from "../../live/exchange-link/line-parts.ts";
+import { PriceBands } from "../../live/exchange-link/price-bands.ts";
+import { ExchangeOrders } from "../../live/exchange-link/exchange-orders.ts";
+import { ExchangeTerms } from "../../live/exchange-link/exchange-terms.ts";
 
 export const BTC = { symbol: "BTCUSDT", base: "BTC", quote: "USDT", tick: "0.1", lot: "0.001" };
 export const ORDER: OutgoingOrder = {

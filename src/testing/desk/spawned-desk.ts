@@ -5,7 +5,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import type { Address } from "../../server/session/open-session.ts";
+import type { Address } from "../../live/session/open-session.ts";
 import { connect, isBusy, withPatience } from "../../store/desk-journal/journal-database.ts";
 
 export const LAUNCHER: string = join(import.meta.dirname, "../../../bin/tradeswarm.js");

@@ -15,7 +15,7 @@ import { RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
 import type { Desk } from "../../trading/desk.ts";
-import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
+import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 import { StandaloneDesk, prepareDesk } from "../../world/desk/standalone-desk.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -24,7 +24,7 @@ import { hearing } from "./scripted-agent.ts";
 import type { Act } from "./scripted-agent.ts";
 import { SimulatedJournal } from "./simulated-journal.ts";
 import { laterNs } from "../../core/instants.ts";
-import { listedScenario } from "../../server/connectors/listed-scenario.ts";
+import { listedScenario } from "../../live/exchange-link/listed-scenario.ts";
 
 export const AGENT_FILE = "a.ts";
 const STEP_NS = 20 * NS_PER_MILLISECOND;

@@ -1,5 +1,5 @@
 import type { Desk } from "../../trading/desk.ts";
-import type { DeskStatus } from "../../server/desk/desk-status.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { marketOf } from "../../world/markets.ts";
 import type { World } from "../../world/world.ts";
 

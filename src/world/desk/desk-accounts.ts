@@ -2,7 +2,7 @@ import type { Units } from "../../core/units.ts";
 import type { Kernel } from "../../kernel/kernel.ts";
 import type { Ledger } from "../../market/ledger.ts";
 import type { AssetTable } from "../../model/listing.ts";
-import { Relay } from "../../venues/remote/relay.ts";
+import { Relay } from "../../connectors/remote/relay.ts";
 import type { VenueActor } from "../../venues/simulated/venue-actor.ts";
 import { wholeUnits } from "../scenario/amounts.ts";
 import type { DeskSpec } from "../scenario/desk-schema.ts";

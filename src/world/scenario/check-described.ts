@@ -10,7 +10,7 @@ import { marginedAssets } from "./described-instruments.ts";
 import { liveBooksOf } from "./exchange-venues.ts";
 import type { Finding } from "./finding.ts";
 import type { Scenario } from "./schema.ts";
-import { USUAL_EXCHANGES } from "../../venues/connector.ts";
+import { USUAL_EXCHANGES } from "../../connectors/connector.ts";
 
 const BACKTESTS_ONLY = ["dividends", "inUniverse", "rollDays", "rollGaps"] as const;
 

@@ -1,5 +1,5 @@
 import type { Finding } from "./finding.ts";
-import type { ExchangeSpec } from "../../venues/connector.ts";
+import type { ExchangeSpec } from "../../connectors/connector.ts";
 import type { Scenario } from "./schema.ts";
 import { DECIMAL, TICKER } from "./fields.ts";
 

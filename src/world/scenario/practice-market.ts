@@ -1,6 +1,6 @@
 import { parseDecimal, powerOfTen } from "../../core/decimal.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
-import { LOCAL_PRICES } from "../../venues/local.ts";
+import { LOCAL_PRICES } from "../../connectors/local.ts";
 import { inferredDescription, MONEY_DECIMALS } from "./described-instruments.ts";
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { fixSettings } from "../../venues/fix/fix-settings.ts";
+import { fixSettings } from "../../connectors/fix/fix-settings.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import { POPULATION_KINDS } from "../population-kinds.ts";
 import { desk } from "./desk-schema.ts";

@@ -1,6 +1,6 @@
 import type { Block } from "../../../src/desk/model/block-kinds.ts";
 import { blockText } from "../../../src/desk/model/block-kinds.ts";
-import type { DeskStatus } from "../../../src/server/desk/desk-status.ts";
+import type { DeskStatus } from "../../../src/live/desk/desk-status.ts";
 import type { ExchangeFill } from "../judge/evidence.ts";
 import { isSameQty } from "../judge/evidence.ts";
 import { restingQty } from "../judge/statements.ts";

@@ -3,7 +3,7 @@ import type { PeerFollowerParameters } from "../../../agents/swarm/distrust/peer
 import { accusationFigure } from "../../../agents/swarm/distrust/peer-follower.ts";
 import type { Misconduct } from "../../../agents/swarm/distrust/peer-screen.ts";
 import { MISCONDUCTS } from "../../../agents/swarm/distrust/peer-screen.ts";
-import type { Value } from "../../study/estimate.ts";
+import type { Value } from "../../../runs/performance/statistics/estimate.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import type { StudyRun } from "../../study/study.ts";
 import { slowDealerScenario } from "../slow-dealer.ts";

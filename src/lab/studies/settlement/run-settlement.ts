@@ -4,7 +4,7 @@ import { discardingJournal } from "../../../kernel/journal-port.ts";
 import type { FaultDirective } from "../../../network/faults/fault.ts";
 import { World } from "../../../world/world.ts";
 import { summarizeLedger } from "../../../runs/summary/ledger-summary.ts";
-import type { Value } from "../../study/estimate.ts";
+import type { Value } from "../../../runs/performance/statistics/estimate.ts";
 import type { ScenarioInput } from "../../study/fly-scenario.ts";
 import { scenarioFrom } from "../../study/fly-scenario.ts";
 import type { SettlementRule } from "./treatments.ts";

@@ -1,6 +1,6 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { jackknifeValues } from "../../../core/statistics/jackknife.ts";
-import { CONFIDENCE, estimateAt } from "../../study/estimate.ts";
+import { CONFIDENCE, estimateAt } from "../../../runs/performance/statistics/estimate.ts";
 import type { Compared, Interval } from "./panel-result.ts";
 
 /** An interval needs so many blocks with something in them. */

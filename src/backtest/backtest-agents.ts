@@ -1,0 +1,111 @@
+import { AgentGuard } from "../agents/guard/agent-guard.ts";
+import { messageOf } from "../agents/guard/isolation.ts";
+import { makeReadOnly } from "../agents/guard/read-only.ts";
+import type { Market } from "../agents/market.ts";
+import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
+import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
+import type { SeriesTraits, Universe } from "../agents/strategy/universe.ts";
+import { withStrategy } from "../agents/strategy/with-strategy.ts";
+import { UserError } from "../core/errors.ts";
+import { BACKTEST_ISOLATION } from "../runs/watchdog/watchdog.ts";
+import { timeText } from "../data/bar-time.ts";
+import type { BacktestSettings } from "./settings.ts";
+import type { UsedModel } from "../agents/models/with-models.ts";
+import type { ColumnRequest } from "../agents/strategy/own-column.ts";
+
+export interface BacktestAgent {
+  readonly name: string;
+  readonly handlers: AgentHandlers;
+  readonly markets: readonly Market[];
+  readonly universe: Universe | undefined;
+  readonly columns?: readonly ColumnRequest[];
+  readonly models?: readonly UsedModel[];
+}
+
+export interface Casting {
+  readonly create: AgentFactory;
+  /** The file's name. */
+  readonly name: string;
+  readonly settings: BacktestSettings;
+  readonly markets: readonly Market[];
+  /** Those, and the markets that are only watched. */
+  readonly readable: readonly Market[];
+  readonly barMs: number;
+  readonly traitsOf: (market: Market) => SeriesTraits;
+  /** By market. */
+  readonly endsNs: readonly number[];
+  readonly originMs: number;
+}
+
+/** One agent for all markets if it has `onBars`, and otherwise one for each. An agent's failure ends the backtest. */
+export function backtestAgents(casting: Casting): BacktestAgent[] {
+  const { markets } = casting;
+  for (const market of casting.readable) makeReadOnly(market);
+  const stoppedPeers = new Set<string>();
+  const first = agentOf(casting, 0, stoppedPeers);
+  if (first.handlers.onBars !== undefined) return [first];
+  return markets.map((_, at) => (at === 0 ? first : agentOf(casting, at, stoppedPeers)));
+}
+
+function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): BacktestAgent {
+  const { create, name: file, settings, markets: all } = casting;
+  const { timeoutMs, legacyBars = false } = settings;
+  const market = all[at];
+  let name = all.length === 1 ? file : `${file}-${at + 1}`;
+  const markets = [market];
+  const guard: AgentGuard = new AgentGuard(name, {
+    stoppedPeers,
+    markets,
+    isolation: BACKTEST_ISOLATION,
+    timeoutNs: timeoutMs === undefined ? undefined : timeoutMs * 1e6,
+    callsPerSecondMax: undefined,
+    isSupervised: false,
+    onSetAside: (_agent, handler, error) => {
+      const time = timeText(casting.originMs + Math.floor(guard.nowNs / 1e6));
+      throw new UserError(`${name} failed in ${handler} at ${time}: ${messageOf(error)}${placeOf(error, file)}`);
+    },
+  });
+  // Only the first one's handlers can tell whether it wants all markets.
+  const offered = at === 0 && !legacyBars ? [...all] : [market];
+  const setup: AgentSetup = {
+    name,
+    number: at + 1,
+    market,
+    endNs: casting.endsNs[at],
+    parameters: structuredClone(settings.parameters),
+    peers: all.length,
+    markets: offered,
+    fundamental: undefined,
+  };
+  const declared = new DeclaredAgent(create, setup, {
+    guard,
+    origin: name,
+    isLegacy: legacyBars,
+    hasLegacySeries: settings.legacySeries === true,
+    readable: casting.readable,
+  });
+  const { handlers, isOnBars, models } = declared;
+  if (declared.isIdle)
+    throw new UserError(`${name} would never be called: expected a handler onBar or onStart, found neither`);
+  const universe = isOnBars ? declared.universe(casting.barMs, casting.traitsOf) : undefined;
+  if (handlers.onBars === undefined) offered.splice(0, Infinity, market);
+  else {
+    name = file;
+    markets.splice(0, 1, ...(universe?.markets ?? []));
+  }
+  return {
+    name,
+    markets,
+    universe,
+    models,
+    columns: declared.columns,
+    handlers: universe === undefined ? handlers : withStrategy(declared, universe),
+  };
+}
+
+/** The innermost stack frame in the agent's file, if the agent is named after it. */
+function placeOf(error: unknown, name: string): string {
+  const frame =
+    error instanceof Error ? error.stack?.split("\n").find((line) => line.includes(`/${name}.`)) : undefined;
+  return frame === undefined ? "" : `\n${frame.replace(/\?copy=\d+/, "")}`;
+}

@@ -1,0 +1,143 @@
+import type { AsOfColumn, Staleness } from "../agents/own-data/as-of-column.ts";
+import { unknownColumn } from "../agents/own-data/column-names.ts";
+import type { ColumnRequest, KnownValue, OpenColumn, OwnColumn } from "../agents/strategy/own-column.ts";
+import { UserError } from "../core/errors.ts";
+import { namesText } from "../core/names-text.ts";
+import { plural } from "../runs/performance/figure-text.ts";
+import type { Finding } from "../runs/performance/track-record.ts";
+import { intervalText, timeText } from "../data/bar-time.ts";
+import type { Bars, BarSource } from "../data/bar-types.ts";
+import { isSpareColumn, isVendorColumn } from "../data/own/further-table.ts";
+import { furtherNames } from "../data/own/further-values.ts";
+import { columnNames, extraNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
+import { ownFinding } from "./extra-data.ts";
+
+export interface ColumnOptions {
+  /** The user's own data as a session has recorded it, in place of the files'. */
+  readonly openColumn?: OpenColumn | undefined;
+  /** Moves a column's values to the days that they have in another history. */
+  readonly moveColumn?: ((column: OwnColumn, symbol: string) => OwnColumn) | undefined;
+}
+
+/** The user's own data in one backtest: it opens the columns, and reports on those that were stale, empty or unused. */
+export class BacktestColumns {
+  readonly #sources: readonly BarSource[];
+  readonly #bySymbol: ReadonlyMap<string, BarSource>;
+  readonly #names: readonly string[];
+  readonly #startMs: number;
+  readonly #opened = new Map<string, WatchedColumn>();
+  readonly #recorded: OpenColumn | undefined;
+  readonly #moveColumn: ColumnOptions["moveColumn"];
+
+  constructor(series: readonly Bars[], startMs: number, { openColumn, moveColumn }: ColumnOptions = {}) {
+    this.#recorded = openColumn;
+    this.#moveColumn = moveColumn;
+    this.#sources = series.flatMap(({ source }) => source ?? []);
+    // A benchmark's file may repeat a traded symbol.
+    this.#bySymbol = new Map(this.#sources.toReversed().map((source) => [source.facts.symbol, source]));
+    this.#names = columnNames(this.#sources);
+    this.#startMs = startMs;
+  }
+
+  /** The columns that were read, less those that a vendor has written beside the prices. */
+  get madeByUser(): string[] {
+    const extra = extraNames(this.#sources);
+    return [...this.#byName().keys()].filter((name) => extra.includes(name) || !isVendorColumn(name));
+  }
+
+  /** Opens columns before the start, where reading a long file counts against no handler's time. @throws {UserError} */
+  prepare(requests: readonly ColumnRequest[]): void {
+    loadColumns(this.#sources, [...new Set(requests.map(({ name }) => name))]);
+    for (const request of requests) this.open(request);
+  }
+
+  /** @throws {UserError} */
+  readonly open: OpenColumn = (request) => {
+    if (this.#recorded !== undefined) return this.#recorded(request);
+    const { name, market, staleAfterMs } = request;
+    const source = this.#bySymbol.get(market.symbol);
+    if (source === undefined || !this.#names.includes(name))
+      throw new UserError(unknownColumn(name, this.#names).message);
+    const id = JSON.stringify([name, market.symbol, staleAfterMs]);
+    const column = this.#opened.get(id) ?? new WatchedColumn(marketColumn(source, name), request, this.#startMs);
+    this.#opened.set(id, column);
+    return this.#moveColumn?.(column, market.symbol) ?? column;
+  };
+
+  *findings(): Generator<Finding> {
+    const used = this.#byName();
+    for (const [name, columns] of used) yield* columnFindings(name, columns);
+
+    const further = [...new Set(this.#sources.flatMap((source) => furtherNames(source.further)))];
+    const usedFurther = further.filter((name) => used.has(name));
+    const tables = this.#sources.flatMap((source) => [...(source.further?.values() ?? [])]);
+    const hasKnownAt = tables.some(({ knownAt }) => knownAt !== undefined);
+    if (usedFurther.length > 0)
+      yield ownFinding(
+        "note",
+        `${namesText(usedFurther)}: A value counts from the close of its candle${hasKnownAt ? ", or from its known_at if that is later" : ""}.`,
+      );
+
+    const extra = extraNames(this.#sources);
+    const unused = this.#names.filter(
+      (name) => !used.has(name) && (extra.includes(name) || !isSpareColumn(name, tables)),
+    );
+    if (unused.length === 0) return;
+    const isExtraIdle = extra.length > 0 && extra.every((name) => !used.has(name));
+    const advice = used.size === 0 ? ` A strategy reads one with indicators.column(${JSON.stringify(unused[0])}).` : "";
+    yield ownFinding(isExtraIdle ? "warning" : "note", `Columns that were not used: ${namesText(unused)}.${advice}`);
+  }
+
+  #byName(): Map<string, WatchedColumn[]> {
+    return Map.groupBy(this.#opened.values(), ({ request }) => request.name);
+  }
+}
+
+/** A column that counts the closes of the run at which it was empty or stale. */
+class WatchedColumn implements OwnColumn {
+  readonly request: ColumnRequest;
+  closes = 0;
+  emptyCloses = 0;
+  staleCloses = 0;
+  stalest: Staleness | undefined;
+  readonly #column: AsOfColumn;
+  #countedMs: number;
+
+  constructor(column: AsOfColumn, request: ColumnRequest, startMs: number) {
+    this.request = request;
+    this.#column = column;
+    this.#countedMs = startMs;
+  }
+
+  at(closeMs: number): KnownValue | undefined {
+    const known = this.#column.at(closeMs);
+    if (closeMs <= this.#countedMs) return known;
+    this.#countedMs = closeMs;
+    this.closes++;
+    if (known === undefined) this.emptyCloses++;
+    const staleness = this.#column.staleAt(closeMs, this.request.staleAfterMs);
+    if (staleness === undefined) return known;
+    this.staleCloses++;
+    if (staleness.ageMs > (this.stalest?.ageMs ?? 0)) this.stalest = staleness;
+    return known;
+  }
+}
+
+function* columnFindings(name: string, columns: readonly WatchedColumn[]): Generator<Finding> {
+  const symbolsOf = (some: readonly WatchedColumn[]): string =>
+    namesText([...new Set(some.map(({ request }) => request.market.symbol))]);
+  const empty = columns.filter(({ closes, emptyCloses }) => closes > 0 && emptyCloses === closes);
+  if (empty.length > 0)
+    yield ownFinding(
+      "warning",
+      `The column ${name} never had a value for ${symbolsOf(empty)}: check its dates and symbols.`,
+    );
+
+  const stale = columns.filter(({ staleCloses }) => staleCloses > 0).sort((a, b) => b.staleCloses - a.staleCloses);
+  const worst = stale.at(0);
+  if (worst?.stalest === undefined) return;
+  const { sinceMs, ageMs, limitMs } = worst.stalest;
+  const found = `The column ${name} of ${symbolsOf(stale)} was stale at ${worst.staleCloses} of ${plural(worst.closes, "close")}`;
+  const spell = `its value of ${timeText(sinceMs)} was still in use at ${timeText(sinceMs + ageMs)}, and the limit is ${intervalText(limitMs)}`;
+  yield ownFinding("warning", `${found}: ${spell}. Fill the gap, or test its ageMs.`);
+}

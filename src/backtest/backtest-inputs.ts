@@ -1,0 +1,64 @@
+import { extname, parse, resolve } from "node:path";
+import type { AgentFactory } from "../agents/port.ts";
+import { UserError } from "../core/errors.ts";
+import type { Services } from "../kernel/outside.ts";
+import { loadFreshModule } from "../runs/inputs/agent-modules.ts";
+import type { BarOptions } from "../data/bars.ts";
+import { loadData } from "./backtest-data.ts";
+import type { BacktestData, DataSource, DataSources } from "./backtest-data.ts";
+import type { BacktestOptions } from "./run-backtest.ts";
+import { barSettingsOf } from "../agents/strategy/declared-agent.ts";
+import { parseInterval } from "../core/bar-interval.ts";
+
+/** The files of a backtest, and how to read them. */
+export interface BacktestSources extends DataSources {
+  readonly agent: string;
+}
+
+export interface BacktestInputs extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf"> {
+  readonly services: Services;
+  readonly name: string;
+  /** What the user should know before the run. */
+  readonly warnings: readonly string[];
+}
+
+/** Loads the agent first, because a mistake there shows sooner than one in a long file. @throws {UserError} */
+export async function loadInputs(
+  sources: DataSources<DataSource> & { readonly agent: string | AgentFactory<never> },
+  onProgress?: BarOptions["onProgress"],
+): Promise<BacktestInputs> {
+  const { agent } = sources;
+  const code =
+    typeof agent === "string" ? await loadCode(agent) : { name: "strategy", agent, services: {}, warnings: [] };
+  const data = await loadData({ ...sources, reading: wantedBy(code.agent, sources.reading) }, onProgress);
+  const warnings = [
+    ...code.warnings,
+    ...data.dataFindings.filter(({ severity }) => severity !== "note").map(({ sentence }) => sentence),
+    ...(data.funding?.defects ?? []).map(({ sentence }) => `funding: ${sentence}`),
+  ];
+  return { ...code, ...data, warnings };
+}
+
+/** Adds the interval and the markets that a strategy declares. Its settings are checked later, and may still be anything. */
+export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["reading"]): DataSources["reading"] {
+  const { interval, symbols, watch } = barSettingsOf(agent) ?? {};
+  const named = [symbols, watch].flatMap((list) => (Array.isArray(list) ? list.map(String) : []));
+  return {
+    ...reading,
+    wantedIntervalMs: reading.wantedIntervalMs ?? parseInterval(String(interval)),
+    wantedSymbols: named.length > 0 ? named : undefined,
+  };
+}
+
+async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {
+  if (!/^\.(?:[cm]?[jt]s|py)$/.test(extname(file)))
+    throw new UserError(`expected an agent's .ts, .js or .py file, found ${file}`);
+  const timers = timersPending();
+  const { create: agent, services } = await loadFreshModule(resolve(file));
+  const warning = `${file} starts a timer at its top level. A backtest does not wait for it, and takes no orders from it: use agent.setTimer`;
+  return { name: parse(file).name, agent, services, warnings: timersPending() > timers ? [warning] : [] };
+}
+
+function timersPending(): number {
+  return process.getActiveResourcesInfo().filter((kind) => kind === "Timeout" || kind === "Immediate").length;
+}

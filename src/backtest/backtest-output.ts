@@ -1,0 +1,124 @@
+import { withPathsFrom } from "../runs/inputs/moved-files.ts";
+import { BACKTEST_FILE, stateKind } from "../runs/kinds/run-files.ts";
+import { currentVersions } from "../runs/manifest.ts";
+import type { ResultFigures, Results } from "../runs/performance/results.ts";
+import type { Costs } from "../runs/performance/track-record.ts";
+import { countTrials, trialOf } from "../runs/performance/trials.ts";
+import { writeResults } from "../runs/report/results/write-results.ts";
+import { RunDirectory } from "../runs/run-directory.ts";
+import type { DataSources } from "./backtest-data.ts";
+import type { BacktestInputs } from "./backtest-inputs.ts";
+import { dataFiles, fundingHash, sealed } from "./backtest-manifest.ts";
+import type { BacktestManifest } from "./backtest-manifest.ts";
+import type { CheckedBacktest } from "./checked-backtest.ts";
+import type { BacktestCounts } from "./describe-backtest.ts";
+import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
+import { POSITION_EXITS } from "./mended-rules.ts";
+import { resultHash } from "./order-tape.ts";
+import { resultFigures } from "../runs/performance/results.ts";
+
+/** What `backtest --json` prints. */
+export interface BacktestSummary
+  extends BacktestCounts, ResultFigures, Pick<Results, "benchmarkReturn" | "findings" | "checklist" | "portfolio"> {
+  readonly benchmark: string;
+  /** The account's. */
+  readonly currency: string;
+  readonly costs: Costs;
+  /** What cash has earned, if there is a `cashRate`. */
+  readonly interest?: number;
+  /** When the warm-up began, if that was before `from`. */
+  readonly warmUpFrom?: string;
+  readonly from: string;
+  readonly to: string;
+  readonly instruments: readonly InstrumentSummary[];
+  readonly layers: CheckedBacktest["layers"];
+  /** If it was asked for. */
+  readonly luck?: CheckedBacktest["luck"];
+  /** Its folder, if it was stored. */
+  readonly run: string | undefined;
+}
+
+export function backtestSummary(
+  { record, layers, luck }: CheckedBacktest,
+  results: Results,
+  run?: string,
+): BacktestSummary {
+  const { benchmarkReturn, findings, checklist, portfolio } = results;
+  const { instrument: benchmark, currency, costs, counts, instruments } = record;
+  const [from, to] = [record.startMs, record.endMs].map((timeMs) => new Date(timeMs).toISOString());
+  return {
+    ...resultFigures(results),
+    benchmark,
+    benchmarkReturn,
+    currency,
+    costs,
+    ...(record.interest !== undefined && { interest: record.interest }),
+    ...(record.warmUp && { warmUpFrom: new Date(record.warmUp.sinceMs).toISOString() }),
+    from,
+    to,
+    ...counts,
+    instruments,
+    portfolio,
+    findings,
+    checklist,
+    layers,
+    ...(luck && { luck }),
+    run,
+  };
+}
+
+interface Storing extends Pick<BacktestManifest, "command" | "code" | "settings" | "trader" | "period"> {
+  readonly runs: string;
+  /** A new one below `runs` by default. */
+  readonly directory?: RunDirectory;
+  readonly started: Date;
+  readonly sources: DataSources;
+  readonly inputs: BacktestInputs;
+}
+
+/** Writes a backtest's folder, and counts it among the trials on its data. */
+export function storeBacktest(
+  { record, orders, answers, luck }: CheckedBacktest,
+  storing: Storing,
+): { directory: RunDirectory; results: Results } {
+  const { runs, started, command, code, sources, inputs, settings } = storing;
+  const directory =
+    storing.directory ?? RunDirectory.create(runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
+  const { path: run } = directory;
+  const extraData = (sources.extraData ?? []).map(({ path, delayMs }, at) => {
+    const [file] = withPathsFrom(run, dataFiles([path], inputs.extraSha256s?.[at] ?? ""));
+    return { ...file, delayMs };
+  });
+  const manifest = sealed({
+    format: 1,
+    startedAt: started.toISOString(),
+    versions: currentVersions(),
+    command,
+    code: withPathsFrom(run, code),
+    data: withPathsFrom(run, dataFiles(sources.data, inputs.sha256)),
+    funding: withPathsFrom(
+      run,
+      dataFiles(sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
+    ),
+    ...(sources.funding === undefined && inputs.funding !== undefined && { foundFunding: fundingHash(inputs.funding) }),
+    ...(extraData.length > 0 && { extraData }),
+    reading: sources.reading,
+    settings,
+    result: resultHash(record),
+    corrections: [POSITION_EXITS.name],
+    orders,
+    ...(answers.length > 0 && { answers }),
+    ...(storing.period && { period: storing.period }),
+    ...(storing.trader && { trader: storing.trader }),
+  });
+  stateKind(run, "backtest");
+  directory.writeJson(BACKTEST_FILE, manifest);
+  const trials = countTrials({ runs, data: inputs.sha256 }, [trialOf(record)]);
+  const results = writeResults(run, {
+    ...record,
+    trials,
+    assumptions: [...(record.assumptions ?? []), ["Command", command]],
+  });
+  directory.writeJson("performance.json", { ...resultFigures(results), luck });
+  return { directory, results };
+}

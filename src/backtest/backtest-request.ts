@@ -1,0 +1,100 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { messageOf } from "../agents/guard/isolation.ts";
+import { UserError } from "../core/errors.ts";
+import type { InstrumentDescriptions } from "../model/instrument-description.ts";
+import type { BarOptions, Overrules } from "../data/bar-types.ts";
+import { readText } from "../runs/inputs/read-text.ts";
+import { timeOption } from "../data/time-option.ts";
+import type { DataSource, DataSources } from "./backtest-data.ts";
+import { rateText } from "./instruments/describe-instruments.ts";
+import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
+
+/** It is used without being named if it lies in a folder of data. */
+const INSTRUMENTS_FILE = "instruments.yaml";
+
+/** A backtest as the command line or a program asks for it. */
+export interface BacktestRequest<Source extends DataSource>
+  extends
+    Omit<GivenSettings, "instruments" | "benchmark">,
+    Pick<BarOptions, "symbol" | "dateOrder" | "columns">,
+    Overrules {
+  readonly data: readonly Source[];
+  readonly rates?: readonly Source[] | undefined;
+  /** A symbol of the data, or else data of its own. */
+  readonly benchmark?: Source | undefined;
+  readonly funding?: string | undefined;
+  readonly extraData?: DataSources["extraData"];
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+  readonly instruments?: string | InstrumentDescriptions | undefined;
+  /** Such as `ES:multiplier=50`. */
+  readonly instrument?: readonly string[] | undefined;
+}
+
+/** Parts a request into what is read and what is assumed. @throws {UserError} */
+export async function settleRequest<Source extends DataSource>(
+  request: BacktestRequest<Source>,
+): Promise<{ sources: DataSources<Source>; settings: BacktestSettings }> {
+  const { data, rates = [], benchmark, funding, extraData, symbol, timeZone, dateOrder, columns } = request;
+  const [fromMs, toMs] = [timeOption(request, "from"), timeOption(request, "to")];
+  if ((fromMs ?? -Infinity) >= (toMs ?? Infinity))
+    throw new UserError(`--to: expected a date after --from ${request.from}, found ${request.to}`);
+  const named = typeof benchmark === "string" && !existsSync(benchmark) ? benchmark : undefined;
+  const own = benchmark === undefined || named !== undefined ? [] : [benchmark];
+  const settings = settingsOf({ ...request, benchmark: named, instruments: await layersOf(request) });
+  const { leverage, maintenance, instruments, legacyInstruments, rules } = settings;
+  if (leverage * maintenance >= 1)
+    throw new UserError(
+      `--leverage: expected less than ${1 / maintenance}, at which --maintenance liquidates at once, found ${leverage}`,
+    );
+  if (legacyInstruments && (instruments ?? request.currency ?? rates.at(0)) !== undefined)
+    throw new UserError("the legacy rules know no --instruments, --currency or --rates: leave out one or the other");
+  const roles = [...rates.map(() => "rates" as const), ...own.map(() => "benchmark" as const)];
+  const { decimalMark, stamps, priceScale } = request;
+  const reading = {
+    symbol,
+    timeZone,
+    dateOrder,
+    fromMs,
+    toMs,
+    columns,
+    decimalMark,
+    stamps,
+    priceScale,
+    wantedIntervalMs: request.intervalMs,
+    ...(roles.length > 0 && { roles }),
+  };
+  return {
+    settings,
+    sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, legacyInstruments, rules },
+  };
+}
+
+async function layersOf(request: BacktestRequest<DataSource>): Promise<InstrumentDescriptions[] | undefined> {
+  const { data, instruments, instrument = [], fee } = request;
+  const beside = data
+    .flatMap((path) => (typeof path === "string" ? join(path, INSTRUMENTS_FILE) : []))
+    .filter((path) => existsSync(path));
+  const given = instruments === undefined ? beside : [instruments];
+  if (given.length + instrument.length === 0) return undefined;
+  const reader = await import("../world/scenario/instruments-file.ts");
+  const layers = [
+    ...given.map((each) =>
+      typeof each === "string"
+        ? reader.parseInstruments(textOf(each, reader.INSTRUMENTS_CHARS_MAX), each)
+        : reader.checkInstruments(each, "instruments"),
+    ),
+    ...instrument.map((text) => reader.parseInstrumentOption(text)),
+  ];
+  const hasFees = layers.some((all) => Object.values(all).some(({ fees }) => fees !== undefined));
+  return fee === undefined || !hasFees ? layers : [...layers, { "*": { fees: { rate: rateText(fee) } } }];
+}
+
+function textOf(path: string, charsMax: number): string {
+  try {
+    return readText(path, charsMax);
+  } catch (error) {
+    throw new UserError(`--instruments: ${path} cannot be read: ${messageOf(error)}`);
+  }
+}

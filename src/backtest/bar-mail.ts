@@ -1,0 +1,89 @@
+import type { HostedAgent } from "../agents/hosted-agent.ts";
+import type { Answer, Note } from "../agents/port.ts";
+import type { Nanos } from "../core/units.ts";
+import { structuredProblem } from "../model/structured.ts";
+import type { BarQuestion, RecordedAnswer } from "./answers.ts";
+
+/** A computation that pauses for the answers to its questions. */
+export type Asking<Result> = Generator<readonly BarQuestion[], Result, readonly RecordedAnswer[]>;
+
+/** The questions, answers and notes of a backtest's agents. They are delivered between two rows of the data. */
+export class BarMail {
+  isEmpty = true;
+  readonly #questions: (BarQuestion & { readonly agent: HostedAgent })[] = [];
+  readonly #answers: { readonly agent: HostedAgent; readonly dueNs: Nanos; readonly answer: Answer }[] = [];
+  readonly #notes: { readonly agent: HostedAgent; readonly note: Note }[] = [];
+  readonly #listeners = new Map<number, Set<HostedAgent>>();
+  #asked = 0;
+  /** When the answer being handled was due, so that the latencies of a dialogue add up within a bar. */
+  #answeredNs = 0;
+  readonly #isTrusted: boolean;
+
+  /** The requests of a trusted agent are not checked, copied or hashed: their answers go by number. */
+  constructor({ isTrusted = false } = {}) {
+    this.#isTrusted = isTrusted;
+  }
+
+  ask(agent: HostedAgent, service: string, request: unknown, latencyNs: Nanos | undefined): number {
+    const askedNs = Math.max(agent.nowNs, this.#answeredNs);
+    this.#questions.push({
+      agent,
+      service,
+      request: this.#isTrusted ? request : copyOf("ask", request),
+      number: ++this.#asked,
+      ...(this.#isTrusted && { key: String(this.#asked) }),
+      askedNs,
+      latencyNs,
+    });
+    this.isEmpty = false;
+    return this.#asked;
+  }
+
+  listen(agent: HostedAgent, topic: number): void {
+    this.#listeners.set(topic, (this.#listeners.get(topic) ?? new Set()).add(agent));
+  }
+
+  publish(sender: HostedAgent, topic: number, given: unknown): void {
+    const isNumbers = Array.isArray(given) && given.every((value) => typeof value === "number");
+    for (const agent of this.#listeners.get(topic) ?? []) {
+      if (agent === sender) continue;
+      const body = isNumbers ? { values: [...given] } : { values: [], content: copyOf("publish", given) };
+      this.#notes.push({ agent, note: { from: sender.name, topic, sentNs: sender.nowNs, ...body } });
+      this.isEmpty = false;
+    }
+  }
+
+  /** Delivers all notes, and the answers that are due before a time. */
+  *deliver(beforeNs: Nanos): Asking<void> {
+    for (;;) {
+      while (this.#notes.length > 0)
+        for (const { agent, note } of this.#notes.splice(0)) agent.handlers.onNote?.(agent, note);
+      if (this.#questions.length > 0) yield* this.#collect();
+      const next = this.#answers.at(0);
+      this.isEmpty = next === undefined;
+      if (next === undefined || next.dueNs >= beforeNs) return;
+      this.#answers.shift();
+      this.#answeredNs = next.dueNs;
+      next.agent.handlers.onAnswer?.(next.agent, next.answer);
+    }
+  }
+
+  *#collect(): Asking<void> {
+    const questions = this.#questions.splice(0);
+    for (const [at, { latencyNs, content }] of (yield questions).entries()) {
+      const { agent, askedNs, number } = questions[at];
+      this.#answers.push({
+        agent,
+        dueNs: askedNs + latencyNs,
+        answer: { question: number, ...structuredClone(content) },
+      });
+    }
+    this.#answers.sort((a, b) => a.dueNs - b.dueNs);
+  }
+}
+
+function copyOf(call: string, value: unknown): unknown {
+  const problem = structuredProblem({ value });
+  if (problem !== undefined) throw new TypeError(`${call}: ${problem}`);
+  return structuredClone(value);
+}

@@ -1,0 +1,230 @@
+import { namesText } from "../core/names-text.ts";
+import { DAY_MS, intervalText, WEEK_MS } from "../core/bar-interval.ts";
+import type { Finding, TrackDetails, TrackRecord } from "../runs/performance/track-record.ts";
+import { timeText } from "../data/bar-time.ts";
+import type { BarFacts } from "../data/bar-types.ts";
+import { dataFindings } from "../data/data-findings.ts";
+import { TRIM_MAX } from "./bar-desk.ts";
+import { fundingOf } from "./funding-by-symbol.ts";
+import {
+  instrumentFindings,
+  instrumentRows,
+  rateText,
+  type InstrumentSummary,
+} from "./instruments/describe-instruments.ts";
+import type { MarketTerms } from "./instruments/market-terms.ts";
+import type { Stage } from "./stage.ts";
+import { modelFindings } from "./model-findings.ts";
+
+export interface BacktestCounts {
+  readonly bars: number;
+  readonly orders: number;
+  readonly ambiguousBars: number;
+  /** Orders that were denied, rejected or cut, by reason. */
+  readonly refusals: Readonly<Record<string, number>>;
+  /** Orders of targets that were cut only a little. */
+  readonly trims: number;
+  readonly lossLimitsReached: number;
+  readonly isLiquidated: boolean;
+}
+
+interface Backtest {
+  readonly stage: Stage;
+  readonly record: TrackRecord;
+  readonly traded: readonly MarketTerms[];
+  readonly instruments: readonly InstrumentSummary[];
+  readonly counts: BacktestCounts;
+  readonly layers: readonly [string, string][];
+}
+
+/** More instruments or notices than this are counted, and not listed. */
+const LISTED_MAX = 10;
+const FUNDS_HINT = "trade a smaller share of the equity, or raise --leverage";
+const HINTS: Readonly<Record<string, string>> = {
+  freeBalance: FUNDS_HINT,
+  insufficientFunds: FUNDS_HINT,
+  reducingOnly: "a closing order found nothing left to close",
+  restricted: "the symbol was restricted, or outside of its inUniverse",
+  maxQty: "use a larger --lot",
+  invalidIntent: "check for quantities below one lot and for missing prices, or exits on the wrong side",
+};
+
+/** What the report says about a backtest's assumptions, and the findings that need no second run. */
+export function describeBacktest(
+  backtest: Backtest,
+): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps"> {
+  const {
+    stage: { settings, barMs, incidents },
+    traded,
+    counts,
+  } = backtest;
+  const series = traded.map(({ bars }) => bars);
+  const layer = settings.marketModel?.layer ?? "bars";
+  const notices = [...noticeFindings(backtest)];
+  const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
+  return {
+    ...(stamps.length > 0 && { stamps }),
+    market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${intervalText(barMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
+    assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
+    findings: [
+      ...findings,
+      ...backtest.stage.columns.findings(),
+      ...findingsOfData(backtest),
+      // The terminal shows the first warnings only, and these explain denied orders.
+      ...notices.filter(({ check }) => check === "exits"),
+      ...orderFindings(backtest),
+      ...incidents.findings(),
+      ...fundingFindings(backtest),
+      ...notices.filter(({ check }) => check !== "exits"),
+      ...instrumentFindings(traded, settings, barMs),
+      ...benchmarkFindings(backtest),
+    ],
+    limitsBroken: counts.lossLimitsReached + Number(counts.isLiquidated || incidents.has("marginCall")),
+  };
+}
+
+function assumptionsOf({
+  stage: {
+    settings,
+    rates,
+    options: { funding },
+  },
+  traded,
+  instruments,
+}: Backtest): [string, string][] {
+  const series = traded.map(({ bars }) => bars);
+  const { fee, makerFee = fee, slippage, volumeShare, leverage, maintenance, borrow, delayBars, intrabar } = settings;
+  const limits = Object.entries(settings.limits).map(([name, value]) => `${name} ${value}`);
+  const delay = delayBars > 0 ? `, after a delay of ${delayBars} bars` : "";
+  return [
+    [
+      "Fills",
+      `From the next opening, or at the next close where an order says so${delay}; limit orders only if traded through; high and low in the ${intrabar} order`,
+    ],
+    [
+      "Volume",
+      series.some(({ hasVolume }) => hasVolume) && volumeShare > 0
+        ? `At most ${rateText(volumeShare)} of each bar`
+        : "No limit",
+    ],
+    [
+      "Fees",
+      `${traded.some(({ stated }) => stated.fees !== undefined) ? "By instrument" : `Taker ${rateText(fee)}, maker ${rateText(makerFee)}`}, slippage ${rateText(slippage)}`,
+    ],
+    [
+      "Margin",
+      `Leverage up to ${leverage}, maintenance ${rateText(maintenance)}, borrowing at ${rateText(borrow)} a year`,
+    ],
+    ["Interest on cash", settings.cashRate === undefined ? "None" : `${rateText(settings.cashRate)} a year`],
+    ["Funding", funding === undefined ? "None" : `From a file of ${funding.rate.length} rates`],
+    ["Risk limits", limits.join(", ") || "None"],
+    ...Array.from(rates.sources, ([from, source]): [string, string] => [
+      `${from} in ${rates.currency}`,
+      `By ${source}`,
+    ]),
+    ...instrumentRows(instruments).map(([symbols, text]): [string, string] => [
+      `Instrument${series.length > 1 ? ` (${symbols})` : ""}`,
+      text,
+    ]),
+    ...dataRows(series),
+  ];
+}
+
+function dataRows(series: readonly BarFacts[]): [string, string][] {
+  const textOf = ({ count, kind, sha256, assumptions }: BarFacts): string =>
+    [series.length > LISTED_MAX ? `${kind}.` : `${count} ${kind}, SHA-256 ${sha256}.`, ...assumptions].join(" ");
+  return Array.from(Map.groupBy(series, textOf), ([text, alike]) => [
+    `Data${series.length > 1 ? ` (${namesText(alike.map(({ symbol }) => symbol))})` : ""}`,
+    text,
+  ]);
+}
+
+function* orderFindings({ record, counts, stage: { settings, incidents } }: Backtest): Iterable<Finding> {
+  if (counts.isLiquidated) {
+    const sentence = `The account was liquidated by ${timeText(record.endMs)}, which ended the run: use a stop or less leverage.`;
+    yield { check: "liquidation", severity: "critical", sentence };
+  }
+  if (counts.trims > 0) {
+    const sentence = `Targets were cut by up to ${rateText(TRIM_MAX)} of the buying power (${counts.trims} of ${counts.orders} orders, ${incidents.placeOf("trim")}), to cover fees and price moves: slightly smaller weights avoid it.`;
+    yield { check: "targets", severity: "note", sentence };
+  }
+  const refusals = Object.entries(counts.refusals).toSorted(([, a], [, b]) => b - a);
+  if (refusals.length === 0) return;
+  const reasons = refusals.map(([reason, count]) => `${count} for ${reason}`).join(", ");
+  const other =
+    Object.keys(settings.limits).length > 0 ? "check the limits" : "check the orders' sizes, prices and flags";
+  const hint = [...new Set(refusals.map(([reason]) => HINTS[reason] ?? other))].join("; ");
+  // Now and then a stop closes the position just before the strategy's own order would.
+  const isHarmless = refusals.length === 1 && counts.refusals["reducingOnly"] <= counts.orders / 20;
+  const severity = isHarmless ? "note" : "warning";
+  yield {
+    check: "orders",
+    severity: record.fills.length === 0 ? "critical" : severity,
+    sentence: `Orders were cut or refused (${reasons}; ${counts.orders} sent), ${incidents.placeOf("refusal")}: ${hint}.`,
+  };
+}
+
+function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding> {
+  const [{ funding }, series] = [stage.options, traded.map(({ bars }) => bars)];
+  if (funding === undefined) return;
+  const sentences = series.flatMap((bars) => {
+    const times = fundingOf(funding, bars.symbol)?.timeMs;
+    if (times === undefined) return `${bars.symbol} has no funding rates.`;
+    const [firstMs, lastMs] = [times[0], times[times.length - 1]];
+    const [startMs, endMs] = [
+      Math.max(record.startMs, bars.firstMs),
+      Math.min(record.endMs, bars.lastMs + bars.intervalMs),
+    ];
+    if (firstMs <= startMs + DAY_MS && lastMs >= endMs - DAY_MS) return [];
+    const whose = series.length > 1 ? ` of ${bars.symbol}` : "";
+    return `Funding${whose} is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
+  });
+  if (sentences.length > 0) yield { check: "funding", severity: "warning", sentence: sentences.join(" ") };
+}
+
+/** To warm up on the first rows of a file is the usual case, and only a note. */
+function* noticeFindings({ stage: { notices }, record }: Backtest): Iterable<Finding> {
+  for (const [check, alike] of Map.groupBy(notices, ([text]) => checkOfNotice(text))) {
+    // A backtest that starts with its data must warm up on it, which is no lack.
+    if (check === "history" && record.warmUp && alike.every(([text]) => text.endsWith("on the bars that follow"))) {
+      const sentence = `The first bars were the warm-up. Strategy and benchmark count from ${record.warmUp.from}.`;
+      yield { check, severity: "note", sentence };
+      continue;
+    }
+    const sentence = alike
+      .slice(0, LISTED_MAX)
+      .map(([text, count]) => `${text[0].toUpperCase()}${text.slice(1)}${count > 1 ? ` (${count} times)` : ""}.`)
+      .concat(alike.length > LISTED_MAX ? `There were ${alike.length - LISTED_MAX} more such notices.` : [])
+      .concat(check === "history" && record.warmUp ? `Strategy and benchmark count from ${record.warmUp.from}.` : [])
+      .join(" ");
+    yield { check, severity: check === "history" ? "note" : "warning", sentence };
+  }
+}
+
+function checkOfNotice(text: string): string {
+  if (text.startsWith("too little history")) return "history";
+  if (/indicators\.|bars\.preload|^the feature |no value/.test(text)) return "series";
+  return /\b(?:stop|exits|trail|take-profit|nearest|expires)\b/.test(text) ? "exits" : "universe";
+}
+
+function findingsOfData({ stage: { options }, traded }: Backtest): readonly Finding[] {
+  const found = options.dataFindings ?? dataFindings(traded.map(({ bars }) => bars));
+  if (found.some(({ severity }) => severity !== "note")) return found;
+  return [
+    ...found,
+    { check: "data", severity: "passed", sentence: "The data has no gaps, duplicates or impossible bars." },
+  ];
+}
+
+function* benchmarkFindings({ stage: { options, settings }, record }: Backtest): Iterable<Finding> {
+  const bars = [options.bars, ...(options.others ?? [])].find(
+    ({ role, symbol }) => role === "benchmark" || symbol === settings.benchmark,
+  );
+  if (
+    bars === undefined ||
+    (bars.firstMs < record.startMs + WEEK_MS && bars.lastMs + bars.intervalMs > record.endMs - WEEK_MS)
+  )
+    return;
+  const sentence = `The benchmark ${bars.symbol} has prices only from ${timeText(bars.firstMs)} to ${timeText(bars.lastMs)}, and is flat outside of that: compare with --from and --to.`;
+  yield { check: "benchmark's period", severity: "warning", sentence };
+}

@@ -1,0 +1,123 @@
+import type { Market } from "../../agents/market.ts";
+import { powerOfTen, stepsPerUnit } from "../../core/decimal.ts";
+import { UserError } from "../../core/errors.ts";
+import { fractionOf } from "../../model/instrument-description.ts";
+import type { MarginAmount } from "../../model/instrument-description.ts";
+import { createInstrument, PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import type { FillRules } from "../bars/bar-order.ts";
+import type { Margin, MarginTerms } from "../bars/margin-account.ts";
+import type { BacktestSettings } from "../settings.ts";
+import { isMargined } from "./market-terms.ts";
+import type { MarketTerms } from "./market-terms.ts";
+import { fixedFeesOf } from "../../model/order-fee.ts";
+
+const MONEY_DECIMALS = 5;
+/** Leaves room for far targets, and keeps a price exact. */
+const TICKS_MAX = 2 ** 50;
+
+/** @param wantsFineMoney whether a coin's money, too, has at least five decimals @throws {UserError} if the grid does not fit */
+export function marketOfTerms(terms: MarketTerms, settings: BacktestSettings, wantsFineMoney: boolean): Market {
+  const {
+    bars: { symbol },
+    base,
+    currency: quote,
+    tick,
+    lot,
+    minNotional,
+    multiplier,
+    survey: { lowest, highest, reachesZero },
+  } = terms;
+  const isLegacy = settings.legacyInstruments;
+  const spec = { symbol, base: base === quote ? "BASE" : base, quote, tick, lot, minNotional, multiplier };
+  let instrument: Instrument = isLegacy
+    ? createInstrument(spec)
+    : {
+        ...createInstrument({ ...spec, isExternal: true }),
+        priceTicksMin: reachesZero ? -TICKS_MAX : 1,
+        priceTicksMax: TICKS_MAX,
+      };
+  const { priceTicksMax = PRICE_TICKS_MAX } = instrument;
+  if ((lowest < Number(tick) * 0.999 && !reachesZero) || highest / Number(tick) > priceTicksMax)
+    throw new UserError(
+      `--tick: expected prices of 1 to ${priceTicksMax} ticks of ${tick}, found ${lowest} to ${highest} in ${symbol}`,
+    );
+  const isFine = isLegacy
+    ? wantsFineMoney && settings.cash * settings.leverage <= 1e8
+    : wantsFineMoney || terms.kind !== "coin" || terms.stated.fees !== undefined;
+  // Otherwise the fees of whole shares would be cut to cents.
+  if (isFine && instrument.quoteDecimals < MONEY_DECIMALS) {
+    const scale = powerOfTen(MONEY_DECIMALS - instrument.quoteDecimals);
+    const units = {
+      tickLotUnits: instrument.tickLotUnits * scale,
+      notionalUnitsMin: instrument.notionalUnitsMin * scale,
+    };
+    instrument = { ...instrument, ...units, quoteDecimals: MONEY_DECIMALS };
+  }
+  return { symbol, venue: "bars", instrument, venueActor: 0, index: 0 };
+}
+
+/** An instrument's own fees replace those of the settings. */
+export function feesOf(
+  { stated: { fees } }: MarketTerms,
+  { fee, makerFee }: BacktestSettings,
+): Record<"rate" | "makerRate" | "perUnit" | "perOrder" | "minimum", number> {
+  const { perShare, perContract, perOrder = 0, minimum = 0 } = fees ?? {};
+  const rate = fees === undefined ? fee : fractionOf(fees.rate ?? 0);
+  const makerRate = makerFee ?? (fees?.makerRate === undefined ? rate : fractionOf(fees.makerRate));
+  return { rate, makerRate, perUnit: perContract ?? perShare ?? 0, perOrder, minimum };
+}
+
+/** @param feeScale multiplies all fees, for the check of their weight */
+export function fillRulesOf(
+  terms: MarketTerms,
+  instrument: Instrument,
+  settings: BacktestSettings,
+  feeScale = 1,
+): FillRules {
+  const { rate, makerRate, perUnit, perOrder, minimum } = feesOf(terms, settings);
+  const scale = powerOfTen(instrument.quoteDecimals) * feeScale;
+  return {
+    makerMillionths: Math.round((feeScale === 1 ? makerRate : Math.max(0, makerRate)) * feeScale * 1e6),
+    takerMillionths: Math.round(rate * feeScale * 1e6),
+    fixed: fixedFeesOf({ perContract: perUnit, perOrder, minimum }, { lot: Number(terms.lot), scale }),
+    slippageMillionths: Math.round(settings.slippage * 1e6),
+    instrument,
+    intrabar: settings.intrabar,
+  };
+}
+
+/** @throws {UserError} if a position would be closed as soon as it is opened */
+export function marginTermsOf(
+  terms: MarketTerms,
+  instrument: Instrument,
+  settings: BacktestSettings,
+  account: { readonly currency: string; readonly hasMarginCalls: boolean },
+): MarginTerms {
+  const scale = powerOfTen(instrument.quoteDecimals);
+  const marginOf = (amount: MarginAmount): Margin =>
+    typeof amount === "number"
+      ? { rate: 0, lotUnits: amount * Number(terms.lot) * scale }
+      : { rate: fractionOf(amount), lotUnits: 0 };
+  const { initial: opening, maintenance: keeping } = terms.stated.margin ?? {};
+  const initial = opening === undefined ? undefined : marginOf(opening);
+  const half = initial && { rate: initial.rate / 2, lotUnits: initial.lotUnits / 2 };
+  const maintenance = keeping === undefined ? (half ?? { rate: settings.maintenance, lotUnits: 0 }) : marginOf(keeping);
+  const { rate = 1 / settings.leverage, lotUnits = 0 } = initial ?? {};
+  if (keeping !== undefined && (maintenance.rate >= 1 || maintenance.rate > rate || maintenance.lotUnits > lotUnits))
+    throw new UserError(
+      `${instrument.symbol}: margin.maintenance: expected less than margin.initial, and in the same unit, found ${keeping} and ${opening ?? "none"}`,
+    );
+  const isForeign = terms.currency !== account.currency;
+  return {
+    cashUnits: Math.round(settings.cash * scale),
+    tickLotUnits: instrument.tickLotUnits,
+    leverage: settings.leverage,
+    initial,
+    maintenance,
+    hasMarginCalls: account.hasMarginCalls,
+    bearsInterest: terms.kind !== "future",
+    converts: isForeign ? (isMargined(terms) ? "profit" : "value") : undefined,
+    ownRateTicks: isForeign && terms.base === account.currency ? stepsPerUnit(instrument.tick) : undefined,
+  };
+}

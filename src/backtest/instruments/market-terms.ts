@@ -1,0 +1,229 @@
+import type { Adjustment } from "../../agents/strategy/adjustment.ts";
+import { DAY_MS, periodInUtc, WEEK_MS } from "../../core/bar-interval.ts";
+import type { PeriodOf } from "../../core/bar-interval.ts";
+import { decimalGrid } from "../../core/decimal.ts";
+import { followsRules, Rules } from "../../core/rules.ts";
+import { descriptionOf, isFuture } from "../../model/instrument-description.ts";
+import type { InstrumentDescription, InstrumentKind } from "../../model/instrument-description.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import type { Calendar, CalendarOptions, Period } from "../../runs/performance/calendar.ts";
+import type { Bars, CorporateAction, SessionHours } from "../../data/bar-types.ts";
+import { daysOf } from "../../data/market-calendar.ts";
+import { calendarOf } from "../../data/time-zones.ts";
+import type { BacktestSettings } from "../settings.ts";
+import { describedAsCoin, describedInBacktest } from "../../model/known-symbols.ts";
+import { dayNamed } from "./market-days.ts";
+import { hasSundays, offGrid, surveyOf } from "./survey.ts";
+import type { Survey } from "./survey.ts";
+
+/** Without other signs of a share, a series that begins above this price may as well be an index. */
+const SHARE_PRICE_MAX = 5_000;
+
+/** An instrument as a backtest trades it: what the user has stated, and what its name and rows suggest for the rest. */
+export interface MarketTerms {
+  readonly bars: Bars;
+  readonly survey: Survey;
+  readonly stated: InstrumentDescription;
+  readonly kind: InstrumentKind;
+  readonly base: string;
+  readonly currency: string;
+  /** Neither the user nor the name has told it. */
+  readonly isCurrencyAssumed: boolean;
+  readonly tick: string;
+  readonly lot: string;
+  readonly minNotional: string | undefined;
+  readonly multiplier: string | undefined;
+  /** Whether it closes, and opens again with an auction. */
+  readonly hasSessions: boolean;
+  readonly days: CalendarOptions;
+  readonly calendar: Calendar;
+  readonly periodOf: PeriodOf;
+  /** When trading ends in a day, a week or a month; undefined under earlier rules. */
+  readonly lastCloseBy?: ((endMs: number) => number) | undefined;
+  /** When it is in the universe; undefined for always. */
+  readonly membership: readonly Period[] | undefined;
+  readonly actions: readonly CorporateAction[];
+  readonly offGrid: ReturnType<typeof offGrid> | undefined;
+}
+
+const known = new WeakMap<Bars, { readonly key: readonly unknown[]; readonly terms: MarketTerms }>();
+const inherited = new WeakMap<Bars, MarketTerms>();
+
+/**
+ * The runs of a sweep share the answer.
+ * @param session the hours of its exchange, where other files show them better
+ * @throws {UserError}
+ */
+export function termsOf(bars: Bars, settings: BacktestSettings, session = bars.session): MarketTerms {
+  const ofOriginal = inherited.get(bars);
+  if (ofOriginal !== undefined) return ofOriginal;
+  const { instruments = [], tick, lot, minNotional, timeZone, legacyInstruments, cash, leverage, rules } = settings;
+  const hours = JSON.stringify(session);
+  const layers = [instruments.length, ...instruments];
+  const key = [...layers, tick, lot, minNotional, timeZone, legacyInstruments, cash * leverage, rules, hours];
+  const last = known.get(bars);
+  if (last?.key.every((part, at) => part === key[at]) === true) return last.terms;
+  const terms = legacyInstruments ? legacyTerms(bars, settings) : inferTerms(bars, settings, session);
+  known.set(bars, { key, terms });
+  return terms;
+}
+
+/** Makes another history of an instrument the same instrument, whatever its own prices and days would suggest. */
+export function inheritTerms(original: MarketTerms, copy: Pick<MarketTerms, "bars" | "tick" | "actions">): void {
+  inherited.set(copy.bars, { ...original, ...copy });
+}
+
+export function isMemberAt({ membership }: MarketTerms, timeMs: number): boolean {
+  return membership?.some(({ startMs, endMs }) => timeMs >= startMs && timeMs < endMs) ?? true;
+}
+
+/** @param lastClose the one before it; a dividend lowers earlier prices by its share of that */
+export function adjustmentOf({ split, dividend, rollGap = 0 }: CorporateAction, lastClose: number): Adjustment {
+  const left = 1 - (dividend * split) / lastClose;
+  return { factor: (left > 0 ? left : 1) / split, shift: rollGap, split };
+}
+
+/** Whether only its profit is paid, and so only that moves with the rate of its currency. */
+export function isMargined({ kind }: MarketTerms): boolean {
+  return kind === "future" || kind === "currency";
+}
+
+function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHours | undefined): MarketTerms {
+  const stated = descriptionOf(settings.instruments ?? [], bars.symbol);
+  const byName: InstrumentDescription = {
+    ...(bars.contract?.kind !== "share" && describedInBacktest(bars.symbol, isFuture(stated), settings.rules)),
+    ...bars.contract,
+  };
+  const rolls = stated.rollGaps === undefined ? (bars.contract?.rolls ?? []) : [];
+  const named = byName.kind === "future" && (stated.kind ?? "future") !== "future" ? {} : byName;
+  const ownZone = stated.timeZone ?? bars.timeZone ?? settings.timeZone;
+  const survey = surveyOf(bars, { timeZone: ownZone, isLegacy: false });
+  const told = stated.kind ?? (isFuture(stated) ? "future" : named.kind) ?? (bars.actions && "share");
+  const followsDays = followsRules(settings.rules, Rules.tradingDays);
+  const closesAtNight = followsDays && bars.session?.breakFrom !== undefined;
+  const kind = told ?? (survey.closesAtWeekends || closesAtNight || stated.calendar === "weekdays" ? "share" : "coin");
+  const showsWeek = bars.intervalMs <= DAY_MS && bars.lastMs - bars.firstMs >= 2 * WEEK_MS;
+  const hasSessions =
+    stated.calendar === undefined
+      ? showsWeek
+        ? survey.closesAtWeekends
+        : kind !== "coin"
+      : stated.calendar === "weekdays";
+  const isDaily = bars.intervalMs >= DAY_MS;
+  const shown = followsDays && (hasSessions || isDaily) ? session : undefined;
+  const hours = daysOf(stated, shown, bars.intervalMs);
+  // The offsets in a coin's hours are those of whoever saved them.
+  const plainZone = isDaily ? ownZone : (settings.timeZone ?? (hasSessions ? ownZone : undefined));
+  const timeZone = hours.timeZone ?? plainZone;
+  // Where days end in the evening, that of Sunday is Monday's already.
+  const endsInEvening = followsDays && hours.session !== undefined;
+  const opensOnSundays =
+    survey.opensOnSundays && (!endsInEvening || hasSundays(bars, calendarOf({ timeZone, session: hours.session })));
+  const days: CalendarOptions = {
+    timeZone,
+    periodsPerYear: hasSessions && bars.intervalMs <= DAY_MS ? 252 : 365,
+    ...(hasSessions && opensOnSundays && { opensOnSundays: true }),
+    ...(hours.session !== undefined && { session: hours.session }),
+    ...(hours.shortBars !== undefined && followsDays && { shortBars: hours.shortBars }),
+  };
+  const calendar = calendarOf(days);
+  const countsShares = bars.hasVolume && Number(bars.lot) >= 1 && survey.first <= SHARE_PRICE_MAX;
+  const isWhole = kind === "future" || (kind === "share" && (told !== undefined || countsShares));
+  const givenTick = settings.tick ?? stated.tick?.toString();
+  // Back-adjusted prices are off their contract's grid.
+  const listedTick =
+    named.tick !== undefined && offGrid(bars, Number(named.tick)).count === 0 ? String(named.tick) : undefined;
+  const tick = givenTick ?? listedTick ?? tickOf(bars, survey);
+  return {
+    bars,
+    survey,
+    stated,
+    kind,
+    base: stated.base ?? named.base ?? bars.symbol,
+    currency: stated.currency ?? named.currency ?? "USD",
+    isCurrencyAssumed: (stated.currency ?? named.currency) === undefined,
+    tick,
+    lot: settings.lot ?? stated.lot?.toString() ?? (isWhole ? "1" : lotOf(bars, survey, tick)),
+    minNotional: settings.minNotional ?? stated.minNotional?.toString(),
+    multiplier: (stated.multiplier ?? named.multiplier)?.toString(),
+    hasSessions,
+    days,
+    calendar,
+    periodOf: calendar.periodOf,
+    lastCloseBy: followsDays ? calendar.lastCloseBy : undefined,
+    membership: stated.inUniverse?.map((text) => {
+      const [from, to] = text.split("..");
+      return {
+        startMs: from === "" ? -Infinity : dayNamed(calendar, from).startMs,
+        endMs: to === "" ? Infinity : dayNamed(calendar, to).endMs,
+      };
+    }),
+    actions: [
+      ...(bars.actions ?? []).map((action) => ({ ...action, split: exactRatio(action.split) })),
+      ...rolls.map((roll) => ({ ...roll, split: 1, dividend: 0 })),
+      ...Object.entries(stated.rollGaps ?? {}).map(([date, rollGap]) => ({
+        timeMs: dayNamed(calendar, date).startMs,
+        split: 1,
+        dividend: 0,
+        rollGap,
+      })),
+    ].sort((a, b) => a.timeMs - b.timeMs),
+    offGrid: givenTick === undefined ? undefined : offGrid(bars, Number(givenTick)),
+  };
+}
+
+/** Files write a split of 1 for 3 as 0.3333. */
+function exactRatio(split: number): number {
+  const old = Math.round(1 / split);
+  return old > 1 && Math.abs(split - 1 / old) < 1e-4 ? 1 / old : split;
+}
+
+/** The data's decimals and at least cents. Endless ones end where the highest price has nine digits and the lowest six. */
+function tickOf(bars: Bars, { lowest, highest }: Survey): string {
+  const least = Math.max(highest / 1e14, Math.min((4 * highest) / PRICE_TICKS_MAX, lowest / 1e6));
+  return stepOf(Math.max(2, decimalGrid(bars.tick).scale), least);
+}
+
+/** The decimals of the volumes and at least thousandths, without steps that are worth next to nothing. */
+function lotOf(bars: Bars, { lowest, highest }: Survey, tick: string): string {
+  const least = Math.min(Math.max(1e-4 / lowest, 1e-9 / Number(tick)), 1 / Math.max(1, highest));
+  return stepOf(Math.max(3, decimalGrid(bars.lot).scale), least);
+}
+
+/** Earlier versions took everything for a coin, on a grid that kept prices and the account within 32 bits. */
+function legacyTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
+  const { timeZone, minNotional, cash, leverage } = settings;
+  const survey = surveyOf(bars, { timeZone, isLegacy: true });
+  const tick =
+    settings.tick ?? stepOf(Math.max(2, decimalGrid(bars.tick).scale), (4 * survey.highest) / PRICE_TICKS_MAX);
+  const lotMin = Math.max((cash * leverage) / 1e8 / survey.lowest, (cash * leverage) / 1e13 / Number(tick));
+  const { base = bars.symbol, currency = "USD" } = describedAsCoin(bars.symbol);
+  const days = { timeZone, periodsPerYear: survey.closesAtWeekends ? 252 : 365 };
+  return {
+    bars,
+    survey,
+    stated: {},
+    kind: "coin",
+    base,
+    currency,
+    isCurrencyAssumed: false,
+    tick,
+    lot: settings.lot ?? stepOf(Math.max(3, decimalGrid(bars.lot).scale), lotMin),
+    minNotional,
+    multiplier: undefined,
+    hasSessions: false,
+    days,
+    calendar: calendarOf(days),
+    periodOf: periodInUtc,
+    membership: undefined,
+    actions: [],
+    offGrid: undefined,
+  };
+}
+
+/** The finest power of ten that has at most so many decimals and is at least `least`. */
+function stepOf(decimalsMax: number, least: number): string {
+  let decimals = decimalsMax;
+  while (Number(`1e${-decimals}`) < least) decimals--;
+  return decimals > 0 ? `0.${"1".padStart(decimals, "0")}` : "1".padEnd(1 - decimals, "0");
+}

@@ -1,0 +1,50 @@
+import { LOSS_LIMITS } from "../desk/model/limits.ts";
+import { plural } from "../runs/performance/figure-text.ts";
+import type { Finding, TrackRecord } from "../runs/performance/track-record.ts";
+import { ReportClock } from "../runs/report/results/clock.ts";
+import type { BacktestRecord } from "./run-backtest.ts";
+
+/** Says where the default loss limits of `paper` and `live` would have held a backtest's entries back. */
+export function liveLimitFindings(record: BacktestRecord): Finding[] {
+  // Its own limits have cut the curve short, so it does not show how much room the strategy needs.
+  if (record.counts.lossLimitsReached > 0) return [];
+  const { timeMs, equity, drawdown } = record.daily;
+  const drawdownPercent = LOSS_LIMITS.drawdown.defaultPercent;
+  const dailyPercent = LOSS_LIMITS.dailyLoss.defaultPercent;
+  const effects: string[] = [];
+  const options: string[] = [];
+
+  const breach = drawdown.findIndex((depth) => -depth >= drawdownPercent / 100);
+  if (breach >= 0) {
+    const clock = new ReportClock(record);
+    const refusedMs = firstEntryBelowPeak(record, drawdownPercent / 100);
+    const refusal = refusedMs === undefined ? "" : `; a new trade is refused around ${clock.brief(refusedMs)}`;
+    const roomyPercent = Math.floor(-100 * record.drawdowns[0].depth) + 1;
+    effects.push(
+      `stopped its entries on ${clock.closing(timeMs[breach])} (${drawdownPercent}% below the peak${refusal})`,
+    );
+    options.push(`--limit drawdownMax=${roomyPercent < 100 ? `${roomyPercent}%` : "none"}`);
+  }
+
+  // The record has no low of each day, so a loss that was earned back before the close is missed.
+  const badDays = equity.filter((close, day) => day > 0 && close <= equity[day - 1] * (1 - dailyPercent / 100)).length;
+  if (badDays > 0) {
+    effects.push(`paused it on at least ${plural(badDays, "day")} (${dailyPercent}% lost)`);
+    options.push("--limit dailyLossMax=none");
+  }
+
+  if (effects.length === 0) return [];
+  const sentence = `Live's default limits would have ${effects.join(" and ")}: ${options.join(" ")} changes that.`;
+  return [{ check: "live limits", severity: "warning", sentence }];
+}
+
+/** An open position may earn a breach back unharmed. This is the first trade that opens after a day that was so deep down. */
+function firstEntryBelowPeak({ daily, trades, openTrades }: TrackRecord, share: number): number | undefined {
+  const entriesMs = [...trades, ...openTrades].map(({ entryMs }) => entryMs).toSorted((a, b) => a - b);
+  let day = 0;
+  for (const entryMs of entriesMs) {
+    while (daily.timeMs[day + 1] <= entryMs) day++;
+    if (-daily.drawdown[day] >= share) return entryMs;
+  }
+  return undefined;
+}

@@ -1,0 +1,28 @@
+import type { BacktestInputs } from "../backtest-inputs.ts";
+import { checkCostConfirmed } from "../paid-calls.ts";
+import { checkCandles } from "../histories/other-history.ts";
+
+export interface LuckRequest {
+  /** On how many histories without an edge to run it again. A verdict needs 19 or more. */
+  readonly luck?: number;
+  /** Allows many runs of a strategy that calls a paid model or another service. */
+  readonly confirmCost?: boolean;
+}
+
+interface Job {
+  readonly file: string | undefined;
+  readonly inputs: BacktestInputs;
+  /** On each history. */
+  readonly runs: number;
+  /** How the user says `confirmCost`. */
+  readonly option: string;
+}
+
+/** Refuses a backtest or a sweep before anything has run or been paid. @throws {UserError} */
+export function checkRequest({ luck, confirmCost: isConfirmed = false }: LuckRequest, job: Job): void {
+  const { inputs, runs } = job;
+  if (luck !== undefined) {
+    checkCandles([inputs.bars, ...inputs.others], "the luck test");
+    checkCostConfirmed({ ...job, runs: (luck + 1) * runs, isConfirmed });
+  } else if (runs > 1) checkCostConfirmed({ ...job, inputs: undefined, isConfirmed });
+}

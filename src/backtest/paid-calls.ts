@@ -1,0 +1,60 @@
+import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
+import { UserError } from "../core/errors.ts";
+import { namesText } from "../core/names-text.ts";
+import { plural } from "../runs/performance/figure-text.ts";
+import { isPythonFile } from "../runs/python/python-modules.ts";
+import type { BacktestInputs } from "./backtest-inputs.ts";
+import { strategySources } from "./strategy-sources.ts";
+
+const MODEL_CLIENTS =
+  /\b(?:openai|anthropic|litellm|langchain\w*|llama_index|pydantic_ai|genai|generativeai|vertexai|mistralai|cohere|groq)\b/g;
+const WEB_CLIENTS = /\b(?:requests|httpx|aiohttp|urllib3?|https?|boto3)\b/g;
+/** The file that stands for a notebook's class lists what that uses. */
+const PYTHON_IMPORT = /^[ \t]*(?:from|import|used_packages =) [^#\n]*/gm;
+const PACKAGE_IMPORT = /\b(?:from|import|require) ?\(?["'][@\w][^"'\n]*/g;
+
+interface Reruns {
+  /** Undefined for a program's function. */
+  readonly file: string | undefined;
+  /**
+   * Given for runs on other histories, where any service or web client needs the confirmation. Otherwise only the client of
+   * a language model does.
+   */
+  readonly inputs?: BacktestInputs | undefined;
+  /** How many runs there will be at most. */
+  readonly runs: number;
+  readonly isConfirmed: boolean;
+  /** The option that confirms. */
+  readonly option: string;
+}
+
+/** Other runs raise other questions, so no recorded answer can spare their cost. @throws {UserError} */
+export function checkCostConfirmed({ file, inputs, runs, isConfirmed, option }: Reruns): void {
+  if (isConfirmed) return;
+  const called = [...importsOf(file, MODEL_CLIENTS), ...(inputs === undefined ? [] : otherCallsOf(file, inputs))];
+  if (called.length === 0) return;
+  throw new UserError(
+    `the strategy calls ${namesText(called)}, which may cost money, and this takes up to ${plural(runs, "run")} that each pay anew. Nothing has been run: add ${option} to go ahead`,
+  );
+}
+
+/** The client of a language model whose answers a backtest does not record, so that each of its checks would pay anew. */
+export function unrecordedModelOf(file: string | undefined): string | undefined {
+  return file !== undefined && isPythonFile(file) ? importsOf(file, MODEL_CLIENTS).at(0) : undefined;
+}
+
+function otherCallsOf(file: string | undefined, { services, agent }: BacktestInputs): string[] {
+  const names = Object.keys(services).filter((name) => name !== remoteOf(agent)?.service);
+  if (names.length > 0) return names.map((name) => `the service ${name}`);
+  return [...importsOf(file, WEB_CLIENTS), ...(/(?<![\w.])fetch\(/.test(codeOf(file)) ? ["fetch"] : [])];
+}
+
+function importsOf(file: string | undefined, names: RegExp): string[] {
+  const imports = codeOf(file).match(file !== undefined && isPythonFile(file) ? PYTHON_IMPORT : PACKAGE_IMPORT) ?? [];
+  return [...new Set(imports.join("\n").match(names))];
+}
+
+function codeOf(file: string | undefined): string {
+  const sources = file === undefined ? [] : strategySources(file);
+  return sources.map(({ code }) => code).join("\n");
+}

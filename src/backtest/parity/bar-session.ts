@@ -1,0 +1,276 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { Market } from "../../agents/market.ts";
+import type { AgentFactory } from "../../agents/port.ts";
+import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
+import { periodInUtc } from "../../core/bar-interval.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import { UserError } from "../../core/errors.ts";
+import { Side } from "../../model/side.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { agentNameOf } from "../../world/scenario/groups.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { runBacktest } from "../run-backtest.ts";
+import type { Bars } from "../../data/bar-types.ts";
+import { barOrderOf, compareOnBars, type BarComparison, type BarOrder, type SessionFacts } from "./compare-on-bars.ts";
+import { venueTermsOf } from "./venue-terms.ts";
+import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import { SessionColumns } from "./session-columns.ts";
+import { fundingOfBars } from "../funding-by-symbol.ts";
+
+export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
+
+/** One agent over all epochs. */
+interface Watched extends SessionFacts {
+  readonly spec: Scenario["agents"][number];
+  readonly venue: Scenario["venues"][number];
+  /** The symbols that it trades. It may have the candles of others too. */
+  readonly traded: readonly string[];
+  /** By symbol and opening. */
+  readonly candles: Map<string, Map<number, Bar>>;
+  /** A strategy's order that is placed again after a restart is no new decision. */
+  lastOrderId: number;
+  cash: number | undefined;
+  beganFlat: boolean;
+  wasWarm: boolean;
+  /** The latest close that came with orders off. Its bars may follow, and a strategy does not trade on them. */
+  passedMs?: number;
+  /** The latest close that a strategy was given. What it made of it shows only afterwards. */
+  given?: { readonly closeMs: number; readonly strategy: RunningStrategy } | undefined;
+}
+
+/**
+ * Watches a desk's agents on bars through all its epochs, and holds their orders against a plain backtest. That gets the
+ * candles, the starting cash and the fees, and nothing of what the session decided, filled or was refused.
+ */
+export class BarSession {
+  /** By the name of each agent that is to be compared. */
+  readonly loaders = new Map<string, () => Promise<AgentFactory>>();
+  readonly #agents = new Map<string, Watched>();
+  readonly #columns = new SessionColumns();
+
+  /** Call it for each epoch in order, before the desk starts. */
+  watch(desk: Desk, scenario: Scenario): void {
+    const { members, onBars } = desk.agents;
+    const watchedOf = (agent: number): Watched | undefined => this.#agents.get(desk.roster.agents[agent]);
+    const isFirst = this.#agents.size === 0;
+    let closingNs = NaN;
+    this.#columns.watch(desk);
+    onBars.witness = {
+      onStart: (agent, { markets, intervalMs }) => {
+        const name = desk.roster.agents[agent];
+        const spec = scenario.agents.find((group) => agentNameOf(group.name, Number(name.split("-").at(-1))) === name);
+        const venue = scenario.venues.find((each) => each.name === markets[0].venue);
+        if (onBars.memory.of(name) === undefined) watchedOf(agent)?.forgotMs.push(onBars.bars.nowMs());
+        if (spec === undefined || venue === undefined || this.#agents.has(name)) return;
+        const beganFlat =
+          markets.every((market) => members[agent]?.position(market) === 0) && onBars.memory.of(name) === undefined;
+        const seen = { orders: [], fills: [], refusals: [], forgotMs: [], closes: new Map(), candles: new Map() };
+        this.#agents.set(name, {
+          ...seen,
+          coldMs: [],
+          wasWarm: false,
+          traded: markets.map(({ symbol }) => symbol),
+          spec,
+          venue,
+          intervalMs,
+          beganFlat,
+          lastOrderId: 0,
+          cash: undefined,
+        });
+      },
+      onBars: (agent, { bars, closeMs, isMadeUp }, isFresh) => {
+        const watched = watchedOf(agent);
+        if (watched === undefined || (isMadeUp === true && !isFirst)) return;
+        for (const bar of bars) {
+          const { symbol } = bar.market;
+          watched.candles.set(
+            symbol,
+            (watched.candles.get(symbol) ?? new Map<number, Bar>()).set(bar.openMs, { ...bar }),
+          );
+        }
+        noteWarmth(watched);
+        const strategy = members[agent]?.strategy;
+        if (!isFresh) watched.passedMs = closeMs;
+        if (!isFresh || (strategy instanceof RunningStrategy && closeMs === watched.passedMs)) return;
+        if (
+          strategy instanceof RunningStrategy &&
+          bars.some((bar) => bar.closeMs === closeMs && watched.traded.includes(bar.market.symbol))
+        )
+          watched.given = { closeMs, strategy };
+        closingNs = desk.acting.nowNs;
+        watched.cash ??= members[agent]?.equity;
+        watched.closes.set(closeMs, bars.filter((bar) => bar.closeMs === closeMs).length);
+      },
+      onOrder: (agent, market, request) => {
+        const watched = watchedOf(agent);
+        if (watched === undefined || (members[agent]?.strategy !== undefined && request.orderId <= watched.lastOrderId))
+          return;
+        watched.lastOrderId = request.orderId;
+        const { terms } = desk.options.listing.markets[desk.options.markets.indexOf(market)];
+        const { startMs, endMs } = (terms?.days?.periodOf ?? periodInUtc)(onBars.bars.nowMs(), watched.intervalMs);
+        const isAtClose = watched.given?.strategy.turns?.handler.startsWith("onBar") ?? desk.acting.nowNs === closingNs;
+        // A session's last bar comes at the next opening, and one after a restart may come just past the next close.
+        const order = barOrderOf(
+          market,
+          request,
+          (isAtClose || terms?.hasPauses === true ? watched.given?.closeMs : undefined) ?? startMs,
+        );
+        watched.orders.push({ ...order, isAtClose, ...(!isAtClose && { barEndMs: endMs }) });
+      },
+    };
+    const about = (market: number): { timeMs: number; symbol: string } => ({
+      timeMs: onBars.bars.nowMs(),
+      symbol: desk.options.markets[market].symbol,
+    });
+    desk.observers.add({
+      onDecided: ({ agent, market, label }, outcome) => {
+        // What a shutdown holds back is sent at the next start.
+        if (desk.kill.isShuttingDown) return;
+        const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
+        if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
+          watchedOf(agent)?.refusals.push({
+            ...about(market),
+            reason,
+            orderId: label.orderId,
+            isCut: outcome.kind !== "denied",
+          });
+      },
+      onFinal: ({ plan, status, reason }) => {
+        if (status === "rejected" && plan.label !== undefined)
+          watchedOf(plan.agent)?.refusals.push({
+            ...about(plan.market),
+            reason,
+            orderId: plan.label.orderId,
+            isCut: false,
+          });
+      },
+      onFill: ({ market, side, qtyLots }, order, outcome) => {
+        const qty = (side === Side.buy ? 1 : -1) * qtyOf(desk.options.markets[market], qtyLots);
+        const watched = outcome.kind === "booked" ? watchedOf(outcome.subAccount) : undefined;
+        watched?.fills.push({ ...about(market), qty });
+        // A refusal that a later attempt has made good is no difference.
+        const standing =
+          watched?.refusals.filter(({ orderId, isCut }) => isCut || orderId !== order?.plan.label?.orderId) ?? [];
+        watched?.refusals.splice(0, Infinity, ...standing);
+      },
+    });
+  }
+
+  /** Instances of one file with the same settings, each in a market of its own, run together as with several `--data`. */
+  async run(): Promise<CandleBacktest[]> {
+    const { loaders } = this;
+    for (const watched of this.#agents.values()) noteWarmth(watched);
+    const taken = new Set<string>();
+    const groups = Map.groupBy(
+      [...this.#agents].filter(([name]) => loaders.has(name)),
+      ([name, { spec, intervalMs, candles, traded }]) => {
+        const key = JSON.stringify([spec.file, spec.parameters, spec.capital, intervalMs]);
+        const [before, symbols] = [taken.size, traded.filter((symbol) => candles.has(symbol))];
+        return symbols.length === 1 && taken.add(key + symbols[0]).size > before ? key : name;
+      },
+    );
+    const results: CandleBacktest[] = [];
+    for (const group of groups.values()) {
+      const agents = group.map(([name]) => name);
+      try {
+        const agent = await loaders.get(agents[0])?.();
+        if (agent !== undefined)
+          results.push({
+            agents,
+            ...backtest(
+              group.map(([, watched]) => watched),
+              agent,
+              this.#columns.openerFor(agents),
+            ),
+          });
+      } catch (error) {
+        if (!(error instanceof UserError)) throw error;
+        results.push({ agents, skipped: error.message.split("\n")[0] });
+      }
+    }
+    return results;
+  }
+}
+
+function noteWarmth(watched: Watched): void {
+  if (watched.given === undefined) return;
+  const { closeMs, strategy } = watched.given;
+  watched.given = undefined;
+  const { orders, turns } = strategy;
+  const hasBegun = (orders.closeMs ?? -Infinity) >= closeMs;
+  // Its process has not got to that close in time, or has failed in it.
+  if (turns?.isPaused === true && (!hasBegun || turns.handler.startsWith("onBar"))) watched.closes.delete(closeMs);
+  else if (hasBegun) watched.wasWarm = true;
+  else if (watched.wasWarm) watched.coldMs.push(closeMs);
+}
+
+function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
+  const [{ spec, venue, intervalMs, cash, closes }] = group;
+  const bySymbol = Map.groupBy(
+    group.flatMap(({ candles }) => [...candles]),
+    ([symbol]) => symbol,
+  );
+  const series = Array.from(bySymbol.values(), (ofAgents) => {
+    const byOpening = new Map(ofAgents.flatMap(([, bars]) => [...bars]));
+    return [...byOpening.values()].sort((a, b) => a.openMs - b.openMs);
+  });
+  if (cash === undefined || closes.size === 0 || series.length === 0) throw new UserError("it received no bar");
+  if (group.some(({ beganFlat }) => !beganFlat))
+    throw new UserError("the tapes begin with a position or a state, and a backtest begins without");
+  const markets = new Map(series.map(([{ market }]) => [market.symbol, market]));
+  const [bars, ...others] = series.map((each) => barsOf(each, intervalMs));
+  const [firstCloseMs] = closes.keys();
+  const firstBars = series.flat().filter(({ closeMs }) => closeMs === firstCloseMs);
+  const orders: BarOrder[] = [];
+  const refusals: { timeMs: number; symbol: string }[] = [];
+  const record = runBacktest({
+    agent,
+    bars,
+    others,
+    openColumn,
+    cash,
+    intervalMs,
+    name: spec.name,
+    parameters: spec.parameters,
+    leverage: spec.leverage,
+    ...venueTermsOf(venue),
+    legacySeries: (spec as Partial<typeof spec>).legacySeries ?? true,
+    untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
+    shownFunding: fundingOfBars(series),
+    volumeShare: 0,
+    grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
+    fromMs: Math.min(firstCloseMs - intervalMs, ...firstBars.map(({ openMs }) => openMs)),
+    onRefused: (timeMs, symbol) => void refusals.push({ timeMs, symbol }),
+    onCommand: (timeMs, command, symbol = "") => {
+      const market = markets.get(symbol);
+      if (command.kind === "submit" && market !== undefined) orders.push(barOrderOf(market, command.request, timeMs));
+    },
+  });
+  const all = <Item>(of: (watched: Watched) => Item[]): Item[] => group.flatMap(of);
+  const session = {
+    orders: all((each) => each.orders),
+    fills: all((each) => each.fills),
+    refusals: all((each) => each.refusals),
+  };
+  return compareOnBars({ ...group[0], ...session }, { orders, refusals, record, markets: group[0].candles.size });
+}
+
+function gridOf({ instrument }: Market): { tick: string; lot: string; minNotional: string | undefined } {
+  const { tick, lot, notionalUnitsMin, quoteDecimals } = instrument;
+  const minNotional = Number(
+    (notionalUnitsMin / powerOfTen(quoteDecimals)).toFixed(Math.min(6, tick.scale + lot.scale)),
+  );
+  return { tick: tick.text, lot: lot.text, minNotional: minNotional > 0 ? String(minNotional) : undefined };
+}
+
+function barsOf(bars: readonly Bar[], intervalMs: number): Bars {
+  const [{ market, openMs: firstMs }] = bars;
+  const names = ["openMs", "closeMs", "open", "high", "low", "close", "volume"] as const;
+  const [openMs, closeMs, open, high, low, close, volume] = names.map((name) =>
+    Float64Array.from(bars, (bar) => bar[name]),
+  );
+  const extent = { intervalMs, firstMs, lastMs: openMs[bars.length - 1], count: bars.length };
+  const facts = { symbol: market.symbol, ...gridOf(market), hasVolume: true, sha256: "", defects: [], assumptions: [] };
+  return { kind: "candles", ...facts, ...extent, chunks: () => [{ openMs, closeMs, open, high, low, close, volume }] };
+}

@@ -1,0 +1,343 @@
+import type { Bar } from "../../agents/bar.ts";
+import { DAY_MS } from "../../core/bar-interval.ts";
+import { followsRules, Rules } from "../../core/rules.ts";
+import type { WeightSeries } from "../../runs/performance/track-record.ts";
+import type { Asking } from "../bar-mail.ts";
+import { lastingToTheEnd } from "../instruments/account-days.ts";
+import { isMemberAt, type MarketTerms } from "../instruments/market-terms.ts";
+import type { Sleeve } from "../sleeve.ts";
+import type { Stage } from "../stage.ts";
+import { tradeAtClose } from "./closing-trades.ts";
+import { applyActions } from "./corporate-actions.ts";
+import { closeDozedRow, deliverToDozer, dozeIfIdle, dozesThroughRow, isFitToDoze, wakeUp } from "./dozing.ts";
+import { Holding } from "./holding.ts";
+import { closeOut, closeRow, endTrading, setCloses, updateRates } from "./holding-rows.ts";
+import { SharedAccount } from "./shared-account.ts";
+import { WeightLog } from "./weight-log.ts";
+
+/** A market that has been shut for longer than a long weekend holds no purchase up. */
+const SALE_MS_MAX = 5 * DAY_MS;
+
+/**
+ * Instruments on one margin account. Openings and closes happen in the order of their times, and all that open together do
+ * so before any moves, so none trades on another's future.
+ */
+export class Portfolio {
+  readonly holdings: readonly Holding[];
+  /** When the next rows open; Infinity at the end. */
+  nextMs = Infinity;
+  readonly #stage: Stage;
+  readonly #account: SharedAccount;
+  readonly #foreign: readonly Holding[];
+  /** Of the shortest rows. */
+  readonly #rowMs: number;
+  /** Whether each row that closes is a bar, which its agent gets at once. */
+  readonly #areRowsBars: boolean;
+  readonly #endMs: number;
+  /** The markets whose data reaches the last day, although others close later on it. */
+  readonly #lasting: ReadonlySet<MarketTerms>;
+  /** The rows that are open, in the order in which they trade. */
+  #opened: Holding[] = [];
+  #weights: WeightLog;
+  #closes = 0;
+  #closedMs = NaN;
+  /** At that close. */
+  #benchmarkPrice = NaN;
+  #leadPrice = NaN;
+  #openedMs = NaN;
+  /** The close for which orders were last called, since rows last closed. */
+  #calledMs = NaN;
+  #nextCloseMs = Infinity;
+  #isOver = false;
+
+  constructor(sleeves: readonly Sleeve[], stage: Stage) {
+    for (const { desk } of sleeves) desk.venue.holdsPurchases = stage.settings.legacyBars !== true;
+    for (const { loop } of sleeves) loop.isAlone = false;
+    for (const { host } of sleeves) host.onClosing = (bars) => this.#tradeAtClose(bars);
+    this.holdings = sleeves.map((sleeve) => new Holding(sleeve, stage.fromMs));
+    this.#areRowsBars = !stage.settings.legacyInstruments && sleeves.every(({ loop }) => loop.isRowABar);
+    this.#stage = stage;
+    const markets = followsRules(stage.settings.rules, Rules.tradingDays) ? sleeves.map(({ terms }) => terms) : [];
+    this.#lasting = lastingToTheEnd(markets);
+    this.#account = new SharedAccount(stage.settings);
+    this.#weights = new WeightLog(this.holdings, this.#account);
+    this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
+    this.#rowMs = Math.min(...sleeves.map(({ terms }) => terms.bars.intervalMs));
+    this.#endMs = Math.max(...sleeves.map(({ terms }) => terms.bars.lastMs + terms.bars.intervalMs));
+    this.#findNext();
+  }
+
+  get weights(): WeightSeries {
+    return this.#weights.finish(this.#closedMs);
+  }
+
+  /** The record has started anew, after a warm-up. */
+  onStart(): void {
+    const { interest, recorder } = this.#stage;
+    if (interest !== undefined) this.#account.payInterest(interest, recorder.markedMs, this.holdings);
+    this.#account.recount(this.holdings);
+    this.#weights = new WeightLog(this.holdings, this.#account);
+    this.#weights.onClose(this.#closedMs);
+  }
+
+  /** @param isLookedAt whether a trader's account reads the markets */
+  *play(isLookedAt: boolean): Asking<void> {
+    const { options, settings } = this.#stage;
+    // Whoever calls `step` may look at the markets between rows, so they doze only here.
+    const isUnwatched = Object.keys(settings.limits).length === 0 && !isLookedAt;
+    if (this.#areRowsBars && isUnwatched && options.staysAwake !== true)
+      for (const each of this.holdings.filter(isFitToDoze)) each.wakeUp = () => wakeUp(each);
+    while (this.nextMs < Infinity) yield* this.step();
+    for (const each of this.holdings) wakeUp(each);
+  }
+
+  /** Opens the next rows, and closes all that end before any other opens. */
+  *step(): Asking<void> {
+    const { mail, originMs, toMs } = this.#stage;
+    const openMs = this.nextMs;
+    this.#advanceTo(Math.min(openMs, toMs));
+    if (!mail.isEmpty && openMs <= toMs) yield* mail.deliver((openMs + this.#rowMs - originMs) * 1e6);
+    if (openMs < toMs) {
+      this.#open(openMs);
+      for (this.#findNext(); this.#nextCloseMs < Infinity && this.#nextCloseMs <= this.nextMs; this.#findNext()) {
+        this.#close(this.#nextCloseMs);
+        if (!this.#isOver && this.#closedMs < toMs) continue;
+        this.#findNext();
+        break;
+      }
+    }
+    if (this.#isOver || openMs >= toMs) this.nextMs = Infinity;
+  }
+
+  #findNext(): void {
+    let openMs = Infinity;
+    let closeMs = Infinity;
+    for (const each of this.holdings) {
+      if (each.closeMs < closeMs) closeMs = each.closeMs;
+      else if (each.closeMs === Infinity && each.cursor.openMs < openMs) openMs = each.cursor.openMs;
+    }
+    this.nextMs = this.#isOver ? Infinity : openMs;
+    this.#nextCloseMs = closeMs;
+  }
+
+  #advanceTo(timeMs: number): void {
+    if (!this.#stage.mail.isEmpty) for (const each of this.holdings) wakeUp(each);
+    if (this.#stage.barMs > this.#rowMs || this.#stage.settings.legacyInstruments) this.#closeBars(timeMs);
+    // Otherwise a market's clock matters only once something happens in it.
+    if (this.#isWatched || !this.#stage.mail.isEmpty)
+      for (const { loop, closeMs } of this.holdings) if (closeMs === Infinity) loop.advanceTo(timeMs);
+  }
+
+  /** Whether every market must be told of every day and close. */
+  get #isWatched(): boolean {
+    return this.holdings[0].sleeve.desk.isWatched || this.#stage.settings.legacyInstruments;
+  }
+
+  /** Hands the agents their bars that have ended by a time, those of one end together. */
+  #closeBars(timeMs: number): void {
+    const { holdings } = this;
+    for (;;) {
+      let endMs = Infinity;
+      for (const { loop, closeMs } of holdings)
+        if (closeMs === Infinity && loop.barEndMs < endMs) endMs = loop.barEndMs;
+      if (endMs > timeMs) return;
+      if (this.#stage.settings.legacyInstruments) endMs = timeMs;
+      this.#closeBarsOf(endMs);
+      if (endMs === timeMs) return;
+    }
+  }
+
+  #closeBarsOf(endMs: number): void {
+    const { holdings } = this;
+    for (const each of holdings) {
+      if (each.isBarDue) deliverToDozer(each);
+      else if (!each.isDozing && each.closeMs === Infinity) each.loop.closeIfDue(endMs);
+      if (!each.isDozing && each.closeMs === Infinity) dozeIfIdle(each);
+    }
+    holdings[0].sleeve.host.closeTogether();
+  }
+
+  #open(openMs: number): void {
+    const account = this.#account;
+    const { settings, benchmark } = this.#stage;
+    this.#openedMs = openMs;
+    // Open positions go first: an order that turns one around frees cash too.
+    const due: Holding[] = [];
+    const flat: Holding[] = [];
+    for (const each of this.holdings) {
+      if (each.cursor.openMs === openMs) (each.isFlat ? flat : due).push(each);
+      else if (each.cursor.openMs === Infinity && settings.legacyBars !== true) this.#end(each);
+    }
+    for (const each of flat) due.push(each);
+    setCloses(due);
+    updateRates(this.#foreign, account, openMs, "open");
+    benchmark?.onOpen(openMs);
+    for (const each of due) {
+      if (each.isDozing && !dozesThroughRow(each)) wakeUp(each);
+      if (!each.isDozing) {
+        if (!settings.legacyInstruments) each.cursor.closeMs = each.closeMs;
+        if (each.actionMs <= openMs) applyActions(each, openMs);
+        each.ticker.mayTrade ||= each.hasMembership;
+        each.ticker.isInRow = true;
+      }
+      account.mark(each, each.cursor.open);
+      this.#opened.push(each);
+    }
+    const buyers: Holding[] = [];
+    for (const each of due) {
+      if (this.#sleepsThroughOpening(each, openMs)) continue;
+      const { terms, desk, loop } = each.sleeve;
+      account.share(each);
+      if (each.hasMembership) {
+        loop.advanceTo(openMs);
+        desk.setMember(isMemberAt(terms, openMs), each.markTicks);
+      }
+      loop.open(each.cursor);
+      this.#afterTrading(each);
+      if (desk.venue.isHolding) buyers.push(each);
+    }
+    if (buyers.length > 0)
+      account.buy(buyers, () =>
+        this.holdings.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling),
+      );
+  }
+
+  #canSleep(holding: Holding): boolean {
+    const { ticker, cursor } = holding;
+    return ticker.canSleep(cursor) && this.#account.survives(holding);
+  }
+
+  /** Sets its state for the row that opens. */
+  #sleepsThroughOpening(holding: Holding, openMs: number): boolean {
+    holding.state = "idle";
+    if (holding.isDozing && this.#account.survives(holding)) return true;
+    wakeUp(holding);
+    const { ticker, sleeve } = holding;
+    const joinsOrLeaves = holding.hasMembership && isMemberAt(sleeve.terms, openMs) !== sleeve.desk.isMember;
+    if (this.#stage.settings.legacyInstruments || joinsOrLeaves || !this.#canSleep(holding)) holding.state = "awake";
+    else holding.state = ticker.mayTrade || holding.hasCarry ? "resting" : "idle";
+    if (this.#stage.options.staysAwake === true)
+      holding.isKeptAwake = !ticker.mayTrade && !holding.hasCarry && !joinsOrLeaves && this.#account.survives(holding);
+    if (holding.state !== "resting") return holding.state === "idle";
+    ticker.setClock(openMs);
+    // Stored results depend on the last bits of the account's sums, and each valuation rounds those anew.
+    this.#account.value(holding);
+    return true;
+  }
+
+  /** A market that rests may have been woken since its row opened, by another's close or loss. */
+  #finish(holding: Holding): void {
+    const { loop, cursor, ticker, state } = holding;
+    if (state === "resting" && this.#canSleep(holding)) {
+      if (holding.hasMembership) ticker.mayTrade = holding.lane.hasOrders;
+      loop.pass(cursor);
+    } else {
+      if (state === "resting") loop.wakeInRow(cursor);
+      this.#account.share(holding);
+      loop.finish(cursor);
+    }
+    this.#afterTrading(holding);
+  }
+
+  #close(closeMs: number): void {
+    const { holdings } = this;
+    const account = this.#account;
+    const { settings, benchmark, interest, startMs, onProgress } = this.#stage;
+    const due = this.#opened.filter((each) => each.closeMs === closeMs);
+    this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
+    // Markets without orders come last. If another's loss ends the account in this row, they are closed at their opening.
+    for (const each of due) if (each.state !== "idle" && !each.isKeptAwake) this.#finish(each);
+    if (this.#stage.options.staysAwake === true) for (const each of due) if (each.isKeptAwake) this.#finish(each);
+    updateRates(this.#foreign, account, closeMs, "close");
+    for (const each of due) {
+      if (each.isDozing) closeDozedRow(each, account);
+      else closeRow(each, account, settings.legacyInstruments);
+      each.cursor.next();
+      each.closeMs = Infinity;
+    }
+    if (interest !== undefined) account.payInterest(interest, closeMs, holdings);
+    account.recount(holdings);
+    if (account.isBelowMargin) this.#callMargin();
+    for (const each of this.#isWatched ? holdings : []) {
+      account.share(each);
+      const { desk } = each.sleeve;
+      if (each.hasPrice && settings.legacyInstruments) desk.ticker.onClose(each.markTicks);
+      if (each.hasPrice) desk.mark(each.markTicks);
+    }
+
+    this.#closedMs = closeMs;
+    this.#calledMs = NaN;
+    this.#leadPrice = holdings[0].price;
+    this.#benchmarkPrice = benchmark?.at(closeMs) ?? this.#leadPrice;
+    this.#mark();
+    this.#weights.onClose(closeMs);
+    if (this.#areRowsBars) this.#closeBarsOf(closeMs);
+    else this.#closeBars(closeMs);
+    if ((++this.#closes & 63) === 0) onProgress?.((closeMs - startMs) / (this.#endMs - startMs), closeMs);
+  }
+
+  #mark(): void {
+    const { equity } = this.#account;
+    const recorded = this.#isOver ? Math.min(0, equity) : equity;
+    this.#stage.recorder.mark(this.#closedMs, recorded, this.#benchmarkPrice, this.#leadPrice);
+  }
+
+  /** One agent is about to get these bars. Agents that are still to get theirs share the cash, so they trade now too. */
+  #tradeAtClose(bars: readonly Bar[]): void {
+    const { holdings } = this;
+    const account = this.#account;
+    const { interest, recorder } = this.#stage;
+    const [{ closeMs }] = bars;
+    // The first agent of a close has traded for all, and to search them again for each would take quadratic time.
+    if (closeMs === this.#calledMs) return;
+    this.#calledMs = closeMs;
+    const closed = new Set(bars.map(({ market }) => market));
+    const due = holdings.filter(
+      (each) => closed.has(each.sleeve.desk.market) || (each.closeMs === Infinity && each.loop.barEndMs <= closeMs),
+    );
+    for (const each of due) wakeUp(each);
+    if (!tradeAtClose(due, account, { closeMs, afterTrading: (each) => this.#afterTrading(each) })) return;
+
+    if (interest !== undefined) account.payInterest(interest, this.#closedMs, holdings);
+    account.recount(holdings);
+    recorder.retractMark();
+    this.#mark();
+    this.#weights.correct(this.#closedMs);
+  }
+
+  #afterTrading(holding: Holding): void {
+    this.#account.value(holding);
+    if (holding.loop.isRuined) this.#liquidate();
+  }
+
+  /** Its data has ended while that of others goes on. Unless only the period has, the position is closed at the last price. */
+  #end(holding: Holding): void {
+    const { terms } = holding.sleeve;
+    if (terms.survey.lastMs > terms.bars.lastMs || this.#lasting.has(terms)) return;
+    endTrading(holding, this.#account, this.#openedMs);
+  }
+
+  /** A broker closes positions until the rest is covered, the worst loser first. */
+  #callMargin(): void {
+    const account = this.#account;
+    for (const each of this.holdings) wakeUp(each);
+    const gainOf = (each: Holding): number => each.value - (each.account.costUnits * each.rate) / each.unitsPerMoney;
+    const held = this.holdings.filter((each) => each.account.lots !== 0 && each.account.terms.hasMarginCalls);
+    for (const each of held.sort((a, b) => gainOf(a) - gainOf(b))) {
+      if (account.isBelowMargin) closeOut(each, this.#openedMs);
+      account.value(each);
+    }
+    if (account.isBelowMargin) this.#liquidate();
+  }
+
+  #liquidate(): void {
+    for (const each of this.holdings) wakeUp(each);
+    this.#isOver = true;
+    for (const each of this.holdings) {
+      each.loop.isRuined = true;
+      this.#account.share(each);
+      if (each.account.lots !== 0) closeOut(each, this.#openedMs);
+      this.#account.value(each);
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import * as z from "zod";
+import { throwDescribed, UserError } from "../../core/errors.ts";
+import { performanceOf } from "../../runs/performance/performance.ts";
+import { resultsOf } from "../../runs/performance/results.ts";
+import type { TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
+import { codeFiles } from "../backtest-manifest.ts";
+import { backtestSummary, storeBacktest } from "../backtest-output.ts";
+import type { BacktestSummary } from "../backtest-output.ts";
+import { runChecked } from "../checked-backtest.ts";
+import { withLuck } from "../luck/backtest-luck.ts";
+import { checkRequest, type LuckRequest } from "../luck/luck-request.ts";
+import { prepare } from "./options.ts";
+import type { LabOptions } from "./options.ts";
+import { CONFIRM_COST, LUCK_SHAPE, workersFor } from "./workers.ts";
+import { type DatedTrade, RecordDays } from "../../runs/performance/record-days.ts";
+
+export interface BacktestCall extends LabOptions, LuckRequest {
+  /** `false` skips the reruns, as `--no-check` does; `true` adds those of `--check`. */
+  readonly check?: boolean;
+}
+
+/** What a run did. Times are Unix milliseconds, and money is in the account's currency. */
+export interface Trading extends Pick<TrackRecord, "weights"> {
+  readonly trades: readonly DatedTrade[];
+  readonly openTrades: readonly DatedTrade[];
+  readonly fills: readonly (TrackFill & { readonly tradingDay: string })[];
+  /** At the start, where `tradingDay` is empty, and at the end of each trading day. */
+  readonly equity: readonly {
+    readonly timeMs: number;
+    readonly equity: number;
+    readonly benchmark: number;
+    readonly tradingDay: string;
+  }[];
+}
+
+export type BacktestResult = BacktestSummary & Trading;
+
+/**
+ * Runs a backtest, as `tradeswarm backtest` does.
+ * @example const { performance, trades } = await backtest({ strategy: "dip.ts", data: "data/", fee: "0.05%" });
+ * @throws {UserError} for bad options or data, and if the strategy fails
+ */
+export function backtest(options: BacktestCall): Promise<BacktestResult> {
+  return runBacktestCall(options).catch(throwDescribed);
+}
+
+async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
+  const started = new Date();
+  const { sources, inputs, settings } = await prepare("backtest", options, { check: z.boolean(), ...LUCK_SHAPE });
+  const { strategy, runs, check, luck } = options;
+  const file = typeof strategy === "string" ? strategy : undefined;
+  const data = sources.data.filter((source) => typeof source === "string");
+  const hasArrays =
+    data.length < sources.data.length || (sources.extraData ?? []).some((each) => each.data !== undefined);
+  if (runs !== undefined && (file === undefined || hasArrays))
+    throw new UserError("backtest: runs: a stored run must be repeatable, so its strategy and data must be files");
+  checkRequest(options, { file, inputs, runs: 1, option: CONFIRM_COST });
+  const real = await runChecked({
+    file,
+    inputs,
+    settings,
+    isChecked: check !== false,
+    isThorough: check === true,
+    isCompared: false,
+    isCostConfirmed: options.confirmCost,
+    keepsConsole: true,
+  });
+  const checked = luck === undefined ? real : await withLuck(real, luck, workersFor({ file, inputs, settings }));
+  const stored =
+    runs === undefined || file === undefined
+      ? undefined
+      : storeBacktest(checked, {
+          runs,
+          started,
+          command: "backtest() in a program",
+          code: codeFiles(file),
+          sources: { ...sources, data },
+          inputs,
+          settings,
+        });
+  const results =
+    stored?.results ?? resultsOf({ ...checked.record, trials: { sharpes: [performanceOf(checked.record).sharpe] } });
+  return { ...backtestSummary(checked, results, stored?.directory.path), ...tradingOf(checked.record) };
+}
+
+export function tradingOf(record: TrackRecord): Trading {
+  const { weights, daily, startingCash } = record;
+  const days = new RecordDays(record);
+  const equity = daily.timeMs.map((timeMs, day) => ({
+    timeMs,
+    equity: daily.equity[day],
+    benchmark: (startingCash * daily.price[day]) / daily.price[0],
+    tradingDay: days.ofPoint(timeMs, day),
+  }));
+  const trades = record.trades.map((trade) => days.dated(trade));
+  const openTrades = record.openTrades.map((trade) => days.dated(trade));
+  const fills = record.fills.map((fill) => ({ ...fill, tradingDay: days.ofFill(fill) }));
+  return { trades, openTrades, fills, weights, equity };
+}

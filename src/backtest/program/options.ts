@@ -1,0 +1,219 @@
+import * as z from "zod";
+import { isObject } from "../../agents/guard/shape.ts";
+import type { AgentFactory } from "../../agents/port.ts";
+import type { BarSettings } from "../../agents/strategy/bar-settings.ts";
+import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { UserError } from "../../core/errors.ts";
+import { plainDecimal } from "../../core/plain-decimal.ts";
+import { nearest } from "../../core/suggestion.ts";
+import { fractionOf, type InstrumentDescriptions, type RateText } from "../../model/instrument-description.ts";
+import { QUEUE_MODELS } from "../ticks/queue-models.ts";
+import type { DataSource, DataSources } from "../backtest-data.ts";
+import { loadInputs, type BacktestInputs } from "../backtest-inputs.ts";
+import { settleRequest } from "../backtest-request.ts";
+import { DEFAULT_MODEL, MARKET_LAYERS, type MarketLayer, type MarketModel } from "../layers/market-layers.ts";
+import type { BacktestSettings } from "../settings.ts";
+import type { BarArrays } from "../../data/bars-of-arrays.ts";
+import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
+import { type ExtraData, extraSources } from "./extra-option.ts";
+import { CURRENT_RULES, Rules } from "../../core/rules.ts";
+import type { Overrules } from "../../data/bar-types.ts";
+
+/** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
+export type Rate = number | Exclude<RateText, 0>;
+/** Files and folders, or bars by symbol. */
+export type Data = string | readonly string[] | Readonly<Record<string, BarArrays>>;
+
+/** What `backtest` and `sweep` share. Each option means what the flag of that name does (docs/reference/cli.md). */
+export interface LabOptions extends Overrules {
+  /** A strategy's file, or its default export. */
+  readonly strategy: string | AgentFactory<never>;
+  /** For a strategy that is a function: what its file would export as `bars`. */
+  readonly bars?: BarSettings;
+  readonly data: Data;
+  readonly parameters?: Readonly<Record<string, unknown>>;
+  readonly from?: string | Date;
+  readonly to?: string | Date;
+  readonly cash?: number;
+  readonly fee?: Rate;
+  readonly makerFee?: Rate;
+  readonly slippage?: Rate;
+  readonly volumeShare?: Rate;
+  readonly leverage?: number;
+  readonly maintenance?: Rate;
+  readonly borrow?: Rate;
+  readonly cashRate?: Rate;
+  readonly funding?: string;
+  /** Your own data, for `indicators.column`: one table, or a list of them. */
+  readonly extraData?: ExtraData;
+  /** Such as "2h", for every table that states no delay of its own. */
+  readonly extraDelay?: string | readonly string[];
+  readonly limits?: Readonly<Record<string, string | number | boolean>>;
+  readonly tick?: string | number;
+  readonly lot?: string | number;
+  readonly minNotional?: string | number;
+  /** A file, or what it would hold. */
+  readonly instruments?: string | InstrumentDescriptions;
+  readonly currency?: string;
+  readonly rates?: Data;
+  /** `--rate`: what 1 of a currency is worth in the account's. */
+  readonly fixedRates?: Readonly<Record<string, number>>;
+  /** A symbol of the data, a file, or one symbol's bars. */
+  readonly benchmark?: DataSource;
+  readonly interval?: string;
+  readonly delay?: number;
+  readonly symbol?: string;
+  readonly columns?: Readonly<Record<string, string>>;
+  readonly timeZone?: string;
+  readonly dateOrder?: "dmy" | "mdy";
+  /** An earlier edition of the rules, to get the results of an earlier version. */
+  readonly rules?: number;
+  readonly seed?: number;
+  readonly timeoutMs?: number;
+  /** The layer, alone or with its settings. */
+  readonly market?: MarketLayer | Partial<MarketModel>;
+  /** A folder to store the run and its report in. By default nothing is written. */
+  readonly runs?: string;
+}
+
+const rate = (min: number, max: number): z.ZodType =>
+  z.custom<Rate>(
+    (value) => fraction(value as Rate) >= min && fraction(value as Rate) <= max,
+    `expected a fraction from ${min} to ${max}, or text such as "0.05%"`,
+  );
+const text = z.string();
+const positive = z.number().positive();
+const bySymbol = z.record(text, z.unknown());
+const data = z.union(
+  [text, z.array(text).min(1), bySymbol],
+  "expected a path, a list of paths, or bars by symbol, such as { AAPL: rows }",
+);
+const layer = z.enum(MARKET_LAYERS);
+const model = z.strictObject({
+  layer,
+  latencyMs: z.number().min(0),
+  queue: z.enum(Object.keys(QUEUE_MODELS)),
+  impactFactor: positive,
+  halfLifeMs: positive,
+  permanentShare: z.number().min(0).max(1),
+  decayExponent: z.number().min(0.1).max(1),
+  outstanding: positive,
+});
+
+const SHAPE: Record<keyof LabOptions, z.ZodType> = {
+  strategy: z.custom(
+    (value) => typeof value === "string" || typeof value === "function",
+    "expected a file or a function",
+  ),
+  bars: bySymbol,
+  data,
+  parameters: bySymbol,
+  from: text.or(z.date()),
+  to: text.or(z.date()),
+  cash: positive,
+  fee: rate(0, 0.1),
+  makerFee: rate(-0.01, 0.1),
+  slippage: rate(0, 0.5),
+  volumeShare: rate(0, 1),
+  leverage: positive,
+  maintenance: rate(0, 0.5),
+  borrow: rate(0, 10),
+  cashRate: rate(-0.1, 1),
+  funding: text,
+  extraData: z.union(
+    [text, z.array(text.or(bySymbol).or(z.array(z.unknown()))), bySymbol],
+    "expected a path, rows, columns, or a list of tables",
+  ),
+  extraDelay: text.or(z.array(text)),
+  limits: bySymbol,
+  tick: text.or(positive),
+  lot: text.or(positive),
+  minNotional: text.or(positive),
+  instruments: text.or(bySymbol),
+  currency: text,
+  rates: data,
+  fixedRates: z.record(text, positive),
+  benchmark: text.or(bySymbol),
+  interval: text.refine((length) => parseInterval(length) !== undefined, `expected ${AN_INTERVAL}`),
+  delay: z.int().min(0),
+  symbol: text,
+  columns: z.record(text, text),
+  timeZone: text,
+  dateOrder: z.enum(["dmy", "mdy"]),
+  decimalMark: z.enum(["point", "comma"]),
+  stamps: z.enum(["open", "close"]),
+  priceScale: positive,
+  rules: z.int().min(Rules.first).max(CURRENT_RULES),
+  seed: z.int().min(0),
+  timeoutMs: positive,
+  market: layer.or(model.partial()),
+  runs: text,
+};
+
+/** Checks a program's options, and loads what they name. @param more the call's own options @throws {UserError} */
+export async function prepare(
+  call: string,
+  options: LabOptions,
+  more: Readonly<Record<string, z.ZodType>>,
+): Promise<{ sources: DataSources<DataSource>; inputs: BacktestInputs; settings: BacktestSettings }> {
+  checkOptions(call, options, { ...SHAPE, ...more });
+  const { strategy, bars, market } = options;
+  if (typeof strategy === "string" && bars !== undefined)
+    throw new UserError(`${call}: bars: a strategy's file exports its own`);
+  const [from, to] = [options.from, options.to].map((time) => (time instanceof Date ? time.toISOString() : time));
+  const [tick, lot, minNotional] = [options.tick, options.lot, options.minNotional].map((step) =>
+    typeof step === "number" ? plainDecimal(String(step)) : step,
+  );
+  const [fee, makerFee, slippage, volumeShare, maintenance, borrow] = (
+    ["fee", "makerFee", "slippage", "volumeShare", "maintenance", "borrow"] as const
+  ).map((name) => (options[name] === undefined ? undefined : fraction(options[name])));
+  const { sources, settings } = await settleRequest<DataSource>({
+    ...options,
+    from,
+    to,
+    tick,
+    lot,
+    minNotional,
+    fee,
+    makerFee,
+    slippage,
+    volumeShare,
+    maintenance,
+    borrow,
+    cashRate: options.cashRate === undefined ? undefined : fraction(options.cashRate),
+    data: [options.data].flat(),
+    extraData: extraSources(options.extraData ?? [], [options.extraDelay ?? []].flat()),
+    rates: [options.rates ?? []].flat(),
+    intervalMs: parseInterval(options.interval ?? ""),
+    delayBars: options.delay,
+    marketModel: market && { ...DEFAULT_MODEL, ...(typeof market === "string" ? { layer: market } : market) },
+  });
+  // A wrapper, so that `bars` does not stick to the caller's function.
+  const agent =
+    typeof strategy === "string" || bars === undefined
+      ? strategy
+      : onBarsOf<AgentFactory<never>>((setup) => strategy(setup), bars);
+  return { sources, settings, inputs: await loadInputs({ ...sources, agent, readsBook: market !== undefined }) };
+}
+
+function checkOptions(call: string, options: unknown, shape: Readonly<Record<string, z.ZodType>>): void {
+  if (!isObject(options))
+    throw new UserError(`${call}: expected options such as { strategy: "dip.ts", data: "data/" }`);
+  const problems = [...new Set(["strategy", "data", ...Object.keys(options)])].flatMap((path) => {
+    if (!Object.hasOwn(shape, path)) {
+      const meant = nearest(path, Object.keys(shape));
+      return `${path}: unknown option${meant === undefined ? "" : `; did you mean ${meant}?`}`;
+    }
+    if (options[path] === undefined && path !== "strategy" && path !== "data") return [];
+    return (
+      shape[path]
+        .safeParse(options[path])
+        .error?.issues.map((issue) => `${[path, ...issue.path].join(".")}: ${issue.message}`) ?? []
+    );
+  });
+  if (problems.length > 0) throw new UserError(`${call}: ${problems.join("; ")}`);
+}
+
+function fraction(given: Rate): number {
+  return typeof given === "number" ? given : fractionOf(given);
+}

@@ -1,0 +1,36 @@
+import { availableParallelism } from "node:os";
+import { setImmediate } from "node:timers/promises";
+import * as z from "zod";
+import type { BacktestInputs } from "../backtest-inputs.ts";
+import type { BacktestSettings } from "../settings.ts";
+import { HISTORIES_MAX } from "../histories/history-counts.ts";
+import type { LuckRequest } from "../luck/luck-request.ts";
+import type { Workers } from "../sweep/lanes.ts";
+import { type RunAnswer, type RunTask, runVariant, sweepInputsOf } from "../sweep/run-variant.ts";
+
+export const CONFIRM_COST = "confirmCost: true";
+export const LUCK_SHAPE: Record<keyof LuckRequest, z.ZodType> = {
+  luck: z.int().min(1).max(HISTORIES_MAX),
+  confirmCost: z.boolean(),
+};
+
+interface Job extends Partial<Pick<Workers, "workers" | "signal">> {
+  readonly file: string | undefined;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+}
+
+/** A strategy's file runs on threads, and a function on this one. */
+export function workersFor({ file, inputs, settings, workers = Infinity, signal }: Job): Workers {
+  const shared = { ...settings, ...inputs };
+  const runHere = async (task: RunTask): Promise<RunAnswer> => {
+    // Lets the caller's timers run, and so abort it.
+    await setImmediate(undefined, { signal });
+    return runVariant(task, shared, () => Promise.resolve({ create: inputs.agent, services: inputs.services }));
+  };
+  return {
+    inputs: sweepInputsOf(file, inputs, settings),
+    workers: file === undefined ? 1 : Math.min(workers, availableParallelism()),
+    remote: file === undefined ? { run: runHere } : undefined,
+  };
+}

@@ -1,0 +1,88 @@
+import type { InstrumentDescriptions } from "../model/instrument-description.ts";
+import type { MarketModel } from "./layers/market-layers.ts";
+import { CURRENT_RULES, Rules } from "../core/rules.ts";
+
+/** The assumptions of a backtest, as plain data. Rates and shares are fractions. */
+export interface BacktestSettings {
+  readonly seed: number;
+  readonly parameters: Readonly<Record<string, unknown>>;
+  readonly cash: number;
+  /** The taker's fee, and the maker's unless `makerFee` is given. */
+  readonly fee: number;
+  readonly makerFee?: number | undefined;
+  readonly slippage: number;
+  /** How much of a bar's volume may be filled; 0 for no limit. */
+  readonly volumeShare: number;
+  readonly leverage: number;
+  readonly maintenance: number;
+  /** Yearly interest on a short position and on borrowed cash. */
+  readonly borrow: number;
+  /** Yearly interest on idle cash, and the risk-free rate. */
+  readonly cashRate?: number | undefined;
+  readonly tick?: string | undefined;
+  readonly lot?: string | undefined;
+  readonly minNotional?: string | undefined;
+  /** Limits of the risk stage by name, written as in a scenario. */
+  readonly limits: Readonly<Record<string, string | number | boolean>>;
+  /** Length of the agent's bars, if longer than the data's. A minute for trades. */
+  readonly intervalMs?: number | undefined;
+  /** The agent gets each bar this many bars late. */
+  readonly delayBars: number;
+  readonly intrabar: "worst" | "best";
+  /** The zone in which days end. */
+  readonly timeZone?: string | undefined;
+  /** Real time that one handler may take. */
+  readonly timeoutMs?: number | undefined;
+  /** Repeats a backtest from before the strategy layer: no past, no waiting for sales, no end of an instrument. */
+  readonly legacyBars?: boolean | undefined;
+  /** Repeats a backtest from before instruments had kinds: each is a coin in dollars, on a grid that fits the cash. */
+  readonly legacyInstruments: boolean;
+  /**
+   * Repeats a backtest from before indicators were series: nothing is preloaded, `previous` is no number, `donchian` and
+   * the like ignore `source`, and the agent sees no funding rate.
+   */
+  readonly legacySeries?: boolean | undefined;
+  /** The edition of the rules: see `Rules`. */
+  readonly rules?: number | undefined;
+  /** What the user has stated: a file's, then each option's. */
+  readonly instruments?: readonly InstrumentDescriptions[] | undefined;
+  /** The account's; by default that of the instruments. */
+  readonly currency?: string | undefined;
+  /** What 1 of a currency is worth in the account's, at all times. */
+  readonly fixedRates?: Readonly<Record<string, number>> | undefined;
+  /** A symbol of the data. */
+  readonly benchmark?: string | undefined;
+  /** Bars if left out. */
+  readonly marketModel?: MarketModel | undefined;
+}
+
+export type GivenSettings = { readonly [Name in keyof BacktestSettings]?: BacktestSettings[Name] | undefined };
+
+/** Fills in the defaults, and drops all other fields. */
+export function settingsOf(given: GivenSettings): BacktestSettings {
+  const { seed = 1, parameters = {}, cash = 10_000, leverage = 1, maintenance = 0.005, limits = {} } = given;
+  const { fee = 0.001, slippage = 0, borrow = 0, volumeShare = 0.1, delayBars = 0, intrabar = "worst" } = given;
+  const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs, legacyBars = false } = given;
+  const { instruments, currency, fixedRates, benchmark } = given;
+  const account = { currency, fixedRates, cash, leverage, maintenance, borrow, limits };
+  const fills = { fee, makerFee, slippage, volumeShare, delayBars, intrabar, marketModel: given.marketModel };
+  return {
+    seed,
+    parameters,
+    ...account,
+    ...fills,
+    tick,
+    lot,
+    minNotional,
+    intervalMs,
+    timeZone,
+    timeoutMs,
+    legacyBars,
+    legacyInstruments: legacyBars || given.legacyInstruments === true,
+    legacySeries: legacyBars || given.legacySeries === true,
+    rules: legacyBars || given.legacyInstruments === true ? Rules.first : (given.rules ?? CURRENT_RULES),
+    instruments,
+    benchmark,
+    cashRate: given.cashRate,
+  };
+}

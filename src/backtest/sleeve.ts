@@ -1,0 +1,183 @@
+import type { Market } from "../agents/market.ts";
+import { ticksOf } from "../agents/strategy/plain-numbers.ts";
+import { assert } from "../core/assert.ts";
+import { powerOfTen } from "../core/decimal.ts";
+import { UserError } from "../core/errors.ts";
+import { saleRulesOf } from "../desk/model/dust.ts";
+import { MarginAccount } from "./bars/margin-account.ts";
+import type { BacktestAgent } from "./backtest-agents.ts";
+import { BacktestBooks } from "./backtest-books.ts";
+import type { BarCommand } from "./bar-command.ts";
+import { BarDesk } from "./bar-desk.ts";
+import { Lane } from "./bar-port.ts";
+import { BarRisk } from "./bar-risk.ts";
+import { fundingOf } from "./funding-by-symbol.ts";
+import { fillRulesOf, marginTermsOf } from "./instruments/bar-market.ts";
+import { isMargined, type MarketTerms } from "./instruments/market-terms.ts";
+import type { Rate } from "./instruments/rates.ts";
+import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
+import { openMarket, type OpenMarket } from "./layers/open-market.ts";
+import type { Stage } from "./stage.ts";
+import { BarFeatures } from "./bar-features.ts";
+import { ratePaidBefore } from "../agents/strategy/paid-rates.ts";
+import { Ticker } from "./ticker.ts";
+import { BarCursor } from "./bar-cursor.ts";
+
+/** The first order fills at a later price than the first, so the cash that is advised leaves room. */
+const CASH_HEADROOM = 1.25;
+
+/** One instrument of a backtest, with its agent. */
+export interface Sleeve extends OpenMarket {
+  readonly terms: MarketTerms;
+  readonly desk: BarDesk;
+  readonly lane: Lane;
+  readonly books: BacktestBooks;
+  /** Undefined in the account's own currency. */
+  readonly rate: Rate | undefined;
+}
+
+/** @throws {UserError} if a rate is missing, or the cash buys nothing */
+export function openSleeves(stage: Stage): Sleeve[] {
+  const sleeves: Sleeve[] = [];
+  for (const agent of stage.agents)
+    for (const market of agent.markets) sleeves.push(openSleeve(stage, agent, market, sleeves.at(0)));
+  const { cash } = stage.settings;
+  if (sleeves.some((sleeve) => sleeve.rate !== undefined || leastCash(sleeve) <= cash)) return sleeves;
+  const [{ terms }] = sleeves;
+  const needed = leastCash(sleeves[0]);
+  const enough = roundedUp(CASH_HEADROOM * needed);
+  const margin = roundedUp(needed / 20);
+  const advice =
+    terms.kind === "future" && terms.stated.margin === undefined
+      ? `, or state a contract's margin, as in --instrument margin.initial=${margin} --cash ${Math.max(cash, 2 * margin)}`
+      : "";
+  throw new UserError(
+    `--cash: ${cash} ${terms.currency} buys no lot: with a lot of ${terms.lot} at the first price of ${firstPrice(terms)}, the smallest order needs ${Number(needed.toPrecision(6))}; give --cash ${enough}${advice}`,
+  );
+}
+
+/** To two significant digits. */
+function roundedUp(amount: number): number {
+  const step = powerOfTen(Math.max(0, Math.ceil(amount).toFixed(0).length - 2));
+  return Math.ceil(amount / step) * step;
+}
+
+function leastCash({ terms, desk: { market, account, rules } }: Sleeve): number {
+  const { tickLotUnits, notionalUnitsMin, quoteDecimals } = market.instrument;
+  const ticks = Math.abs(ticksOf(market, firstPrice(terms))) || 1;
+  const ofLot =
+    account.exposureOfLot(ticks) / account.terms.leverage + (ticks * tickLotUnits * rules.takerMillionths) / 1e6;
+  return (Math.max(1, notionalUnitsMin / (ticks * tickLotUnits)) * ofLot) / powerOfTen(quoteDecimals);
+}
+
+function firstPrice({ bars }: MarketTerms): number {
+  return new BarCursor(bars, -Infinity).chunk.open[0];
+}
+
+/** @param first the backtest's first sleeve, unless this is it */
+function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, market: Market, first?: Sleeve): Sleeve {
+  const {
+    options,
+    settings,
+    recorder,
+    calendar,
+    mail,
+    originMs,
+    startMs,
+    barMs,
+    plots,
+    notices,
+    rates,
+    hasMarginCalls,
+  } = stage;
+  const { seed, delayBars, borrow, volumeShare, cash } = settings;
+  const [{ book }, { instrument, symbol }, { currency }] = [options, market, rates];
+  const terms = stage.markets.get(market);
+  assert(terms !== undefined, "an agent's markets are those of the stage");
+  const { bars } = terms;
+  const account = new MarginAccount(marginTermsOf(terms, instrument, settings, { currency, hasMarginCalls }));
+  const funding = fundingOf(options.funding, symbol);
+  // Only a spot exchange keeps a small position from being closed.
+  const isSpot =
+    terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && !settings.legacyInstruments;
+  const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
+  const rules = { ...fillRulesOf(terms, instrument, settings, options.feeScale), sales };
+  const ticker = new Ticker(market, originMs);
+  const desk = new BarDesk({
+    ticker,
+    account,
+    rules,
+    risk: new BarRisk(account, rules, { limits: settings.limits, currency, ticker }, first?.desk.risk),
+    onFill: (fill) => {
+      books.fill(loop.closingMs ?? ticker.nowMs, fill);
+      loop.isRuined ||= fill.exit === "liquidation";
+    },
+    note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? ticker.nowMs),
+  });
+  desk.verdicts = options.verdicts;
+  desk.onRefused = () => options.onRefused?.(ticker.nowMs, symbol);
+  const carry = {
+    funding,
+    borrow,
+    interest: stage.interest,
+    isPaidInCash: !isMargined(terms) && funding === undefined,
+    daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
+  };
+  const books: BacktestBooks = new BacktestBooks({ agent: name, instrument, account, recorder, ...carry });
+  const shown = settings.legacySeries === true ? undefined : (options.shownFunding ?? options.funding);
+  const paid = fundingOf(shown, symbol);
+  const features = new BarFeatures(delayBars, {
+    hasBook: book !== undefined,
+    fundingAt: paid && ((nowNs) => ratePaidBefore(paid, originMs + nowNs / 1e6)),
+    notice: (text) => void notices.set(text, 1),
+  });
+  const lane = new Lane(desk, terms, features);
+  const shared = markets.length > 1 ? first?.host : undefined;
+  const onCommand = (command: BarCommand): void =>
+    options.onCommand?.(
+      markets.length > 1 ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs,
+      command,
+      command.symbol ?? symbol,
+    );
+  // With margins by instrument no sum of weights is too large in itself.
+  const leverage = hasMarginCalls ? Infinity : settings.leverage;
+  const hosting = {
+    name,
+    seed,
+    delayBars,
+    mail,
+    onCommand,
+    cash,
+    interest: stage.interest,
+    leverage,
+    originMs,
+    startMs,
+    barMs,
+    plots,
+    notices,
+    readable: stage.readable,
+    funding: shown,
+    staysAwake: options.staysAwake === true,
+  };
+  const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
+  const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);
+  const gatherMs = barMs === bars.intervalMs ? 0 : barMs;
+  const staysAwake = options.staysAwake === true;
+  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared, staysAwake });
+  const sleeve = { terms, desk, lane, books, host, loop, rate: rates.of(terms) };
+  // A portfolio puts its own in place of this.
+  host.onClosing = ([{ closeMs }]) => tradeAloneAtClose(sleeve, closeMs, recorder);
+  return sleeve;
+}
+
+/** Trades the orders for a close on an account with one instrument, and marks that close anew. */
+function tradeAloneAtClose({ desk, books, loop }: Sleeve, closeMs: number, recorder: Stage["recorder"]): void {
+  if (!loop.callForClose(closeMs)) return;
+  loop.tradeAtClose();
+  loop.endClose();
+  const { closeTicks, closedMs, lastClose } = desk.ticker;
+  if (desk.isWatched) desk.mark(closeTicks);
+  recorder.retractMark();
+  const equity = books.mark(closedMs, closeTicks, lastClose);
+  loop.isRuined ||= equity <= 0;
+}

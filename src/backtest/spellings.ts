@@ -1,0 +1,46 @@
+import { followsRules, Rules } from "../core/rules.ts";
+import { pairKey, respelt, spellingKey, spellingsIn } from "../core/symbol-spelling.ts";
+import { respeltDescriptions } from "../model/respelt-descriptions.ts";
+import type { BarOptions } from "../data/bar-types.ts";
+import { readsAsMeant } from "../data/reading-rules.ts";
+import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
+import type { BacktestOptions } from "./stage.ts";
+import type { Finding } from "../runs/performance/track-record.ts";
+import { readingNote } from "../data/data-findings.ts";
+
+/** Gives each series the spelling by which the strategy names it, so that its code can compare symbols. */
+export function namedAsWanted(
+  series: readonly SpooledBars[],
+  options: BarOptions & { readonly findings: Finding[] },
+): SpooledBars[] {
+  const { wantedSymbols = [] } = options;
+  if (wantedSymbols.length === 0 || !readsAsMeant(options)) return [...series];
+  const names = respelt(
+    series.map(({ symbol }) => symbol),
+    wantedSymbols,
+  );
+  for (const [at, { symbol }] of series.entries()) {
+    const isTakenForPerpetual = spellingKey(names[at]) !== pairKey(symbol) && spellingKey(symbol) === pairKey(symbol);
+    if (isTakenForPerpetual)
+      options.findings.push(
+        readingNote(`The data of ${symbol} stands for the perpetual ${names[at]}: --funding takes its rates.`),
+      );
+  }
+  return series.map((bars, at) =>
+    names[at] === bars.symbol
+      ? bars
+      : spooledBars({ ...bars.source, facts: { ...bars.source.facts, symbol: names[at] } }),
+  );
+}
+
+/** Spells the symbols of a backtest's descriptions and of its benchmark as its bars do. */
+export function speltAsBars<Options extends Omit<BacktestOptions, "agent">>(options: Options): Options {
+  const { bars, others = [], instruments, benchmark, rules, legacyInstruments } = options;
+  if (legacyInstruments === true || !followsRules(rules, Rules.tradingDays)) return options;
+  const symbols = [bars, ...others].map(({ symbol }) => symbol);
+  return {
+    ...options,
+    ...(instruments !== undefined && { instruments: respeltDescriptions(instruments, symbols) }),
+    ...(benchmark !== undefined && { benchmark: spellingsIn(symbols)(benchmark) ?? benchmark }),
+  };
+}

@@ -1,0 +1,289 @@
+import { namesText } from "../core/names-text.ts";
+import type { DecisionEvent } from "../agents/decision-event.ts";
+import type { HostedAgent } from "../agents/hosted-agent.ts";
+import type { Market } from "../agents/market.ts";
+import type { AgentFactory } from "../agents/port.ts";
+import { type BarSettings, watchedSymbols } from "../agents/strategy/bar-settings.ts";
+import { barSettingsOf } from "../agents/strategy/declared-agent.ts";
+import { bySymbol, type SeriesTraits } from "../agents/strategy/universe.ts";
+import { areMonths, makesBars, intervalText, parseInterval, MONTH_MS } from "../core/bar-interval.ts";
+import { UserError } from "../core/errors.ts";
+import { nearest } from "../core/suggestion.ts";
+import type { Calendar } from "../runs/performance/calendar.ts";
+import type { EquityPath } from "../runs/performance/equity-path.ts";
+import { PlotRecorder } from "../runs/performance/plot-columns.ts";
+import type { Finding } from "../runs/performance/track-record.ts";
+import { TrackRecorder } from "../runs/performance/track-recorder.ts";
+import { timeText } from "../data/bar-time.ts";
+import type { Bars, Funding } from "../data/bar-types.ts";
+import { sharedSessions } from "../data/market-calendar.ts";
+import { calendarOf } from "../data/time-zones.ts";
+import type { RecordedAnswer } from "./answers.ts";
+import { backtestAgents, type BacktestAgent, type Casting } from "./backtest-agents.ts";
+import type { BarCommand } from "./bar-command.ts";
+import { BacktestColumns, type ColumnOptions } from "./backtest-columns.ts";
+import type { Verdicts } from "./bar-desk.ts";
+import { BarMail } from "./bar-mail.ts";
+import type { BarPortOptions } from "./bar-port.ts";
+import { Incidents } from "./incidents.ts";
+import { marketOfTerms } from "./instruments/bar-market.ts";
+import { accountDaysOf } from "./instruments/account-days.ts";
+import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
+import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
+import type { RecordedBook } from "./layers/recorded-book.ts";
+import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
+import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
+import { checkModelData } from "./model-findings.ts";
+import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
+import { checkWatchedRows } from "./watched-bars.ts";
+import { BarCursor } from "./bar-cursor.ts";
+import { CashInterest } from "./cash-interest.ts";
+
+export interface BacktestOptions extends GivenSettings, ColumnOptions {
+  readonly agent: AgentFactory<never>;
+  /** Makes one of our own agents for all instruments, in place of `agent`. It runs without a guard. */
+  readonly cast?: ((casting: Casting) => BacktestAgent) | undefined;
+  /** Receives each step of an AI trader's decisions. */
+  readonly onDecision?: ((event: DecisionEvent) => void) | undefined;
+  readonly bars: Bars;
+  /** Further instruments on the same account. Each gets its own instance of the agent, unless that has `onBars`. */
+  readonly others?: readonly Bars[] | undefined;
+  /** The answers that services gave in an earlier run. */
+  readonly answers?: readonly RecordedAnswer[] | undefined;
+  readonly verdicts?: Verdicts | undefined;
+  /** When the agent starts, if that is before the first row. */
+  readonly startMs?: number | undefined;
+  /** The order book behind the trades. It sets tick and lot. */
+  readonly book?: RecordedBook | undefined;
+  /** By symbol, in place of the settings. */
+  readonly grids?: ReadonlyMap<string, Pick<GivenSettings, "tick" | "lot" | "minNotional">>;
+  /** What the readers have found in the data. */
+  readonly dataFindings?: readonly Finding[] | undefined;
+  /** Whether the record has the plotted values as `plots`, which is the default, as `plotColumns`, or not at all. */
+  readonly plots?: "points" | "columns" | "none" | undefined;
+  /** False if nobody reads the equity between the ends of days. */
+  readonly keepsCurve?: boolean | undefined;
+  /** Receives the equity at every close. */
+  readonly equityPath?: EquityPath | undefined;
+  /** False if nobody compares the run with anything. A portfolio then follows no benchmark. */
+  readonly isCompared?: boolean | undefined;
+  /** Has the venue take every row, and each series be computed at its bar. It must change nothing but the speed. */
+  readonly staysAwake?: boolean | undefined;
+  /** Multiplies all fees. */
+  readonly feeScale?: number | undefined;
+  /** Asks for the rules that `mendedRules` names. */
+  readonly onMendedRules?: ((rules: readonly string[]) => void) | undefined;
+  readonly name?: string | undefined;
+  readonly funding?: Funding | undefined;
+  /** Rates that the agent sees in place of those, and that are not charged. */
+  readonly shownFunding?: Funding | undefined;
+  /** Symbols that are only read, besides those of `bars.watch`. */
+  readonly untraded?: readonly string[] | undefined;
+  /** Runs only the bars that open in this period. The market and the agent's clock stay those of all bars. */
+  readonly fromMs?: number | undefined;
+  readonly toMs?: number | undefined;
+  /** Time 0 of the agent's clock, if that is not the first of all bars. */
+  readonly zeroMs?: number | undefined;
+  /** Receives each order, replace and cancel as the agent sends it. The run may change the object later. */
+  readonly onCommand?: ((timeMs: number, command: BarCommand, symbol?: string) => void) | undefined;
+  /** Hears of each order that is refused whole. */
+  readonly onRefused?: ((timeMs: number, symbol: string) => void) | undefined;
+  /** Receives each agent before it starts. */
+  readonly onAgent?: ((agent: HostedAgent) => void) | undefined;
+  readonly onProgress?: ((share: number, timeMs: number) => void) | undefined;
+}
+
+/** What the instruments of a backtest share. */
+export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "interest"> {
+  readonly mail: BarMail;
+  readonly originMs: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly onProgress: BacktestOptions["onProgress"];
+  /** Length of the agent's bars. */
+  readonly barMs: number;
+  readonly agents: readonly BacktestAgent[];
+  readonly markets: ReadonlyMap<Market, MarketTerms>;
+  /** Those, and the instruments that a strategy can only read. */
+  readonly readable: ReadonlyMap<Market, MarketTerms>;
+  readonly options: BacktestOptions;
+  readonly name: string;
+  readonly settings: BacktestSettings;
+  readonly recorder: TrackRecorder;
+  readonly calendar: Calendar;
+  readonly startMs: number;
+  readonly rates: Rates;
+  readonly incidents: Incidents;
+  readonly columns: BacktestColumns;
+  readonly hasMarginCalls: boolean;
+  /** Undefined where the first instrument's price serves as one. */
+  readonly benchmark: Benchmark | undefined;
+}
+
+/** @throws {UserError} if the settings do not fit the data, or the agent cannot be made */
+export function stageOf(options: BacktestOptions): Stage {
+  const { bars, book, name = "strategy", fromMs = -Infinity, toMs = Infinity, onProgress } = options;
+  const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
+  const { cast, cashRate = 0 } = options;
+  const declared = settings.legacyBars === true ? undefined : cast ? {} : barSettingsOf(options.agent);
+  const given = [bars, ...(options.others ?? [])];
+  const sessions = sharedSessions(given);
+  const all = given.map((each, at) => termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }, sessions[at]));
+  const traded = tradedOf(
+    all.filter((terms) => options.untraded?.includes(terms.bars.symbol) !== true),
+    declared,
+  );
+  const series = traded.map((terms) => terms.bars);
+  const starts = series.map((each) => new BarCursor(each, fromMs));
+  const { startMs = Math.min(...starts.map(({ openMs }) => openMs)) } = options;
+  if (startMs >= toMs)
+    throw new UserError(
+      `the period has no bars: the data runs from ${timeText(bars.firstMs)} to ${timeText(bars.lastMs)}`,
+    );
+
+  const rates = new Rates(settings.currency ?? accountCurrencyOf(traded), all, settings.fixedRates);
+  const chosen = benchmarkOf(all, traded, settings, rates.currency);
+  const followed = options.isCompared === false && traded.length > 1 ? undefined : chosen;
+  const trades = series.find(({ kind }) => kind !== "candles");
+  if (trades !== undefined && (series.length > 1 || chosen !== undefined))
+    throw new UserError(
+      `--data: several instruments, a benchmark, splits and rates need candles, found trades of ${trades.symbol}: make candles with tradeswarm data resample`,
+    );
+  const wantsFineMoney = declared !== undefined || chosen !== undefined;
+  const markets = new Map(traded.map((terms) => [marketOfTerms(terms, settings, wantsFineMoney), terms]));
+  const readable = new Map(markets);
+  for (const terms of untradedOf(all, traded, declared))
+    readable.set(marketOfTerms(terms, settings, wantsFineMoney), terms);
+  const price = starts[0].chunk.open.at(starts[0].row) ?? NaN;
+  const prices = followed === undefined ? { startPrice: price } : { startPrice: BENCHMARK_START, leadPrice: price };
+  const calendar = accountDaysOf(traded, settings);
+  const times = {
+    originMs: options.zeroMs ?? Math.min(...series.map(({ firstMs }) => firstMs)),
+    startMs,
+    fromMs,
+    toMs,
+  };
+  const barMs = barMsOf(series, settings, declared);
+  const endsNs = series.map(({ lastMs, intervalMs }) => (lastMs + intervalMs - times.originMs) * 1e6);
+  const traitsOf = (market: Market): SeriesTraits => {
+    const { periodOf, lastCloseBy, actions } = readable.get(market) ?? traded[0];
+    return { periodOf, lastCloseBy, isAdjusted: actions.length > 0 };
+  };
+  const create = options.agent as AgentFactory;
+  const casting = {
+    create,
+    name,
+    settings,
+    markets: [...markets.keys()],
+    readable: [...readable.keys()],
+    barMs,
+    endsNs,
+    traitsOf,
+    ...times,
+  };
+  const agents = cast ? [cast(casting)] : backtestAgents(casting);
+  const watched = new Set(agents.flatMap(({ universe }) => universe?.watched ?? []));
+  for (const [market, terms] of readable) if (watched.has(market)) checkWatchedRows(terms.bars, barMs);
+  const { hasTicks } = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
+  checkModelData(agents[0], { ticks: hasTicks, book: book !== undefined });
+  return {
+    options,
+    name,
+    settings,
+    barMs,
+    markets,
+    readable,
+    rates,
+    onProgress,
+    ...times,
+    plots: options.plots === "none" ? undefined : new PlotRecorder(),
+    notices: new Map(),
+    incidents: new Incidents(),
+    columns: new BacktestColumns(
+      all.map((terms) => terms.bars),
+      startMs,
+      options,
+    ),
+    agents,
+    recorder: new TrackRecorder({
+      currency: rates.currency,
+      startingCash: settings.cash,
+      ...(cashRate !== 0 && { cashRate }),
+      calendar,
+      startMs,
+      ...prices,
+      keepsCurve: options.keepsCurve,
+      path: options.equityPath,
+    }),
+    interest: cashRate === 0 ? undefined : new CashInterest(cashRate, settings.cash),
+    calendar: calendarOf(calendar),
+    mail: new BarMail({ isTrusted: cast !== undefined }),
+    hasMarginCalls: traded.some(({ stated }) => stated.margin !== undefined),
+    benchmark: followed && new Benchmark(followed.name, followed.members, rates, startMs),
+  };
+}
+
+/** A strategy gets the instruments that it names, in an order that the files have no say in. */
+function tradedOf(all: readonly MarketTerms[], declared: BarSettings | undefined): MarketTerms[] {
+  const watched = watchedSymbols(declared);
+  const given = all.filter(({ bars }) => bars.role === undefined && !watched.includes(bars.symbol));
+  if (declared === undefined) return given;
+  if (given.length === 0)
+    throw new UserError(
+      `--data: the strategy only watches ${namesText(watched)}: add the data of a market that it is to trade`,
+    );
+  const { symbols } = declared;
+  const named = Array.isArray(symbols) ? given.filter(({ bars }) => symbols.includes(bars.symbol)) : [];
+  return (named.length === (symbols?.length || NaN) ? named : given).sort((a, b) => bySymbol(a.bars, b.bars));
+}
+
+/** A benchmark's file can be watched too. */
+function untradedOf(
+  all: readonly MarketTerms[],
+  traded: readonly MarketTerms[],
+  declared: BarSettings | undefined,
+): MarketTerms[] {
+  const watched = watchedSymbols(declared);
+  const seen = new Set(traded.map(({ bars }) => bars.symbol));
+  return all.filter(({ bars: { symbol, role } }) => {
+    if (seen.has(symbol) || (role !== undefined && !watched.includes(symbol))) return false;
+    seen.add(symbol);
+    return true;
+  });
+}
+
+function benchmarkOf(
+  all: readonly MarketTerms[],
+  traded: readonly MarketTerms[],
+  { benchmark, legacyBars }: BacktestSettings,
+  currency: string,
+): { name: string; members: readonly MarketTerms[] } | undefined {
+  const named = all.find(({ bars }) => bars.role === "benchmark" || bars.symbol === benchmark);
+  if (named !== undefined) return { name: named.bars.symbol, members: [named] };
+  if (benchmark !== undefined) {
+    const symbols = all.map(({ bars }) => bars.symbol);
+    const meant = nearest(benchmark, symbols);
+    throw new UserError(
+      `--benchmark: expected a file or one of ${namesText(symbols)}, found ${benchmark}${meant === undefined ? "" : `; did you mean ${meant}?`}`,
+    );
+  }
+  if (legacyBars === true) return undefined;
+  if (traded.length > 1) return { name: "equal weights", members: traded };
+  const [only] = traded;
+  const isPlain = only.actions.length === 0 && only.membership === undefined && only.currency === currency;
+  return isPlain ? undefined : { name: only.bars.symbol, members: traded };
+}
+
+/** By default the longest rows set it. */
+function barMsOf(series: readonly Bars[], settings: BacktestSettings, declared: BarSettings | undefined): number {
+  const wanted = settings.intervalMs ?? parseInterval(declared?.interval ?? "");
+  if (series[0].kind === "trades") return wanted ?? 60_000;
+  const longestMs = Math.max(...series.map(({ intervalMs }) => intervalMs));
+  const barMs = wanted === undefined || (wanted === MONTH_MS && areMonths(longestMs)) ? longestMs : wanted;
+  const odd = series.find(({ intervalMs }) => intervalMs > 0 && !makesBars(intervalMs, barMs));
+  if (odd === undefined) return barMs;
+  const whose = series.length > 1 ? `${odd.symbol}'s` : "the data's";
+  throw new UserError(
+    `${settings.intervalMs === undefined && wanted !== undefined ? "bars.interval" : "--interval"}: expected a multiple of ${whose} ${intervalText(odd.intervalMs)}, found ${intervalText(barMs)}`,
+  );
+}

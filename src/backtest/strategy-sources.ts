@@ -1,0 +1,22 @@
+import { resolve } from "node:path";
+import { modulesOf } from "../runs/inputs/agent-modules.ts";
+import { boundedFile, BytesMax } from "../store/bounded-read.ts";
+
+const SOURCE_FILE = /\.(?:[cm]?[jt]s|py)$/;
+const COMMENT = /^[ \t]*(?:\/\/|\/?\*|#).*/gm;
+
+interface StrategySource {
+  readonly path: string;
+  readonly text: string;
+  /** The text without its comment lines. */
+  readonly code: string;
+}
+
+/** A strategy's file, and the user's own source files that it imports. */
+export function strategySources(file: string): StrategySource[] {
+  const paths = modulesOf(resolve(file)).filter((path) => SOURCE_FILE.test(path));
+  return paths.map((path) => {
+    const text = boundedFile(path, BytesMax.text).toString();
+    return { path, text, code: text.replaceAll(COMMENT, "") };
+  });
+}

@@ -1,0 +1,106 @@
+import { deviation } from "../../core/statistics/descriptive.ts";
+import { numberText, plural } from "../../runs/performance/figure-text.ts";
+import { periodsPerYear } from "../../runs/performance/performance.ts";
+import { type Results, resultsOf } from "../../runs/performance/results.ts";
+import { deflatedSharpe } from "../../runs/performance/statistics/deflated-sharpe.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { countTrials } from "../../runs/performance/trials.ts";
+import { withOutsideTests } from "../checks/look-ahead.ts";
+import type { OutsideTest } from "../checks/outside-tests.ts";
+import { derivedColumnFindings } from "../luck/backtest-luck.ts";
+import { luckFinding } from "../luck/luck.ts";
+import type { Sweep } from "./run-sweep.ts";
+import { parametersText } from "./space.ts";
+
+export interface JudgedSweep extends Sweep {
+  /** Of the best variant, with the findings about the search. */
+  readonly results: Results;
+  /** Distinct variants ever tried on this data in the runs folder. The next two figures count them all. */
+  readonly trials: number;
+  readonly deflatedSharpe: number | null;
+  readonly overfitting: number | null;
+}
+
+/** Logs the sweep's trials, and asks how much of the best result is luck. */
+export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = []): JudgedSweep {
+  const { plan, variants, best } = sweep;
+  const trials = countTrials(
+    { runs: plan.runs, data: plan.inputs.sha256 },
+    variants.map(({ runs }) => runs[0].trial),
+  );
+  const findings = withOutsideTests([...searchFindings(sweep), ...(best.findings ?? [])], outsideTests);
+  const results = resultsOf({ ...best, trials, findings });
+  const sharpes = trials.sharpes.map((each) => each ?? 0);
+  const spread = { trials: sharpes.length, variance: deviation(sharpes) ** 2 / periodsPerYear(best) };
+  const deflated = results.estimate && deflatedSharpe(results.estimate, spread);
+  return {
+    ...sweep,
+    results,
+    trials: sharpes.length,
+    deflatedSharpe: deflated,
+    overfitting: trials.overfitting ?? null,
+  };
+}
+
+function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {
+  const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
+  if (luck !== undefined) yield* [luckFinding(luck), ...derivedColumnFindings(best.ownColumns)];
+  const cold = variants.filter(({ runs }) => runs[0].lacksHistory);
+  if (cold.length > 0) {
+    const named = `${cold[0] === variants[0] ? "the best, " : ""}${parametersText(cold[0].parameters)}`;
+    yield warning(
+      "history",
+      `${cold.length} of ${plural(variants.length, "variant")} had too little history and sat in cash while warming up${variants.length > 1 ? ` (including ${named})` : ""}: start later with --from.`,
+    );
+  }
+  if (start !== undefined && cold.length === 0) {
+    const found = `All variants and the benchmark count from ${start.from}, when the slowest (${parametersText(start.parameters) || best.name}) has warmed up`;
+    const series = [plan.inputs.bars, ...(plan.inputs.others ?? [])].filter(({ facts }) => facts.role === undefined);
+    const warmUpMs = start.fromMs - Math.min(...series.map(({ facts }) => facts.firstMs));
+    yield warmUpMs > best.endMs - start.fromMs
+      ? warning("history", `${found}. That leaves less than half of the period: add earlier data, or narrow the range.`)
+      : { check: "history", severity: "note", sentence: `${found}.` };
+  }
+  if (failures.length > 0) {
+    const [{ parameters, failure }] = failures;
+    yield warning(
+      "failures",
+      `${plural(failures.length, "run")} failed, first ${parametersText(parameters)}: ${failure.split("\n")[0]}`,
+    );
+  }
+  if (walkForward === undefined) {
+    yield {
+      check: "walk-forward",
+      severity: "note",
+      sentence: "The best variant was chosen on the data that scores it: add --walk-forward 365:90.",
+    };
+  } else {
+    const { inSampleSharpe, sharpe } = walkForward;
+    const found = `The chosen variants had a Sharpe ratio of ${numberText(inSampleSharpe)} in training and ${numberText(sharpe)} afterwards`;
+    yield (sharpe ?? 0) > Math.max(0, inSampleSharpe / 2)
+      ? { check: "walk-forward", severity: "passed", sentence: `${found}.` }
+      : warning("walk-forward", `${found}: expect the second figure.`);
+  }
+  for (const [axis, { name, values }] of plan.space.axes.entries()) {
+    const groups = Map.groupBy(variants, ({ point }) => point.toSpliced(axis, 1).join());
+    const isIdle =
+      groups.size <= variants.length / 2 &&
+      [...groups.values()].every((group) => new Set(group.map(({ runs }) => runs[0].trial.id)).size === 1);
+    const value = variants[0].parameters[name];
+    const isEdge = values.every((other) => other >= value) || values.every((other) => other <= value);
+    if (isIdle)
+      yield warning("no effect", `Varying ${name} changed nothing: check that the agent reads parameters.${name}.`);
+    else if (typeof value === "number" && values.length > 2 && isEdge) {
+      yield {
+        check: "range",
+        severity: "note",
+        sentence: `The best ${name}, ${value}, is at the end of its range: widen the range.`,
+      };
+    }
+  }
+  yield {
+    check: "reruns",
+    severity: "not checked",
+    sentence: "Look-ahead, warm-up and delay were not checked: run backtest on the best variant.",
+  };
+}

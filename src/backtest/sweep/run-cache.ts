@@ -1,0 +1,103 @@
+import { createHash, hash } from "node:crypto";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { deserialize, serialize } from "node:v8";
+import { UserError } from "../../core/errors.ts";
+import type { ManifestFile } from "../../runs/manifest.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
+import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
+import { codeFiles, fundingHash } from "../backtest-manifest.ts";
+import { spooledBars } from "../../data/spooled-bars.ts";
+import { importedPackages } from "./imported-packages.ts";
+import { codeOf, ownCodeHash } from "./code-hash.ts";
+import { WORKER_URL } from "./sweep-thread.ts";
+import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
+import { columnsHash } from "../../data/own/market-columns.ts";
+
+type FileInputs = SweepInputs & { readonly agentPath: string };
+
+const CHECKSUM_BYTES = 32;
+
+/** Finished runs, one file each, named by all that decides them: the agent's code and ours, bars, settings and seed. */
+export class RunCache {
+  readonly #inputs: FileInputs;
+  readonly #agentFiles: readonly ManifestFile[];
+  readonly #folder: string;
+
+  constructor(runs: string, inputs: FileInputs) {
+    this.#inputs = inputs;
+    this.#agentFiles = codeFiles(inputs.agentPath);
+    const series = [inputs.bars, ...(inputs.others ?? [])].map((source) => spooledBars(source));
+    const market = [
+      series.map((bars) => [
+        bars.kind,
+        bars.symbol,
+        bars.intervalMs,
+        bars.tick,
+        bars.lot,
+        bars.hasVolume,
+        bars.firstMs,
+        bars.lastMs,
+        bars.actions,
+        bars.timeZone,
+        bars.role,
+        bars.hasClosesOnly,
+      ]),
+      inputs.book && inputs.sha256,
+      fundingHash(inputs.funding),
+      inputs.funding?.parts,
+      columnsHash(series.map(({ source }) => source)),
+    ];
+    const agentHash = this.#agentFiles.map(({ sha256 }) => sha256).join();
+    const code = [inputs.name, agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
+    code.push(...Object.entries(importedPackages(codeOf(inputs.agentPath))).flat());
+    const key = createHash("sha256").update(
+      JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
+    );
+    for (const bars of series)
+      for (const chunk of bars.allChunks?.() ?? [])
+        for (const column of Object.values(chunk)) key.update(column as Float64Array);
+    // An outbox lasts for one command only.
+    this.#folder = join(
+      storeUrlOf(runs) === undefined ? runs : stagingFolder(),
+      ".sweeps",
+      key.digest("hex").slice(0, 32),
+    );
+  }
+
+  /** A file that a kill has cut short counts as missing. */
+  read(task: RunTask): RunSummary | undefined {
+    const path = this.#pathOf(task);
+    if (!existsSync(path)) return undefined;
+    const bytes = boundedFile(path, BytesMax.state);
+    const body = bytes.subarray(CHECKSUM_BYTES);
+    return hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))
+      ? (deserialize(body) as RunSummary)
+      : undefined;
+  }
+
+  /** @throws {UserError} if the agent was edited meanwhile, because the run may then be of the new code */
+  write(task: RunTask, summary: RunSummary): void {
+    const { agentPath } = this.#inputs;
+    if (this.#agentFiles.some(hasChanged)) throw new UserError(`${agentPath} changed during the sweep: start it again`);
+    const body = serialize(summary);
+    try {
+      mkdirSync(this.#folder, { recursive: true });
+      writeFileSync(this.#pathOf(task), Buffer.concat([hash("sha256", body, "buffer"), body]));
+    } catch (error) {
+      throw new UserError(`the sweep's cache cannot be written: ${(error as Error).message}`);
+    }
+  }
+
+  #pathOf({ parameters, seed, fromMs }: RunTask): string {
+    const all = Object.entries({ ...this.#inputs.settings.parameters, ...parameters }).sort(([a], [b]) =>
+      a < b ? -1 : 1,
+    );
+    return join(this.#folder, hash("sha256", JSON.stringify([all, seed, fromMs])).slice(0, 32));
+  }
+}
+
+function hasChanged({ path, sha256 }: ManifestFile): boolean {
+  return !existsSync(path) || hash("sha256", boundedFile(path, BytesMax.state)) !== sha256;
+}

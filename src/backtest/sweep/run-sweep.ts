@@ -1,0 +1,162 @@
+import { UserError } from "../../core/errors.ts";
+import { mean } from "../../core/statistics/descriptive.ts";
+import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import { beginJob } from "../../runs/watchdog/job-size.ts";
+import type { BacktestRecord } from "../run-backtest.ts";
+import type { BacktestSettings } from "../settings.ts";
+import { DAY_MS } from "../../data/bar-time.ts";
+import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
+import { type Achieved, type Luck, type LuckOutcome, mostlyHolds, testLuck } from "../luck/luck.ts";
+import { inParallel, type Lane, Lanes } from "./lanes.ts";
+import { endOfData, factsOf, openInputs } from "./run-variant.ts";
+import { parametersText, RUNS_MAX, type Space } from "./space.ts";
+import { type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
+import { joinFolds, type WalkForward } from "./walk-forward.ts";
+
+export type { SweepPlan, Variant } from "./sweep-runner.ts";
+
+const SCORE_NAMES = { sharpe: "Sharpe ratio", sortino: "Sortino ratio", calmar: "Calmar ratio", totalReturn: "return" };
+
+export interface Sweep {
+  readonly plan: SweepPlan;
+  /** The best first. A variant with a failed run is not among them. */
+  readonly variants: readonly Variant[];
+  readonly failures: readonly FailedRun[];
+  readonly runs: number;
+  readonly cached: number;
+  /** Where all variants start and whose warm-up ends there, if that is later than the data begins. */
+  readonly start: SweepRunner["start"];
+  /** The best variant on the first seed. */
+  readonly best: BacktestRecord;
+  readonly walkForward: WalkForward | undefined;
+  readonly luck?: Luck;
+}
+
+/** Searches an agent's parameters. The result does not depend on the threads or on what was cached. @throws {UserError} */
+export async function runSweep(plan: SweepPlan): Promise<Sweep> {
+  const series = factsOf(plan.inputs);
+  beginJob(series);
+  const spanMs = Math.max(...series.map(({ lastMs }) => lastMs)) - Math.min(...series.map(({ firstMs }) => firstMs));
+  if (spanMs < (plan.walkForward?.trainDays ?? 0) * DAY_MS) throw tooShort(plan);
+  await using lanes = new Lanes(plan);
+  const runner = new SweepRunner(plan, lanes.all);
+  await runner.search();
+  const { outcomes, start, failures, ranked: variants } = runner;
+  const runs = outcomes.length;
+  const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
+  if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
+  if (variants.length === 0) throw new UserError(allFailedText(failures));
+  const { best, walkForward } = await recordsOf(plan, runner, openInputs(plan.inputs));
+  if (plan.walkForward !== undefined && walkForward === undefined) throw tooShort(plan);
+  const sweep = { plan, variants, failures, runs, cached, start, best, walkForward };
+  return plan.luck === undefined ? sweep : { ...sweep, luck: await luckOf(sweep, plan.luck, lanes.all) };
+}
+
+/** How many backtests a search takes on one history, at most. */
+export function runsOfSearch({
+  space,
+  search,
+  trials,
+  seeds,
+}: Pick<SweepPlan, "space" | "search" | "trials" | "seeds">): number {
+  return (search === "grid" ? space.size : Math.min(trials, space.size)) * seeds;
+}
+
+/** Runs the best variant again for its record, and joins those that a walk-forward chooses. */
+async function recordsOf(
+  plan: SweepPlan,
+  runner: SweepRunner,
+  history: History,
+): Promise<Pick<Sweep, "best" | "walkForward">> {
+  // In the order of the search: ties must not be broken by a ranking that knows the future.
+  const chosen = chooseByWindow(runner.variants);
+  const needed = [...new Set([runner.ranked[0], ...chosen])];
+  const records = await runner.recordsOf(needed);
+  const [best] = records;
+  if (plan.walkForward === undefined || chosen.length === 0) return { best, walkForward: undefined };
+  const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
+  const series = [history.bars, ...(history.others ?? [])].filter(({ role }) => role === undefined);
+  return { best, walkForward: joinFolds(choices, plan.walkForward, costRateOf(best, plan.inputs.settings), series) };
+}
+
+/** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
+function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
+  const { plan, start, best } = sweep;
+  const real = openInputs(plan.inputs);
+  const total = histories * sweep.runs;
+  let done = 0;
+  const onProgress = (): void => plan.onProgress?.(Math.min(++done, total), total);
+  const searchOn = async (history: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> => {
+    const runner = new SweepRunner({ ...plan, onProgress }, own, { history, start });
+    await runner.search();
+    if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
+    const walked = plan.walkForward && (await recordsOf(plan, runner, otherHistory(real, history)));
+    return achievedBy(runner.ranked[0], walked?.walkForward);
+  };
+  // A thread that stays with one history makes it, and its indicators, only once.
+  const teams = [...Map.groupBy(lanes, (_, at) => at % histories).values()];
+  return testLuck({
+    subject: sweep.walkForward === undefined ? "search" : "walk-forward",
+    scoreName: sweep.walkForward === undefined ? `best ${SCORE_NAMES[plan.objective]}` : "out-of-sample Sharpe ratio",
+    real: achievedBy(sweep.variants[0], sweep.walkForward),
+    comparesReturns: mostlyHolds(sweep.walkForward?.record ?? best),
+    period: { startMs: best.startMs, endMs: endOfData(plan.inputs) },
+    barMs: best.barMs,
+    histories,
+    seed: plan.inputs.settings.seed,
+    runAll: (recipes) => inParallel(teams, recipes, searchOn),
+  });
+}
+
+/** A walk-forward is judged by what it has traded out of sample. */
+function achievedBy({ score, performance }: Variant, walkForward: WalkForward | undefined): Achieved {
+  if (walkForward === undefined) return { score, totalReturn: performance.totalReturn };
+  return { score: walkForward.sharpe, totalReturn: walkForward.totalReturn };
+}
+
+function tooShort({ walkForward }: SweepPlan): UserError {
+  return new UserError(`--walk-forward: the runs have no trading day left after the first ${walkForward?.trainDays}`);
+}
+
+function allFailedText([{ parameters, seed, failure }]: readonly FailedRun[]): string {
+  return `every variant failed, first ${parametersText({ ...parameters, seed })}: ${failure}`;
+}
+
+/** @param fixed the parameters that are set @throws {UserError} if the options do not fit together */
+export function checkSearch(
+  {
+    search,
+    seeds,
+    trials,
+    walkForward,
+  }: Pick<SweepPlan, "search" | "seeds" | "walkForward"> & { readonly trials?: number },
+  { axes }: Space,
+  fixed: readonly string[],
+): void {
+  if (axes.length === 0 && (seeds === 1 || search !== "grid"))
+    throw new UserError("nothing to search: add a parameter, such as --vary fast=5..50:5");
+  const both = axes.find(({ name }) => fixed.includes(name));
+  if (both !== undefined) throw new UserError(`${both.name} is given to both --set and --vary`);
+  if (trials !== undefined && search === "grid") throw new UserError("--trials needs --search random or direct");
+  if ((trials ?? 0) > RUNS_MAX) throw new UserError(`--trials: expected at most ${RUNS_MAX}, found ${trials}`);
+  if (walkForward !== undefined && search === "direct") {
+    throw new UserError("--walk-forward needs --search grid or random: the optimiser would have seen the test days");
+  }
+}
+
+function chooseByWindow(variants: readonly Variant[]): Variant[] {
+  const best: { variant: Variant; score: number }[] = [];
+  for (const variant of variants) {
+    for (const window of variant.runs[0].trainingScores.keys()) {
+      const score = mean(variant.runs.map((run) => run.trainingScores.at(window) ?? -Infinity));
+      if (window === best.length || score > best[window].score) best[window] = { variant, score };
+    }
+  }
+  return best.map(({ variant }) => variant);
+}
+
+/** Where instruments have fees of their own, the run's fills show what they come to. */
+function costRateOf({ fills, costs }: TrackRecord, { fee, slippage, instruments }: BacktestSettings): number {
+  const traded = fills.reduce((sum, { price, qty, pointValue = 1 }) => sum + Math.abs(price * qty * pointValue), 0);
+  return (instruments === undefined || traded === 0 ? fee : costs.fees / traded) + slippage;
+}

@@ -1,0 +1,163 @@
+import { resolve } from "node:path";
+import type { AgentFactory } from "../../agents/port.ts";
+import { UserError } from "../../core/errors.ts";
+import type { Services } from "../../kernel/outside.ts";
+import { EquityPath } from "../../runs/performance/equity-path.ts";
+import { performanceOf } from "../../runs/performance/performance.ts";
+import type { Performance } from "../../runs/performance/performance.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { trialOf } from "../../runs/performance/trials.ts";
+import type { Trial } from "../../runs/performance/trials.ts";
+import { beginJob } from "../../runs/watchdog/job-size.ts";
+import type { BacktestInputs } from "../backtest-inputs.ts";
+import type { RecordedBook } from "../layers/recorded-book.ts";
+import { type BacktestRecord, runWithServices } from "../run-backtest.ts";
+import type { BacktestSettings } from "../settings.ts";
+import type { BacktestOptions } from "../stage.ts";
+import type { BarFacts, Funding } from "../../data/bar-types.ts";
+import { spooledBars, type SpooledBars } from "../../data/spooled-bars.ts";
+import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
+import { type Probe, type Probed, probeRun } from "../stress/probe.ts";
+import type { Value } from "./space.ts";
+import { followsRules, Rules } from "../../core/rules.ts";
+
+/** What all runs of a sweep share. */
+export interface SweepInputs {
+  /** Undefined for a function, which has no threads and no cache. */
+  readonly agentPath: string | undefined;
+  readonly dataFindings?: readonly Finding[];
+  readonly name: string;
+  readonly bars: SpooledBars["source"];
+  readonly others?: readonly SpooledBars["source"][];
+  readonly book?: RecordedBook | undefined;
+  /** Of the data files. */
+  readonly sha256: string;
+  readonly funding: Funding | undefined;
+  readonly settings: BacktestSettings;
+}
+
+export interface RunTask {
+  readonly parameters: Readonly<Record<string, Value>>;
+  readonly seed: number;
+  /** Where all variants start, if that is later than the data. */
+  readonly fromMs?: number | undefined;
+  /** In place of the real history. */
+  readonly history?: HistoryRecipe;
+  readonly probe?: Probe;
+  readonly needsRecord?: boolean;
+  /** Whether that record gets a report. Otherwise it is for a walk-forward, which reads only its days and fills. */
+  readonly isReported?: boolean;
+}
+
+/** The first bar after a warm-up. */
+export interface LateStart {
+  readonly fromMs: number;
+  /** As `--from` takes it. */
+  readonly from: string;
+}
+
+export interface RunSummary {
+  readonly performance: Performance;
+  readonly trial: Trial;
+  /** At the start and at the end of each day. */
+  readonly equity: Float64Array;
+  readonly cashGrowth?: Float64Array | undefined;
+  readonly lateStart?: LateStart | undefined;
+  /** Whether it was still warming up when the period began. */
+  readonly lacksHistory?: boolean;
+  readonly record?: BacktestRecord;
+  readonly probed?: Probed;
+}
+
+export type RunAnswer = RunSummary | { readonly failure: string };
+
+export function sweepInputsOf(
+  file: string | undefined,
+  inputs: BacktestInputs,
+  settings: BacktestSettings,
+): SweepInputs {
+  const { name, bars, others, book, funding, sha256, dataFindings } = inputs;
+  const series = { bars: bars.source, others: others.map(({ source }) => source) };
+  return { agentPath: file && resolve(file), name, ...series, book, sha256, funding, dataFindings, settings };
+}
+
+/** All that the runs share, with bars that can be read. */
+export type SharedOptions = Omit<BacktestOptions, "agent">;
+
+export function openInputs({ settings, ...sources }: SweepInputs): SharedOptions {
+  const others = sources.others?.map((source) => spooledBars(source));
+  return { ...settings, ...sources, bars: spooledBars(sources.bars), others };
+}
+
+/** Of the instruments that can be traded. */
+export function factsOf({ bars, others = [] }: SweepInputs): BarFacts[] {
+  return [bars, ...others].map(({ facts }) => facts).filter(({ role }) => role === undefined);
+}
+
+/** A run that is ruined ends earlier. */
+export function endOfData(inputs: SweepInputs): number {
+  return Math.max(...factsOf(inputs).map(({ lastMs, intervalMs }) => lastMs + intervalMs));
+}
+
+export async function runVariant(
+  task: RunTask,
+  shared: SharedOptions,
+  load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
+): Promise<RunAnswer> {
+  try {
+    return await runTask(task, shared, async (variant) => {
+      const { create: agent, services } = await load();
+      return (await runWithServices({ ...variant, agent }, services)).record;
+    });
+  } catch (error) {
+    if (error instanceof UserError) return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };
+    throw error;
+  }
+}
+
+/** Turns a task into a backtest's options, and that backtest's record into the answer. */
+export async function runTask(
+  { parameters, seed, fromMs, history, probe, needsRecord = false, isReported = false }: RunTask,
+  shared: SharedOptions,
+  run: (variant: SharedOptions) => Promise<BacktestRecord>,
+): Promise<RunSummary> {
+  beginJob([shared.bars, ...(shared.others ?? [])]);
+  const path = probe && new EquityPath();
+  const variant: SharedOptions = {
+    ...shared,
+    ...(history && historyFor(shared, history)),
+    seed,
+    fromMs,
+    zeroMs: fromMs,
+    plots: isReported ? "columns" : "none",
+    keepsCurve: isReported,
+    equityPath: path,
+    parameters: { ...shared.parameters, ...parameters },
+  };
+  const record = await run(variant);
+  const summary = {
+    performance: performanceOf(record),
+    trial: trialOf(record),
+    lateStart: record.warmUp && { fromMs: record.startMs, from: record.warmUp.from },
+    cashGrowth: record.daily.cashGrowth && Float64Array.from(record.daily.cashGrowth),
+    lacksHistory: followsRules(shared.rules, Rules.tradingDays)
+      ? record.warmUp !== undefined
+      : record.findings?.some(({ check }) => check === "history") === true,
+    equity: Float64Array.from(record.daily.equity),
+    ...(probe && path && { probed: probeRun(probe, record, path, variant) }),
+  };
+  if (!needsRecord) return summary;
+  const unread = { trades: [], openTrades: [], curve: record.daily, weights: undefined };
+  return { ...summary, record: isReported ? record : { ...record, ...unread } };
+}
+
+/** The variants of a search come one after the other, and share their history with its indicators. */
+const lastHistories = new WeakMap<SharedOptions, { readonly key: string; readonly history: History }>();
+
+function historyFor(shared: SharedOptions, recipe: HistoryRecipe): History {
+  const key = JSON.stringify(recipe);
+  const last = lastHistories.get(shared);
+  const history = last?.key === key ? last.history : otherHistory(shared, recipe);
+  lastHistories.set(shared, { key, history });
+  return history;
+}

@@ -1,0 +1,171 @@
+import { mean } from "../../core/statistics/descriptive.ts";
+import { type Performance, performanceOf, periodsPerYear } from "../../runs/performance/performance.ts";
+import { cagr } from "../../runs/performance/statistics/cagr.ts";
+import { calmar } from "../../runs/performance/statistics/calmar.ts";
+import { compound, returnsOf } from "../../runs/performance/statistics/returns.ts";
+import { sharpe } from "../../runs/performance/statistics/sharpe.ts";
+import { sortino } from "../../runs/performance/statistics/sortino.ts";
+import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
+import type { Value } from "./space.ts";
+import type { Bars } from "../../data/bar-types.ts";
+import { BarCursor } from "../bar-cursor.ts";
+import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
+
+/** What a sweep can maximise, computed from daily returns and their excess over cash. Only the order of the scores matters. */
+const OBJECTIVES = {
+  sharpe: (_, excess) => sharpe(excess, 1),
+  sortino: (_, excess) => sortino(excess, 1),
+  calmar: (returns) => {
+    let [ofPeak, maxDrawdown] = [1, 0];
+    for (const each of returns) {
+      ofPeak = Math.min(1, ofPeak * (1 + each));
+      maxDrawdown = Math.min(maxDrawdown, ofPeak - 1);
+    }
+    return calmar({ cagr: cagr({ totalReturn: compound(returns), days: returns.length }), maxDrawdown });
+  },
+  totalReturn: compound,
+} satisfies Partial<
+  Record<keyof Performance, (returns: readonly number[], excess: readonly number[]) => number | null>
+>;
+export type Objective = keyof typeof OBJECTIVES;
+
+/** In trading days. */
+export interface Windows {
+  readonly trainDays: number;
+  readonly testDays: number;
+}
+
+/** The variant that was best in a training window, and its run over all the data. */
+export interface Choice {
+  readonly parameters: Readonly<Record<string, Value>>;
+  readonly record: TrackRecord;
+}
+
+export interface Fold extends Pick<Choice, "parameters"> {
+  /** The test window. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly inSampleSharpe: number | null;
+  readonly sharpe: number | null;
+  readonly totalReturn: number;
+}
+
+export interface WalkForward extends Windows, Pick<Performance, "sharpe" | "totalReturn" | "maxDrawdown"> {
+  /** The mean over the training windows. */
+  readonly inSampleSharpe: number;
+  readonly folds: readonly Fold[];
+  /** The equity of the joined test windows. It has no trades. */
+  readonly record: TrackRecord;
+}
+
+/** A run's score in each training window that it outlived. A run that is ruined later still competes until then. */
+export function trainingScores(
+  equity: Float64Array,
+  objective: Objective,
+  { trainDays, testDays }: Windows,
+  cashGrowth?: Float64Array,
+): number[] {
+  const scores: number[] = [];
+  for (let end = trainDays; end < equity.length - 1; end += testDays) {
+    const closes = equity.subarray(end - trainDays, end + 1);
+    const returns = returnsOf(closes);
+    const excess = cashGrowth === undefined ? returns : excessReturnsOf(closes, cashGrowth.subarray(end - trainDays));
+    scores.push(OBJECTIVES[objective](returns, excess) ?? 0);
+  }
+  return scores;
+}
+
+/** Joins each choice's test window. Moving from one variant's position to the next one's costs `costRate` of the difference. */
+export function joinFolds(
+  choices: readonly Choice[],
+  windows: Windows,
+  costRate: number,
+  series: readonly Bars[] = [],
+): WalkForward {
+  const { trainDays, testDays } = windows;
+  const [{ record: first }] = choices;
+  const { currency, startingCash, calendar, name, mode, instrument } = first;
+  const recorder = new TrackRecorder({
+    currency,
+    startingCash,
+    calendar,
+    cashRate: first.cashRate,
+    startMs: first.daily.timeMs[trainDays],
+    startPrice: first.daily.price[trainDays],
+  });
+  const periods = periodsPerYear(first);
+  const folds: Fold[] = [];
+  const pricesAt = series.length > 1 || first.daily.leadPrice !== undefined ? lastCloses(series) : undefined;
+  let [balance, exposure] = [startingCash, new Map<string, number>()];
+  for (const [index, { parameters, record }] of choices.entries()) {
+    if (balance <= 0) break;
+    const { timeMs, equity, price, cashGrowth } = record.daily;
+    const start = trainDays + index * testDays;
+    const end = Math.min(start + testDays, equity.length - 1);
+    const scale = (balance * (1 - costRate * distance(exposureOf(record, start, pricesAt), exposure))) / equity[start];
+    const traded = [balance];
+    for (let day = start + 1; day <= end; day++) {
+      balance = scale * equity[day];
+      traded.push(balance);
+      recorder.mark(timeMs[day], balance, price[day]);
+    }
+    exposure = exposureOf(record, end, pricesAt);
+    folds.push({
+      fromMs: timeMs[start],
+      toMs: timeMs[end],
+      parameters,
+      inSampleSharpe: sharpe(
+        excessReturnsOf(equity.slice(start - trainDays, start + 1), cashGrowth?.slice(start - trainDays, start + 1)),
+        periods,
+      ),
+      sharpe: sharpe(excessReturnsOf(traded, cashGrowth?.slice(start, end + 1)), periods),
+      totalReturn: balance / traded[0] - 1,
+    });
+  }
+  const record = recorder.finish({ name, mode, instrument });
+  const { sharpe: outOfSample, totalReturn, maxDrawdown } = performanceOf(record);
+  const inSampleSharpe = mean(folds.map((fold) => fold.inSampleSharpe ?? 0));
+  return { ...windows, inSampleSharpe, sharpe: outOfSample, totalReturn, maxDrawdown, folds, record };
+}
+
+type BySymbol = ReadonlyMap<string, number>;
+
+/** The positions at the end of a day, as multiples of the equity. A single instrument is its own benchmark. */
+function exposureOf(
+  { fills, daily }: TrackRecord,
+  day: number,
+  pricesAt?: (timeMs: number) => BySymbol,
+): Map<string, number> {
+  const prices = pricesAt?.(daily.timeMs[day]);
+  const exposure = new Map<string, number>();
+  const pointValues = new Map<string, number>();
+  for (const { timeMs, instrument, side, qty, splitFactor = 1, pointValue = 1 } of fills) {
+    if (timeMs >= daily.timeMs[day]) continue;
+    pointValues.set(instrument, pointValue);
+    const share = ((qty / splitFactor) * (prices?.get(instrument) ?? daily.price[day])) / daily.equity[day];
+    exposure.set(instrument, (exposure.get(instrument) ?? 0) + (side === "buy" ? share : -share));
+  }
+  return new Map(Array.from(exposure, ([symbol, share]) => [symbol, share * (pointValues.get(symbol) ?? 1)]));
+}
+
+function distance(one: BySymbol, other: BySymbol): number {
+  const symbols = [...new Set([...one.keys(), ...other.keys()])];
+  return symbols.reduce((sum, symbol) => sum + Math.abs((one.get(symbol) ?? 0) - (other.get(symbol) ?? 0)), 0);
+}
+
+/** Of one share from before all splits, for times that never go back. */
+function lastCloses(series: readonly Bars[]): (timeMs: number) => BySymbol {
+  const cursors = series.map((bars) => new BarCursor(bars, -Infinity));
+  const closes = new Map<string, number>();
+  return (timeMs) => {
+    for (const [at, cursor] of cursors.entries())
+      for (; cursor.openMs < timeMs; cursor.next()) closes.set(series[at].symbol, cursor.chunk.close[cursor.row]);
+    return new Map(
+      series.map(({ symbol, firstMs, actions = [] }) => {
+        const splits = actions.filter((action) => action.timeMs >= firstMs && action.timeMs < timeMs);
+        return [symbol, splits.reduce((price, { split }) => price * split, closes.get(symbol) ?? 0)];
+      }),
+    );
+  };
+}

@@ -1,0 +1,207 @@
+import { createHmac, createPrivateKey, sign } from "node:crypto";
+import { z } from "zod";
+import { UserError } from "../../../core/errors.ts";
+import { readBoundedBody } from "../../feeds/frame-limits.ts";
+import type { ExchangeKeys } from "../../connector.ts";
+import { ConnectorError } from "../../connector.ts";
+import { parseAnswer } from "./answers.ts";
+import type { RequestBudget, RequestKind } from "./request-budget.ts";
+import { regionAdvice } from "../../remote/region-advice.ts";
+import { checkMaySend, type MaySend } from "../../connector-error.ts";
+
+export const RECV_WINDOW_MS = 5_000;
+/** Binance waits 10 s for its matching engine before it answers that the outcome is unknown. */
+const REQUEST_MS_MAX = 12_000;
+const UNKNOWN_CODES: ReadonlySet<number> = new Set([-1000, -1001, -1006, -1007, -4116]);
+const TOO_MANY_REQUESTS = -1003;
+const TOO_MANY_ORDERS = -1015;
+const BAD_TIMESTAMP = -1021;
+/** Stands for the code that an answer with this HTTP status lacks. */
+export const NO_SUCH_ROUTE = 404;
+
+/** Refusals that concern the order, by Binance's codes. */
+const REASONS: Readonly<Record<string, readonly number[]>> = {
+  insufficientFunds: [-2018, -2019, -2027],
+  postOnlyWouldTrade: [-5022],
+  fokNotFillable: [-5021],
+  minNotional: [-4164],
+  invalidQty: [-1111, -4003, -4004, -4005, -4023],
+  invalidPrice: [-4001, -4002, -4007, -4013, -4014],
+  priceBand: [-4016, -4024, -4131, -4183, -4184],
+  reduceOnlyWouldIncrease: [-2022, -4118],
+  onlyReducing: [-4189, -4400, -4401],
+  stopWouldTrigger: [-2021],
+  tooManyOrders: [-2025, -4045],
+};
+/** Spot has two codes for nearly all of them, and documents their messages. */
+const SHARED_CODES: ReadonlySet<number> = new Set([-1013, -2010]);
+const MESSAGES: Readonly<Record<string, RegExp>> = {
+  insufficientFunds: /insufficient/i,
+  postOnlyWouldTrade: /immediately match/,
+  stopWouldTrigger: /trigger immediately|relationship of the prices/,
+  minNotional: /NOTIONAL/,
+  priceBand: /PERCENT_PRICE/,
+  tooManyOrders: /MAX_NUM/,
+  invalidQty: /LOT_SIZE|quantity/i,
+  invalidPrice: /price/i,
+};
+
+const failure = z.object({ code: z.number(), msg: z.string() });
+/** Why a cancel-replace has placed no order: the new order's failure, or else the cancel's. */
+const replaceFailure = z.object({
+  data: z.union([
+    z.object({ newOrderResponse: failure }).transform(({ newOrderResponse }) => newOrderResponse),
+    z
+      .object({ newOrderResult: z.literal("NOT_ATTEMPTED"), cancelResponse: failure })
+      .transform(({ cancelResponse }) => cancelResponse),
+  ]),
+});
+
+export type Query = Readonly<Record<string, string | number | undefined>>;
+
+export interface RestRequest {
+  readonly method?: "POST" | "PUT" | "DELETE";
+  /** Relative to the market's API, or absolute. */
+  readonly path: string;
+  readonly query?: Query;
+  readonly weight: number;
+  readonly kind?: RequestKind;
+  /** Its route has a rate limit of its own, so a refusal must not hold up orders. */
+  readonly hasOwnLimit?: boolean;
+  readonly security?: "none" | "key" | "signed";
+  /** Error codes that mean "there is none", and are read as an undefined answer. */
+  readonly absentCodes?: readonly number[];
+}
+
+interface BinanceRestOptions {
+  readonly api: string;
+  readonly keys: ExchangeKeys;
+  readonly budget: RequestBudget;
+  readonly maySend?: MaySend;
+}
+
+/** Signs and sends requests, each once, and classifies their failures. */
+export class BinanceRest {
+  readonly budget: RequestBudget;
+  readonly #options: BinanceRestOptions;
+  readonly #sign: (payload: string) => string;
+  readonly #closed = new AbortController();
+
+  constructor(options: BinanceRestOptions) {
+    this.#options = options;
+    this.budget = options.budget;
+    this.#sign = signerOf(options.keys.secret);
+  }
+
+  /** Errs on the late side, because Binance allows a timestamp to be 5 s behind but only 1 s ahead. */
+  async synchronize(): Promise<void> {
+    const sentMs = performance.now();
+    const { serverTime } = await this.send(
+      { path: "time", weight: 1, kind: "cancel", security: "none" },
+      z.object({ serverTime: z.number() }),
+    );
+    // A slow answer only shows that the clock lies within its round trip.
+    const aheadMs = this.budget.nowMs - serverTime;
+    const tripMs = performance.now() - sentMs;
+    if (tripMs < 1_000 || aheadMs < 0 || aheadMs > tripMs) this.budget.setClock(serverTime);
+  }
+
+  /** The parameters of a signed request of the WebSocket API that has no others. */
+  credentials(): Query {
+    const [apiKey, timestamp] = [this.#options.keys.key, this.budget.nowMs];
+    return { apiKey, timestamp, signature: this.#sign(`apiKey=${apiKey}&timestamp=${timestamp}`) };
+  }
+
+  async send<Answer>(request: RestRequest, schema: z.ZodType<Answer>): Promise<Answer> {
+    const { path, weight, kind = "read", absentCodes = [] } = request;
+    const waitMs = this.budget.take(kind, weight);
+    if (waitMs > 0) throw new ConnectorError("limited", "the rate limit is used up", { retryAfterMs: waitMs });
+    const sentMs = this.budget.nowMs;
+    const [response, body] = await this.#fetch(request);
+    const { status, ok } = response;
+    const { code = 0, msg = "" } = (ok ? undefined : failure.safeParse(body).data) ?? {};
+    const retryAfterMs =
+      request.hasOwnLimit === true
+        ? 0
+        : this.budget.onResponse(response, sentMs, code === TOO_MANY_ORDERS ? "orders" : "all");
+    if (ok && body === undefined) throw new ConnectorError("unknown", `${path}: the answer is not JSON`);
+    if (ok || (status < 500 && absentCodes.includes(status === NO_SUCH_ROUTE ? status : code))) {
+      const answer = schema.safeParse(ok ? body : undefined);
+      if (answer.success) return answer.data;
+      const [issue] = answer.error.issues;
+      throw new ConnectorError("unknown", `${path}: unexpected answer at "${issue.path.join(".")}": ${issue.message}`);
+    }
+    const message = `${path}: HTTP ${status}${code === 0 && msg === "" ? "" : `, ${code} ${msg}`}`;
+    const advice = regionAdvice({ status, text: msg });
+    if (advice !== undefined) throw new ConnectorError("refused", `${advice} (${message})`);
+    if (retryAfterMs > 0) throw new ConnectorError("limited", message, { retryAfterMs });
+    const cause = replaceFailure.safeParse(body).data?.data;
+    if (cause !== undefined && status < 500) throw errorOf(cause.code, cause.msg);
+    if (status >= 500 || status === 408 || status === 409 || UNKNOWN_CODES.has(code) || /duplicate/i.test(msg))
+      throw new ConnectorError("unknown", message);
+    // Without a code it may be the answer of a proxy that has passed the order on.
+    if (code === 0 && status !== NO_SUCH_ROUTE && (kind === "order" || kind === "exit"))
+      throw new ConnectorError("unknown", message);
+    if (code === BAD_TIMESTAMP && request.security !== "none") {
+      await this.synchronize().catch(() => undefined);
+      throw new ConnectorError("limited", message);
+    }
+    throw new ConnectorError("refused", message, { reason: reasonOf(code, msg) });
+  }
+
+  close(): void {
+    this.#closed.abort();
+  }
+
+  async #fetch({ method, path, query, security = "signed" }: RestRequest): Promise<[Response, unknown]> {
+    const url = new URL(path, `${this.#options.api}/`);
+    const times = security === "signed" && { recvWindow: RECV_WINDOW_MS, timestamp: this.budget.nowMs };
+    for (const [name, value] of Object.entries({ ...query, ...times }))
+      if (value !== undefined) url.searchParams.set(name, String(value));
+    if (security === "signed") url.searchParams.set("signature", this.#sign(url.searchParams.toString()));
+    checkMaySend(this.#options.maySend);
+    try {
+      const response = await fetch(url, {
+        method: method ?? "GET",
+        headers: security === "none" ? {} : { "X-MBX-APIKEY": this.#options.keys.key },
+        // A redirect would take the key elsewhere, and send the order again.
+        redirect: "error",
+        signal: AbortSignal.any([this.#closed.signal, AbortSignal.timeout(REQUEST_MS_MAX)]),
+      });
+      return [response, parseAnswer(await readBoundedBody(response))];
+    } catch (error) {
+      const { message, cause } = error as Error;
+      throw new ConnectorError(
+        "unknown",
+        `no answer from ${url.origin}: ${cause instanceof Error ? cause.message : message}`,
+      );
+    }
+  }
+}
+
+/** What one of Binance's codes means where no HTTP status comes with it. */
+export function errorOf(code: number, text: string): ConnectorError {
+  const message = `${code} ${text}`;
+  if (UNKNOWN_CODES.has(code) || /duplicate/i.test(text)) return new ConnectorError("unknown", message);
+  if ([TOO_MANY_REQUESTS, TOO_MANY_ORDERS, BAD_TIMESTAMP].includes(code))
+    return new ConnectorError("limited", message, { retryAfterMs: 1_000 });
+  return new ConnectorError("refused", message, { reason: reasonOf(code, text) });
+}
+
+function reasonOf(code: number, message: string): string | undefined {
+  return SHARED_CODES.has(code)
+    ? Object.keys(MESSAGES).find((reason) => MESSAGES[reason].test(message))
+    : Object.keys(REASONS).find((reason) => REASONS[reason].includes(code));
+}
+
+/** Signs by HMAC, or by RSA or Ed25519 if the secret is a private key. @throws {UserError} for a damaged key */
+export function signerOf(secret: string): (payload: string) => string {
+  if (!secret.includes("-----BEGIN")) return (payload) => createHmac("sha256", secret).update(payload).digest("hex");
+  try {
+    const key = createPrivateKey(secret.replaceAll(String.raw`\n`, "\n"));
+    return (payload) =>
+      sign(key.asymmetricKeyType === "rsa" ? "sha256" : null, Buffer.from(payload), key).toString("base64");
+  } catch {
+    throw new UserError("the API secret cannot be read: expected an unencrypted RSA or Ed25519 private key in PEM");
+  }
+}

@@ -1,0 +1,123 @@
+import { RateWindow } from "../../core/rate-window.ts";
+import { frameProblem, FRAMES_PER_SECOND_MAX } from "../feeds/frame-limits.ts";
+
+/** How long both sockets are read during a renewal, since either may be ahead. */
+const OVERLAP_MS = 2_000;
+/** The least time between two attempts to renew. */
+const RENEWAL_PAUSE_MS = 10_000;
+const SHUTDOWN = /"e"\s*:\s*"serverShutdown"/;
+
+export interface StreamSocketOptions {
+  readonly url: string;
+  /** Sent first, where the address does not say what is wanted. */
+  readonly subscription?: string;
+  /** The age at which the connection is renewed. */
+  readonly lifetimeMs: number;
+  readonly silenceMsMax: number;
+  readonly nowMs: () => number;
+  readonly onOpen: () => void;
+  /** The owner must close the socket. */
+  readonly onLost: () => void;
+  readonly onText: (text: string) => void;
+  readonly log: (text: string) => void;
+}
+
+/** One WebSocket to Binance, with its own check for silence. It is replaced without a gap before Binance ends it. */
+export class StreamSocket {
+  readonly #options: StreamSocketOptions;
+  readonly #rate = new RateWindow({ eventsMax: FRAMES_PER_SECOND_MAX });
+  #current: WebSocket | undefined;
+  /** During a renewal: the new socket until it is open, then the old one. */
+  #other: WebSocket | undefined;
+  /** Frames that only one of two overlapping sockets has delivered. */
+  readonly #delivered = new Set<string>();
+  #overlapEndMs = Infinity;
+  #receivedMs = Infinity;
+  #renewalMs = Infinity;
+  #attemptMs = -Infinity;
+
+  constructor(options: StreamSocketOptions) {
+    this.#options = options;
+    this.#current = this.#connect();
+  }
+
+  get isOpen(): boolean {
+    return this.#current?.readyState === WebSocket.OPEN;
+  }
+
+  tick(): void {
+    if (this.#current === undefined) return;
+    const nowMs = this.#options.nowMs();
+    const silentMs = nowMs - this.#receivedMs;
+    if (nowMs >= this.#overlapEndMs) this.#closeOther();
+    if (silentMs > this.#options.silenceMsMax) this.#fail(`silent for ${(silentMs / 1000).toFixed(0)} s`);
+    else if (nowMs >= this.#renewalMs && nowMs - this.#attemptMs >= RENEWAL_PAUSE_MS) {
+      this.#attemptMs = nowMs;
+      this.#closeOther();
+      this.#other = this.#connect();
+    }
+  }
+
+  close(): void {
+    const socket = this.#current;
+    this.#current = undefined;
+    socket?.close();
+    this.#closeOther();
+  }
+
+  #connect(): WebSocket {
+    const socket = new WebSocket(this.#options.url);
+    socket.addEventListener("open", () => this.#onOpen(socket));
+    socket.addEventListener("message", ({ data }) => {
+      if (socket === this.#current || socket === this.#other) this.#onFrame(socket, String(data));
+    });
+    socket.addEventListener("close", () => {
+      if (socket === this.#current) this.#options.onLost();
+    });
+    return socket;
+  }
+
+  #onOpen(socket: WebSocket): void {
+    const { nowMs, lifetimeMs, onOpen, subscription } = this.#options;
+    if (subscription !== undefined) socket.send(subscription);
+    this.#receivedMs = nowMs();
+    this.#renewalMs = nowMs() + lifetimeMs;
+    if (socket === this.#current) onOpen();
+    else if (socket === this.#other) {
+      this.#other = this.#current;
+      this.#current = socket;
+      this.#overlapEndMs = nowMs() + OVERLAP_MS;
+    }
+  }
+
+  #onFrame(socket: WebSocket, text: string): void {
+    const { nowMs, log, onText } = this.#options;
+    this.#receivedMs = nowMs();
+    const problem = this.#rate.admits(this.#receivedMs)
+      ? frameProblem(text)
+      : `expected at most ${FRAMES_PER_SECOND_MAX} frames a second, found more`;
+    if (problem !== undefined) this.#fail(problem);
+    else if (SHUTDOWN.test(text)) {
+      if (socket !== this.#current) return;
+      log("the server is about to shut down (serverShutdown); opening a new connection");
+      this.#renewalMs = -Infinity;
+      this.tick();
+    } else if (this.#overlapEndMs === Infinity) onText(text);
+    else if (!this.#delivered.delete(text)) {
+      this.#delivered.add(text);
+      onText(text);
+    }
+  }
+
+  #closeOther(): void {
+    this.#other?.close();
+    this.#other = undefined;
+    this.#overlapEndMs = Infinity;
+    this.#delivered.clear();
+  }
+
+  #fail(problem: string): void {
+    this.#options.log(`${problem}; reconnecting`);
+    this.#options.onLost();
+  }
+}

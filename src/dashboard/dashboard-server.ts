@@ -1,0 +1,265 @@
+import { once } from "node:events";
+import { globSync } from "node:fs";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { errorText, UserError } from "../core/errors.ts";
+import type { RunStatus } from "../runs/dashboard/state.ts";
+import { Access, secretIn } from "./access.ts";
+import { Commands } from "./commands.ts";
+import { PAGE_POLICY, REPORT_POLICY, sendAsset, sendError, sendFile, sendJson } from "./files.ts";
+import type { RunArchive } from "./run-archive.ts";
+import type { DashboardSource, ProjectRuns } from "./source.ts";
+import type { Detail } from "./update-stream.ts";
+import { UpdateStream } from "./update-stream.ts";
+import type { TradeChart, TradeList } from "../runs/dashboard/trades/trade-views.ts";
+
+// An import would also load the WebSocket client, which a short run would notice.
+const { createServer } = process.getBuiltinModule("node:http");
+
+const SMOOTH_TICK_MS = 15;
+/** For a run that is paused, is over or goes as fast as it can. Even a tick that sends nothing slows that down. */
+const SLOW_TICK_MS = 200;
+/** Slow ticks between two updates. */
+const UPDATE_TICKS = 5;
+/** Slow ticks between two full updates of a fast run, each of which can be a megabyte. */
+const FULL_TICKS = 10 * UPDATE_TICKS;
+/** A faster run is likely to need the whole core. */
+const SMOOTH_PACE_MAX = 100;
+const COMMAND_BYTES_MAX = 16_384;
+const REQUEST_MS_MAX = 10_000;
+const CONNECTIONS_MAX = 128;
+const CLOSE_MS_MAX = 500;
+
+export interface DashboardAddress {
+  readonly host: string;
+  /** 0 for any free port. */
+  readonly port: number;
+}
+
+/** Serves the dashboard's page and the routes of `runs/dashboard/protocol.ts`. */
+export class DashboardServer {
+  readonly #server: Server;
+  readonly #source: DashboardSource;
+  readonly #access: Access;
+  readonly #commands: Commands;
+  readonly #stream: UpdateStream;
+  #timer: NodeJS.Timeout | undefined;
+  #isTickFar = false;
+  #ticks = 0;
+  #phase: RunStatus["phase"] | undefined;
+  #load = { atMs: performance.now(), events: 0, eventsPerSecond: 0, memoryBytes: process.memoryUsage.rss() };
+
+  private constructor(server: Server, source: DashboardSource, home: string | undefined) {
+    this.#server = server;
+    this.#source = source;
+    this.#access = new Access(server.address() as AddressInfo, secretIn(home));
+    this.#commands = new Commands(source);
+    this.#stream = new UpdateStream(source);
+    this.#tickIn(SMOOTH_TICK_MS);
+    server.on("request", (request, response) => {
+      this.#answer(request, response).catch((error: unknown) =>
+        sendError(response, error instanceof UserError ? 400 : 500, errorText(error)),
+      );
+    });
+  }
+
+  /**
+   * @param home the folder that keeps the secret behind the token, so that an open page outlasts a restart
+   * @throws {UserError} if the address is not available
+   */
+  static async open(
+    source: DashboardSource,
+    { host, port }: DashboardAddress = { host: "127.0.0.1", port: 0 },
+    home?: string,
+  ): Promise<DashboardServer> {
+    const server = createServer({ requestTimeout: REQUEST_MS_MAX });
+    server.maxConnections = CONNECTIONS_MAX;
+    try {
+      await once(server.listen(port, host), "listening");
+    } catch (error) {
+      throw new UserError(`the dashboard cannot be served at ${host}:${port}: ${errorText(error)}`);
+    }
+    return new DashboardServer(server, source, home);
+  }
+
+  get url(): string {
+    return this.#access.url;
+  }
+
+  /** Sends a last update, and gives clients a moment to read it. */
+  async close(): Promise<void> {
+    await this.#commands.finishKills();
+    clearTimeout(this.#timer);
+    this.#isTickFar = false;
+    this.#publish();
+    this.#stream.end();
+    this.#source.archive?.close();
+    const cutOff = setTimeout(() => this.#server.closeAllConnections(), CLOSE_MS_MAX);
+    await once(this.#server.close(), "close");
+    clearTimeout(cutOff);
+  }
+
+  get #status(): RunStatus {
+    const { status } = this.#source;
+    const { latest: commands, problem } = this.#commands;
+    const { eventsPerSecond, memoryBytes } = this.#load;
+    return {
+      ...status,
+      problems: status.problems.concat(problem ?? []),
+      sentMs: Date.now(),
+      eventsPerSecond,
+      memoryBytes,
+      commands,
+    };
+  }
+
+  get #archive(): RunArchive {
+    const { archive, status } = this.#source;
+    if (archive === undefined || !status.can.includes("seek")) throw new UserError("this run cannot be replayed");
+    return archive;
+  }
+
+  get #project(): ProjectRuns {
+    const { project } = this.#source;
+    if (project === undefined)
+      throw new UserError("this server shows one run: for all, start tradeswarm dashboard without one");
+    return project;
+  }
+
+  #tickIn(ms: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#tick(), ms);
+    this.#isTickFar = ms > SMOOTH_TICK_MS;
+  }
+
+  #tick(): void {
+    const { events, status } = this.#source;
+    const atMs = performance.now();
+    const seconds = (atMs - this.#load.atMs) / 1_000;
+    if (seconds >= 1) {
+      const eventsPerSecond = Math.round((events - this.#load.events) / seconds);
+      this.#load = {
+        atMs,
+        events,
+        eventsPerSecond,
+        memoryBytes: this.#source.memoryBytes ?? process.memoryUsage.rss(),
+      };
+    }
+    const isSmooth = status.phase === "running" && (status.pace ?? Infinity) <= SMOOTH_PACE_MAX;
+    this.#tickIn(isSmooth ? SMOOTH_TICK_MS : SLOW_TICK_MS);
+    const ticks = this.#ticks++;
+    if (ticks % FULL_TICKS === 0 || isSmooth || status.phase !== this.#phase) this.#publish();
+    else if (ticks % UPDATE_TICKS === 0) this.#publish(status.phase === "running" ? "brief" : "full");
+    this.#phase = status.phase;
+  }
+
+  /** A failure here must not take down a desk that is trading. */
+  #publish(detail?: Detail): void {
+    try {
+      this.#commands.settle();
+      this.#stream.publish(this.#status, detail);
+    } catch (error) {
+      process.emitWarning(`the dashboard cannot be updated: ${errorText(error)}`);
+      this.#stream.end();
+    }
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const url = new URL(`http://dashboard${request.url}`);
+    response.setHeader("content-security-policy", url.pathname === "/report" ? REPORT_POLICY : PAGE_POLICY);
+    response.setHeader("x-content-type-options", "nosniff");
+    response.setHeader("referrer-policy", "same-origin");
+    response.setHeader("cache-control", "no-store");
+    if (url.pathname === "/" && this.#access.isToken(url.searchParams.get("token"))) {
+      response.writeHead(303, { location: "/", "set-cookie": `${this.#access.cookie}; HttpOnly; SameSite=Lax` }).end();
+      return;
+    }
+    const refusal = this.#access.refusal(request);
+    if (refusal !== undefined) sendError(response, 403, refusal);
+    else if (request.method === "GET") await this.#get(url, request, response);
+    else if (request.method === "POST" && url.pathname === "/api/open")
+      sendJson(response, JSON.stringify({ url: await this.#project.open(url.searchParams.get("run")) }));
+    else if (request.method === "POST" && url.pathname === "/api/commands") {
+      const length = request.headers["content-length"] ?? "none";
+      if (!(Number(length) <= COMMAND_BYTES_MAX))
+        throw new UserError(`Content-Length: expected at most ${COMMAND_BYTES_MAX}, found ${length}`);
+      sendJson(response, JSON.stringify(this.#commands.submit(await text(request))));
+      // The next tick publishes the outcome.
+      this.#ticks = 0;
+      if (this.#isTickFar) this.#tickIn(SMOOTH_TICK_MS);
+    } else sendError(response, 405, `expected GET, or POST to /api/commands; found ${request.method}`);
+  }
+
+  async #get(url: URL, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const run = url.searchParams.get("run");
+    const sendRunFile = (name: string): Promise<void> => {
+      const cwd =
+        this.#source.project?.listed(run) ?? (run === null ? this.#source.status.folder : this.#archive.other(run));
+      const ofDesk = join("desks", url.searchParams.get("desk") ?? "", name);
+      const path = join(cwd, globSync(`desks/*/${name}`, { cwd }).includes(ofDesk) ? ofDesk : name);
+      return sendFile(response, { path, ifMissing: `the run has no ${name}` });
+    };
+    const [event = Infinity, timeNs = Infinity, after] = ["event", "timeNs", "after"].map((name) =>
+      numberIn(url, name),
+    );
+    switch (url.pathname) {
+      case "/api/stream":
+        response.writeHead(200, { "content-type": "text/event-stream", connection: "close" });
+        this.#stream.add(response, String(request.headers["last-event-id"]));
+        return this.#publish();
+      case "/api/moment": {
+        const gone = new AbortController();
+        response.on("close", () => gone.abort());
+        await this.#source.reach?.({ event, timeNs });
+        return sendJson(
+          response,
+          await this.#archive.moment({ to: { event, timeNs }, after, status: this.#status }, gone.signal),
+        );
+      }
+      case "/api/checkpoint": {
+        const kept = this.#source.checkpoints?.findLast((each) => each.event <= event && each.timeNs <= timeNs);
+        return sendJson(response, JSON.stringify(kept ?? null));
+      }
+      case "/api/trades":
+      case "/api/trade":
+        return sendJson(response, JSON.stringify(await tradesFor(this.#source, url)));
+      case "/api/list":
+        return sendJson(response, JSON.stringify(await this.#project.list()));
+      case "/api/curve":
+        return sendJson(response, JSON.stringify(await this.#project.curve(run)));
+      case "/api/runs":
+        return sendJson(response, JSON.stringify(this.#archive.others));
+      case "/api/end":
+        return sendJson(response, await this.#archive.endOf(run ?? "none", this.#status));
+      case "/api/result":
+        return sendRunFile("result.json");
+      case "/report":
+        return sendRunFile("report.html");
+      default:
+        return sendAsset(response, url);
+    }
+  }
+}
+
+async function tradesFor(
+  { trades, status }: DashboardSource,
+  { pathname, searchParams }: URL,
+): Promise<TradeList | TradeChart> {
+  const [desk, key] = [searchParams.get("desk"), searchParams.get("key")];
+  const problems =
+    status.phase === "running" ? ["This desk keeps no results. Start it with --results to see its trades."] : [];
+  const list = (await trades?.list(desk)) ?? { originMs: null, trades: [], problems };
+  if (pathname === "/api/trades") return list;
+  const trade = list.trades.find((each) => each.key === key);
+  if (trades === undefined || trade === undefined) throw new UserError(`key: expected that of a trade, found ${key}`);
+  return trades.chart(trade, desk);
+}
+
+function numberIn({ searchParams }: URL, name: string): number | undefined {
+  const found = searchParams.get(name);
+  if (found === null) return undefined;
+  if (found !== "" && Number(found) >= 0) return Math.floor(Number(found));
+  throw new UserError(`${name}: expected a number of 0 or more, found "${found}"`);
+}

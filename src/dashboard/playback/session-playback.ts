@@ -1,0 +1,133 @@
+import { existsSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { AgentFactory } from "../../agents/port.ts";
+import { formatTimeOfDay } from "../../core/duration.ts";
+import { errorText, UserError } from "../../core/errors.ts";
+import { findTapes } from "../../backtest/parity/parity.ts";
+import { TapedDesk } from "../../backtest/parity/rerun-session.ts";
+import type { TapeHeader, TapeLine, WrittenTape } from "../../backtest/parity/session-tape.ts";
+import { readTape } from "../../backtest/parity/session-tape.ts";
+import { DashboardFeed } from "../../runs/dashboard/feed.ts";
+import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { locate } from "../../runs/inputs/load-files.ts";
+import { layoutsOf } from "../../runs/inputs/moved-files.ts";
+import { isPaperAccount } from "../../runs/kinds/run-files.ts";
+import type { Playback, RunLocation } from "./playback.ts";
+import { RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { readText } from "../../live/desk/desk-folder.ts";
+import { capitalOf } from "../../live/results/desk-results.ts";
+
+/** One desk, from one start to the next. */
+interface Epoch {
+  readonly path: string;
+  readonly header: TapeHeader;
+  readonly taped: TapedDesk;
+}
+
+/** A paper desk's results are inside the run of its market. */
+export function sessionMode(folder: string): "PAPER" | "LIVE" {
+  if (isPaperAccount(folder) || /"mode": "paper"/.test(readText(join(folder, RESULT_FILES.summary)) ?? ""))
+    return "PAPER";
+  return [".", "../.."].some((run) => existsSync(join(folder, run, "manifest.json"))) ? "PAPER" : "LIVE";
+}
+
+/**
+ * Repeats all desks of a session from their tapes, in order of time; or only the `growing` tape of a running desk.
+ * @throws {UserError} if none can be read
+ */
+export async function sessionPlayback(
+  { folder, agents }: RunLocation,
+  { growing, ...options }: { isThorough?: boolean; growing?: WrittenTape | undefined },
+): Promise<Playback> {
+  const problems: string[] = [];
+  const epochs: Epoch[] = [];
+  for (const path of growing ? [growing.path] : findTapes(folder))
+    await openEpoch(path, agents).then(
+      (epoch) => epochs.push(epoch),
+      (error: unknown) => problems.push(errorText(error)),
+    );
+  if (epochs.length === 0) throw new UserError(problems.join(" "));
+  const byDesk = [...Map.groupBy(epochs, ({ header }) => header.desk).values()];
+  const desks = byDesk.map(([first]) => first.taped.desk);
+  const clock = { events: 0, nowNs: 0 };
+  const mode = sessionMode(folder);
+  const capital = desks.length === 1 ? capitalOf(epochs[0].header.scenario, desks[0]) : undefined;
+  const feed = new DashboardFeed({ scenario: epochs[0].header.scenario, kernel: clock, desks, mode, capital }, options);
+  const lanes = byDesk.map(async function* (own, lane): AsyncGenerator<number, undefined> {
+    for (const epoch of own) {
+      const { desk, epoch: number, startNs, scenario } = epoch.header;
+      if (epoch !== own[0]) {
+        yield startNs;
+        feed.watch(epoch.taped.desk, desks[lane]);
+        desks[lane] = epoch.taped.desk;
+      }
+      try {
+        yield* steps(epoch.taped, growing ? follow(growing) : readTape(epoch.path));
+      } catch (error) {
+        problems.push(
+          `Epoch ${number} of ${desk} is shown up to ${formatTimeOfDay(scenario.start + clock.nowNs, 3)}: ${errorText(error)}.`,
+        );
+      }
+    }
+  });
+  const step = async (lane: number): Promise<number> => (await lanes[lane].next()).value ?? Infinity;
+  const nextNs = await Promise.all(lanes.map((_, lane) => step(lane)));
+  return {
+    clock,
+    feed,
+    problems,
+    async advance(to, signal) {
+      if (growing && nextNs[0] === Infinity) nextNs[0] = await step(0);
+      while (clock.events < to.event) {
+        const timeNs = Math.min(...nextNs);
+        if (timeNs === Infinity || timeNs > to.timeNs || signal?.aborted === true) return;
+        const lane = nextNs.indexOf(timeNs);
+        clock.events++;
+        clock.nowNs = Math.max(clock.nowNs, timeNs);
+        nextNs[lane] = await step(lane);
+      }
+    },
+  };
+}
+
+async function openEpoch(path: string, agents: string | undefined): Promise<Epoch> {
+  const lines = readTape(path);
+  const { value: first } = await lines.next();
+  await lines.return(undefined);
+  if (first?.[0] !== "header") throw new UserError(`${path} is missing its header.`);
+  const [, header] = first;
+  const { files, problems } = await locate(layoutsOf(header.files, { run: realpathSync(dirname(path)), agents }));
+  if (problems.length > 0) throw new UserError(`The agents of ${header.desk} have changed`, { problems });
+  const factories = new Map<string, AgentFactory>();
+  for (const file of files) if (file.role === "agent") factories.set(file.name, await loadFreshAgent(file.path));
+  return { path, header, taped: new TapedDesk(header, factories) };
+}
+
+/** Reads a tape as it grows, and yields undefined whenever it has caught up. */
+async function* follow(tape: WrittenTape): AsyncGenerator<TapeLine | undefined> {
+  for (let start = 0; ;) {
+    const { path, bytes } = tape;
+    if (bytes > start) yield* readTape(path, { start, end: bytes - 1 });
+    else yield undefined;
+    start = Math.max(start, bytes);
+  }
+}
+
+/** Yields the time of each event before the desk handles it, or Infinity while the next one is not written. */
+async function* steps(taped: TapedDesk, lines: AsyncIterable<TapeLine | undefined>): AsyncGenerator<number, void> {
+  for await (const line of lines) {
+    if (line === undefined) yield Infinity;
+    else if (line[0] === "end") return;
+    else if (line[0] === "firstEntry") taped.lastEntry = line[1] - 1;
+    else if (line[0] === "checkpoint") taped.checkpointEntry = line[1];
+    else if (line[0] === "input") taped.input(line[1], line[2], line[3]);
+    else if (line[0] === "step") {
+      const [, timeNs, spentNs, ...decisions] = line;
+      yield timeNs;
+      if (!isDeepStrictEqual(taped.step(timeNs, spentNs), decisions))
+        throw new UserError("its replay differs there, and tradeswarm parity says why");
+    }
+  }
+  throw new UserError("the desk was cut off, or is still running");
+}

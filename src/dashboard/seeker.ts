@@ -1,0 +1,123 @@
+import { ActorFailure } from "../kernel/actor-failure.ts";
+import { discardingJournal } from "../kernel/journal-port.ts";
+import { systemClock } from "../kernel/system-clock.ts";
+import { VirtualDriver } from "../kernel/virtual-driver.ts";
+import type { WrittenTape } from "../backtest/parity/session-tape.ts";
+import { DashboardFeed } from "../runs/dashboard/feed.ts";
+import type { RunStatus } from "../runs/dashboard/state.ts";
+import { fly, guardsOf } from "../runs/flight.ts";
+import { reloadFiles } from "../runs/inputs/load-files.ts";
+import { isBacktest, isSession } from "../runs/kinds/run-files.ts";
+import type { JournalOutline } from "../runs/replay-run.ts";
+import { RunDirectory } from "../runs/run-directory.ts";
+import { World } from "../world/world.ts";
+import { openIntact } from "./intact-journal.ts";
+import { backtestPlayback } from "./playback/backtest-playback.ts";
+import { sessionPlayback } from "./playback/session-playback.ts";
+import type { Playback, Point, RunLocation } from "./playback/playback.ts";
+
+/** One step back tends to follow another, so a restart keeps this many moments before its target. */
+const TRAIL_EVENTS = 20;
+
+export interface Seek {
+  readonly to: Point;
+  /** How far the run has come. Its journal holds every input up to there. */
+  readonly reached: Point | WrittenTape;
+  readonly after?: number | undefined;
+  readonly status: RunStatus;
+}
+
+/** Replays a run to any point, one seek at a time. Going forward continues the replay; going back restarts it. */
+export class Seeker {
+  readonly #location: RunLocation;
+  #known: { readonly outline: JournalOutline; readonly reached: Point } | undefined;
+  #cursor: Playback | undefined;
+  #growing: WrittenTape | undefined;
+  #hasLoadedAgents = false;
+  /** Snapshots as JSON, by event. */
+  readonly #trail = new Map<number, string>();
+
+  constructor(location: RunLocation) {
+    this.#location = location;
+  }
+
+  /** @returns an `Update` as JSON; undefined if only a new process can get there */
+  async seek({ to, reached, after, status }: Seek): Promise<string | undefined> {
+    const kept = to.timeNs === Infinity ? this.#trail.get(to.event) : undefined;
+    if (kept !== undefined) return JSON.stringify({ ...(JSON.parse(kept) as object), status });
+    const { folder } = this.#location;
+    // A replay that is under way sees the tape grow through this one object.
+    if ("bytes" in reached) this.#growing = Object.assign(this.#growing ?? {}, reached);
+    const session = (location: RunLocation): Promise<Playback> => sessionPlayback(location, { growing: this.#growing });
+    const other = isBacktest(folder) ? backtestPlayback : isSession(folder) ? session : undefined;
+    const event = Math.min(to.event, reached.event);
+    const origin = other ?? this.#outline({ event, timeNs: to.timeNs }, reached);
+    const kernel = this.#cursor?.clock;
+    if (kernel !== undefined && (kernel.events > event || kernel.nowNs > to.timeNs)) this.#cursor = undefined;
+    // An agent's module keeps its variables from the last replay.
+    if (this.#cursor === undefined && this.#hasLoadedAgents) return undefined;
+    this.#hasLoadedAgents = "manifest" in origin && origin.manifest.files.some(({ role }) => role === "agent");
+    const isRestart = this.#cursor === undefined;
+    const cursor = (this.#cursor ??= await ("manifest" in origin ? this.#start(origin) : origin(this.#location)));
+    if (isRestart && event === to.event && event < Infinity) {
+      this.#trail.clear();
+      for (let earlier = Math.max(0, event - TRAIL_EVENTS); earlier < event; earlier++) {
+        await this.#advance(cursor, { ...to, event: earlier });
+        this.#trail.set(cursor.clock.events, JSON.stringify(cursor.feed.update(status)));
+      }
+    }
+    // A run that this server has not followed ends where its journal does.
+    const end = event === Infinity &&
+      "manifest" in origin && { event: origin.end?.events ?? Infinity, timeNs: origin.lastTimeNs };
+    await this.#advance(cursor, end || { ...to, event });
+    return JSON.stringify(cursor.feed.update({ ...status, problems: cursor.problems }, after));
+  }
+
+  async #advance(cursor: Playback, to: Point): Promise<void> {
+    try {
+      await cursor.advance(to);
+    } catch (error) {
+      this.#cursor = undefined;
+      if (!(error instanceof ActorFailure) || error.message !== this.#known?.outline.end?.failure) throw error;
+    }
+  }
+
+  /** Reads a growing journal again only for a point beyond what was read. */
+  #outline(to: Point, reached: Point): JournalOutline {
+    const known = this.#known;
+    if (known && (known.outline.end || to.event <= known.reached.event || to.timeNs < known.reached.timeNs))
+      return known.outline;
+    using journal = openIntact(RunDirectory.open(this.#location.folder).journal);
+    const { outline } = journal;
+    if (outline.inputs.length !== known?.outline.inputs.length || outline.stops?.length !== known.outline.stops?.length)
+      this.#cursor = undefined;
+    this.#known = { outline, reached };
+    return outline;
+  }
+
+  async #start({ manifest, stops, inputs, changes }: JournalOutline): Promise<Playback> {
+    const { folder, data, agents } = this.#location;
+    const { scenario } = manifest;
+    const run = RunDirectory.open(folder).path;
+    const { factories, recording } = await reloadFiles(scenario, manifest.files, data, { run, agents });
+    const world = new World(scenario, {
+      journal: discardingJournal,
+      factories,
+      recording,
+      ...guardsOf(manifest, stops),
+    });
+    const driver = new VirtualDriver(world.kernel, { clock: systemClock, inputs });
+    const waiting = [...changes];
+    const advance = async (to: Point): Promise<void> => {
+      await fly(world, {
+        clock: systemClock,
+        createDriver: () => driver,
+        untilNs: to.timeNs,
+        eventsMax: to.event,
+        changes: [...waiting],
+        onChange: () => void waiting.shift(),
+      });
+    };
+    return { clock: world.kernel, feed: new DashboardFeed(world), problems: [], advance };
+  }
+}

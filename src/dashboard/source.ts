@@ -1,0 +1,46 @@
+import type { Command, ListedRun, Update } from "../runs/dashboard/protocol.ts";
+import type { Moment, RunStatus } from "../runs/dashboard/state.ts";
+import type { Point } from "./playback/playback.ts";
+import type { RunArchive } from "./run-archive.ts";
+import type { TradeSource } from "../runs/dashboard/trades/trade-views.ts";
+
+/** What a dashboard's server shows and controls: a simulation, a recorded run or a desk's process. */
+export interface DashboardSource {
+  readonly status: Pick<RunStatus, "phase" | "folder" | "pace" | "can" | "problems">;
+  /** The kernel's events so far. */
+  readonly events: number;
+  /** Undefined if the source has no journal to replay. */
+  readonly archive?: RunArchive | undefined;
+  readonly checkpoints?: readonly Moment[] | undefined;
+  readonly trades?: TradeSource | undefined;
+  /** Only where no run was named. */
+  readonly project?: ProjectRuns;
+  /** Set if the run is in another process. */
+  readonly memoryBytes?: number;
+  /** Resolves once the archive is ready to seek to this point. */
+  reach?(point: Point): Promise<void>;
+  update(status: RunStatus, after?: number): Update;
+  /**
+   * Checks a command that `status.can` allows, and changes nothing.
+   * @throws {UserError} with the reason for refusing it
+   */
+  prepare?(command: ControlCommand): Action;
+}
+
+export type ControlCommand = Exclude<Command, { kind: "fork" }>;
+
+/** All runs of a project. Each call throws a `UserError` for a folder that is not listed. */
+export interface ProjectRuns {
+  list(): Promise<ListedRun[]>;
+  listed(folder: string | null): string;
+  curve(folder: string | null): Promise<(readonly [timeMs: number, gain: number])[]>;
+  /** @returns the address of its dashboard */
+  open(folder: string | null): Promise<string>;
+}
+
+export interface Action {
+  /** @returns a detail for the acknowledgement, if any */
+  perform(): void | Promise<string>;
+  /** Whether the run shows the effect. Without it, the command is acknowledged once it is performed. */
+  readonly isDone?: () => boolean;
+}

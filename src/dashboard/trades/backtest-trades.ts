@@ -1,0 +1,128 @@
+import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import type { Market } from "../../agents/market.ts";
+import { priceOf } from "../../agents/strategy/plain-numbers.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
+import { termsOf } from "../../backtest/instruments/market-terms.ts";
+import { pastBars } from "../../backtest/past-bars.ts";
+import { runBacktest } from "../../backtest/run-backtest.ts";
+import type { BacktestOptions, BacktestRecord } from "../../backtest/run-backtest.ts";
+import { settingsOf } from "../../backtest/settings.ts";
+import type { HoldingView } from "../../runs/dashboard/state.ts";
+import { candleOf, ownerKey, tradeChart, tradeViews } from "../../runs/dashboard/trades/trade-chart.ts";
+import type {
+  ChartRow,
+  TradeChart,
+  TradeList,
+  TradeSource,
+  TradeView,
+} from "../../runs/dashboard/trades/trade-views.ts";
+
+/** One rerun keeps this many bars on either side of a trade's entry and exit, which also serves its neighbours. */
+const REACH_BARS = 40_000;
+
+type Levels = Partial<Record<"stopTicks" | "profitTicks", number | undefined>>;
+
+/** The trades of a backtest. Its candles may be too many to keep, so it is run again for those around a trade. */
+export class BacktestTrades implements TradeSource {
+  readonly #record: BacktestRecord;
+  readonly #originMs: number;
+  readonly #load: () => Promise<BacktestOptions>;
+  #kept: { readonly trade: TradeView; readonly rows: Promise<ChartRow[]> } | undefined;
+
+  /** @param load gives a fresh copy of the agent each time */
+  constructor(record: BacktestRecord, originMs: number, load: () => Promise<BacktestOptions>) {
+    this.#record = record;
+    this.#originMs = originMs;
+    this.#load = load;
+  }
+
+  list(): TradeList {
+    const originMs = this.#originMs;
+    const trips = this.#record.trades.concat(this.#record.openTrades);
+    const trades = tradeViews(
+      trips.map((trip) => ({ ...trip, entryMs: trip.entryMs - originMs, exitMs: trip.exitMs - originMs })),
+    );
+    return { originMs, trades, problems: [] };
+  }
+
+  async chart(trade: TradeView): Promise<TradeChart> {
+    const serves = (kept: TradeView): boolean =>
+      ownerKey(kept) === ownerKey(trade) &&
+      [trade.entryMs, trade.exitMs].every((timeMs) => this.#barsFrom(kept, timeMs) < REACH_BARS / 2);
+    if (this.#kept === undefined || !serves(this.#kept.trade)) this.#kept = { trade, rows: this.#rerun(trade) };
+    const rows = await this.#kept.rows.catch((error: unknown) => {
+      this.#kept = undefined;
+      throw error;
+    });
+    return tradeChart(
+      trade,
+      rows,
+      this.#record.fills.map((fill) => ({ ...fill, timeMs: fill.timeMs - this.#originMs })),
+    );
+  }
+
+  #barsFrom({ entryMs, exitMs }: TradeView, timeMs: number): number {
+    return Math.min(Math.abs(timeMs - entryMs), Math.abs(timeMs - exitMs)) / this.#record.barMs;
+  }
+
+  async #rerun(trade: TradeView): Promise<ChartRow[]> {
+    const [options, originMs, { barMs }] = [await this.#load(), this.#originMs, this.#record];
+    const owner = { agent: trade.agent, instrument: trade.instrument };
+    const isNear = (unixMs: number): boolean => this.#barsFrom(trade, unixMs - originMs) < REACH_BARS;
+    const rows: ChartRow[] = [];
+    let market: Market | undefined;
+    // What the agent has just asked for. It may be reached before the next close.
+    let asked: Levels = {};
+    const onAgent = (agent: HostedAgent): void => {
+      if (agent.name !== trade.agent) return;
+      market = agent.host.port.markets.find(({ symbol }) => symbol === trade.instrument);
+      agent.onSight = (sight) => {
+        const bar = sight.bars.find((each) => each.market === market);
+        if (bar === undefined) return;
+        if (isNear(bar.openMs)) {
+          const { stopTicks, profitTicks } = { ...agent.host.port.holding(bar.market), ...asked };
+          const [stop, target] = [stopTicks, profitTicks].map((ticks) =>
+            typeof ticks === "number" ? priceOf(bar.market, ticks) : undefined,
+          );
+          rows.push(
+            { ...owner, ...candleOf(bar, originMs, sight.linesOf(bar.market)) },
+            { ...owner, timeMs: bar.closeMs - originMs, stop, target },
+          );
+        }
+        asked = {};
+      };
+    };
+    const onCommand: BacktestOptions["onCommand"] = (_timeMs, command, symbol) => {
+      if (symbol !== trade.instrument) return;
+      if (command.kind === "setExits") Object.assign(asked, command.exits);
+      else if (command.kind === "submit") Object.assign(asked, command.request.exits);
+    };
+    const toMs = originMs + trade.exitMs + REACH_BARS * barMs;
+    await withConsole("nowhere", () => runBacktest({ ...options, onAgent, onCommand, toMs }));
+    const data = [options.bars, ...(options.others ?? [])].find(({ symbol }) => symbol === trade.instrument);
+    if (rows.length > 0 || data === undefined || market === undefined) return rows;
+    // An agent without the strategy layer is shown on the candles of its data.
+    const bars = pastBars({ ...termsOf(data, settingsOf(options)), actions: [] }, market, {
+      intervalMs: barMs,
+      count: 4 * REACH_BARS,
+      startMs: toMs,
+    });
+    return bars.map((bar) => Object.assign(candleOf(bar, originMs, {}), owner));
+  }
+}
+
+/** The open positions of a backtest's agents. */
+export function backtestHoldings(
+  agents: readonly HostedAgent[],
+  markets: readonly { symbol: string }[],
+): HoldingView[] {
+  return agents.flatMap((agent) =>
+    agent.host.port.markets.flatMap((own) => {
+      const lots = agent.position(own);
+      if (lots === 0) return [];
+      const { averageTicks, stopTicks = null, profitTicks = null } = agent.host.port.holding(own);
+      const market = markets.findIndex(({ symbol }) => symbol === own.symbol);
+      return { agent: agent.name, market, lots, costTicks: averageTicks, stopTicks, targetTicks: profitTicks };
+    }),
+  );
+}

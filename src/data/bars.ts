@@ -1,0 +1,67 @@
+import { namesText } from "../core/names-text.ts";
+import { UserError } from "../core/errors.ts";
+import { printable } from "../core/printable.ts";
+import type { BarOptions, Funding } from "./bar-types.ts";
+import { instrumentsOf, joined } from "./join-readings.ts";
+import { readFiles } from "./read-files.ts";
+import { type Reading, type Readings, withoutOtherKind } from "./readings.ts";
+import { blocksOf, RowSlot } from "./row-spool.ts";
+import { settleSeries, sortedRows } from "./settle-series.ts";
+import type { SpooledBars } from "./spooled-bars.ts";
+
+export type { BarChunk, BarFacts, BarOptions, Bars, Funding } from "./bar-types.ts";
+
+/**
+ * Reads candles or trades from a file, a folder or several files, in any format of docs/backtesting/data.md. Each file is parsed
+ * once; long series wait in a temporary file.
+ *
+ * @throws {UserError} where the files hold something else or several instruments, or no bar is in the period
+ */
+export async function openBars(path: string | readonly string[], options: BarOptions = {}): Promise<SpooledBars> {
+  const paths = [path].flat();
+  const bars = await openSeries(paths, options);
+  if (bars.kind === "funding") throw new UserError(`${paths[0]}: holds funding rates, expected candles or trades`);
+  return bars;
+}
+
+/** Like `openBars`, and also reads funding rates. */
+export async function openSeries(paths: readonly string[], options: BarOptions): Promise<SpooledBars> {
+  const { reading, files } = await readOne(paths, options);
+  return settleSeries(reading, { ...options, files });
+}
+
+/** Reads a table with a time and a funding rate. @throws {UserError} where the files hold something else */
+export async function openFunding(path: string | readonly string[], options: BarOptions = {}): Promise<Funding> {
+  const { reading } = await readOne([path].flat(), options);
+  const { columns } = reading;
+  const spool = sortedRows(reading);
+  if (columns.kind !== "funding") {
+    throw new UserError(`${reading.log.files[0]}: holds ${columns.kind}, expected a time and a column funding_rate`);
+  }
+  const column = (slot: number): Float64Array =>
+    Float64Array.from(Array.from(blocksOf(spool), (block) => [...block[slot]]).flat());
+  // Exchanges stamp a payment a few milliseconds after it was due.
+  const timeMs = column(RowSlot.time).map((ms) => Math.round(ms / 1000) * 1000);
+  return { timeMs, rate: column(RowSlot.close), defects: reading.log.list() };
+}
+
+/** Takes all files for one instrument, unless their rows name several. */
+async function readOne(
+  paths: readonly string[],
+  options: BarOptions,
+): Promise<{ reading: Reading; files: Readings["files"] }> {
+  const readings = await readFiles(paths, { ...options, isSingle: true });
+  const parts = options.isLegacy === true ? readings.all : withoutOtherKind(instrumentsOf(readings, options), options);
+  const named = parts.filter(({ isNamed }) => isNamed);
+  const found = [...readings.symbols.values()];
+  const names = printable(found.slice(0, 20).join(", ")).slice(0, 400) + (found.length > 20 ? ", …" : "");
+  if (options.symbol === undefined && named.length > 1 && found.length > 1)
+    throw new UserError(`${paths[0]}: holds ${found.length} instruments (${names}): choose one with --symbol`);
+  if (found.length > 0 && named.length === 0)
+    throw new UserError(`${paths[0]}: has no rows of ${options.symbol}, only of ${names}`);
+  const symbol = named.at(0)?.symbol ?? parts[0].stored.at(0)?.symbol ?? parts[0].symbol;
+  const reading = parts.length === 1 ? parts[0] : joined(parts, symbol, options);
+  reading.symbol = symbol;
+  if (readings.skipped.length > 0) reading.assumptions.add(`Passed over: ${namesText(readings.skipped, "; ")}.`);
+  return { reading, files: [...new Set(readings.files)] };
+}

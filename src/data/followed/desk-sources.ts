@@ -1,0 +1,84 @@
+import { dirname, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { UserError } from "../../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { columnsOnDesk } from "../../runs/inputs/bar-desks.ts";
+import { type LoadedFiles, loadFiles } from "../../runs/inputs/load-files.ts";
+import { type HistoryQuestion, ownDataService, type SeriesName } from "../../trading/own-data/own-data-service.ts";
+import { originMsOf } from "../../world/scenario/origin-of.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { delayMsOf } from "../own/extra-files.ts";
+import { findSeries } from "./find-series.ts";
+import { SeriesAnswers } from "./series-answers.ts";
+import type { SeriesFile, SeriesSource } from "./series-file.ts";
+
+type DeskSpec = Scenario["desks"][number];
+
+/** A start may meet a file just while it is replaced. */
+const SECOND_LOOK_MS = 500;
+
+/** @param scenarioFile what the paths are relative to */
+export function sourcesOf({ extraData = [] }: Pick<DeskSpec, "extraData">, scenarioFile: string): SeriesSource[] {
+  return extraData.map(({ file, delay = "0", timeZone, dateOrder, decimalMark }) => ({
+    path: resolve(dirname(scenarioFile), file),
+    delayMs: delayMsOf(delay, "extraData.delay"),
+    timeZone,
+    dateOrder,
+    decimalMark,
+  }));
+}
+
+/** `loadFiles` for a simulated run, with the services that give its desks their own data. @throws {UserError} */
+export async function loadRunFiles(
+  scenario: Scenario,
+  scenarioFile: string,
+  dataPath: string | undefined,
+): Promise<LoadedFiles> {
+  const loaded = await loadFiles(scenario, scenarioFile, dataPath);
+  const services = { ...loaded.services };
+  for (const desk of scenario.desks.filter(({ remote }) => !remote)) {
+    const files = await filesOf(desk, scenarioFile);
+    for (const file of files) await file.readFinished();
+    refuseFaults(files, await columnsOnDesk(scenario, desk.name, scenarioFile));
+    if (files.length === 0) continue;
+    // A recording may bring its own date.
+    const endMs = dataPath === undefined ? originMsOf(scenario) + scenario.duration / NS_PER_MILLISECOND : Infinity;
+    const answers = new SeriesAnswers(files, endMs);
+    services[ownDataService(desk.name)] = (question) => answers.history(question as HistoryQuestion);
+  }
+  return { ...loaded, services };
+}
+
+/**
+ * For a desk's first start only. Later it may hold a position, so the same faults are alerts.
+ * @throws {UserError} if a file is broken, or a column has no source
+ */
+export async function checkSources(scenario: Scenario, desk: DeskSpec, scenarioFile: string): Promise<void> {
+  const columns = await columnsOnDesk(scenario, desk.name, scenarioFile);
+  const files = await filesOf(desk, scenarioFile);
+  for (const file of files) {
+    await file.refresh();
+    if (file.problem !== undefined) await sleep(SECOND_LOOK_MS).then(() => file.refresh());
+  }
+  refuseFaults(files, columns);
+}
+
+/** The readers of tables are loaded only for a desk that has files. */
+async function filesOf(desk: DeskSpec, scenarioFile: string): Promise<SeriesFile[]> {
+  if (desk.extraData === undefined) return [];
+  const module = await import("./series-file.ts");
+  return sourcesOf(desk, scenarioFile).map((source) => new module.SeriesFile(source));
+}
+
+function refuseFaults(files: readonly SeriesFile[], columns: readonly SeriesName[]): void {
+  const faults = new Set([
+    ...files.flatMap(({ problem }) => problem ?? []),
+    ...columns.flatMap((column) => findSeries(files, column).fault ?? []),
+  ]);
+  const lines = Array.from(faults, (fault) =>
+    fault.replace(/--extra-data$/, "$&, or in a scenario as the desk's extraData"),
+  );
+  if (lines.length > 0) throw new UserError(lines.join("\n"));
+  if (files.length > 0 && columns.length === 0)
+    process.stderr.write("warning: no strategy reads the extra data: declare a series with indicators.column\n");
+}

@@ -1,0 +1,65 @@
+import { columnKey } from "../../store/import/delimited-text.ts";
+import type { Cell } from "./cells.ts";
+import { isStampLike } from "./stamps.ts";
+
+/** Column keys, the most trusted first. */
+const TIME_NAMES = [
+  /^(?:timestamp|datetime|opentime|timeopen|starttime|unix(?:time)?|tsevent)(?:utc|[mun]?s)?$/,
+  /^(?:date|datum|tradedate|observationdate)(?:utc)?$/,
+  /^(?:(?:gmt|local|utc|close)?time(?:utc|[mun]?s)?|openms)$/,
+];
+/** What sources call their `known_at`. */
+const PUBLICATION_NAME = /^(?:published|publication|released?|available)(?:at|date|time)$/;
+/** These may as well name a figure, so their first cell decides. */
+const LOOSE_TIME_NAME = /^(?:day|week|month|quarter|period|ts?|d[st]|epoch|index|indexlevel\d)$|(?:date|time|edat)$/;
+
+/** Where a table of own data says when and for whom. -1 for a column that it lacks. */
+export interface ColumnRoles {
+  readonly time: number;
+  /** The time of day, beside a date. */
+  readonly clock: number;
+  readonly knownAt: number;
+  readonly symbol: number;
+  /** Whether rows are candles that bear the time of their opening. */
+  readonly areCandles: boolean;
+}
+
+export function isKnownAt(name: string): boolean {
+  return /^known(?:at(?:utc|[mun]?s)?|ms)$/.test(columnKey(name));
+}
+
+export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): ColumnRoles {
+  const keys = names.map((name) => columnKey(name));
+  const stated = names.findIndex((name) => isKnownAt(name));
+  // Where it is the only time, it stays the time of the row.
+  const hasOtherTime = keys.some(
+    (key) => TIME_NAMES.some((name) => name.test(key)) || /^(?:week|month|quarter|period)$/.test(key),
+  );
+  const knownAt = stated < 0 && hasOtherTime ? keys.findIndex((key) => PUBLICATION_NAME.test(key)) : stated;
+  const holdsTime = (at: number): boolean => at !== knownAt && isStampLike(String(firstRow[at] ?? ""));
+  const named = TIME_NAMES.map((name) => keys.findIndex((key) => name.test(key)));
+  const candidates = [
+    // Beside a date, a whole time says more.
+    ...named.filter((at) => holdsTime(at) && /:|^\d{9}/.test(String(firstRow[at]))),
+    ...named,
+    keys.findIndex((key, at) => LOOSE_TIME_NAME.test(key) && (firstRow.length === 0 || holdsTime(at))),
+    // pandas writes its index first, under any name or none.
+    holdsTime(0) ? 0 : -1,
+    keys.indexOf("year"),
+    knownAt,
+  ];
+  const time = candidates.find((at) => at >= 0) ?? -1;
+  const timeKey = keys[time] ?? "";
+  const hasPrices = ["open", "high", "low", "close"].every((key) => keys.includes(key));
+  return {
+    time,
+    clock: keys.findIndex((key, at) => key === "time" && at !== time && /^\d\d?:\d\d/.test(String(firstRow[at]))),
+    knownAt,
+    symbol:
+      ["symbol", "ticker", "pair", "instrument", "market", "asset"]
+        .map((key) => keys.indexOf(key))
+        // A factor model has a figure named market.
+        .find((at, rank) => at >= 0 && (rank < 4 || /^[a-z]/i.test(String(firstRow[at] ?? "")))) ?? -1,
+    areCandles: timeKey.includes("open") || (hasPrices && !timeKey.startsWith("close")),
+  };
+}

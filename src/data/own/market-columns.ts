@@ -1,0 +1,129 @@
+import { createHash } from "node:crypto";
+
+import { AsOfColumn, type DatedValues } from "../../agents/own-data/as-of-column.ts";
+import { ambiguousColumn, EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
+import { UserError } from "../../core/errors.ts";
+import { blocksOf, RowSlot } from "../row-spool.ts";
+import { furtherFault, furtherNames, furtherValues, loadFurther } from "./further-values.ts";
+import type { OwnTable, TableColumn } from "./table-types.ts";
+import type { BarSource } from "../bar-types.ts";
+
+/** The runs of a sweep, and the checks of a backtest, share each column. */
+const built = new WeakMap<BarSource, Map<string, AsOfColumn>>();
+
+/** The names of all columns that came with these markets. */
+export function columnNames(sources: readonly BarSource[]): string[] {
+  const besidePrices = sources.flatMap(({ further }) => furtherNames(further));
+  return [...new Set([...extraNames(sources), ...besidePrices])];
+}
+
+/** Those of them that came from `--extra-data`. */
+export function extraNames(sources: readonly BarSource[]): string[] {
+  return extraTables(sources).flatMap(({ columns }) => [...columns.keys()]);
+}
+
+/** The columns of `--extra-data` that hold numbers. A user who names none means these. */
+export function numericExtraNames(sources: readonly BarSource[]): string[] {
+  const columns = extraTables(sources).flatMap((table) => [...table.columns]);
+  return [...new Set(columns.filter(([, column]) => isNumeric(column)).map(([name]) => name))];
+}
+
+/** All columns that hold numbers. It reads those of the candles. @throws {UserError} */
+export function numericNames(sources: readonly BarSource[]): string[] {
+  loadColumns(sources, columnNames(sources));
+  const tables = new Set(sources.flatMap(({ further }) => [...(further?.values() ?? [])]));
+  const besidePrices = [...tables].flatMap(({ names, loaded }) => names.filter((name) => isNumeric(loaded.get(name))));
+  return [...new Set([...numericExtraNames(sources), ...besidePrices])];
+}
+
+/** A headline may happen to be a number, and a figure may be damaged, so the majority decides. */
+function isNumeric(column: TableColumn | undefined): boolean {
+  return column !== undefined && column.values.filter((value) => !Number.isNaN(value)).length > (column.texts ?? 0);
+}
+
+/** Spares `marketColumn` a pass over the files for each market and name. @throws {UserError} */
+export function loadColumns(sources: readonly BarSource[], names: readonly string[]): void {
+  loadFurther(
+    sources.flatMap(({ further }) => [...(further?.values() ?? [])]),
+    names,
+  );
+}
+
+/** One column of one market; empty if only other markets have it. @throws {UserError} if it has a fault, or two sources */
+export function marketColumn(source: BarSource, name: string): AsOfColumn {
+  const columns = built.get(source) ?? new Map<string, AsOfColumn>();
+  const column = columns.get(name) ?? build(source, name);
+  built.set(source, columns.set(name, column));
+  return column;
+}
+
+/** Changes with every value of every column, and with the time from which it counts. */
+export function columnsHash(sources: readonly BarSource[]): string {
+  const hash = createHash("sha256");
+  for (const { facts, further } of sources) if (furtherNames(further).length > 0) hash.update(facts.sha256);
+  for (const { timeMs, knownMs, markets, columns } of extraTables(sources)) {
+    hash
+      .update(timeMs)
+      .update(knownMs)
+      .update(JSON.stringify([...markets]));
+    for (const [name, { values, fault }] of columns)
+      hash.update(JSON.stringify([name, fault !== undefined])).update(values);
+  }
+  return hash.digest("hex");
+}
+
+function extraTables(sources: readonly BarSource[]): OwnTable[] {
+  return [...new Set(sources.flatMap(({ extra = [] }) => extra))];
+}
+
+interface Holder extends DatedValues {
+  readonly place: string;
+  readonly values: readonly number[];
+  readonly fault: string | undefined;
+}
+
+function build(source: BarSource, name: string): AsOfColumn {
+  const { facts, extra = [], cutMs = Infinity } = source;
+  const all = [...ofCandles(source, name), ...extra.flatMap((table) => ofTable(table, name, facts))];
+  const fault = all.find((holder) => holder.fault !== undefined)?.fault;
+  // A fault quotes its row, which may lie beyond the cut.
+  if (fault !== undefined) throw new UserError(cutMs < Infinity ? `the column "${name}" is not usable` : fault);
+  const holders = all.filter(({ values }) => values.some((value) => !Number.isNaN(value)));
+  if (holders.length > 1)
+    throw new UserError(
+      ambiguousColumn(
+        name,
+        facts.symbol,
+        holders.map(({ place }) => place),
+      ).message,
+    );
+
+  const column = new AsOfColumn();
+  for (const { timeMs, knownMs, values } of holders)
+    column.add({ timeMs, knownMs, values: values.map((value, row) => (knownMs[row] <= cutMs ? value : NaN)) });
+  return column;
+}
+
+function ofTable(table: OwnTable, name: string, { symbol, formerly = [] }: BarSource["facts"]): Holder[] {
+  const column = table.columns.get(name);
+  if (column === undefined) return [];
+  // A market's own rows come last, so that they win over those for every market.
+  const rows = [EVERY_MARKET, ...formerly, symbol].flatMap((each) => table.markets.get(marketKey(each))?.rows ?? []);
+  const picked = (all: Float64Array): number[] => rows.map((row) => all[row]);
+  const times = { timeMs: picked(table.timeMs), knownMs: picked(table.knownMs) };
+  return [{ place: table.place, ...times, values: picked(column.values), fault: column.fault }];
+}
+
+function ofCandles({ facts, spool, further }: BarSource, name: string): Holder[] {
+  const first = [...(further?.values() ?? [])].find(({ names }) => names.includes(name));
+  if (further === undefined || first === undefined) return [];
+  loadFurther(further.values(), [name]);
+  const timeMs = Array.from(blocksOf(spool), (block) => Array.from(block[RowSlot.time])).flat();
+  const knownMs = furtherValues(further, blocksOf(spool), ({ knownAt }) => knownAt).map((statedMs, row) => {
+    // Months, and days on which the clocks change, can be shorter than the usual interval.
+    const closeMs = Math.min(timeMs[row] + facts.intervalMs, timeMs.at(row + 1) ?? Infinity);
+    return statedMs > closeMs ? statedMs : closeMs;
+  });
+  const values = furtherValues(further, blocksOf(spool), () => name);
+  return [{ place: first.head.place, timeMs, knownMs, values, fault: furtherFault(further, name) }];
+}

@@ -1,0 +1,152 @@
+import { EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
+import type { OwnRow } from "../../agents/own-data/own-data.ts";
+import { UserError } from "../../core/errors.ts";
+import { namesText } from "../../core/names-text.ts";
+import { printable } from "../../core/printable.ts";
+import { timeText } from "../bar-time.ts";
+import type { BarOptions } from "../bar-types.ts";
+import { type AddRow, type Cell, isEmptyCell, lineText, noNumberText, numberOf } from "./cells.ts";
+import { type ColumnRoles, rolesOf, isKnownAt } from "./column-roles.ts";
+import { knownTimes } from "./known-times.ts";
+import { readStamps, type Stamps } from "./stamps.ts";
+import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
+
+const ROWS_MAX = 5_000_000;
+const CELLS_MAX = 100_000_000;
+
+export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder" | "decimalMark"> {
+  /** Added to the time from which each row counts. */
+  readonly delayMs?: number | undefined;
+  /** Whether midnights are known to be instants, as in a followed file that has had other times. */
+  readonly hasTimesOfDay?: boolean;
+}
+
+/** The rows with news in the named columns, for `OwnData.append`. @throws {UserError} if one of these has a fault */
+export function ownRows(table: OwnTable, names: readonly string[]): OwnRow[] {
+  const used = [...table.columns].filter(([name]) => names.includes(name));
+  for (const [, { fault }] of used) if (fault !== undefined) throw new UserError(fault);
+  return [...table.markets.values()].flatMap(({ symbol, rows }) =>
+    rows.flatMap((row): OwnRow[] => {
+      const news = used
+        .map(([name, { values }]) => [name, values[row]] as const)
+        .filter(([, value]) => !Number.isNaN(value));
+      if (news.length === 0) return [];
+      const times = { timeMs: table.timeMs[row], knownMs: table.knownMs[row] };
+      return [{ ...times, ...(symbol !== EVERY_MARKET && { symbol }), values: Object.fromEntries(news) }];
+    }),
+  );
+}
+
+/** Gathers the cells of one table, whatever its format. */
+export class OwnTableBuilder {
+  readonly #head: TableHead;
+  readonly #lines: number[] = [];
+  readonly #times: Cell[] = [];
+  readonly #knownAt: Cell[] = [];
+  readonly #markets = new Map<string, { symbol: string; rows: number[] }>();
+  #columns: { readonly at: number; readonly values: number[]; texts: number; fault?: string }[] = [];
+  #roles: ColumnRoles | undefined;
+
+  constructor(head: TableHead) {
+    this.#head = head;
+  }
+
+  /** @throws {UserError} */
+  readonly add: AddRow = (cells, line) => {
+    if (cells.every((cell) => isEmptyCell(cell))) return;
+    const { names, dialect } = this.#head;
+    const { time, clock, knownAt, symbol } = this.#roles ?? this.#begin(cells);
+    const row = this.#lines.push(line) - 1;
+    if (row >= ROWS_MAX || row * names.length >= CELLS_MAX)
+      throw new UserError(this.#problem(row, `a table may have ${ROWS_MAX} rows and ${CELLS_MAX} cells`));
+    if (cells.length > names.length)
+      throw new UserError(
+        this.#problem(row, `expected ${names.length} fields as in the header, found ${cells.length}`),
+      );
+    if (isEmptyCell(cells[time] ?? "")) throw new UserError(this.#problem(row, "expected a time, found none"));
+
+    this.#times.push(clock < 0 ? cells[time] : `${cells[time]} ${cells[clock] ?? ""}`.trim());
+    if (knownAt >= 0) this.#knownAt.push(cells[knownAt] ?? "");
+    const written = symbol < 0 ? EVERY_MARKET : String(cells[symbol] ?? EVERY_MARKET);
+    const key = marketKey(written);
+    const market = this.#markets.get(key) ?? { symbol: written, rows: [] };
+    market.rows.push(row);
+    this.#markets.set(key, market);
+    for (const column of this.#columns) {
+      const value = numberOf(cells[column.at] ?? "", dialect);
+      if (value === undefined) column.fault ??= this.#problem(row, noNumberText(names[column.at], cells[column.at]));
+      column.texts += Number(value === undefined);
+      column.values.push(value ?? NaN);
+    }
+  };
+
+  /** @throws {UserError} where a time cannot be read */
+  finish({ timeZone, dateOrder, delayMs = 0, hasTimesOfDay = false }: OwnTableOptions): OwnTable {
+    const head = this.#head;
+    const roles = this.#roles ?? this.#begin([]);
+    const stampsOf = (at: number, cells: readonly Cell[]): Stamps =>
+      readStamps({
+        head,
+        name: head.names[at],
+        cells,
+        lines: this.#lines,
+        timeZone,
+        dateOrder,
+        hasTimesOfDay: hasTimesOfDay && at === roles.time,
+        trustsZones: at === roles.knownAt,
+      });
+    const times = stampsOf(roles.time, this.#times);
+    const knownAt = roles.knownAt < 0 ? undefined : stampsOf(roles.knownAt, this.#knownAt);
+    const known = knownTimes({ times, knownAt, areCandles: roles.areCandles, delayMs });
+    if (knownAt !== undefined && !isKnownAt(head.names[roles.knownAt]))
+      known.rule += ` The column ${head.names[roles.knownAt]} was taken for known_at.`;
+
+    const columns = new Map<string, TableColumn>();
+    for (const { at, values, texts, fault } of this.#columns) {
+      const name = head.names[at];
+      const twice = printable(`${head.place}: has two columns named ${name}`);
+      columns.set(name, { values: Float64Array.from(values), texts, fault: columns.has(name) ? twice : fault });
+    }
+    const table = { place: head.place, ...known, timeMs: times.startMs, markets: this.#markets, columns };
+    for (const { rows } of this.#markets.values()) this.#noteConflicts(table, rows);
+    return { ...table, hasTimesOfDay: times.spans.has("instant") && !times.spans.has("day") };
+  }
+
+  #begin(firstRow: readonly Cell[]): ColumnRoles {
+    const { place, names } = this.#head;
+    const roles = rolesOf(names, firstRow);
+    if (roles.time < 0)
+      throw new UserError(
+        printable(`${place}: expected a column named time, date or known_at, found ${namesText(names)}`),
+      );
+    const taken = new Set([roles.time, roles.clock, roles.knownAt, roles.symbol]);
+    this.#columns = [...names.keys()]
+      .filter((at) => !taken.has(at) && names[at] !== "")
+      .map((at) => ({ at, values: [], texts: 0 }));
+    this.#roles = roles;
+    return roles;
+  }
+
+  #noteConflicts({ timeMs, knownMs, columns }: OwnTable, rows: readonly number[]): void {
+    const compare = (a: number, b: number): number => knownMs[a] - knownMs[b] || timeMs[a] - timeMs[b];
+    const sorted = rows.toSorted(compare);
+    for (const [name, column] of columns) {
+      const { values } = column;
+      const filled = sorted.filter((row) => !Number.isNaN(values[row]));
+      const at = filled.findIndex(
+        (row, i) => i > 0 && compare(row, filled[i - 1]) === 0 && values[row] !== values[filled[i - 1]],
+      );
+      if (at < 0) continue;
+      const row = filled[at];
+      const other = filled[at - 1];
+      column.fault ??= this.#problem(
+        row,
+        `${name} has two values for ${timeText(timeMs[row])}, ${values[row]} here and ${values[other]} in ${this.#head.unit} ${this.#lines[other]}: remove one, or give the revision a later known_at`,
+      );
+    }
+  }
+
+  #problem(row: number, text: string): string {
+    return printable(`${lineText(this.#head, this.#lines[row])}: ${text}`);
+  }
+}

@@ -1,0 +1,152 @@
+import { UserError } from "../../core/errors.ts";
+import { looksLikeTime } from "../bar-columns.ts";
+import { DAY_MS } from "../bar-time.ts";
+import type { BarOptions } from "../bar-types.ts";
+import { DateOrderFinder } from "../date-order.ts";
+import { readTime, writtenOffsetMs } from "../field-text.ts";
+import { calendarOf } from "../time-zones.ts";
+import { type Cell, isEmptyCell, lineText } from "./cells.ts";
+import type { TableHead } from "./table-types.ts";
+
+const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+const MONTHS_IN = { month: 1, quarter: 3, year: 12 } as const;
+/** A few rows with a time of day, such as today's, must not make all the dates before them count a day early. */
+const OTHER_TIMES_SHARE = 0.25;
+
+/** What a cell names: an instant, or a period. */
+export type Span = "instant" | "day" | keyof typeof MONTHS_IN;
+
+/** A column of times. An instant ends where it starts, and an empty cell is NaN. */
+export interface Stamps {
+  readonly startMs: Float64Array;
+  readonly endMs: Float64Array;
+  readonly spans: ReadonlySet<Span>;
+  /** Sentences on what the cells did not say. */
+  readonly assumptions: readonly string[];
+}
+
+export interface StampColumn extends Pick<BarOptions, "timeZone" | "dateOrder"> {
+  readonly head: TableHead;
+  readonly name: string;
+  readonly cells: readonly Cell[];
+  readonly lines: ArrayLike<number>;
+  /** Whether a midnight with a zone is meant as that instant, even in a column of nothing else. */
+  readonly trustsZones: boolean;
+  /** Whether every midnight is meant so. */
+  readonly hasTimesOfDay?: boolean;
+}
+
+interface Stamp {
+  readonly ms: number;
+  /** Whether it has no zone, so that `ms` shows the local time as UTC. */
+  readonly isWall: boolean;
+  readonly span: Span;
+  readonly offsetMs: number;
+}
+
+export function isStampLike(text: string): boolean {
+  return looksLikeTime(text) || (text.length > 4 && periodOf(text) !== undefined);
+}
+
+/** @throws {UserError} with the line of a cell that is no time */
+export function readStamps(column: StampColumn): Stamps {
+  const { head, name, cells, lines, timeZone = "UTC" } = column;
+  const finder = new DateOrderFinder(head.place);
+  cells.some((cell, row) => finder.add(String(cell), lines[row]));
+  const dateOrder = column.dateOrder ?? finder.finish();
+  const stamps: (Stamp | undefined)[] = [];
+  for (const [row, cell] of cells.entries()) {
+    const stamp = row > 0 && cell === cells[row - 1] ? stamps[row - 1] : stampOf(cell, head, dateOrder);
+    if (typeof stamp === "string") throw new UserError(`${lineText(head, lines[row])}: ${name || "time"}: ${stamp}`);
+    stamps.push(stamp);
+  }
+
+  const midnightZone = column.hasTimesOfDay === true ? undefined : zoneOfDates(stamps, column);
+  const calendar = calendarOf(timeZone);
+  // Of an hour that occurs twice, the later one cannot show a value early.
+  const toUtc = (wallMs: number): number => calendar.instantOf(wallMs, Infinity);
+  const startMs = new Float64Array(cells.length).fill(NaN);
+  const endMs = new Float64Array(cells.length).fill(NaN);
+  const spans = new Set<Span>();
+  for (const [row, stamp] of stamps.entries()) {
+    if (stamp === undefined) continue;
+    const isDate = stamp.span === "instant" && midnightZone !== undefined && isMidnight(stamp, midnightZone);
+    const span = isDate ? "day" : stamp.span;
+    spans.add(span);
+    startMs[row] = stamp.isWall ? calendar.instantOf(stamp.ms, startMs[row - 1]) : stamp.ms;
+    if (stamp.isWall) endMs[row] = toUtc(endOf(stamp.ms, span));
+    else endMs[row] = isDate ? dayAfter(stamp.ms, midnightZone) : stamp.ms;
+  }
+
+  const assumptions = finder.note.assumption === undefined ? [] : [finder.note.assumption];
+  if (midnightZone !== undefined)
+    assumptions.push(
+      `Its ${name || "first"} column has ${spans.has("instant") ? "mostly" : "only"} midnights, which were read as dates.`,
+    );
+  if (stamps.some((stamp) => stamp?.isWall === true))
+    assumptions.push(`Dates and times without a zone are in ${timeZone}.`);
+  return { startMs, endMs, spans, assumptions };
+}
+
+/** pandas writes dates as midnights. @returns the zone in which most times of day are midnight, if there is one */
+function zoneOfDates(stamps: readonly (Stamp | undefined)[], column: StampColumn): string | undefined {
+  const instants = stamps.filter((stamp): stamp is Stamp => stamp?.span === "instant");
+  if (instants.length === 0 || (column.trustsZones && instants.some(({ isWall }) => !isWall))) return undefined;
+  const distinct = [...new Map(instants.map((stamp) => [stamp.ms, stamp])).values()];
+  const othersMax = OTHER_TIMES_SHARE * distinct.length;
+  return [column.head.timeZone, column.timeZone, "UTC"].find((zone) => {
+    let others = 0;
+    return zone !== undefined && distinct.every((stamp) => isMidnight(stamp, zone) || ++others <= othersMax);
+  });
+}
+
+function isMidnight({ ms, isWall, offsetMs }: Stamp, zone: string): boolean {
+  return (ms + (isWall ? 0 : offsetMs || calendarOf(zone).offsetMs(ms))) % DAY_MS === 0;
+}
+
+function dayAfter(ms: number, timeZone: string): number {
+  const calendar = calendarOf(timeZone);
+  return calendar.instantOf(ms + calendar.offsetMs(ms) + DAY_MS);
+}
+
+function endOf(wallMs: number, span: Span): number {
+  if (span === "instant") return wallMs;
+  if (span === "day") return wallMs + DAY_MS;
+  const start = new Date(wallMs);
+  return Date.UTC(start.getUTCFullYear(), start.getUTCMonth() + MONTHS_IN[span]);
+}
+
+/** @returns a sentence where the cell is no time */
+function stampOf(cell: Cell, { dialect }: TableHead, order: BarOptions["dateOrder"]): Stamp | string | undefined {
+  if (isEmptyCell(cell)) return undefined;
+  const text = String(cell);
+  const period = periodOf(text);
+  if (period !== undefined) return period;
+  const time = readTime(order === "mdy" ? text.replace(/^(\d\d?)\.(\d\d?)\./, "$1/$2/") : text, dialect, order);
+  if (typeof time === "string") return time;
+  // A spreadsheet's whole count of days may be the midnight among its hours, so its column decides.
+  const hasClock = /:|[ T]\d{6}$|[AP]M$|^\d{5}(?:[.,]\d+)?$/.test(text);
+  const span = time.isWall && !hasClock ? "day" : "instant";
+  return { ms: time.ms, isWall: time.isWall, span, offsetMs: writtenOffsetMs(text) };
+}
+
+/** `2024-03`, `202403`, `2024M03`, `03/2024`, `Mar 2024`, `2024Q1` or `2024`. */
+function periodOf(text: string): Stamp | undefined {
+  if (text.length > "September 2024".length) return undefined;
+  const yearFirst = text.toLowerCase().replace(/^([a-z]+|q?\d\d?)[-/. ](\d{4})$/, "$2-$1");
+  const match = /^((?:19|20)\d\d)(?:[-/. ]?(q[1-4]|m?\d\d?|[a-z]{3,9}))?$/.exec(yearFirst);
+  if (match === null || /^\d{5}$/.test(text)) return undefined;
+  const part = match.at(2);
+  let span: Span = "year";
+  let month = 1;
+  if (part?.startsWith("q") === true) {
+    span = "quarter";
+    month = Number(part[1]) * 3 - 2;
+  } else if (part !== undefined) {
+    span = "month";
+    month = MONTHS.indexOf(part.slice(0, 3)) + 1 || Number(part.replace("m", ""));
+  }
+  return month >= 1 && month <= 12
+    ? { ms: Date.UTC(Number(match[1]), month - 1), isWall: true, span, offsetMs: NaN }
+    : undefined;
+}

@@ -1,0 +1,67 @@
+import { timeText } from "./bar-time.ts";
+import type { Reading } from "./readings.ts";
+import { RowSlot } from "./row-spool.ts";
+import { snapToWhole } from "../core/nearly-whole.ts";
+import { ActionSlot } from "./line-scanner.ts";
+
+const Slot = { ...RowSlot, ...ActionSlot };
+const PRICE_SLOTS = [Slot.extra, Slot.open, Slot.high, Slot.low, Slot.close, Slot.dividend, Slot.previous, Slot.change];
+/** Adjusted prices miss their own high or low by a rounding error. */
+const TOLERANCE = 1 + 1e-12;
+
+/** Whether a row can be a bar. Prices of 0 or less are judged later, among their neighbours. */
+export function isSound(row: Float64Array): boolean {
+  const high = row[Slot.high];
+  const low = row[Slot.low];
+  const bottom = Math.min(row[Slot.open], row[Slot.close]);
+  const isWithin =
+    Math.max(high, high * TOLERANCE) >= Math.max(row[Slot.open], row[Slot.close]) &&
+    low <= Math.max(bottom, bottom * TOLERANCE);
+  return isWithin && low > -1e15 && high < 1e15 && !(row[Slot.volume] < 0 || row[Slot.volume] === Infinity);
+}
+
+export function logUnsound(
+  row: Float64Array,
+  { reading, lastMs }: { readonly reading: Reading; readonly lastMs: number },
+): void {
+  const [timeMs, open, high, low, close, volume, , , position] = row;
+  if (Number.isNaN(open + high + low + close)) {
+    reading.emptyStepMs ||= Math.abs(timeMs - lastMs) || 0;
+    // A wide table that was stacked has such rows before each listing and after each end. Others show as missing days.
+    const isUnlisted = reading.columns.at.symbol >= 0 && Number.isNaN(open) && Number.isNaN(close);
+    if (!isUnlisted) reading.log.add("empty", position, () => `${timeText(timeMs)} lacks a price`);
+    return;
+  }
+  const rule =
+    volume < 0 ? "a volume of 0 or more" : isSound(row) ? "prices above 0" : "open and close between low and high";
+  reading.log.add("impossible", position, () =>
+    reading.columns.kind === "funding"
+      ? `expected a rate between -1 and 1, found ${close}`
+      : `expected ${rule}, found open ${open}, high ${high}, low ${low}, close ${close}${volume < 0 ? `, volume ${volume}` : ""}`,
+  );
+}
+
+/** Multiplies all of a row that is in the unit of its prices. */
+export function scalePrices(row: Float64Array, scale: number, hasAdjustedClose: boolean): void {
+  // Dividing by a whole number keeps 161.08 free of binary noise.
+  const divisor = scale < 1 ? snapToWhole(1 / scale) : 1;
+  const factor = Math.max(1, scale);
+  for (let i = hasAdjustedClose ? 0 : 1; i < PRICE_SLOTS.length; i++)
+    row[PRICE_SLOTS[i]] = (row[PRICE_SLOTS[i]] * factor) / divisor;
+}
+
+/** In COIN-M files the volume counts contracts of 10 or 100 dollars, and the "quote volume" counts coins. */
+export function takeCoinVolume(row: Float64Array, quoteVolume: number, reading: Reading): void {
+  const volume = row[Slot.volume];
+  if (
+    spans(row, quoteVolume / volume) ||
+    !(spans(row, (100 * volume) / quoteVolume) || spans(row, (10 * volume) / quoteVolume))
+  )
+    return;
+  row[Slot.volume] = quoteVolume;
+  reading.assumptions.add("The volume column counts contracts, so volumes were taken from quote_volume.");
+}
+
+function spans(row: Float64Array, price: number): boolean {
+  return price > row[Slot.low] * 0.999 && price < row[Slot.high] * 1.001;
+}

@@ -1,0 +1,137 @@
+import { parseDuration } from "../core/duration.ts";
+import { UserError } from "../core/errors.ts";
+import { ApiError } from "../venues/broker/api-error.ts";
+import type { Incident } from "../venues/broker/incidents.ts";
+import type { Values } from "../venues/broker/params.ts";
+
+export const FAULT_KINDS = [
+  "skip-ids",
+  "duplicates",
+  "kill-sockets",
+  "late-snapshot",
+  "stale-snapshot",
+  "429",
+  "418",
+  "unknown-executed",
+  "unknown-lost",
+  "no-answer",
+  "expire-listen-keys",
+  "late-lists",
+  "delay",
+  "maintenance",
+] as const;
+type FaultKind = (typeof FAULT_KINDS)[number];
+
+export interface Fault {
+  readonly kind: FaultKind;
+  /** How many more messages or requests it hits. */
+  count: number;
+  /** It hits only streams, sockets or requests whose name contains this. */
+  on: string;
+  ms: number;
+}
+
+/** A fault that changes an account or a symbol at once. */
+export interface IncidentFault {
+  readonly incident: Incident;
+  readonly product: "spot" | "usdm";
+  readonly account: string;
+  readonly params: Values;
+}
+
+const INCIDENT_USAGE: Readonly<Record<Incident, string>> = {
+  "owner-order": "symbol=NAME side=buy|sell qty=N [price=N] [on=spot|usdm] [account=NAME]",
+  deposit: "asset=NAME amount=N [on=spot|usdm] [account=NAME]",
+  withdrawal: "asset=NAME amount=N [on=spot|usdm] [account=NAME]",
+  liquidation: "symbol=NAME [on=usdm] [account=NAME]",
+  grid: "symbol=NAME [tick=N] [lot=N] [on=spot|usdm]",
+  band: "symbol=NAME percent=N [on=spot|usdm]",
+  suspension: "symbol=NAME [for=DURATION] [on=spot|usdm]",
+  delisting: "symbol=NAME",
+  reopening: "symbol=NAME [on=spot|usdm]",
+};
+const VALUE_PATTERNS: Values = {
+  DURATION: String.raw`[\w.]{1,20}`,
+  NAME: String.raw`[\w.-]{1,64}`,
+  N: String.raw`\d{1,12}(\.\d{1,8})?`,
+};
+
+export const MAINTENANCE = new ApiError(1, "System is under maintenance.", 503);
+
+const FAULTS_MAX = 1_000;
+
+/** Reads `KIND [count=N] [on=TEXT] [for=DURATION]`, or an incident with its own settings. @throws {UserError} */
+export function parseFault(text: string): Fault | IncidentFault {
+  const [word, ...settings] = text.trim().split(/\s+/);
+  if (Object.hasOwn(INCIDENT_USAGE, word)) return parseIncident(word as Incident, settings);
+  const kind = FAULT_KINDS.find((each) => each === word);
+  if (kind === undefined)
+    throw new UserError(
+      `expected one of the faults ${[...FAULT_KINDS, ...Object.keys(INCIDENT_USAGE)].join(", ")}; found ${JSON.stringify(word)}`,
+    );
+  const fault = {
+    kind,
+    count: 1,
+    on: kind === "skip-ids" || kind === "duplicates" ? "@depth" : "",
+    ms: kind === "delay" ? 240 : 1_000,
+  };
+  for (const setting of settings) {
+    const [, name, value = ""] = /^(\w+)=(.*)$/.exec(setting) ?? [];
+    const ms = Math.ceil((parseDuration(value) ?? NaN) / 1e6);
+    if (kind === "delay" && !(name === "for" && ms <= 10_000))
+      throw new UserError(`delay: expected for=DURATION of at most 10s, found ${JSON.stringify(setting)}`);
+    if (kind === "maintenance" && name !== "for")
+      throw new UserError(`maintenance: expected for=DURATION, found ${JSON.stringify(setting)}`);
+    if (name === "on") fault.on = value;
+    else if (name === "count" && /^[1-9]\d{0,8}$/.test(value)) fault.count = Number(value);
+    else if (name === "for" && ms <= 72 * 3_600_000) fault.ms = ms;
+    else
+      throw new UserError(
+        `${kind}: expected count=N, on=TEXT or for=DURATION of at most 72h, found ${JSON.stringify(setting)}`,
+      );
+  }
+  return fault;
+}
+
+function parseIncident(incident: Incident, settings: readonly string[]): IncidentFault {
+  const usage = INCIDENT_USAGE[incident];
+  const values: Record<string, string | undefined> = {};
+  let isWhole = true;
+  for (const [, bracket, name, form] of usage.matchAll(/(\[?)(\w+)=([\w|]+)/g)) {
+    const pattern = new RegExp(`^${name}=(${VALUE_PATTERNS[form] ?? form})$`);
+    const setting = settings.find((each) => pattern.test(each));
+    if (setting !== undefined) values[name] = setting.slice(name.length + 1);
+    else if (bracket === "") isWhole = false;
+  }
+  if (!isWhole || Object.keys(values).length < settings.length)
+    throw new UserError(`${incident}: expected ${usage}, found ${JSON.stringify(settings.join(" "))}`);
+  const { on, account = "default", ...params } = values;
+  return { incident, product: on === "usdm" || incident === "liquidation" ? "usdm" : "spot", account, params };
+}
+
+/** Faults that wait for a message or request to hit. */
+export class Faults {
+  readonly pending: Fault[] = [];
+  #maintenanceEndsMs = 0;
+
+  get isInMaintenance(): boolean {
+    return this.#maintenanceEndsMs > 0 && performance.now() < this.#maintenanceEndsMs;
+  }
+
+  /** Replaces a maintenance that is under way, so 0 ends it. */
+  beginMaintenance(forMs: number): void {
+    this.#maintenanceEndsMs = performance.now() + forMs;
+  }
+
+  add(fault: Fault): void {
+    if (this.pending.length >= FAULTS_MAX) throw new UserError(`${FAULTS_MAX} faults are already waiting`);
+    this.pending.push(fault);
+  }
+
+  take(kind: FaultKind, name: string): Fault | undefined {
+    if (this.pending.length === 0) return undefined;
+    const fault = this.pending.find((each) => each.kind === kind && name.includes(each.on));
+    if (fault !== undefined && --fault.count === 0) this.pending.splice(this.pending.indexOf(fault), 1);
+    return fault;
+  }
+}

@@ -1,0 +1,191 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
+import { formatOnGrid } from "../../core/decimal.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { DeskObserver } from "../../desk/model/desk-observer.ts";
+import type { ChatService, Notification } from "../../desk/monitor/escalation.ts";
+import { isChat } from "../../desk/monitor/escalation.ts";
+import { blocksOf } from "../../trading/desk-blocks.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { originUnixMsOf } from "../exchange-link/exchange-journal.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
+import type { HoldingStatus } from "../desk/holdings-status.ts";
+import { holdingsOf, holdingText } from "../desk/holdings-status.ts";
+import { chatTime } from "./alert-message.ts";
+import type { AlertSender } from "./alert-sender.ts";
+import { BlockNews } from "./block-news.ts";
+import type { ChatItem } from "./chat-queue.ts";
+import type { NewsMemory } from "./news-memory.ts";
+import { readNewsMemory, writeNewsMemory } from "./news-memory.ts";
+import type { PositionChange } from "./position-changes.ts";
+import { PositionChanges } from "./position-changes.ts";
+import { decimalsToShow } from "../../runs/summary/grouped.ts";
+import { printable } from "../../core/printable.ts";
+
+const FILE = "notified.json";
+/** A start that comes later than this is a good time to recall an alert that still holds. */
+const ALERT_KNOWN_MS = 3_600_000;
+const REASONS: Readonly<Record<string, string>> = {
+  takeProfit: "target",
+  trailingStop: "trailing stop",
+  breakEven: "break-even stop",
+  time: "time limit",
+  operator: "closed by the operator",
+  outside: "closed outside the desk",
+};
+
+export interface DeskNewsOptions {
+  readonly chats: readonly ChatService[];
+  /** The name of a strategy's file. Its desk is called so, and also logs its trades. */
+  readonly title?: string | undefined;
+  readonly folder: DeskFolder;
+  readonly mode: "PAPER" | "LIVE";
+  readonly process: { readonly market: string; readonly life: number };
+  readonly log: (text: string) => void;
+}
+
+/** Tells chats of a desk's start and end, its entries and exits, and each day's result. */
+export class DeskNews implements DeskObserver {
+  readonly #desk: Desk;
+  readonly #sender: Pick<AlertSender, "tell" | "send">;
+  readonly #options: DeskNewsOptions;
+  readonly #memory: NewsMemory;
+  readonly #changes: PositionChanges;
+  readonly #blocks: BlockNews;
+  readonly #originMs: number;
+  #isSaved = true;
+
+  constructor(desk: Desk, sender: Pick<AlertSender, "tell" | "send">, options: DeskNewsOptions) {
+    const { folder, process, log } = options;
+    this.#desk = desk;
+    this.#sender = sender;
+    this.#options = options;
+    this.#memory = readNewsMemory(folder.file(FILE), process.market, log);
+    this.#changes = new PositionChanges(desk, this.#memory);
+    this.#blocks = new BlockNews(folder.path);
+    this.#originMs = originUnixMsOf(process.market) || Date.now() - desk.acting.nowNs / NS_PER_MILLISECOND;
+    desk.observers.add(this);
+    desk.monitor.notify = (notification) => this.#alert(notification);
+    this.#tell("report", `started, epoch ${process.life}`);
+  }
+
+  onValued(): void {
+    this.#tellTrades();
+    const { nowNs } = this.#desk.acting;
+    for (const text of this.#blocks.look(blocksOf(this.#desk, nowNs), nowNs)) this.#tell("alert", text);
+    // A restarted desk has no prices yet.
+    if (this.#desk.equity.isOpen) this.#tellDay();
+  }
+
+  close(): void {
+    this.#tellTrades();
+    const holdings = holdingsOf(this.#desk, this.#options.mode === "PAPER");
+    this.#tell("report", `stopped, epoch ${this.#options.process.life}; open positions: ${holdings.length}`);
+    for (const holding of holdings) this.#tell("report", holdingText(holding, "needs the desk"));
+  }
+
+  #tellTrades(): void {
+    const changes = this.#changes.take();
+    if (changes.length === 0) return;
+    const { day } = this.#memory;
+    const holdings = holdingsOf(this.#desk);
+    for (const change of changes) {
+      const text = changeText(change, this.#desk, holdings);
+      if (this.#options.title !== undefined) this.#options.log(printable(text));
+      this.#tell("trade", text, this.#msOf(change.first.venueTimeNs));
+      if (day === undefined || !change.isExit) continue;
+      day.exits++;
+      if (change.profit > 0) day.wins++;
+    }
+    this.#save();
+  }
+
+  #tellDay(): void {
+    const { day } = this.#memory;
+    const nowMs = this.#msOf();
+    if (day !== undefined && Math.floor(nowMs / DAY_MS) <= Math.floor(day.sinceMs / DAY_MS)) return;
+    const { roster, equity, options } = this.#desk;
+    const { code, decimals } = options.listing.assets.assets[options.reportingAsset];
+    const profit = roster.agents.reduce((sum, _, agent) => sum + equity.profitOf(agent), 0) / 10 ** decimals;
+    this.#memory.day = { sinceMs: nowMs, profitBefore: profit, exits: 0, wins: 0 };
+    this.#save();
+    if (day === undefined) return;
+    const result = `${signed(profit - day.profitBefore)} ${code} since ${chatTime(day.sinceMs)}`;
+    const counts = `exits: ${day.exits}, with a profit: ${day.wins}; open positions: ${holdingsOf(this.#desk).length}`;
+    const summary = `DAILY RESULT ${result}; ${counts}; ${signed(profit)} ${code} in all`;
+    this.#tell("report", [summary, ...this.#blocks.reminder].join("\n"));
+  }
+
+  /** Each start raises the alerts anew whose cause lasts. */
+  #alert(notification: Notification): void {
+    const { to, state, alert } = notification;
+    if (!isChat(to)) return this.#sender.send(this.#desk.name, notification);
+    const { alerts } = this.#memory;
+    const key = `${to.kind} ${alert.kind.name} ${alert.subject}`;
+    // Ages and shares change while the cause stays the same.
+    const detail = alert.detail.replaceAll(/\d+/g, "0");
+    for (const [each, { atMs }] of Object.entries(alerts))
+      if (this.#msOf() - atMs > ALERT_KNOWN_MS) Reflect.deleteProperty(alerts, each);
+    const { life: epoch } = this.#options.process;
+    if (state === "firing" && key in alerts && alerts[key].epoch < epoch && alerts[key].detail === detail) {
+      alerts[key].epoch = epoch;
+      return;
+    }
+    this.#sender.send(this.#label, notification, () => {
+      if (state === "resolved") Reflect.deleteProperty(alerts, key);
+      else alerts[key] = { detail, epoch, atMs: this.#msOf() };
+      this.#save();
+    });
+  }
+
+  #tell(kind: ChatItem["kind"], what: string, atMs = this.#msOf()): void {
+    const text = `${this.#label}: ${what} (${chatTime(atMs)})`;
+    for (const chat of new Set(this.#options.chats)) this.#sender.tell(chat, { kind, text });
+  }
+
+  get #label(): string {
+    return `${this.#options.mode} ${this.#options.title ?? this.#desk.name}`;
+  }
+
+  #msOf(timeNs = this.#desk.acting.nowNs): number {
+    return this.#originMs + timeNs / NS_PER_MILLISECOND;
+  }
+
+  #save(): void {
+    try {
+      writeNewsMemory(this.#options.folder.file(FILE), this.#memory);
+      this.#isSaved = true;
+    } catch (error) {
+      if (this.#isSaved) this.#options.log(`a restart may repeat notifications: ${(error as Error).message}`);
+      this.#isSaved = false;
+    }
+  }
+}
+
+function changeText(change: PositionChange, { options }: Desk, holdings: readonly HoldingStatus[]): string {
+  const { first, isExit, qty, notional, entryNotional, profit, heldQty } = change;
+  const { instrument, quoteAsset } = options.listing.markets[first.market].listed;
+  const onGrid = (value: number, grid = instrument.tick): string =>
+    formatOnGrid(Math.round(value / Number(grid.text)), grid);
+  const verb = first.side === "buy" ? "bought" : "sold";
+  const deal = `${first.agent} ${verb} ${onGrid(qty, instrument.lot)} ${first.instrument} at ${onGrid(notional / qty)} on ${first.venue}`;
+  const held = heldQty === 0 ? "now flat" : `now holds ${onGrid(heldQty, instrument.lot)}`;
+  if (isExit) {
+    const reason = first.exit === undefined ? (first.tag ?? "order") : (REASONS[first.exit] ?? first.exit);
+    const result = `${signed(profit)} ${options.listing.assets.assets[quoteAsset].code} (${signed((100 * profit) / entryNotional / (first.pointValue ?? 1))}%)`;
+    return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}`;
+  }
+  const {
+    stopPrices = [],
+    targetPrices = [],
+    stopQty,
+  } = holdings.find(
+    (each) => each.agent === first.agent && each.venue === first.venue && each.symbol === first.instrument,
+  ) ?? {};
+  const exits = [...stopPrices.map((price) => `stop ${price}`), ...targetPrices.map((price) => `target ${price}`)];
+  if (stopQty !== undefined) exits.push(`only ${stopQty} have a stop`);
+  return [`ENTRY ${deal}`, held, ...exits, ...(first.tag === undefined ? [] : [`tag: ${first.tag}`])].join("; ");
+}
+
+function signed(amount: number): string {
+  return `${amount < 0 ? "-" : "+"}${Math.abs(amount).toFixed(decimalsToShow(amount))}`;
+}

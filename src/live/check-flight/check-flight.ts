@@ -1,0 +1,275 @@
+import { decimalGrid, formatOnGrid, numberOnGrid } from "../../core/decimal.ts";
+import { UserError } from "../../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { Side } from "../../model/side.ts";
+import type { Connector, ExchangeFill, InstrumentFilters } from "../../connectors/connector.ts";
+import { ConnectorError } from "../../connectors/connector.ts";
+import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
+import type { ExchangeAccess } from "../exchange-link/exchange-access.ts";
+import { FollowedMarket } from "../live-feed/followed-market.ts";
+import type { Books } from "./flight-books.ts";
+import { cashOf, checkFees, checkStream, moneyText, readBooks, reconcile } from "./flight-books.ts";
+import { FlightOrders, patiently } from "./flight-orders.ts";
+import type { FlightPlan, Quote } from "./flight-plan.ts";
+import { planFlight } from "./flight-plan.ts";
+import { RoundTrip } from "./round-trip.ts";
+
+const STEPS = [
+  "clock",
+  "rights",
+  "filters",
+  "book",
+  "account",
+  "order",
+  "cancel",
+  "fill",
+  "stop",
+  "close",
+  "fee",
+  "stream",
+  "ledger",
+  "reconciliation",
+] as const;
+type StepName = (typeof STEPS)[number];
+
+/** Some exchanges tell their time in whole seconds. */
+const CLOCK_MARGIN_MS = 1_000;
+const LEDGER_MS = 3_600_000;
+
+export interface FlightStep {
+  readonly name: StepName;
+  readonly status: "ok" | "failed" | "skipped";
+  readonly detail: string;
+  readonly ms: number;
+}
+
+/** Holds no key, no account id and no balance, so it can be passed on. Costs are in the quote asset. */
+export interface FlightReport {
+  /** `refused`: the key, the account or the symbol is unfit. `unconfirmed`: it stopped before the first order. */
+  result: "passed" | "failed" | "refused" | "unconfirmed" | "interrupted";
+  readonly steps: FlightStep[];
+  filters?: InstrumentFilters;
+  plan?: Readonly<Record<"side" | "qty" | "likelyCost" | "mostCost", string>>;
+  cost?: string;
+  fills?: readonly ExchangeFill[];
+  /** Client ids of orders that may still be open, and what the flight still holds of the base asset. */
+  left: { readonly orders: readonly string[]; readonly qty: string };
+}
+
+export interface FlightOptions {
+  /** With one instrument. */
+  readonly access: ExchangeAccess;
+  readonly mayTrade: boolean;
+  readonly signal: AbortSignal;
+  /** Called before the first order. */
+  readonly onPlan: (text: string) => void;
+  readonly onStep: (step: FlightStep) => void;
+}
+
+/** Tries all that a desk relies on at an exchange, in one round trip. It cleans up whatever has failed. */
+export class CheckFlight {
+  readonly #options: FlightOptions;
+  readonly #connector: Connector;
+  readonly #report: FlightReport = {
+    result: "passed",
+    steps: STEPS.map((name) => ({ name, status: "skipped", detail: "not reached", ms: 0 })),
+    left: { orders: [], qty: "0" },
+  };
+  #market: FollowedMarket | undefined;
+  #quote: Quote = { bid: 0, ask: 0 };
+
+  constructor(options: FlightOptions) {
+    this.#options = options;
+    this.#connector = options.access.connect();
+  }
+
+  async fly(): Promise<FlightReport> {
+    try {
+      await this.#fly();
+    } finally {
+      this.#market?.end();
+      await this.#connector.close();
+    }
+    if (this.#options.signal.aborted && this.#report.result === "passed") this.#report.result = "interrupted";
+    return this.#report;
+  }
+
+  async #fly(): Promise<void> {
+    const [connector, report, { mayTrade, signal }] = [this.#connector, this.#report, this.#options];
+    const isFit =
+      (await this.#step("clock", () => this.#clock())) &&
+      (await this.#step("rights", () => this.#rights())) &&
+      (await this.#step("filters", () => this.#filters()));
+    const { filters } = report;
+    if (!isFit || filters === undefined || !(await this.#step("book", () => this.#follow(filters)))) return;
+    const orders = new FlightOrders(connector, filters.symbol);
+    const start: { before?: Books } = {};
+    await this.#step("account", async () => {
+      await connector.listen(orders);
+      start.before = await readBooks(connector, filters, connector.nowMs() - CLOCK_MARGIN_MS);
+      return "its stream is up, and its fills and holdings can be read";
+    });
+    const { before } = start;
+    if (before === undefined) return;
+    const plan = planFlight(filters, this.#quote, filters.isContract === true ? before.coins.held : 0);
+    this.#announce(plan);
+    if (!mayTrade) {
+      report.result = "unconfirmed";
+      return;
+    }
+    const trip = new RoundTrip({ connector, orders, plan, signal, quote: () => this.#quote });
+    try {
+      const isIn =
+        (await this.#step("order", () => trip.rest())) &&
+        (await this.#step("cancel", () => trip.cancel())) &&
+        (await this.#step("fill", () => trip.enter()));
+      if (filters.stops === undefined)
+        this.#note({
+          name: "stop",
+          status: "skipped",
+          detail: "no stop can rest there: only a running desk protects a position",
+          ms: 0,
+        });
+      else if (isIn) await this.#step("stop", () => this.#protect(trip));
+    } finally {
+      await this.#step("close", () => trip.close());
+      report.left = { orders: orders.unsettled.map(({ clientOrderId }) => clientOrderId), qty: await trip.held() };
+    }
+    if (orders.traded.length > 0) await this.#checkBooks(orders, filters, before);
+  }
+
+  async #clock(): Promise<string> {
+    await this.#connector.synchronize();
+    const aheadMs = Math.round(this.#connector.nowMs() - Date.now());
+    return `the exchange is ${Math.abs(aheadMs)} ms ${aheadMs < 0 ? "behind" : "ahead of"} this machine`;
+  }
+
+  async #rights(): Promise<string> {
+    const { withdrawalRights, caveats } = await this.#connector.describe();
+    if (withdrawalRights.length > 0)
+      throw new UserError(
+        `the key may withdraw or transfer funds (${withdrawalRights.join(", ")}): create one that can only read and trade`,
+      );
+    if (caveats !== undefined) return ["a broker shows no rights", ...caveats].join("; ");
+    return "the key and the account's mode are accepted";
+  }
+
+  async #filters(): Promise<string> {
+    const [{ symbol }] = this.#options.access.spec.instruments;
+    const filters = (await this.#connector.filters?.())?.at(0);
+    if (filters === undefined) throw new UserError(`the exchange does not list ${symbol}`);
+    this.#report.filters = filters;
+    const { tick, lot, minNotional = "0", quote, haltedAs } = filters;
+    if (haltedAs !== undefined) throw new UserError(`trading is halted in ${symbol} (${haltedAs})`);
+    const band = await this.#connector.band?.(symbol);
+    const bandText = band
+      ? `a band from ${moneyText(Number(band.lowestSell))} to ${moneyText(Number(band.highestBuy))}`
+      : "no band";
+    return `tick ${decimalSum(tick)}, lot ${decimalSum(lot)}, at least ${decimalSum(minNotional)} ${quote}, ${bandText}`;
+  }
+
+  #follow(filters: InstrumentFilters): Promise<string> {
+    const [tick, lot] = [decimalGrid(filters.tick), decimalGrid(filters.lot)];
+    let news = "";
+    this.#market = new FollowedMarket({
+      name: filters.symbol,
+      feed: this.#options.access.feed,
+      instrument: { symbol: filters.symbol, tick, lot },
+      driver: {
+        get clockNs() {
+          return Math.round(performance.now() * NS_PER_MILLISECOND);
+        },
+        isFallingBehind: false,
+      },
+      unixMs: () => this.#connector.nowMs(),
+      onEvent: () => read(),
+      onState: () => undefined,
+      log: (text) => (news = ` (${text})`),
+    });
+    const read = (): void => {
+      const book = this.#market?.ingest.bookOf(0);
+      const [bid, ask] = [Side.buy, Side.sell].map((side) =>
+        book?.isWhole === true && book.levels.levelCount(side) > 0
+          ? numberOnGrid(book.levels.ticksAt(side, 0), tick)
+          : 0,
+      );
+      if (bid > 0 && ask > 0) this.#quote = { bid, ask };
+    };
+    return patiently(() => {
+      read();
+      if (this.#quote.bid === 0) throw new Error(`the feed has brought no book with both sides${news}`);
+      return `bid ${this.#quote.bid}, ask ${this.#quote.ask}`;
+    }, this.#options);
+  }
+
+  #announce({ filters: { base, quote }, way, lots, lot, ...costs }: FlightPlan): void {
+    // Three digits, rounded up.
+    const [likelyCost, mostCost] = [costs.likelyCost, costs.mostCost].map((cost) =>
+      moneyText(Number((1.005 * cost).toPrecision(3))),
+    );
+    const plan = (this.#report.plan = {
+      side: way > 0 ? "buy" : "sell",
+      qty: formatOnGrid(lots, lot),
+      likelyCost,
+      mostCost,
+    });
+    this.#options.onPlan(
+      `The flight will ${plan.side} ${plan.qty} ${base} and close it again. That should cost about ${likelyCost} ${quote}, and at most ${mostCost} ${quote} if the price ${way > 0 ? "falls to zero" : "doubles"} meanwhile.`,
+    );
+  }
+
+  async #protect(trip: RoundTrip): Promise<string> {
+    const restarted = this.#options.access.connect();
+    try {
+      await restarted.synchronize();
+      return await trip.protect(restarted);
+    } finally {
+      await restarted.close();
+    }
+  }
+
+  async #checkBooks(orders: FlightOrders, filters: InstrumentFilters, before: Books): Promise<void> {
+    const [connector, options] = [this.#connector, this.#options];
+    const fills: ExchangeFill[] = [];
+    await this.#step("fee", async () => {
+      for (const order of orders.traded) fills.push(...(await patiently(() => orders.listedFills(order), options)));
+      Object.assign(this.#report, { fills, cost: moneyText(-cashOf(fills, filters)) });
+      return checkFees(fills, filters);
+    });
+    await this.#step("stream", () => patiently(() => checkStream(fills, orders), options));
+    if (connector.movements === undefined)
+      this.#note({ name: "ledger", status: "skipped", detail: "this exchange's ledger is not read", ms: 0 });
+    else
+      await this.#step("ledger", async () => {
+        const { length } = (await connector.movements?.(before.sinceMs - LEDGER_MS)) ?? [];
+        return `other changes of the balances in the last hour: ${length}`;
+      });
+    await this.#step("reconciliation", () => patiently(() => reconcile(connector, filters, before, fills), options));
+  }
+
+  /** @returns whether it has passed */
+  async #step(name: StepName, check: () => Promise<string>): Promise<boolean> {
+    const { signal, access } = this.#options;
+    const isCalledOff = (): boolean => signal.aborted && name !== "close";
+    if (isCalledOff()) return false;
+    const startMs = performance.now();
+    const [outcome] = await Promise.allSettled([Promise.resolve().then(check)]);
+    const ms = Math.round(performance.now() - startMs);
+    if (outcome.status === "fulfilled") this.#note({ name, status: "ok", detail: access.explain(outcome.value), ms });
+    else if (isCalledOff()) this.#note({ name, status: "skipped", detail: "interrupted", ms });
+    else {
+      const error: unknown = outcome.reason;
+      const isUnfit =
+        error instanceof UserError ||
+        (name === "rights" && error instanceof ConnectorError && error.outcome === "refused");
+      this.#report.result = isUnfit && this.#report.plan === undefined ? "refused" : "failed";
+      this.#note({ name, status: "failed", detail: access.explain(error), ms });
+    }
+    return outcome.status === "fulfilled";
+  }
+
+  #note(step: FlightStep): void {
+    this.#report.steps[STEPS.indexOf(step.name)] = step;
+    this.#options.onStep(step);
+  }
+}

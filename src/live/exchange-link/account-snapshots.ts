@@ -1,0 +1,288 @@
+import { isDeepStrictEqual } from "node:util";
+import { laterNs } from "../../core/instants.ts";
+import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MINUTE } from "../../core/units.ts";
+import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { fillKey } from "../../desk/portfolio/portfolio.ts";
+import type { ExchangeHoldings, ExchangeOrder } from "../../connectors/connector.ts";
+import { ConnectorError } from "../../connectors/connector.ts";
+import { decimalSum, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { ActiveSymbols } from "./active-symbols.ts";
+import type { ExchangeFills } from "./exchange-fills.ts";
+import { isForeign } from "./exchange-terms.ts";
+import { FundingTotals } from "./funding-totals.ts";
+import type { Held } from "./held-amounts.ts";
+import { heldAfter, heldOf, isSameHeld } from "./held-amounts.ts";
+import type { LineParts } from "./line-parts.ts";
+import { askEach, openOrdersIn } from "./many-symbols.ts";
+
+/** The least time between two snapshots, which cost much of the rate limit; doubled with each failure. */
+const PAUSE_MS = 250;
+const PAUSE_MS_MAX = 8_000;
+/** A busy account needs several tries until an answer falls between two fills. */
+const MISSES_PER_DOUBLING = 4;
+/** After so many failures in a row the desk's books cannot be trusted. */
+const FAILURES_MAX = 8;
+/** Balances may lack the fills of this much time. */
+const LATE_MS = 2_000;
+/** How far the time of a fill may be off by the line's clock. */
+const CLOCK_ERROR_MS = 50;
+/** A transfer is listed by when it was ordered, and a busy account may show it only later. */
+const MOVEMENTS_LAG_NS = 5 * NS_PER_MINUTE;
+const ORDERS_NAMED = 10;
+/** As many fills as fit into a message with room to spare. */
+const FILLS_MAX = 2_000;
+
+/** An answer about holdings, and the exchange's times between which it was made. */
+interface Look {
+  readonly holdings: ExchangeHoldings;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The last snapshot that had balances. */
+interface Anchor {
+  readonly held: Held;
+  readonly fillKeys: ReadonlySet<string>;
+  readonly funding: readonly AccountCharge[];
+  readonly sinceNs: Nanos;
+  readonly asOfNs: Nanos;
+}
+
+/** Builds consistent snapshots of an account from an exchange's separate answers. */
+export class AccountSnapshots {
+  readonly #parts: LineParts;
+  readonly #fills: ExchangeFills;
+  readonly #symbols: ActiveSymbols;
+  #funding: FundingTotals | undefined;
+  #anchor: Anchor | undefined;
+  /** Trades by hand before this time are in the opening balances, even if their list came too late to show them. */
+  #openedNs: Nanos = -Infinity;
+  #lastHoldings: ExchangeHoldings | undefined;
+  #wantedNs = Infinity;
+  #isReading = false;
+  #failures = 0;
+  /** Reads in a row that gave no balances. */
+  #misses = 0;
+
+  constructor(parts: LineParts, fills: ExchangeFills) {
+    this.#parts = parts;
+    this.#fills = fills;
+    this.#symbols = new ActiveSymbols(parts);
+  }
+
+  get isFailing(): boolean {
+    return this.#failures >= FAILURES_MAX;
+  }
+
+  /** Requests that come during a read share the next one. */
+  async request(fillsSinceNs: Nanos): Promise<void> {
+    const { report, pause } = this.#parts;
+    this.#wantedNs = Math.min(this.#wantedNs, fillsSinceNs);
+    if (this.#isReading) return;
+    this.#isReading = true;
+    do {
+      const sinceNs = this.#wantedNs;
+      this.#wantedNs = Infinity;
+      this.#misses++;
+      try {
+        if (await this.#read(sinceNs)) this.#misses = 0;
+        this.#failures = 0;
+      } catch (error) {
+        report("the account cannot be read", error);
+        this.#failures++;
+      }
+      if (this.#misses > 0) this.#wantedNs = Math.min(this.#wantedNs, sinceNs);
+    } while ((await pause(this.#pauseMs)) && this.#wantedNs < Infinity);
+    this.#isReading = false;
+  }
+
+  get #pauseMs(): number {
+    return Math.min(PAUSE_MS * 2 ** Math.max(this.#failures, this.#misses / MISSES_PER_DOUBLING), PAUSE_MS_MAX);
+  }
+
+  /** Tells the desk what it finds. @returns whether that included balances */
+  async #read(sinceNs: Nanos): Promise<boolean> {
+    const { connector, terms, books, tell } = this.#parts;
+    const funding = (this.#funding ??= new FundingTotals(this.#parts));
+    const asOfNs = this.#parts.nowNs();
+    // The desk has not agreed with the last balances.
+    const isInDoubt = books.account().settledNs < (this.#anchor?.asOfNs ?? -Infinity);
+    if (isInDoubt) this.#symbols.sweep();
+    // Orders come before fills, so that no order shows more than the fills explain.
+    const [before, open] = await Promise.all([
+      this.#look(),
+      openOrdersIn(connector, this.#symbols.withOrders, (ask) => this.#patiently(ask)),
+    ]);
+    if (this.#lastHoldings === undefined) this.#nameOthers(open);
+    // The ledger is dear, and has no news while the holdings stay as they are.
+    const [listed, movements] = await Promise.all([
+      this.#listFills(sinceNs),
+      isInDoubt ? this.#movements(Math.max(0, sinceNs - MOVEMENTS_LAG_NS)) : undefined,
+      isInDoubt || !isDeepStrictEqual(before.holdings, this.#lastHoldings) ? funding.read() : undefined,
+    ]);
+    this.#lastHoldings = before.holdings;
+    const after = await this.#look();
+    this.#symbols.advance();
+    const isChain = connector.filters === undefined;
+    // Nothing is awaited from here on, so the snapshot has every fill that the desk has been told of.
+    const known = [...(isChain ? [] : this.#fills.toldSince(sinceNs)), ...listed];
+    const fills = [...new Map(known.map((fill) => [fillKey(fill), fill])).values()].toSorted(
+      (a, b) => a.venueTimeNs - b.venueTimeNs,
+    );
+    const { charges } = funding;
+    const held = isChain ? this.#steady([before, after], fills) : this.#held([before, after], fills, charges);
+    if (held !== undefined)
+      this.#anchor = { held, fillKeys: new Set(fills.map(fillKey)), funding: charges, sinceNs, asOfNs };
+    if (held !== undefined && !isChain && !books.account().isOpen) this.#openedNs = terms.nsOf(before.fromMs);
+    const isUsable = held !== undefined || (!isChain && books.account().isOpen);
+    // Fills that cannot travel in a snapshot must not wait for one.
+    const apart = fills.splice(0, isUsable ? Math.max(0, fills.length - FILLS_MAX) : Infinity);
+    for (const fill of apart) tell({ kind: "filled", clientOrderId: fill.clientOrderId, fill });
+    if (!isUsable) return false;
+    const account: VenueAccount = {
+      venue: terms.options.venue,
+      asOfNs,
+      orders: open.map((order) => terms.orderOf(order)),
+      fillsSinceNs: Math.max(sinceNs, ...apart.slice(-1).map(({ venueTimeNs }) => laterNs(venueTimeNs))),
+      fills,
+      charges: [...charges, ...this.#feesOf(after.holdings, asOfNs)],
+      ...(isChain && { isPublic: true }),
+      ...(movements && held && { movements }),
+      ...(held ?? { positions: [], balances: undefined }),
+    };
+    tell({ kind: "account", account });
+    return held !== undefined;
+  }
+
+  /** What the account holds after exactly these fills; undefined if that cannot be told yet. */
+  #held(looks: readonly Look[], fills: readonly VenueFill[], funding: readonly AccountCharge[]): Held | undefined {
+    const explained = this.#anchor && this.#explained(this.#anchor, looks[1], fills, funding);
+    return explained ?? this.#betweenFills(looks, fills);
+  }
+
+  /** An answer does not say which of the latest fills it includes, so each cut is tried against the last snapshot. */
+  #explained(
+    anchor: Anchor,
+    look: Look,
+    fills: readonly VenueFill[],
+    funding: readonly AccountCharge[],
+  ): Held | undefined {
+    const { terms } = this.#parts;
+    const { listing } = terms.options;
+    const traded = heldAfter(
+      listing,
+      anchor.held,
+      fills.filter((fill) => fill.venueTimeNs >= anchor.sinceNs && !anchor.fillKeys.has(fillKey(fill))),
+    );
+    const balances = traded.balances.map((balance) => ({ ...balance }));
+    for (const { market, units } of anchor.funding) balances[listing.markets[market].listed.quoteAsset].units += units;
+    for (const { market, units } of funding) balances[listing.markets[market].listed.quoteAsset].units -= units;
+    const latest = fills.filter(({ venueTimeNs }) => terms.msOf(venueTimeNs) >= look.fromMs - LATE_MS);
+    let held = heldOf(terms, look.holdings, fills);
+    while (!isSameHeld(held, { ...traded, balances })) {
+      if (latest.length === 0) return undefined;
+      held = heldAfter(listing, held, latest.splice(-1));
+    }
+    return held;
+  }
+
+  /** Takes an answer that no fill came close to, and adds the later fills. */
+  #betweenFills(looks: readonly Look[], fills: readonly VenueFill[]): Held | undefined {
+    const { terms } = this.#parts;
+    const since = (ms: number): VenueFill[] => fills.filter(({ venueTimeNs }) => terms.msOf(venueTimeNs) >= ms);
+    // At an exchange whose market runs ahead of its clock, times say nothing.
+    if (since(looks[0].fromMs - CLOCK_ERROR_MS).length === 0 || since(looks[1].toMs + LATE_MS).length > 0)
+      return this.#steady(looks, fills);
+    // Only the first answer is older than the lists, which therefore have its fills.
+    const [{ holdings, fromMs, toMs }] = looks;
+    const later = since(toMs + CLOCK_ERROR_MS);
+    if (later.length < since(fromMs - CLOCK_ERROR_MS).length) return undefined;
+    return heldAfter(terms.options.listing, heldOf(terms, holdings, fills), later);
+  }
+
+  #steady(looks: readonly Look[], fills: readonly VenueFill[]): Held | undefined {
+    const [before, after] = looks.map(({ holdings }) => heldOf(this.#parts.terms, holdings, fills));
+    return isDeepStrictEqual(before, after) ? after : undefined;
+  }
+
+  #look(): Promise<Look> {
+    const { connector } = this.#parts;
+    return this.#patiently(async () => {
+      const fromMs = connector.nowMs();
+      const holdings = await connector.holdings();
+      this.#symbols.onHoldings(holdings);
+      return { holdings, fromMs, toMs: connector.nowMs() };
+    });
+  }
+
+  async #listFills(sinceNs: Nanos): Promise<VenueFill[]> {
+    const { connector, terms } = this.#parts;
+    const sinceMs = terms.msOf(sinceNs);
+    for (const [symbol, timeMs] of this.#fills.lastMs) this.#symbols.onFill(symbol, timeMs);
+    const pages = await askEach(this.#symbols.withFills(sinceMs), (symbol) =>
+      this.#patiently(() => connector.fills(symbol, { sinceMs })),
+    );
+    const fills: VenueFill[] = [];
+    for (const fill of pages.flat()) fills.push(await this.#patiently(() => this.#fills.fillOf(fill)));
+    return fills.filter(
+      (fill) =>
+        fill.qtyLots > 0 &&
+        (fill.venueTimeNs >= this.#openedNs || !isForeign(fill) || this.#anchor?.fillKeys.has(fillKey(fill)) === true),
+    );
+  }
+
+  async #movements(sinceNs: Nanos): Promise<VenueAccount["movements"]> {
+    const { connector, terms, report } = this.#parts;
+    const { assets } = terms.options.listing;
+    const rows = await connector
+      .movements?.(terms.msOf(sinceNs))
+      .catch((error: unknown) => report("transfers cannot be read", error));
+    return rows
+      ?.toSorted((a, b) => a.timeMs - b.timeMs)
+      .flatMap(({ asset: code, amount, timeMs }) => {
+        const asset = assets.indexOf(code);
+        return asset < 0
+          ? []
+          : [{ asset, units: nearestUnits(assets.assets[asset].decimals, amount), atNs: terms.nsOf(timeMs) }];
+      });
+  }
+
+  /** Waits for room in the rate limit: a read of many symbols that began anew each time might never end. */
+  async #patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+    for (let waits = 0; ; waits++) {
+      try {
+        return await ask();
+      } catch (error) {
+        if (!(error instanceof ConnectorError) || error.outcome !== "limited" || waits === FAILURES_MAX) throw error;
+        this.#parts.report("reading the account must wait", error);
+        if (!(await this.#parts.pause(Math.max(PAUSE_MS, error.retryAfterMs)))) throw error;
+      }
+    }
+  }
+
+  #nameOthers(open: readonly ExchangeOrder[]): void {
+    const { connector, terms } = this.#parts;
+    const others = open.filter((order) => !terms.isOurs(order));
+    if (others.length === 0 || connector.filters === undefined) return;
+    const names = others
+      .slice(0, ORDERS_NAMED)
+      .map(
+        ({ side, qty, symbol, price, orderId, isStop }) =>
+          `${side} ${decimalSum(qty)} ${symbol} ${isStop === true ? "on a trigger" : `at ${decimalSum(price)}`} (${orderId})`,
+      );
+    if (others.length > names.length) names.push(`and ${others.length - names.length} more`);
+    terms.options.log(`these orders are not the desk's, and it leaves them alone: ${names.join(", ")}`);
+  }
+
+  #feesOf({ charges = [] }: ExchangeHoldings, atNs: Nanos): AccountCharge[] {
+    const { markets, options } = this.#parts.terms;
+    return charges.flatMap(({ symbol, kind = "fee", amount }): AccountCharge[] => {
+      const market = markets.get(symbol);
+      if (market === undefined) return [];
+      const { decimals } = options.listing.assets.assets[market.listed.quoteAsset];
+      return [{ market: market.number, kind, units: nearestUnits(decimals, amount), atNs }];
+    });
+  }
+}

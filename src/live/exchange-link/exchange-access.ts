@@ -1,0 +1,88 @@
+import { errorMessage, type Problem, UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import type { InstrumentSpec } from "../../model/instrument.ts";
+import { withoutSecrets } from "../../store/keys/secrets.ts";
+import type { AccountFacts, Connector, Exchange, ExchangeSpec } from "../../connectors/connector.ts";
+import { openExchange } from "../../connectors/exchanges.ts";
+import type { LiveSource } from "../../connectors/feeds/live-source.ts";
+import { readKeys } from "../../connectors/exchange-keys.ts";
+import { PaperConnector } from "../paper/paper-connector.ts";
+import { startFailure } from "./exchange-wait.ts";
+import { withDelistings } from "../../connectors/delistings.ts";
+
+/** An exchange together with the keys of an account there. */
+export interface ExchangeAccess {
+  readonly spec: ExchangeSpec;
+  readonly feed: LiveSource;
+  readonly candles?: Exchange["candles"] | undefined;
+  readonly fundingRates?: Exchange["fundingRates"];
+  readonly connect: () => Connector;
+  /** An error's message, without keys. Nothing from an exchange is shown in any other way. */
+  readonly explain: (error: unknown) => string;
+}
+
+/** An account that is fit to trade on. */
+export interface CheckedAccount extends ExchangeAccess {
+  readonly connector: Connector;
+  readonly facts: AccountFacts;
+}
+
+const MESSAGE_CHARS_MAX = 500;
+
+/** Loads an exchange's code and keys, and signs nothing. @throws {UserError} if either is missing */
+export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess> {
+  const exchange = withDelistings(await openExchange(spec), spec);
+  const { paper } = spec;
+  if (paper === undefined && exchange.noAccounts !== undefined) throw exchange.noAccounts;
+  // A wallet signs for itself.
+  const keys = (spec.wallet ?? paper) === undefined ? readKeys(spec) : { key: "", secret: "" };
+  const secrets = [keys.key, keys.secret, keys.passphrase].filter((text) => text !== "");
+  return {
+    spec,
+    feed: exchange.feed,
+    candles: exchange.candles?.bind(exchange),
+    fundingRates: exchange.fundingRates,
+    connect: () =>
+      paper === undefined
+        ? exchange.connector(keys)
+        : new PaperConnector(exchange, paper, spec.instruments, spec.maySend),
+    explain: (error) =>
+      printable(withoutSecrets(errorMessage(error), secrets).replaceAll(/\s+/g, " ").slice(0, MESSAGE_CHARS_MAX)),
+  };
+}
+
+/** @throws {UserError} if the exchange refuses, the key may withdraw, or the instruments are not the exchange's */
+export async function checkAccount(
+  access: ExchangeAccess,
+  instruments: readonly InstrumentSpec[],
+): Promise<CheckedAccount> {
+  const { spec, connect, explain } = access;
+  const connector = connect();
+  try {
+    await connector.synchronize();
+    const facts = await connector.describe();
+    if (facts.withdrawalRights.length > 0)
+      throw new UserError(
+        `the key may withdraw or transfer funds (${facts.withdrawalRights.join(", ")}): create one that can only read and trade`,
+      );
+    const problems = instruments.flatMap((instrument) => differences(instrument, facts));
+    if (problems.length > 0) throw new UserError("the scenario's instruments are not the exchange's", { problems });
+    return { ...access, connector, facts };
+  } catch (error) {
+    await connector.close();
+    if (error instanceof UserError && error.problems.length > 0) throw error;
+    throw startFailure(`${spec.name} (${spec.exchange}): ${explain(error)}`, error);
+  }
+}
+
+function differences(instrument: InstrumentSpec, { instruments }: AccountFacts): Problem[] {
+  const { symbol } = instrument;
+  const listed = instruments.find((each) => each.symbol === symbol);
+  if (listed === undefined) return [{ path: symbol, message: "the exchange does not list it" }];
+  return (["base", "quote"] as const).flatMap((field) => {
+    const [expected, found] = [listed[field], instrument[field]];
+    return expected === found
+      ? []
+      : [{ path: `${symbol}.${field}`, message: `expected ${printable(expected)}, found ${found}` }];
+  });
+}

@@ -1,0 +1,316 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import { UserError } from "../../core/errors.ts";
+import type { KeptSessions } from "../../desk/journal/kept-sessions.ts";
+import { printable } from "../../core/printable.ts";
+import type { InstrumentFilters } from "../../connectors/connector.ts";
+import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
+import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
+import { AccountSnapshots } from "./account-snapshots.ts";
+import type { DeadManPolicy } from "./dead-man-switch.ts";
+import { DeadManSwitch, usualDeadManPolicy } from "./dead-man-switch.ts";
+import type { CheckedAccount } from "./exchange-access.ts";
+import { ExchangeFills, NO_FEE_PRICES } from "./exchange-fills.ts";
+import { ExchangeMarket, type Grids } from "./exchange-market.ts";
+import { ExchangeOrders } from "./exchange-orders.ts";
+import type { ExchangeTermsOptions } from "./exchange-terms.ts";
+import { ExchangeTerms, isExit } from "./exchange-terms.ts";
+import type { DeskBooks, LineParts } from "./line-parts.ts";
+import { lineMemory } from "./line-memory.ts";
+import { PriceBands } from "./price-bands.ts";
+import { DELISTED } from "../../connectors/delistings.ts";
+
+const RECONNECT_MS = 200;
+const RECONNECT_MS_MAX = 10_000;
+const DEAD_MAN_MS = 1_000;
+const RULES_MS = 60_000;
+/** The least time between two reads of the rules, and the most that a refusal waits for one. */
+const RULES_MS_MIN = 2_000;
+/** The same least time if only a feed has failed, which mostly has other causes. */
+const FEED_RULES_MS_MIN = 10_000;
+/** The bands of further markets are read with their first order. */
+const BANDS_AT_START = 5;
+const CLOCK_MS = 60_000;
+/** A message is logged once in this time. */
+const REPEAT_MS = 60_000;
+const LAST_CANCEL_MS = 3_000;
+
+export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters"> {
+  readonly account: CheckedAccount;
+  readonly driver: FollowedMarketOptions["driver"];
+  readonly cancelsOnDisconnect: boolean;
+  readonly tell: (message: LineMessage) => void;
+  readonly books: DeskBooks;
+  readonly sessions: KeptSessions;
+  /** Ends the desk, whose first FIX Logon has failed for good. */
+  readonly onRefused: (reason: string) => void;
+  readonly deadManSwitch?: DeadManPolicy | undefined;
+  /** Called with all filters when a tick or lot has changed. */
+  readonly onFilters?: (filters: readonly InstrumentFilters[]) => void;
+  /** Asked before each order. */
+  readonly mayTrade: (order: "entry" | "exit") => boolean;
+}
+
+/** A desk's connection to a real exchange. Its session is up while the account's events flow. */
+export class ExchangeLine {
+  isUp = false;
+  readonly #options: ExchangeLineOptions;
+  readonly #parts: LineParts;
+  readonly #orders: ExchangeOrders;
+  readonly #fills: ExchangeFills;
+  readonly #deadMan: DeadManSwitch;
+  readonly #snapshots: AccountSnapshots;
+  readonly #markets = new Map<number, ExchangeMarket>();
+  readonly #ended = new AbortController();
+  readonly #logged = new Set<string>();
+  #rulesRead = { atMs: -Infinity, done: Promise.resolve() };
+  #isRulesReadDue = false;
+  #isCleared = false;
+
+  constructor(options: ExchangeLineOptions) {
+    const { account, driver } = options;
+    const { connector, facts, feed, spec, explain } = account;
+    const { signal } = this.#ended;
+    const terms = new ExchangeTerms({
+      ...options,
+      filters: facts.instruments,
+      isShared: spec.isShared,
+      log: (text) => this.#log(text),
+    });
+    const tell = (message: LineMessage): void => {
+      if (!signal.aborted) options.tell(message);
+    };
+    this.#options = options;
+    this.#parts = {
+      connector,
+      terms,
+      tell,
+      books: options.books,
+      isUp: () => this.isUp,
+      nowNs: () => driver.clockNs,
+      report: (what, error) => this.#log(`${what}: ${explain(error)}`),
+      pause: (ms) => sleep(ms, true, { signal: AbortSignal.any([signal]) }).catch(() => false),
+    };
+    connector.keepIn?.(lineMemory(this.#parts, options.sessions, signal));
+    const bands = new PriceBands(this.#parts, (market, side) => this.#markets.get(market)?.bestTicks(side) ?? 0, spec);
+    this.#fills = new ExchangeFills(this.#parts);
+    this.#deadMan = new DeadManSwitch(this.#parts, options.deadManSwitch ?? usualDeadManPolicy(account));
+    const refreshRules = (): Promise<unknown> => Promise.race([this.#refreshRules(), this.#parts.pause(RULES_MS_MIN)]);
+    this.#orders = new ExchangeOrders({
+      ...this.#parts,
+      fills: this.#fills,
+      deadMan: this.#deadMan,
+      bands,
+      refreshRules,
+    });
+    this.#snapshots = new AccountSnapshots(this.#parts, this.#fills);
+    if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
+    for (const [symbol, { number: market, listed }] of terms.markets) {
+      if (this.#markets.size < BANDS_AT_START) void bands.read(market);
+      const name = `${spec.name} ${symbol}`;
+      this.#markets.set(
+        market,
+        new ExchangeMarket({
+          name,
+          market,
+          feed,
+          instrument: listed.instrument,
+          grids: this.#feedGridsOf(symbol),
+          tap: (event, levels) => {
+            connector.onMarketEvent?.(event, { instrument: listed.instrument, levels });
+            // A suspended market that stirs may be back.
+            if (event.kind === "bookDelta" && terms.filtersOf(symbol)?.haltedAs !== undefined) this.#refreshRulesSoon();
+          },
+          onDoubt: () => {
+            if (terms.filtersOf(symbol)?.haltedAs === undefined) this.#refreshRulesSoon();
+          },
+          driver,
+          tell,
+          log: options.log,
+          unixMs: () => connector.nowMs(),
+        }),
+      );
+    }
+    void this.#listen();
+    void this.#every(CLOCK_MS, () => {
+      this.#attempt("the clock cannot be synchronized", connector.synchronize());
+      this.#attempt(NO_FEE_PRICES, this.#fills.priceFees());
+    });
+    void this.#every(RULES_MS, () => void this.#refreshRules());
+    void this.#every(DEAD_MAN_MS, () => this.#deadMan.tend());
+    this.#deadMan.tend();
+  }
+
+  request(request: LineRequest): void {
+    if (!this.#ended.signal.aborted) this.#attempt(`${request.kind} failed`, this.#perform(request));
+  }
+
+  /** Cancels the desk's orders but for its stops, for a desk that ends with orders that may still rest. */
+  async cancelLast(): Promise<void> {
+    const { report, pause } = this.#parts;
+    const canceled = this.#orders.cancelAll().then(
+      () => "canceled",
+      (error: unknown) => report("the last cancel failed", error),
+    );
+    this.#isCleared = (await Promise.race([canceled, pause(LAST_CANCEL_MS)])) === "canceled" && !this.#orders.mayArrive;
+    if (!this.#isCleared) this.#log("orders may still rest: run tradeswarm kill");
+  }
+
+  /** After the end: disarms the dead-man switch, unless orders are left for it to cancel. */
+  async release(): Promise<void> {
+    if (this.#isCleared || this.#options.books.working().every(({ plan }) => plan.stop !== undefined))
+      await Promise.race([this.#deadMan.release(), sleep(LAST_CANCEL_MS, undefined, { ref: false })]);
+  }
+
+  /** The connector is its owner's to close. */
+  end(): void {
+    if (this.#ended.signal.aborted) return;
+    this.#ended.abort();
+    for (const market of this.#markets.values()) market.end();
+  }
+
+  /** An exchange answers requests without its stream. A chain's connector does not. */
+  get #isReachable(): boolean {
+    return this.isUp || this.#parts.connector.filters !== undefined;
+  }
+
+  async #perform(request: LineRequest): Promise<void> {
+    switch (request.kind) {
+      case "submit":
+        if (
+          this.#options.mayTrade(isExit(request.order) ? "exit" : "entry") &&
+          (isExit(request.order) ? this.#isReachable : this.isUp && !this.#snapshots.isFailing)
+        )
+          this.#orders.submit(request.order);
+        else
+          this.#orders.refuse(request.order.clientOrderId, {
+            reason: "notConnected",
+            isRetryable: true,
+            isOrdinary: true,
+          });
+        break;
+      case "cancel":
+        await this.#orders.cancel(request.market, request.clientOrderId);
+        break;
+      case "cancelAll":
+        await this.#orders.cancelAll();
+        break;
+      case "query":
+        await this.#orders.query(request.market, request.clientOrderId, request.query);
+        break;
+      case "requestAccount":
+        if (this.#isReachable) await this.#snapshots.request(request.fillsSinceNs);
+        break;
+      case "subscribe":
+        this.#markets.get(request.market)?.subscribe(request.stream);
+    }
+  }
+
+  async #listen(): Promise<void> {
+    const { connector, terms, tell, report, pause } = this.#parts;
+    let pauseMs = RECONNECT_MS;
+    for (let isFirst = true; ; isFirst = false) {
+      const lost = Promise.withResolvers<string>();
+      try {
+        await connector.synchronize();
+        await this.#fills.priceFees().catch((error: unknown) => report(NO_FEE_PRICES, error));
+        await connector.listen({
+          onOrder: (order) => this.#orders.onOrder(order),
+          onFill: (fill) => this.#attempt("a fill is left to the next reconciliation", this.#fills.onFill(fill)),
+          onLost: lost.resolve,
+          onDelisting: () => this.#refreshRulesSoon(),
+          onNotice: (text) => this.#log(text),
+          onDoubt: (text) => {
+            this.#log(text);
+            tell({ kind: "tradeInDoubt", detail: printable(text) });
+          },
+          onFinality: (verdictOf) => {
+            for (const fill of this.#options.books.provisionalFills()) {
+              const kind = verdictOf(terms.exchangeId(fill.clientOrderId), fill.fillId);
+              if (kind !== undefined) tell({ kind, fill });
+            }
+          },
+        });
+        const upMs = performance.now();
+        this.isUp = true;
+        if (this.#ended.signal.aborted) return;
+        this.#deadMan.tend();
+        if (!isFirst) this.#log("the session is up again");
+        tell({ kind: "sessionUp" });
+        report("the session is lost", await lost.promise);
+        this.isUp = false;
+        tell({ kind: "sessionDown" });
+        if (this.#options.cancelsOnDisconnect) this.request({ kind: "cancelAll" });
+        if (performance.now() - upMs > RECONNECT_MS_MAX) pauseMs = RECONNECT_MS;
+      } catch (error) {
+        const { spec, explain } = this.#options.account;
+        if (isFirst && spec.fix !== undefined && error instanceof UserError)
+          return this.#options.onRefused(`${spec.name}: ${explain(error)}`);
+        report("no session, trying again", error);
+        // The desk then protects its positions by requests alone.
+        if (isFirst && this.#isReachable) tell({ kind: "sessionDown" });
+      }
+      if (!(await pause(pauseMs * (0.5 + Math.random() / 2)))) return;
+      pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX);
+    }
+  }
+
+  /** A market that has fallen silent gives no second sign, so a read that may not be made yet is made later. */
+  #refreshRulesSoon(): void {
+    if (this.#isRulesReadDue) return;
+    this.#isRulesReadDue = true;
+    const waitMs = Math.max(0, this.#rulesRead.atMs + FEED_RULES_MS_MIN - performance.now());
+    void this.#parts.pause(waitMs).then((isOpen) => {
+      this.#isRulesReadDue = false;
+      return isOpen ? this.#refreshRules() : undefined;
+    });
+  }
+
+  #refreshRules(): Promise<void> {
+    if (performance.now() - this.#rulesRead.atMs >= RULES_MS_MIN) {
+      const done = this.#readRules().catch((error: unknown) => this.#parts.report("the rules cannot be read", error));
+      this.#rulesRead = { atMs: performance.now(), done };
+    }
+    return this.#rulesRead.done;
+  }
+
+  async #readRules(): Promise<void> {
+    const { connector, terms, tell } = this.#parts;
+    const filters = await connector.filters?.();
+    if (filters === undefined || this.#ended.signal.aborted) return;
+    const regridded = filters.filter(
+      ({ symbol, tick, lot }) => tick !== terms.filtersOf(symbol)?.tick || lot !== terms.filtersOf(symbol)?.lot,
+    );
+    for (const { symbol, tick, lot } of regridded) this.#log(`${symbol} now has a tick of ${tick} and a lot of ${lot}`);
+    for (const { symbol, haltedAs } of filters)
+      if (haltedAs !== terms.filtersOf(symbol)?.haltedAs)
+        this.#log(`${symbol} ${haltedAs === undefined ? "trades again" : `does not trade: ${haltedAs}`}`);
+    const known = terms.rules;
+    terms.setFilters(filters);
+    const rules = terms.rules.filter((each, place) => !isDeepStrictEqual(each, known[place]));
+    if (rules.length > 0) tell({ kind: "rules", rules });
+    for (const [symbol, { number }] of terms.markets) this.#markets.get(number)?.readOn(this.#feedGridsOf(symbol));
+    if (regridded.length > 0) this.#options.onFilters?.(filters);
+  }
+
+  /** A delisted symbol has no feed: its refused subscriptions could break a socket that others share. */
+  #feedGridsOf(symbol: string): Grids | undefined {
+    const { terms } = this.#parts;
+    return terms.filtersOf(symbol)?.haltedAs === DELISTED ? undefined : terms.gridsOf(symbol);
+  }
+
+  async #every(ms: number, act: () => void): Promise<void> {
+    while (await this.#parts.pause(ms)) act();
+  }
+
+  #attempt(failure: string, work: Promise<void>): void {
+    work.catch((error: unknown) => this.#parts.report(failure, error));
+  }
+
+  #log(text: string): void {
+    if (this.#ended.signal.aborted || this.#logged.has(text)) return;
+    this.#logged.add(text);
+    setTimeout(() => this.#logged.delete(text), REPEAT_MS).unref();
+    this.#options.log(`${this.#options.account.spec.name}: ${printable(text)}`);
+  }
+}

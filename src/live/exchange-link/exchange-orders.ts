@@ -1,0 +1,334 @@
+import type { OutgoingOrder, VenueRefusal } from "../../desk/model/venue-port.ts";
+import type { ExchangeOrder, OrderReference, RequestOutcome } from "../../connectors/connector.ts";
+import { ConnectorError } from "../../connectors/connector.ts";
+import type { DeadManSwitch } from "./dead-man-switch.ts";
+import type { ExchangeFills } from "./exchange-fills.ts";
+import { remember } from "./exchange-fills.ts";
+import { isExit } from "./exchange-terms.ts";
+import type { LineParts } from "./line-parts.ts";
+import { mayRest } from "./line-parts.ts";
+import { askEach, openOrdersIn } from "./many-symbols.ts";
+import type { PriceBands } from "./price-bands.ts";
+import { DELISTED } from "../../connectors/delistings.ts";
+
+const RETRY_MS_MIN = 50;
+const RETRY_MS = 500;
+/** Each request on its way needs a connection, and a burst of them would delay the cancels. */
+const IN_FLIGHT_MAX = 40;
+/** More room, for exits alone. */
+const EXITS_IN_FLIGHT = 10;
+const QUERIES_AT_ONCE = 4;
+/** Refusals that may mean that the exchange's rules have changed. */
+const OF_FILTERS: ReadonlySet<string | undefined> = new Set(["invalidPrice", "invalidQty", "minNotional", "priceBand"]);
+const REMAINDERS: Readonly<Partial<Record<string, string>>> = { IOC: "iocRemainder", FOK: "fokNotFillable" };
+
+interface OrderQuery {
+  readonly market: number;
+  readonly clientOrderId: string;
+  readonly query: number;
+}
+
+export interface OrderParts extends LineParts {
+  readonly fills: ExchangeFills;
+  readonly bands: PriceBands;
+  readonly deadMan: DeadManSwitch;
+  /** Reads the exchange's rules again, and never fails. */
+  readonly refreshRules: () => Promise<unknown>;
+}
+
+/** Sends a desk's orders, each once, and tells it what became of them. */
+export class ExchangeOrders {
+  readonly #parts: OrderParts;
+  /** By the desk's id. */
+  readonly #inFlight = new Map<string, Promise<void>>();
+  readonly #sentMs = new Map<string, number>();
+  readonly #orderIds: ReadonlyMap<string, string>;
+  /** For orders that cannot rest: why they end unfilled, and whether the band has tightened their limit. */
+  readonly #immediate = new Map<string, { readonly reason: string; readonly isClamped: boolean }>();
+  /** Cancels that wait for the exchange. Only exits leave before them. */
+  readonly #waiting = new Set<string>();
+  /** The latest unanswered query about each order. */
+  readonly #queries = new Map<string, OrderQuery>();
+  #isQuerying = false;
+  readonly #startMs = performance.now();
+
+  constructor(parts: OrderParts) {
+    this.#parts = parts;
+    this.#orderIds = parts.fills.orderIds;
+  }
+
+  submit(order: OutgoingOrder): void {
+    const { clientOrderId } = order;
+    const isCrowded = isExit(order)
+      ? this.#inFlight.size >= IN_FLIGHT_MAX + EXITS_IN_FLIGHT
+      : this.#inFlight.size >= IN_FLIGHT_MAX || this.#waiting.size > 0;
+    if (isCrowded) return this.refuse(clientOrderId, LIMITED);
+    const sent = this.#send(order)
+      .catch((error: unknown) => this.#onFailure(order, error))
+      .finally(() => {
+        for (const id of idsOf(order)) this.#inFlight.delete(id);
+      });
+    for (const id of idsOf(order)) this.#inFlight.set(id, sent);
+  }
+
+  async #send(order: OutgoingOrder): Promise<void> {
+    const { connector, terms, bands, deadMan, tell } = this.#parts;
+    const { market, clientOrderId, supersedes, carries } = order;
+    const disarmed = deadMan.before(order);
+    if (disarmed !== undefined) await disarmed;
+    const limit = bands.limitOf(order);
+    const limitTicks = typeof limit === "number" ? limit : await limit;
+    const request = terms.requestOf({ ...order, limitTicks });
+    if (typeof request === "string")
+      return this.refuse(clientOrderId, { reason: request, isRetryable: false, isOrdinary: true });
+    const reason = REMAINDERS[request.timeInForce];
+    // A swap that fails on a chain has cost gas, and is not sent again.
+    if (reason !== undefined && connector.filters !== undefined)
+      remember(this.#immediate, clientOrderId, { reason, isClamped: limitTicks !== order.limitTicks });
+    const answer = await connector.submit(
+      supersedes === undefined ? request : { ...request, supersedes: this.#referenceTo(market, supersedes) },
+    );
+    if (supersedes !== undefined) tell({ kind: "canceled", clientOrderId: supersedes, filledLots: 0 });
+    if (carries !== undefined) tell({ kind: "accepted", clientOrderId: carries.clientOrderId });
+    // An exchange's queries lag behind its matching engine, so even an accepted order may not be found at first.
+    for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());
+    await this.#onAnswer(answer);
+  }
+
+  /** Without the stream, nothing else would bring the fills before the next snapshot. */
+  async #onAnswer(answer: ExchangeOrder | undefined): Promise<void> {
+    if (answer === undefined) return;
+    const { fills, isUp, report } = this.#parts;
+    fills.note(answer);
+    if (!isUp() && Number(answer.filledQty) > 0)
+      await fills.fetch(answer).catch((error: unknown) => report("a fill is left to the next reconciliation", error));
+    this.onOrder(answer);
+  }
+
+  refuse(clientOrderId: string, refusal: VenueRefusal): void {
+    this.#parts.tell({ kind: "rejected", clientOrderId, refusal });
+  }
+
+  async cancel(market: number, clientOrderId: string): Promise<void> {
+    const { connector, tell } = this.#parts;
+    // Requests travel on separate connections, so a cancel could overtake its order.
+    if (!this.#orderIds.has(clientOrderId)) await this.#inFlight.get(clientOrderId);
+    try {
+      const answer = await this.#insist(clientOrderId, ["limited"], () =>
+        connector.cancel(this.#referenceTo(market, clientOrderId)),
+      );
+      await this.#onAnswer(answer);
+    } catch {
+      tell({ kind: "cancelRejected", clientOrderId });
+    }
+  }
+
+  /** Cancels the desk's orders but for its stops: at once, and again after the orders that were on their way. */
+  async cancelAll(): Promise<void> {
+    const { connector, terms, books } = this.#parts;
+    const inFlight = [...this.#inFlight.values()];
+    const symbols = [...terms.markets.keys()];
+    // A wallet on a chain is the desk's alone.
+    if (connector.filters === undefined) {
+      const cancel = (): Promise<unknown> =>
+        askEach(symbols, (symbol) => this.#complete(symbol, () => connector.cancelAll(symbol)));
+      await Promise.all([cancel(), ...inFlight]);
+      if (inFlight.length > 0) await cancel();
+      return;
+    }
+    // Known orders need not wait for a list, which may be late or refused.
+    const known = books.working().filter(({ plan }) => plan.stop === undefined && mayRest(plan));
+    await askEach(known, async ({ plan, clientOrderId }) => {
+      await this.#inFlight.get(clientOrderId);
+      await this.#remove(plan.market, clientOrderId);
+    });
+    await this.#complete("all", async () => {
+      const own = (await openOrdersIn(connector, symbols)).filter(
+        (order) => terms.isOurs(order) && order.isStop !== true,
+      );
+      // Orders that the desk has sent since, such as those of a flatten, stay.
+      const later = new Set(books.working().map(({ clientOrderId }) => clientOrderId));
+      for (const { clientOrderId } of known) later.delete(clientOrderId);
+      const left = own.filter((order) => !later.has(terms.deskId(order)));
+      for (const order of left) this.#parts.fills.note(order);
+      const removed = await askEach(left, (order) => this.#remove(terms.orderOf(order).market, terms.deskId(order)));
+      for (const order of left.filter((_, place) => !removed[place]))
+        if ((await connector.order(order))?.status === "open")
+          throw new Error(`the exchange refuses to cancel order ${order.orderId}`);
+    });
+  }
+
+  /** @returns false if the exchange refuses, as it does for an order that has ended */
+  #remove(market: number, clientOrderId: string): Promise<boolean> {
+    const cancel = async (): Promise<void> =>
+      this.#onAnswer(await this.#parts.connector.cancel(this.#referenceTo(market, clientOrderId)));
+    return this.#complete(clientOrderId, cancel).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async #complete(subject: string, cancel: () => Promise<void>): Promise<void> {
+    await this.#insist(subject, ["limited", "unknown"], cancel);
+    // An earlier call may be the one that repeats it.
+    while (this.#waiting.has(subject)) if (!(await this.#parts.pause(RETRY_MS))) return;
+  }
+
+  /** Whether an order of unknown outcome can still take effect. */
+  get mayArrive(): boolean {
+    const sinceMs = performance.now() - this.#parts.connector.arrivalMs;
+    return [...this.#sentMs].some(([clientOrderId, ms]) => ms >= sinceMs && !this.#orderIds.has(clientOrderId));
+  }
+
+  /** A slow exchange makes the desk ask about every order, so queries are merged: they must not use up the rate limit. */
+  async query(market: number, clientOrderId: string, query: number): Promise<void> {
+    this.#queries.set(clientOrderId, { market, clientOrderId, query });
+    if (this.#isQuerying) return;
+    this.#isQuerying = true;
+    for (const next of this.#queries.values()) await this.#answerAll(next.market);
+    this.#isQuerying = false;
+  }
+
+  async #answerAll(market: number): Promise<void> {
+    const { connector, terms, report } = this.#parts;
+    const asked = [...this.#queries.values()].filter((each) => each.market === market);
+    const listed =
+      asked.length > QUERIES_AT_ONCE ? await connector.openOrders(terms.symbolOf(market)).catch(() => []) : [];
+    const open = new Map(listed.map((order) => [terms.deskId(order), order]));
+    const rest = asked.values();
+    const work = async (): Promise<void> => {
+      for (const each of rest) {
+        if (this.#queries.get(each.clientOrderId) !== each) continue;
+        this.#queries.delete(each.clientOrderId);
+        await this.#answer(each, open.get(each.clientOrderId)).catch((error: unknown) =>
+          report("a query failed", error),
+        );
+      }
+    };
+    await Promise.all(Array.from({ length: QUERIES_AT_ONCE }, work));
+  }
+
+  async #answer({ market, clientOrderId, query }: OrderQuery, listed: ExchangeOrder | undefined): Promise<void> {
+    const { connector, terms, fills, tell } = this.#parts;
+    // The order's own answer is still to come, and otherwise the desk asks again.
+    if (this.#inFlight.has(clientOrderId) && !this.#orderIds.has(clientOrderId)) return;
+    // An order of the previous epoch left before this line began.
+    const mayArrive = performance.now() - (this.#sentMs.get(clientOrderId) ?? this.#startMs) <= connector.arrivalMs;
+    const reference = this.#referenceTo(market, clientOrderId);
+    const order = listed ?? (await connector.order(reference));
+    if (order === undefined) {
+      const isDelistedStop = reference.isStop === true && terms.filtersOf(reference.symbol)?.haltedAs === DELISTED;
+      if ((!mayArrive || isDelistedStop) && !this.#inFlight.has(clientOrderId))
+        tell({ kind: "status", query, clientOrderId, status: "notFound", filledLots: 0 });
+      return;
+    }
+    const named = { ...order, clientOrderId: terms.exchangeId(clientOrderId) };
+    fills.note(named);
+    const { filledLots } = terms.orderOf(order);
+    // After a long outage, the fills are older than those that the desk asks for.
+    const fetchedLots = filledLots > 0 ? await fills.fetch(named) : 0;
+    // A status has no reason, and the desk needs one to send a remainder again.
+    if (
+      this.#immediate.has(clientOrderId) &&
+      fetchedLots >= filledLots &&
+      order.status !== "open" &&
+      order.status !== "filled"
+    )
+      this.onOrder(named);
+    // A filled order stays so. Asking again for a query that came meanwhile would only use up the rate limit.
+    const repeated =
+      order.status === "filled" && fetchedLots >= filledLots ? this.#queries.get(clientOrderId) : undefined;
+    if (repeated !== undefined) this.#queries.delete(clientOrderId);
+    const status = order.status === "open" ? "working" : "done";
+    tell({ kind: "status", query: repeated?.query ?? query, clientOrderId, status, filledLots });
+  }
+
+  onOrder(order: ExchangeOrder): void {
+    const { terms, fills, bands, tell } = this.#parts;
+    if (!terms.markets.has(order.symbol) || !terms.isOurs(order)) return;
+    fills.note(order);
+    const { market, clientOrderId, filledLots } = terms.orderOf(order);
+    const { status } = order;
+    if (status !== "open" && filledLots === 0) this.#queries.delete(clientOrderId);
+    if (status === "open" || status === "filled") return tell({ kind: "accepted", clientOrderId });
+    const immediate = this.#immediate.get(clientOrderId);
+    if (immediate?.isClamped === true) bands.doubt(market);
+    tell({ kind: status, clientOrderId, filledLots, ...(immediate && { reason: immediate.reason }) });
+  }
+
+  async #onFailure(order: OutgoingOrder, error: unknown): Promise<void> {
+    const { connector, terms, bands, refreshRules, tell, report } = this.#parts;
+    const { market, clientOrderId } = order;
+    if (!(error instanceof ConnectorError) || error.outcome === "unknown") {
+      report("an order's outcome is unknown, and is being asked for", error);
+      for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());
+      return tell({ kind: "sendFailed", clientOrderId });
+    }
+    report("an order was refused", error);
+    const { outcome, reason } = error;
+    if (outcome === "limited") return this.refuse(clientOrderId, LIMITED);
+    const isOutsideBand =
+      order.isAtMarket === true &&
+      connector.band !== undefined &&
+      (reason === "priceBand" || reason === "invalidPrice");
+    if (isOutsideBand) bands.doubt(market);
+    const tickOf = (): string | undefined => terms.filtersOf(terms.symbolOf(market))?.tick;
+    const tick = tickOf();
+    // The desk learns the new rules first, so that its next order keeps them.
+    if (reason === undefined || OF_FILTERS.has(reason)) await refreshRules();
+    // Refusals in one suspended market must not take the whole venue out of the route.
+    const isSuspended = terms.filtersOf(terms.symbolOf(market))?.haltedAs !== undefined;
+    this.refuse(clientOrderId, {
+      reason: reason ?? "refusedByExchange",
+      isRetryable: isOutsideBand || tickOf() !== tick,
+      isOrdinary: reason !== undefined || isSuspended,
+    });
+  }
+
+  /** Repeats a cancel while it fails in one of these ways, unless the same one is being repeated already. */
+  async #insist<Answer>(
+    subject: string,
+    outcomes: readonly RequestOutcome[],
+    cancel: () => Promise<Answer>,
+  ): Promise<Answer | undefined> {
+    let isWaiting = false;
+    try {
+      for (;;) {
+        try {
+          return await cancel();
+        } catch (error) {
+          if (!(error instanceof ConnectorError) || !outcomes.includes(error.outcome)) throw error;
+          if (!isWaiting && this.#waiting.has(subject)) return undefined;
+          isWaiting = true;
+          this.#waiting.add(subject);
+          this.#parts.report("a cancel must wait", error);
+          if (
+            !(await this.#parts.pause(
+              error.outcome === "limited" ? Math.max(RETRY_MS_MIN, error.retryAfterMs) : RETRY_MS,
+            ))
+          )
+            return undefined;
+        }
+      }
+    } finally {
+      if (isWaiting) this.#waiting.delete(subject);
+    }
+  }
+
+  #referenceTo(market: number, clientOrderId: string): OrderReference {
+    const { terms, books } = this.#parts;
+    return {
+      symbol: terms.symbolOf(market),
+      clientOrderId: terms.exchangeId(clientOrderId),
+      orderId: this.#orderIds.get(clientOrderId),
+      ...(books.isStop(clientOrderId) && { isStop: true }),
+    };
+  }
+}
+
+/** The ids of the orders that leave in one request. */
+function idsOf({ clientOrderId, carries }: OutgoingOrder): readonly string[] {
+  return carries === undefined ? [clientOrderId] : [clientOrderId, carries.clientOrderId];
+}
+
+const LIMITED: VenueRefusal = { reason: "rateLimited", isRetryable: true, isOrdinary: true };

@@ -1,0 +1,95 @@
+import { rmSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { z } from "zod";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { isGone, thisProcess } from "../../store/desk-journal/process-identity.ts";
+import { ConnectorError } from "../../connectors/connector-error.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
+import { readText, replaceFile } from "../desk/desk-folder.ts";
+import { refuseIfDisowned } from "../desk/folder-owner.ts";
+
+const FILE = "waiting.json";
+/** The first pause; each further one is twice as long. */
+const PAUSE_MS = 1_000;
+const PAUSE_MS_MAX = 15_000;
+/** A note that is overdue by more than an attempt can take was left by another boot or container. */
+const ATTEMPT_MS_MAX = 60_000;
+
+const noteSchema = z.object({
+  text: z.string(),
+  nextTryMs: z.number(),
+  host: z.string(),
+  process: z.int(),
+  started: z.string(),
+});
+
+/** An exchange gives no answer, fails, or asks for patience. */
+export class ExchangeDown extends UserError {
+  readonly retryAfterMs: number;
+
+  constructor(message: string, retryAfterMs: number) {
+    super(message, { exitCode: ExitCode.failed });
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+/** The error for a request that has failed at a start. */
+export function startFailure(message: string, cause: unknown): UserError {
+  if (cause instanceof ConnectorError && cause.outcome !== "refused")
+    return new ExchangeDown(message, cause.retryAfterMs);
+  const isFinal = cause instanceof UserError || cause instanceof ConnectorError;
+  return new UserError(message, { exitCode: isFinal ? ExitCode.usage : ExitCode.failed });
+}
+
+interface WaitOptions {
+  readonly name: string;
+  readonly folder: DeskFolder;
+  readonly signal: AbortSignal;
+  readonly log: (text: string) => void;
+  /** Called when the wait begins, and when it ends. */
+  readonly tell: (text: string) => void;
+}
+
+/** Repeats `open`, which has just failed, for as long as an exchange is down. @returns undefined if the signal came first */
+export async function waitForExchange<Opened>(
+  open: () => Promise<Opened>,
+  first: ExchangeDown,
+  { name, folder, signal, log, tell }: WaitOptions,
+): Promise<Opened | undefined> {
+  const since = new Date().toISOString();
+  let down = first;
+  let outcome = "has stopped waiting for its exchange, and does not trade";
+  tell(`${name} waits for its exchange, and starts when that is back: ${down.message}`);
+  try {
+    for (let attempt = 0; ; attempt++) {
+      const pauseMs = Math.max(Math.min(PAUSE_MS * 2 ** attempt, PAUSE_MS_MAX), down.retryAfterMs);
+      const text = `waits for its exchange since ${since}: ${down.message}`;
+      log(`${name} ${text}; next try in ${Math.ceil(pauseMs / 1000)} s`);
+      replaceFile(folder.file(FILE), JSON.stringify({ text, nextTryMs: Date.now() + pauseMs, ...thisProcess() }));
+      await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted) return undefined;
+      refuseIfDisowned(folder);
+      try {
+        const opened = await open();
+        outcome = "starts, because its exchange is back";
+        return opened;
+      } catch (error) {
+        if (!(error instanceof ExchangeDown)) throw error;
+        down = error;
+      }
+    }
+  } finally {
+    rmSync(folder.file(FILE), { force: true });
+    tell(`${name} ${outcome}`);
+  }
+}
+
+/** For `status`: since when and why a desk waits for its exchange, if it does. */
+export function readExchangeWait(folder: DeskFolder): string | undefined {
+  try {
+    const note = noteSchema.parse(JSON.parse(readText(folder.file(FILE)) ?? ""));
+    return isGone(note) || Date.now() > note.nextTryMs + ATTEMPT_MS_MAX ? undefined : note.text;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,54 @@
+import type { Nanos } from "../../core/units.ts";
+import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import { isImmediate } from "../../model/order-flags.ts";
+import type { Connector } from "../../connectors/connector.ts";
+import type { LineMessage } from "../../connectors/remote/exchange-adapter.ts";
+import type { ExchangeTerms } from "./exchange-terms.ts";
+
+/** What the parts of a line share. */
+export interface LineParts {
+  readonly connector: Connector;
+  readonly terms: ExchangeTerms;
+  readonly books: DeskBooks;
+  /** The desk's clock. */
+  readonly nowNs: () => Nanos;
+  /** Whether the account's events flow. */
+  readonly isUp: () => boolean;
+  readonly tell: (message: LineMessage) => void;
+  /** Logs a failure. */
+  readonly report: (what: string, error: unknown) => void;
+  /** @returns false if the line has ended meanwhile */
+  readonly pause: (ms: number) => Promise<boolean>;
+}
+
+/** Those that need no running desk. */
+export type AccountParts = Omit<LineParts, "books" | "nowNs" | "isUp">;
+
+/** What a line reads of its desk's books at its venue. They outlast a restart, and the line does not. */
+export interface DeskBooks {
+  isStop(clientOrderId: string): boolean;
+  working(): readonly Pick<OrderRecord, "clientOrderId" | "plan">[];
+  provisionalFills(): readonly VenueFill[];
+  /** The funding paid so far, and the time of the last payment; 0 if an older journal has not kept that. */
+  funding(market: number): { readonly units: bigint; readonly atNs: Nanos };
+  /** Whether the desk has its opening balances, and the time of the last snapshot that agreed with its books. */
+  account(): { readonly isOpen: boolean; readonly settledNs: Nanos };
+}
+
+export function booksAt(path: OrderPath, venue: number): DeskBooks {
+  const { execution, portfolio } = path;
+  return {
+    isStop: (clientOrderId) => execution.orders.of(clientOrderId)?.plan.stop !== undefined,
+    working: () =>
+      execution.orders.unfinished.filter(({ plan }) => portfolio.listing.markets[plan.market].venue === venue),
+    provisionalFills: () => portfolio.provisionalAt(venue),
+    funding: (market) => ({ units: portfolio.charged[market].funding, atNs: portfolio.fundedNs[market] }),
+    account: () => path.accounts.seen[venue],
+  };
+}
+
+export function mayRest({ limitTicks, timeInForce }: OrderPlan): boolean {
+  return limitTicks !== undefined && !isImmediate(timeInForce);
+}

@@ -1,0 +1,51 @@
+import { foreignFields } from "../../model/instrument-description.ts";
+import type { InstrumentFilters } from "../../connectors/connector.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { withOpening } from "../../world/scenario/described-instruments.ts";
+import { zoneOffsets } from "../../world/scenario/zone-offsets.ts";
+import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
+
+type Typed = Scenario["venues"][number]["instruments"][number];
+
+/** Adds what an exchange tells of a dated future. The scenario's fees and hours prevail. */
+export function withFutureTerms(typed: Typed, filters: InstrumentFilters): Typed {
+  const { multiplier, expiresMs, feePerContract, hours } = filters;
+  if (multiplier === undefined) return typed;
+  const fees = feePerContract !== undefined && { fees: { perContract: Number(feePerContract) } };
+  const described = { ...(typed.described?.timeZone === undefined && hours), ...fees, ...typed.described };
+  return {
+    ...typed,
+    multiplier: decimalSum(multiplier),
+    expiresMs,
+    keepsHours: true,
+    described: withOpening({ ...described, kind: "future" }),
+  };
+}
+
+/** Adds the rules of the time zones that exchanges have named. */
+export function withListedZones(scenario: Scenario): Scenario {
+  let { zones } = scenario;
+  for (const { described: { timeZone } = {} } of scenario.venues.flatMap(({ instruments }) => instruments)) {
+    if (timeZone === undefined || zones?.[timeZone] !== undefined) continue;
+    const offsets = zoneOffsets(timeZone);
+    if (offsets === undefined) throw new Error(`this machine does not know the time zone ${timeZone}`);
+    zones = { ...zones, [timeZone]: offsets };
+  }
+  return { ...scenario, ...(zones && { zones }) };
+}
+
+/** A sentence for each field that takes a future for something else, or the reverse. */
+export function kindProblems({ symbol, described = {} }: Typed, listed: InstrumentFilters, exchange = ""): string[] {
+  const { kind, multiplier = listed.multiplier } = described;
+  const problems: string[] = [];
+  if (listed.multiplier === undefined) {
+    if (kind === "future" && listed.isContract !== true)
+      problems.push(`kind is coin at ${exchange}, but is described as future`);
+    for (const field of foreignFields(described))
+      problems.push(`${field} cannot hold at ${exchange}, which has its own rules: leave it out`);
+  } else if (kind !== undefined && kind !== "future")
+    problems.push(`kind is future at ${exchange}, but is described as ${kind}`);
+  else if (Number(multiplier) !== Number(listed.multiplier))
+    problems.push(`multiplier is ${listed.multiplier} at ${exchange}, but is described as ${multiplier}`);
+  return problems.map((text) => `${symbol}: ${text}`);
+}

@@ -1,0 +1,111 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { persistently } from "../exchange-link/cancel-at-exchange.ts";
+import type { CheckedAccount } from "../exchange-link/exchange-access.ts";
+import { accessExchange } from "../exchange-link/exchange-access.ts";
+import { accountDigestIn, accountsDigest, originUnixMsOf } from "../exchange-link/exchange-journal.ts";
+import { ExchangeTerms } from "../exchange-link/exchange-terms.ts";
+import { askEach } from "../exchange-link/many-symbols.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
+import type { ExchangeContact } from "../desk/venue-contact.ts";
+import type { VenueHalt } from "./cancel-session.ts";
+import { noteFlatten } from "./flatten-note.ts";
+import { JournaledBooks } from "./journaled-books.ts";
+import type { ClosedPosition } from "./position-closer.ts";
+import { PositionCloser } from "./position-closer.ts";
+import { withLastListings } from "../exchange-link/last-listings.ts";
+
+/** What a flatten without the desk has come to. */
+export interface OutsideFlatten {
+  readonly positions: readonly ClosedPosition[];
+  /** Why positions may be open that it has not tried to close. */
+  readonly problems: readonly string[];
+}
+
+/**
+ * Closes the positions of a desk that does not run.
+ * @param halts by venue: the cancels of its other orders, which must come first
+ */
+export async function flattenAtExchanges(
+  folder: DeskFolder,
+  { desk, exchanges }: { readonly desk: string; readonly exchanges: readonly ExchangeContact[] },
+  halts: readonly Promise<VenueHalt>[],
+): Promise<OutsideFlatten> {
+  let journal: JournaledBooks;
+  try {
+    journal = JournaledBooks.read(folder, desk, exchanges);
+  } catch (error) {
+    return {
+      positions: [],
+      problems: [`${folder.journal} does not tell what the desk holds: ${(error as Error).message}`],
+    };
+  }
+  const opening = exchanges.map(async (spec, venue) =>
+    "isSilent" in (await halts[venue])
+      ? `${spec.name} does not answer`
+      : openAccount(withLastListings(spec, folder), journal),
+  );
+  const closing = exchanges.map(async ({ name, accountDigest }, venue): Promise<ClosedPosition[] | string> => {
+    const account = await opening[venue];
+    if (typeof account === "string") return account;
+    try {
+      // In another account, the coins would be somebody else's.
+      if (accountDigest !== accountDigestIn(journal.market, account)) {
+        const all = (await Promise.all(opening)).filter((each) => typeof each !== "string");
+        if (all.length < exchanges.length) return `${name}: without the other venues, its account cannot be recognized`;
+        if (!journal.market.endsWith(accountsDigest(all)))
+          return `${folder.journal} belongs to another exchange or account: check the keys`;
+      }
+      return await closeAll(account, desk, journal);
+    } finally {
+      await account.connector.close();
+    }
+  });
+  const outcomes = await Promise.all(closing);
+  const positions = outcomes.filter((each) => typeof each !== "string").flat();
+  const problems = outcomes.filter((each) => typeof each === "string");
+  if (problems.length < exchanges.length) noteFlatten(folder, journal, positions);
+  return { positions, problems: [...new Set(problems)] };
+}
+
+/** Any key that may trade will do, and a halted symbol does not stop the others. @returns a text if it fails */
+async function openAccount(spec: ExchangeContact, journal: JournaledBooks): Promise<CheckedAccount | string> {
+  if (spec.wallet !== undefined) return `${spec.name}: on a chain only the desk closes positions, so start it`;
+  const access = await accessExchange(spec).catch((error: unknown) => `${spec.name}: ${(error as Error).message}`);
+  if (typeof access === "string") return access;
+  const connector = access.connect();
+  connector.keepIn?.(journal.memoryAt(spec));
+  try {
+    await persistently(() => connector.synchronize());
+    return { ...access, connector, facts: await persistently(() => connector.describe()) };
+  } catch (error) {
+    await connector.close();
+    return `${spec.name}: ${access.explain(error)}`;
+  }
+}
+
+function closeAll(account: CheckedAccount, desk: string, journal: JournaledBooks): Promise<ClosedPosition[]> {
+  const { listing, subAccounts } = journal.portfolio;
+  const ignore = (): void => undefined;
+  const terms = new ExchangeTerms({
+    desk,
+    listing,
+    venue: listing.venues.indexOf(account.spec.name),
+    originMs: originUnixMsOf(journal.market),
+    filters: account.facts.instruments,
+    isShared: account.spec.isShared,
+    log: ignore,
+  });
+  const parts = {
+    ...account,
+    terms,
+    journal,
+    tell: ignore,
+    report: ignore,
+    pause: (ms: number) => sleep(ms, true, { ref: false }),
+  };
+  const ordered = new Set(journal.orders.unfinished.map(({ plan }) => plan.market));
+  const markets = Array.from(terms.markets.values(), ({ number }) => number).filter(
+    (market) => subAccounts.some(({ positions }) => positions[market].lots !== 0) || ordered.has(market),
+  );
+  return askEach(markets, (market) => new PositionCloser(parts, market).close());
+}

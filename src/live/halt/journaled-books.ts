@@ -1,0 +1,153 @@
+import { parseExactJson } from "../../core/exact-json.ts";
+import type { Nanos } from "../../core/units.ts";
+import { NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
+import { Orders } from "../../desk/execution/orders.ts";
+import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
+import { KeptSessions } from "../../desk/journal/kept-sessions.ts";
+import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
+import { DeskListing } from "../../desk/model/listing.ts";
+import { expectFills } from "../../desk/order-path/bookkeeping.ts";
+import { restorePortfolio } from "../../desk/portfolio/portfolio-memory.ts";
+import { Portfolio } from "../../desk/portfolio/portfolio.ts";
+import { createInstrument } from "../../model/instrument.ts";
+import { lastOfKind, marketOf } from "../../store/desk-journal/journal-database.ts";
+import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
+import type { ExchangeSpec } from "../../connectors/connector.ts";
+import type { ConnectorMemory } from "../../connectors/connector-memory.ts";
+import { borrowedMemory } from "../../connectors/connector-memory.ts";
+import { withFeeUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { originUnixMsOf, readJournal } from "../exchange-link/exchange-journal.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
+
+/** An exchange's lists may have been this late when the desk last agreed with them. */
+const OVERLAP_NS = 30 * NS_PER_SECOND;
+
+/** The positions and orders of a desk at exchanges, as it last journaled them. It needs no scenario, and writes nothing. */
+export class JournaledBooks {
+  readonly portfolio: Portfolio;
+  readonly orders: Orders;
+  /** The journal's market, which names its origin and accounts. */
+  readonly market: string;
+  /** The number and the time of the last entry. */
+  entries = 0;
+  lastNs: Nanos = 0;
+  readonly #sessions = new KeptSessions();
+  readonly #settledNs = new Map<number, Nanos>();
+
+  /** @throws {Error} if the journal is missing or damaged */
+  static read(folder: DeskFolder, desk: string, exchanges: readonly ExchangeSpec[]): JournaledBooks {
+    return readJournal(folder, (database) => {
+      const opened = lastOfKind(database, "deskOpened");
+      if (opened === undefined) throw new Error("no desk has written to it");
+      const identity = parseExactJson(opened) as IdentityEntry;
+      const portfolio = new Portfolio({
+        listing: listingOf(identity, exchanges),
+        subAccounts: identity.agents.slice(1),
+      });
+      const books = new JournaledBooks(portfolio, new Orders(desk), marketOf(database));
+      const follower = new JournalFollower(folder.journal, database);
+      for (const { body, atNs } of [follower.begin() ?? { body: "", atNs: 0 }, ...follower.read()]) {
+        for (const line of body.split("\n")) if (line !== "") books.#follow(parseExactJson(line) as DeskEntry);
+        books.lastNs = atNs;
+      }
+      books.entries = follower.number;
+      return books;
+    });
+  }
+
+  private constructor(portfolio: Portfolio, orders: Orders, market: string) {
+    this.portfolio = portfolio;
+    this.orders = orders;
+    this.market = market;
+  }
+
+  /** Earlier fills are all booked, and their ids may be forgotten. */
+  fillsSinceNs(venue: number): Nanos {
+    return Math.max(0, (this.#settledNs.get(venue) ?? 0) - OVERLAP_NS, this.lastNs - NS_PER_HOUR);
+  }
+
+  memoryAt({ name }: ExchangeSpec): ConnectorMemory {
+    return borrowedMemory(this.#sessions.at(this.portfolio.listing.venues.indexOf(name)), originUnixMsOf(this.market));
+  }
+
+  #follow(entry: DeskEntry): void {
+    const { portfolio } = this;
+    switch (entry.kind) {
+      case "positionKept":
+      case "paymentsKept":
+      case "knownOrderKept":
+      case "quarantineKept":
+      case "provisionalKept":
+        return restorePortfolio(portfolio, entry);
+      case "fillBooked":
+      case "fillQuarantined":
+        return void portfolio.bookFill(entry.fill);
+      case "fillClaimed":
+        return void portfolio.claim(entry.quarantined, entry.subAccount);
+      case "fillReverted":
+        return void portfolio.resolve(entry);
+      case "positionTaken":
+        return portfolio.adjustPosition(entry.market, entry.lots, entry.markTicks);
+      case "positionTransferred":
+        return portfolio.transfer(entry);
+      case "feeTakenInKind":
+        return portfolio.takeFeeInKind(entry);
+      case "accountCharged":
+        return portfolio.charge(entry.charge, entry.heldLots);
+      case "sessionKept":
+        return this.#sessions.follow(entry);
+      case "accountSettled":
+        return void this.#settledNs.set(entry.venue, entry.asOfNs);
+      default:
+        return this.#followOrders(entry);
+    }
+  }
+
+  /** No order at an exchange is replaced. */
+  #followOrders(entry: DeskEntry): void {
+    const { portfolio, orders } = this;
+    if (entry.kind === "orderPlaced") expectFills(portfolio, orders.open(entry.plan));
+    else if (entry.kind === "orderKept" && entry.closed === undefined) orders.open(entry.plan, entry.attempt);
+    else if (entry.kind === "orderAdopted") portfolio.adopt(entry.order);
+    else if (entry.kind === "orderClosed" || entry.kind === "orderRetried") {
+      const order = orders.find(entry.order);
+      if (order === undefined) return;
+      if (entry.kind === "orderClosed") return orders.close(order);
+      orders.name(order, entry.attempt);
+      expectFills(portfolio, order);
+    }
+  }
+}
+
+/** What a venue's connector has kept; nothing if the journal cannot be read, which must not prevent a cancel. */
+export function memoryIn(
+  folder: DeskFolder,
+  desk: string,
+  exchanges: readonly ExchangeSpec[],
+  venue: ExchangeSpec,
+): ConnectorMemory {
+  try {
+    return JournaledBooks.read(folder, desk, exchanges).memoryAt(venue);
+  } catch {
+    return borrowedMemory();
+  }
+}
+
+/** An older journal does not name its markets' assets, but the contact does. */
+function listingOf(identity: IdentityEntry, exchanges: readonly ExchangeSpec[]): DeskListing {
+  const venues = Array.from(
+    Map.groupBy(journaledMarkets(identity), ({ venue }) => venue),
+    ([name, markets]) => ({
+      name,
+      instruments: markets.map((market) => {
+        const known = exchanges
+          .find((spec) => spec.name === name)
+          ?.instruments.find(({ symbol }) => symbol === market.symbol);
+        if (known === undefined) throw new Error(`it has ${market.symbol} at ${name}, which the scenario lacks`);
+        return withFeeUnits(createInstrument({ ...market, base: known.base, quote: known.quote, isExternal: true }));
+      }),
+    }),
+  );
+  return new DeskListing(venues);
+}

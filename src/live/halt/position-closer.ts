@@ -1,0 +1,189 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { formatOnGrid } from "../../core/decimal.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { MarketRules } from "../../desk/model/market-rules.ts";
+import { closableUnder, hasReduceOnly } from "../../desk/model/market-rules.ts";
+import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
+import type { Listed } from "../../model/listing.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
+import type { ExchangeOrder, ExchangeOrderRequest } from "../../connectors/connector.ts";
+import { ConnectorError } from "../../connectors/connector.ts";
+import { cancelUntilClear, persistently } from "../exchange-link/cancel-at-exchange.ts";
+import type { ExchangeAccess } from "../exchange-link/exchange-access.ts";
+import { ExchangeMarket } from "../exchange-link/exchange-market.ts";
+import { PriceBands } from "../exchange-link/price-bands.ts";
+import type { TallyParts } from "./position-tally.ts";
+import { PositionTally } from "./position-tally.ts";
+
+/** How far beyond the first best price it trades, if the exchange's band allows that. */
+const SLIPPAGE = 0.05;
+/** It gives up after so many orders in a row that did not trade. */
+const MISSES_MAX = 5;
+const PRICE_MS = 10_000;
+const PAUSE_MS = 250;
+
+export interface ClosedPosition {
+  readonly venue: string;
+  readonly symbol: string;
+  /** In the base asset; negative for a short position. */
+  readonly closed: string;
+  /** Without a problem, this is too little for the exchange to take. */
+  readonly left: string;
+  readonly problem?: string | undefined;
+}
+
+type CloserParts = TallyParts & ExchangeAccess;
+
+/** Closes what a desk holds in one market, in its absence. */
+export class PositionCloser {
+  readonly #parts: CloserParts;
+  readonly #market: number;
+  readonly #listed: Listed;
+  readonly #symbol: string;
+  readonly #tally: PositionTally;
+  #feed: ExchangeMarket | undefined;
+  #closedLots = 0;
+  #leftLots: Lots;
+  #isUnprotected = false;
+
+  constructor(parts: CloserParts, market: number) {
+    this.#parts = parts;
+    this.#market = market;
+    this.#listed = parts.journal.portfolio.listing.markets[market].listed;
+    this.#symbol = this.#listed.instrument.symbol;
+    this.#leftLots = parts.journal.portfolio.positions[market].lots;
+    this.#tally = new PositionTally(parts, market);
+  }
+
+  async close(): Promise<ClosedPosition> {
+    const { spec, explain } = this.#parts;
+    const problem = await this.#close().then(
+      () => undefined,
+      (error: unknown) => `${explain(error)}${this.#isUnprotected ? ". It has NO STOP at the exchange" : ""}`,
+    );
+    this.#feed?.end();
+    const [closed, left] = [this.#closedLots, this.#leftLots].map((lots) =>
+      formatOnGrid(lots, this.#listed.instrument.lot),
+    );
+    return { venue: spec.name, symbol: this.#symbol, closed, left, problem };
+  }
+
+  async #close(): Promise<void> {
+    const { terms } = this.#parts;
+    const rules = terms.rules.find(({ market }) => market === this.#market);
+    if (rules === undefined) throw new Error("the exchange does not list it");
+    this.#leftLots = await persistently(() => this.#tally.heldLots());
+    if (this.#leftLots !== 0) {
+      const haltedAs = terms.filtersOf(this.#symbol)?.haltedAs;
+      if (haltedAs !== undefined) throw new Error(`trading is halted (${haltedAs})`);
+      // The stop stays until there is a price to trade at. Without reduce-only it must then go first, and may fill meanwhile.
+      const worstTicks = (await this.#bestTicks()) * (1 - Math.sign(this.#leftLots) * SLIPPAGE);
+      if (!hasReduceOnly(rules)) {
+        await this.#cancelStops();
+        this.#leftLots = await persistently(() => this.#tally.heldLots());
+      }
+      await this.#trade(rules, Math.round(worstTicks));
+    }
+    if (!this.#isUnprotected) await this.#cancelStops();
+  }
+
+  async #cancelStops(): Promise<void> {
+    const { connector, terms } = this.#parts;
+    const { resting } = await cancelUntilClear(connector, [this.#symbol], (order) => terms.isOurs(order));
+    if (resting > 0) throw new Error("its stop cannot be canceled");
+    this.#isUnprotected = true;
+  }
+
+  async #trade(rules: MarketRules, worstTicks: Ticks): Promise<void> {
+    const { terms, explain } = this.#parts;
+    const market = this.#market;
+    const bands = new PriceBands(this.#parts, (_market, side) => this.#feed?.bestTicks(side) ?? 0, this.#parts.spec);
+    let problem = `nobody takes it within ${100 * SLIPPAGE}% and the exchange's band`;
+    for (let misses = 0; this.#leftLots !== 0; await sleep(misses * PAUSE_MS)) {
+      const sign = Math.sign(this.#leftLots);
+      const { tickLotUnits } = this.#listed;
+      const qtyLots = closableUnder(rules, Math.abs(this.#leftLots), (await this.#bestTicks()) * tickLotUnits);
+      if (qtyLots === 0) return;
+      if (misses === MISSES_MAX) throw new Error(problem);
+      // An exchange values a small order at its limit.
+      const leastTicks = rules.exemptsReduceOnly ? 1 : Math.ceil(rules.notionalUnitsMin / qtyLots / tickLotUnits);
+      const order: OutgoingOrder = {
+        market,
+        clientOrderId: "",
+        side: sign > 0 ? Side.sell : Side.buy,
+        qtyLots,
+        limitTicks: Math.max(worstTicks, leastTicks),
+        isAtMarket: true,
+        timeInForce: TimeInForce.IOC,
+        postOnly: false,
+        cancelsOwn: true,
+        reducesAccount: true,
+      };
+      bands.doubt(market);
+      const request = terms.requestOf({ ...order, limitTicks: await bands.limitOf(order) });
+      if (typeof request === "string") throw new Error(`the order would be refused as ${request}`);
+      const outcome = await this.#send({ ...request, clientOrderId: this.#tally.nextId });
+      const filledLots = outcome instanceof Error ? 0 : terms.orderOf(outcome).filledLots;
+      this.#closedLots += sign * filledLots;
+      this.#leftLots -= sign * filledLots;
+      misses = filledLots > 0 ? 0 : misses + 1;
+      if (!(outcome instanceof Error)) continue;
+      problem = explain(outcome);
+      // The stop or the owner may have been faster.
+      const heldLots = await persistently(() => this.#tally.heldLots());
+      this.#leftLots = sign * Math.max(0, Math.min(sign * heldLots, sign * this.#leftLots));
+    }
+  }
+
+  /** @returns the ended order, or why there is none @throws {Error} if its fate stays unknown: another might sell too much */
+  async #send(request: ExchangeOrderRequest): Promise<ExchangeOrder | Error> {
+    const { connector } = this.#parts;
+    const answer = await connector.submit(request).catch((error: unknown) => error as Error);
+    if (answer instanceof ConnectorError && answer.outcome !== "unknown") {
+      await sleep(Math.min(answer.retryAfterMs, PRICE_MS));
+      return answer;
+    }
+    const untilMs = performance.now() + connector.arrivalMs;
+    let order = answer instanceof Error ? undefined : answer;
+    while (order === undefined || order.status === "open") {
+      await sleep(PAUSE_MS);
+      const isLate = performance.now() > untilMs;
+      order = await persistently(() => connector.order(request));
+      if (isLate && order === undefined && answer instanceof Error) return answer;
+      if (isLate && (order?.status ?? "open") === "open")
+        throw new Error(`the fate of order ${request.clientOrderId} is unknown`);
+    }
+    this.#tally.orders++;
+    return order;
+  }
+
+  async #bestTicks(): Promise<Ticks> {
+    const { connector, terms, feed, tell } = this.#parts;
+    const driver = {
+      get clockNs() {
+        return Math.round(performance.now() * NS_PER_MILLISECOND);
+      },
+      isFallingBehind: false,
+    };
+    this.#feed ??= new ExchangeMarket({
+      name: this.#symbol,
+      market: this.#market,
+      feed,
+      instrument: this.#listed.instrument,
+      grids: terms.gridsOf(this.#symbol),
+      driver,
+      tell,
+      tap: (event, levels) => connector.onMarketEvent?.(event, { instrument: this.#listed.instrument, levels }),
+      onDoubt: () => undefined,
+      log: () => undefined,
+      unixMs: () => connector.nowMs(),
+    });
+    for (const untilMs = performance.now() + PRICE_MS; performance.now() < untilMs; await sleep(PAUSE_MS)) {
+      const ticks = this.#feed.bestTicks(this.#leftLots > 0 ? Side.buy : Side.sell);
+      if (ticks > 0) return ticks;
+    }
+    throw new Error("the exchange shows no price to trade at");
+  }
+}

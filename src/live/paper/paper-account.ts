@@ -1,0 +1,193 @@
+import { randomBytes } from "node:crypto";
+import type { DatabaseSync } from "node:sqlite";
+import { UserError } from "../../core/errors.ts";
+import { connect } from "../../store/desk-journal/journal-database.ts";
+import type {
+  ExchangeFill,
+  ExchangeHoldings,
+  ExchangeOrder,
+  ExchangeOrderRequest,
+  FundingPayment,
+  InstrumentFilters,
+  OrderReference,
+  PaperTerms,
+} from "../../connectors/connector.ts";
+import { FINEST_DECIMALS, finestText, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+
+const FORMAT = 1;
+const TABLES = `
+  CREATE TABLE account (name TEXT NOT NULL) STRICT;
+  CREATE TABLE balances (asset TEXT PRIMARY KEY, total TEXT NOT NULL) STRICT;
+  CREATE TABLE positions (symbol TEXT PRIMARY KEY, qty TEXT NOT NULL, cost TEXT NOT NULL) STRICT;
+  CREATE TABLE orders (id TEXT PRIMARY KEY, closed_ms REAL, body TEXT NOT NULL) STRICT;
+  CREATE TABLE fills (time_ms REAL NOT NULL, symbol TEXT NOT NULL, order_id TEXT NOT NULL, body TEXT NOT NULL) STRICT;
+  CREATE TABLE funding (time_ms REAL NOT NULL, body TEXT NOT NULL) STRICT;
+  CREATE INDEX orders_by_end ON orders (closed_ms);
+  CREATE INDEX fills_by_time ON fills (time_ms);
+  CREATE INDEX fills_by_order ON fills (order_id);
+  CREATE INDEX funding_by_time ON funding (time_ms);
+  PRAGMA user_version = ${FORMAT};
+`;
+const ONE = 10n ** BigInt(FINEST_DECIMALS);
+
+/** Its `orderId` is its client id. */
+export interface PaperOrder
+  extends ExchangeOrder, Pick<ExchangeOrderRequest, "timeInForce" | "stop" | "reduceOnly" | "cancelsOwn"> {
+  readonly isTriggered?: true;
+}
+
+/** What an exchange would keep of an account, in a file that the desk, its watcher and `kill` share. */
+export class PaperAccount {
+  /** Ties a journal to this account. */
+  readonly name: string;
+  readonly #database: DatabaseSync;
+
+  /** Opens the account, or makes it with its cash. @throws {UserError} if the file is something else */
+  constructor({ file, cash }: PaperTerms) {
+    const database = connect(file);
+    this.#database = database;
+    try {
+      database.exec("PRAGMA journal_mode = WAL");
+      this.#durably(() => {
+        const format = Number(database.prepare("PRAGMA user_version").get()?.["user_version"]);
+        if (format === FORMAT) return;
+        if (format !== 0) throw new UserError(`${file} has format ${format}; this version reads format ${FORMAT}`);
+        database.exec(TABLES);
+        database.prepare("INSERT INTO account VALUES (?)").run(randomBytes(8).toString("hex"));
+        for (const [asset, amount] of Object.entries(cash)) this.#add(asset, finest(amount));
+      });
+      this.name = String(database.prepare("SELECT name FROM account").get()?.["name"]);
+    } catch (error) {
+      database.close();
+      throw new UserError(
+        `the paper account ${file} cannot be opened: ${(error as Error).message}; --fresh begins anew`,
+      );
+    }
+  }
+
+  get balances(): ExchangeHoldings["balances"] {
+    return this.#database.prepare("SELECT asset, total FROM balances").all() as { asset: string; total: string }[];
+  }
+
+  /** Oldest first. */
+  get openOrders(): PaperOrder[] {
+    return this.#bodies("orders WHERE closed_ms IS NULL ORDER BY rowid");
+  }
+
+  order({ orderId, clientOrderId }: OrderReference): PaperOrder | undefined {
+    return this.#bodies<PaperOrder>("orders WHERE id = ?", orderId ?? clientOrderId ?? "").at(0);
+  }
+
+  fills(symbol: string, of: { readonly sinceMs: number } | { readonly orderId: string }): ExchangeFill[] {
+    return "orderId" in of
+      ? this.#bodies("fills WHERE order_id = ?", of.orderId)
+      : this.#bodies("fills WHERE time_ms >= ? AND symbol = ?", of.sinceMs, symbol);
+  }
+
+  funding(sinceMs: number): FundingPayment[] {
+    return this.#bodies("funding WHERE time_ms >= ?", sinceMs);
+  }
+
+  position(symbol: string): NonNullable<ExchangeHoldings["positions"]>[number] {
+    const [qty, cost] = this.#held(symbol);
+    return { symbol, qty: finestText(qty), entryPrice: qty === 0n ? "0" : finestText((cost * ONE) / qty) };
+  }
+
+  save(order: PaperOrder, nowMs: number): void {
+    this.#database
+      .prepare(
+        "INSERT INTO orders VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET closed_ms = excluded.closed_ms, body = excluded.body",
+      )
+      .run(order.orderId, order.status === "open" ? null : nowMs, JSON.stringify(order));
+  }
+
+  /** Books fills together with the state in which they leave their order. */
+  book(
+    order: PaperOrder,
+    fills: readonly ExchangeFill[],
+    { base, quote, isContract, multiplier = "1" }: InstrumentFilters,
+  ): void {
+    this.#durably(() => {
+      this.save(order, fills[0].timeMs);
+      for (const fill of fills) {
+        const qty = (fill.side === "buy" ? 1n : -1n) * finest(fill.qty);
+        this.#database
+          .prepare("INSERT INTO fills VALUES (?, ?, ?, ?)")
+          .run(fill.timeMs, fill.symbol, fill.orderId, JSON.stringify(fill));
+        this.#add(fill.feeAsset, -finest(fill.fee));
+        if (isContract !== true) this.#add(base, qty);
+        this.#add(
+          quote,
+          isContract === true
+            ? (this.#realize(fill, qty) * finest(multiplier)) / ONE
+            : (-qty * finest(fill.price)) / ONE,
+        );
+      }
+    });
+  }
+
+  pay(payment: FundingPayment, asset: string): void {
+    this.#durably(() => {
+      this.#database.prepare("INSERT INTO funding VALUES (?, ?)").run(payment.timeMs, JSON.stringify(payment));
+      this.#add(asset, finest(payment.amount));
+    });
+  }
+
+  /** Drops old fills and closed orders. The desk's results keep every fill. */
+  forgetBefore(timeMs: number): void {
+    for (const rows of ["orders WHERE closed_ms", "fills WHERE time_ms"])
+      this.#database.prepare(`DELETE FROM ${rows} < ?`).run(timeMs);
+  }
+
+  close(): void {
+    if (this.#database.isOpen) this.#database.close();
+  }
+
+  /** Moves a contract's position. @returns the profit in points that this realizes at average cost */
+  #realize({ symbol, price }: ExchangeFill, qty: bigint): bigint {
+    const [held, cost] = this.#held(symbol);
+    const [left, paid] = [held + qty, (qty * finest(price)) / ONE];
+    let costLeft = cost + paid;
+    if (held * qty < 0n) costLeft = held * left > 0n ? (cost * left) / held : (left * finest(price)) / ONE;
+    this.#database
+      .prepare("INSERT OR REPLACE INTO positions VALUES (?, ?, ?)")
+      .run(symbol, finestText(left), finestText(costLeft));
+    return costLeft - cost - paid;
+  }
+
+  #held(symbol: string): bigint[] {
+    const row = this.#database.prepare("SELECT qty, cost FROM positions WHERE symbol = ?").get(symbol);
+    return ["qty", "cost"].map((column) => finest(String(row?.[column] ?? 0)));
+  }
+
+  #add(asset: string, units: bigint): void {
+    const total = this.#database.prepare("SELECT total FROM balances WHERE asset = ?").get(asset)?.["total"] ?? 0;
+    this.#database
+      .prepare("INSERT OR REPLACE INTO balances VALUES (?, ?)")
+      .run(asset, finestText(finest(String(total)) + units));
+  }
+
+  #bodies<Body>(rows: string, ...values: readonly (string | number)[]): Body[] {
+    return this.#database
+      .prepare(`SELECT body FROM ${rows}`)
+      .all(...values)
+      .map(({ body }) => JSON.parse(String(body)) as Body);
+  }
+
+  /** Money waits for the disk, or a power cut could leave the journal with a fill that the account lacks. */
+  #durably(write: () => void): void {
+    const database = this.#database;
+    database.exec("PRAGMA synchronous = FULL; BEGIN IMMEDIATE");
+    try {
+      write();
+      database.exec("COMMIT");
+    } finally {
+      if (database.isTransaction) database.exec("ROLLBACK");
+      database.exec("PRAGMA synchronous = NORMAL");
+    }
+  }
+}
+
+function finest(text: string): bigint {
+  return nearestUnits(FINEST_DECIMALS, text);
+}

@@ -1,0 +1,109 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import type { MarketEvent } from "../../desk/model/market-event.ts";
+import { createInstrument } from "../../model/instrument.ts";
+import { Side } from "../../model/side.ts";
+import type { ExchangeOrderRequest } from "../../connectors/connector.ts";
+import { withFeeUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { PaperConnector } from "./paper-connector.ts";
+
+const FILTERS = { symbol: "XUSD", base: "X", quote: "USD", tick: "1", lot: "1", makerFee: "0.001", takerFee: "0.002" };
+
+/** An account of 10,000 USD, at a book with ten lots each at 98, 99, 101 and 102. */
+async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(tmpdir(), "paper-")) } = {}) {
+  const terms = { file: join(folder, "paper.db"), cash: { USD: "10000" }, chargesBoughtAsset: true };
+  const connector = new PaperConnector({ instruments: () => Promise.resolve([{ ...FILTERS, isContract }]) }, terms, [
+    { ...FILTERS, lot },
+  ]);
+  onTestFinished(() => connector.close().then(() => rmSync(folder, { recursive: true, force: true })));
+  await connector.describe();
+  const book = {
+    instrument: withFeeUnits(createInstrument(FILTERS)),
+    levels: (side: Side) => (side === Side.buy ? [99, 98] : [101, 102]).map((priceTicks) => ({ priceTicks, lots: 10 })),
+  };
+  const see = (event: Partial<MarketEvent>): void =>
+    connector.onMarketEvent({ eventNs: 9, ...event } as MarketEvent, book);
+  see({ kind: "bookSnapshot" });
+  let orders = 0;
+  return {
+    folder,
+    connector,
+    see,
+    sold: (qtyLots: number, priceTicks: number, eventNs = 9) =>
+      see({ kind: "trade", qtyLots, priceTicks, eventNs, aggressor: Side.sell }),
+    submit: (side: "buy" | "sell", qty: string, price: string, more: Partial<ExchangeOrderRequest> = {}) =>
+      connector.submit({
+        symbol: "XUSD",
+        clientOrderId: `o${++orders}`,
+        side,
+        qty,
+        price,
+        timeInForce: "GTC",
+        cancelsOwn: false,
+        ...more,
+      }),
+    fills: async () => (await connector.fills("XUSD", { sinceMs: 0 })).map(({ qty, price }) => `${qty}@${price}`),
+    balances: async () =>
+      Object.fromEntries((await connector.holdings()).balances.map(({ asset, total }) => [asset, total])),
+  };
+}
+
+test("a taker walks the book, gets each lot once, and pays in what it buys", async () => {
+  const { submit, fills, balances } = await open();
+  await expect(submit("buy", "1", "101", { timeInForce: "postOnly" })).rejects.toMatchObject({
+    reason: "postOnlyWouldTrade",
+  });
+  await submit("buy", "15", "102");
+  expect(await submit("buy", "6", "102", { timeInForce: "FOK" })).toMatchObject({ status: "expired", filledQty: "0" });
+  expect(await submit("buy", "6", "102", { timeInForce: "IOC" })).toMatchObject({ status: "expired", filledQty: "5" });
+  expect(await fills()).toEqual(["10@101", "5@102", "5@102"]);
+  expect(await balances()).toEqual({ USD: "7970", X: "19.96" });
+});
+
+test("a resting order waits for its queue, which a trade that the book has shown first shortens once", async () => {
+  const { submit, see, sold, fills, balances } = await open();
+  await submit("buy", "5", "99");
+  see({ kind: "bookDelta", eventNs: 2, updates: [{ side: Side.buy, priceTicks: 99, lots: 3 }] });
+  sold(7, 99, 1);
+  expect(await fills()).toEqual([]);
+  sold(4, 99);
+  sold(9, 98);
+  expect(await fills()).toEqual(["1@99", "4@99"]);
+  expect(await balances()).toEqual({ USD: "9505", X: "4.995" });
+});
+
+test.each([
+  { priceTicks: 99, aggressor: Side.sell, fills: ["10@99", "2@98"] },
+  { priceTicks: 106, aggressor: Side.buy, fills: ["12@105"] },
+])("a stop with a target outlasts its process, and a trade at $priceTicks ends it", async ({ fills, ...trade }) => {
+  const first = await open();
+  await first.submit("sell", "12", "1", { stop: { triggerPrice: "99", targetPrice: "105" } });
+  const second = await open({ folder: first.folder });
+  second.sold(1, 100);
+  expect(await second.fills()).toEqual([]);
+  for (const each of [second, first]) each.see({ kind: "trade", qtyLots: 50, ...trade });
+  expect(await second.fills()).toEqual(fills);
+  expect(await second.connector.openOrders("XUSD")).toEqual([]);
+});
+
+test("a contract realizes at average cost, pays funding, and is not reversed by a reduce-only order", async () => {
+  const { submit, see, connector, balances } = await open({ isContract: true });
+  await submit("sell", "4", "99");
+  await submit("buy", "10", "101");
+  expect((await connector.holdings()).positions).toEqual([{ symbol: "XUSD", qty: "6", entryPrice: "101" }]);
+  see({ kind: "markPrice", markTicks: 100 });
+  for (const nextNs of [8e9, 8.001e9, 16e9]) see({ kind: "fundingRate", rate: 0.01, nextNs });
+  expect(await submit("sell", "9", "98", { reduceOnly: true })).toMatchObject({ status: "expired", filledQty: "6" });
+  // 20 of spread, 4 of fees, 6 of funding.
+  expect(await balances()).toEqual({ USD: "9970" });
+});
+
+test.each([
+  ["10", "10"],
+  ["0.1", "1"],
+])("with a typed lot of %s the account trades in lots of %s", async (lot, traded) => {
+  const { connector } = await open({ lot });
+  expect(await connector.filters()).toMatchObject([{ lot: traded }]);
+});

@@ -1,0 +1,304 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { assert } from "../../core/assert.ts";
+import { DAY_MS } from "../../core/bar-interval.ts";
+import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { FundingRateEvent, MarketEvent } from "../../desk/model/market-event.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import type {
+  AccountFacts,
+  AccountListener,
+  Connector,
+  Exchange,
+  ExchangeFill,
+  ExchangeHoldings,
+  ExchangeOrder,
+  ExchangeOrderRequest,
+  FollowedBook,
+  FundingPayment,
+  InstrumentFilters,
+  OrderReference,
+  PaperTerms,
+  ExchangeSpec,
+} from "../../connectors/connector.ts";
+import { ConnectorError } from "../../connectors/connector.ts";
+import { decimalSum, nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+import type { PaperOrder } from "./paper-account.ts";
+import { PaperAccount } from "./paper-account.ts";
+import type { PaperMatch } from "./paper-book.ts";
+import { PaperBook } from "./paper-book.ts";
+import { isOnGrid } from "../../world/scenario/amounts.ts";
+import { fractionOf } from "../../model/instrument-description.ts";
+import type { FeeDescription } from "../../model/instrument-description.ts";
+import { fixedFeesOf, OrderFee } from "../../model/order-fee.ts";
+import { Side } from "../../model/side.ts";
+import { withFeeRates } from "../../connectors/remote/fee-rates.ts";
+import { checkMaySend, type MaySend } from "../../connectors/connector-error.ts";
+
+/** How far behind the desk's last question about fills the history is kept. */
+const HISTORY_MS = DAY_MS;
+
+type Charged = Pick<ExchangeFill, "price" | "qty" | "isMaker">;
+
+/** An account on paper, with a real exchange's market, rules and fees. It needs no key, and sends the exchange no order. */
+export class PaperConnector implements Connector {
+  readonly arrivalMs = 100;
+  readonly #exchange: Pick<Exchange, "instruments">;
+  readonly #terms: PaperTerms;
+  readonly #typed: ExchangeSpec["instruments"];
+  readonly #account: PaperAccount;
+  /** By symbol. */
+  readonly #books = new Map<string, PaperBook>();
+  readonly #markets = new Map<string, FollowedBook>();
+  readonly #marks = new Map<string, number>();
+  readonly #rates = new Map<string, FundingRateEvent>();
+  readonly #maySend: MaySend;
+  #filters: readonly InstrumentFilters[] = [];
+  #lastFillId = 0;
+  #listener: AccountListener | undefined;
+
+  constructor(
+    exchange: Pick<Exchange, "instruments">,
+    terms: PaperTerms,
+    typed: ExchangeSpec["instruments"] = [],
+    maySend?: MaySend,
+  ) {
+    this.#maySend = maySend;
+    this.#typed = typed;
+    this.#exchange = exchange;
+    this.#terms = terms;
+    this.#account = new PaperAccount(terms);
+  }
+
+  nowMs(): number {
+    return Date.now();
+  }
+
+  synchronize(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async describe(): Promise<AccountFacts> {
+    return { account: this.#account.name, withdrawalRights: [], instruments: await this.filters() };
+  }
+
+  async filters(): Promise<readonly InstrumentFilters[]> {
+    const listed = (await this.#exchange.instruments?.()) ?? [];
+    if (listed.length > 0)
+      this.#filters = listed.map((filters) => ({
+        ...withFeeRates(filters, this.#ratesOf(filters)),
+        lot: this.#lotOf(filters),
+      }));
+    return this.#filters;
+  }
+
+  listen(listener: AccountListener): Promise<void> {
+    this.#listener = listener;
+    return Promise.resolve();
+  }
+
+  async submit(request: ExchangeOrderRequest): Promise<ExchangeOrder> {
+    await nextTurn();
+    checkMaySend(this.#maySend);
+    const { symbol, clientOrderId, stop } = request;
+    if (this.#account.order(request) !== undefined)
+      throw new ConnectorError("unknown", `${clientOrderId} was sent before`);
+    const { haltedAs, expiresMs = Infinity } = this.#filtersOf(symbol);
+    if (haltedAs !== undefined || this.nowMs() >= expiresMs)
+      throw new ConnectorError("refused", `${symbol} does not trade`, { reason: "halted" });
+    const book = this.#books.get(symbol);
+    if (book === undefined)
+      throw new ConnectorError("limited", `a paper order needs a running desk that has the book of ${symbol}`, {
+        retryAfterMs: 200,
+      });
+    if (stop === undefined && this.#breaksBand(request))
+      throw new ConnectorError("refused", `${request.price} is beyond the band of ${symbol}`, { reason: "priceBand" });
+    return book.submit({
+      ...request,
+      orderId: clientOrderId,
+      filledQty: "0",
+      status: "open",
+      isStop: stop !== undefined,
+    });
+  }
+
+  async cancel(reference: OrderReference): Promise<ExchangeOrder> {
+    await nextTurn();
+    checkMaySend(this.#maySend);
+    const order = this.#account.order(reference);
+    if (order?.status !== "open")
+      throw new ConnectorError("refused", "no such order rests", { reason: "unknownOrder" });
+    return this.#cancel(order);
+  }
+
+  async cancelAll(symbol: string): Promise<void> {
+    await nextTurn();
+    checkMaySend(this.#maySend);
+    for (const order of this.#account.openOrders) if (order.symbol === symbol) this.#cancel(order);
+  }
+
+  order(reference: OrderReference): Promise<ExchangeOrder | undefined> {
+    return Promise.resolve(this.#account.order(reference));
+  }
+
+  openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
+    return Promise.resolve(this.#account.openOrders.filter((order) => order.symbol === symbol));
+  }
+
+  fills(symbol: string, of: Parameters<Connector["fills"]>[1]): Promise<readonly ExchangeFill[]> {
+    // Only the desk listens, and it asks from where its books are settled.
+    if ("sinceMs" in of && this.#listener !== undefined) this.#account.forgetBefore(of.sinceMs - HISTORY_MS);
+    return Promise.resolve(this.#account.fills(symbol, of));
+  }
+
+  holdings(): Promise<ExchangeHoldings> {
+    const positions = this.#filters
+      .filter(({ isContract }) => isContract === true)
+      .map(({ symbol }) => this.#account.position(symbol));
+    return Promise.resolve({ balances: this.#account.balances, ...(positions.length > 0 && { positions }) });
+  }
+
+  funding(sinceMs: number): Promise<readonly FundingPayment[]> {
+    return Promise.resolve(this.#account.funding(sinceMs));
+  }
+
+  onMarketEvent(event: MarketEvent, market: FollowedBook): void {
+    if (this.#maySend?.() === false) return;
+    const { instrument } = market;
+    const { symbol } = instrument;
+    try {
+      if (event.kind === "bookSnapshot" && !this.#books.has(symbol)) this.#books.set(symbol, this.#openBook(market));
+      if (event.kind === "markPrice") this.#marks.set(symbol, event.markTicks);
+      if (event.kind === "fundingRate") this.#fund(event, instrument);
+      this.#books.get(symbol)?.onEvent(event);
+    } catch (error) {
+      if (!(error instanceof Error && "errcode" in error)) throw error;
+      this.#listener?.onNotice?.(`nothing is filled while the paper account cannot be written: ${error.message}`);
+    }
+  }
+
+  close(): Promise<void> {
+    this.#account.close();
+    return Promise.resolve();
+  }
+
+  /** On paper no fill comes in a finer lot, so a scenario may choose a multiple of the exchange's. */
+  #lotOf({ symbol, lot }: InstrumentFilters): string {
+    const typed = this.#typed.find((each) => each.symbol === symbol)?.lot ?? lot;
+    return Number(lot) > 0 && isOnGrid(typed, lot) ? typed : lot;
+  }
+
+  /** As at CME, only a purchase above the band or a sale below it. */
+  #breaksBand({ symbol, side, price }: ExchangeOrderRequest): boolean {
+    const band = this.#typed.find((each) => each.symbol === symbol)?.described?.band ?? this.#filtersOf(symbol).band;
+    const market = this.#markets.get(symbol);
+    if (band === undefined || market === undefined) return false;
+    const { tick } = market.instrument;
+    const best = market.levels(side === "buy" ? Side.sell : Side.buy, 1).at(0);
+    return (
+      best !== undefined &&
+      (side === "buy" ? 1 : -1) * (nearestSteps(price, tick) - best.priceTicks) > nearestSteps(String(band), tick)
+    );
+  }
+
+  /** A future's fees, which the scenario may state. */
+  #feesOf({ symbol, multiplier }: InstrumentFilters): FeeDescription | undefined {
+    return multiplier === undefined ? undefined : this.#typed.find((each) => each.symbol === symbol)?.described?.fees;
+  }
+
+  #ratesOf(filters: InstrumentFilters): PaperTerms["fees"] {
+    const fees = this.#feesOf(filters);
+    if (fees === undefined) return this.#terms.fees;
+    const { rate = 0, makerRate = rate } = fees;
+    return { makerFee: fractionOf(makerRate).toFixed(6), takerFee: fractionOf(rate).toFixed(6) };
+  }
+
+  /** Gives the fees of an order's next fills, in the quote asset. */
+  #feeCounter({ symbol, orderId }: PaperOrder, { quoteDecimals }: Instrument): (fill: Charged) => string {
+    const filters = this.#filtersOf(symbol);
+    const { multiplier, makerFee = "0", takerFee = "0", feePerContract = 0 } = filters;
+    const byValue = ({ price, qty, isMaker }: Charged): bigint =>
+      nearestUnits(quoteDecimals, price, qty, multiplier ?? "1", isMaker ? makerFee : takerFee);
+    if (multiplier === undefined) return (fill) => unitsText(byValue(fill), quoteDecimals);
+    const fees = this.#feesOf(filters) ?? { perContract: Number(feePerContract) };
+    const [fixed, sum] = [fixedFeesOf(fees, { lot: 1, scale: 10 ** quoteDecimals }), new OrderFee()];
+    const charge = (fill: Charged): number =>
+      sum.charge(fixed, { lots: Number(fill.qty), rateUnits: Number(byValue(fill)) });
+    for (const earlier of this.#account.fills(symbol, { orderId })) charge(earlier);
+    return (fill) => unitsText(BigInt(charge(fill)), quoteDecimals);
+  }
+
+  #openBook(market: FollowedBook): PaperBook {
+    const { symbol, lot } = market.instrument;
+    this.#markets.set(symbol, market);
+    return new PaperBook(
+      market,
+      {
+        heldLots: () => nearestSteps(this.#account.position(symbol).qty, lot),
+        record: (order, matches) => this.#record(order, matches, market.instrument),
+      },
+      this.#account.openOrders.filter((order) => order.symbol === symbol),
+    );
+  }
+
+  #cancel(open: PaperOrder): PaperOrder {
+    const order = { ...open, status: "canceled" } as const;
+    this.#account.save(order, this.nowMs());
+    this.#books.get(order.symbol)?.forget(order);
+    this.#listener?.onOrder(order);
+    return order;
+  }
+
+  #record(before: PaperOrder, matches: readonly PaperMatch[], instrument: Instrument): PaperOrder {
+    // A watcher may have canceled it, or a successor filled it.
+    const stored = this.#account.order(before);
+    if (stored !== undefined && (stored.status !== "open" || stored.filledQty !== before.filledQty)) return stored;
+    const { symbol, orderId, clientOrderId, side } = before;
+    const filters = this.#filtersOf(symbol);
+    const isFeeInBase = this.#terms.chargesBoughtAsset && side === "buy" && filters.isContract !== true;
+    let { filledQty } = before;
+    const feeOf = this.#feeCounter(before, instrument);
+    const fills = matches.map(({ priceTicks, lots, isMaker }): ExchangeFill => {
+      const [price, qty] = [formatOnGrid(priceTicks, instrument.tick), formatOnGrid(lots, instrument.lot)];
+      const rate = (isMaker ? filters.makerFee : filters.takerFee) ?? "0";
+      const fee = isFeeInBase
+        ? { fee: product(instrument.baseDecimals, qty, rate), feeAsset: filters.base }
+        : { fee: feeOf({ price, qty, isMaker }), feeAsset: filters.quote };
+      filledQty = decimalSum(filledQty, qty);
+      // Agents get it as a number, which must not repeat after a restart.
+      const fillId = String((this.#lastFillId = Math.max(this.#lastFillId + 1, this.nowMs() * 1_000)));
+      return { symbol, fillId, orderId, clientOrderId, side, price, qty, ...fee, isMaker, timeMs: this.nowMs() };
+    });
+    const order = {
+      ...before,
+      filledQty,
+      status: filledQty === decimalSum(before.qty) ? "filled" : before.status,
+    } as const;
+    if (fills.length === 0) this.#account.save(order, this.nowMs());
+    else this.#account.book(order, fills, filters);
+    for (const fill of fills) this.#listener?.onFill(fill);
+    this.#listener?.onOrder(order);
+    return order;
+  }
+
+  /** When the time of the next payment moves on, the last one is due at the last rate. */
+  #fund(event: FundingRateEvent, { symbol, quote, tick, quoteDecimals }: Instrument): void {
+    const [last, markTicks] = [this.#rates.get(symbol), this.#marks.get(symbol)];
+    this.#rates.set(symbol, { ...event });
+    if (last === undefined || markTicks === undefined || event.nextNs - last.nextNs < NS_PER_SECOND) return;
+    const mark = formatOnGrid(Math.round(markTicks), tick);
+    const amount = product(quoteDecimals, this.#account.position(symbol).qty, mark, (-last.rate).toFixed(12));
+    if (Number(amount) !== 0) this.#account.pay({ symbol, amount, timeMs: this.nowMs() }, quote);
+  }
+
+  #filtersOf(symbol: string): InstrumentFilters {
+    const filters = this.#filters.find((each) => each.symbol === symbol);
+    assert(filters !== undefined, "only listed symbols are traded");
+    return filters;
+  }
+}
+
+function product(decimals: number, ...factors: readonly string[]): string {
+  return unitsText(nearestUnits(decimals, ...factors), decimals);
+}
