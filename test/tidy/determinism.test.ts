@@ -23,7 +23,8 @@ const BANNED: readonly RegExp[] = [
   new RegExp(String.raw`(?<![\w$.#])(?:${GLOBALS})(?![\w$]|\s*\??:)`, "g"),
   new RegExp(String.raw`\bMath\s*\.\s*(?:${MATH})\b`, "g"),
   new RegExp(String.raw`\.\s*(?:${BANNED_METHODS.names.join("|")})\b`, "g"),
-  /\.\s*(?:sort|toSorted)\s*\(\s*\)/g,
+  // A Float64Array sorts by value.
+  /(?<!Float64Array\.from\(\w+\))\.\s*(?:sort|toSorted)\s*\(\s*\)/g,
   /\basync\s*(?:function\b|\(|[\w$]+\s*(?:=>|\())|\bawait\b/g,
   // A power of a bigint is exact.
   /(?<!\b\d+n\s*)\*\*/g,
@@ -51,6 +52,7 @@ test.each([
   "Math.random()",
   "Math . log1p(x)",
   "names.sort()",
+  "Array.from(values).toSorted()",
   "a.localeCompare(b)",
   "async function f() {}",
   "items.map(async (x) => x)",
@@ -70,6 +72,7 @@ test.each([
   "interface Row { process: string; performance?: number }",
   "10n ** BigInt(n)",
   "names.sort(byName)",
+  "Float64Array.from(values).toSorted()",
   "Math.sqrt(x) * Math.imul(a, b)",
   "const text = 'Date.now() ** 2'; // await Math.random()",
   "for (const [key] of entries) {}",
