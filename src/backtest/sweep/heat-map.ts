@@ -2,7 +2,7 @@ import { mean } from "../../core/statistics/descriptive.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { escapeHtml } from "../../runs/report/html.ts";
 import type { Sweep, Variant } from "./run-sweep.ts";
-import type { Axis } from "./space.ts";
+import { type Axis, sizeOf } from "./space.ts";
 import { FIGURES } from "./sweep-tables.ts";
 
 const BINS_MAX = 20;
@@ -50,7 +50,7 @@ export function heatMap(
 }
 
 function binsOf({ values }: Axis, binsMax: number): { width: number; labels: string[] } {
-  const width = typeof values[0] === "number" ? Math.ceil(values.length / binsMax) : 1;
+  const width = typeof sizeOf(values[0]) === "number" ? Math.ceil(values.length / binsMax) : 1;
   const labels = Array.from({ length: Math.ceil(values.length / width) }, (_, bin) => {
     const inside = values.slice(bin * width, (bin + 1) * width);
     return inside.length === 1 ? String(inside[0]) : `${inside[0]}…${inside.at(-1)}`;

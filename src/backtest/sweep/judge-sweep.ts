@@ -10,7 +10,7 @@ import type { OutsideTest } from "../checks/outside-tests.ts";
 import { derivedColumnFindings } from "../luck/backtest-luck.ts";
 import { luckFinding } from "../luck/luck.ts";
 import type { Sweep } from "./run-sweep.ts";
-import { parametersText } from "./space.ts";
+import { parametersText, sizeOf } from "./space.ts";
 
 export interface JudgedSweep extends Sweep {
   /** Of the best variant, with the findings about the search. */
@@ -87,10 +87,11 @@ function* searchFindings({ plan, variants, failures, walkForward, start, best, l
       groups.size <= variants.length / 2 &&
       [...groups.values()].every((group) => new Set(group.map(({ runs }) => runs[0].trial.id)).size === 1);
     const value = variants[0].parameters[name];
-    const isEdge = values.every((other) => other >= value) || values.every((other) => other <= value);
+    const size = sizeOf(value);
+    const isEdge = values.every((other) => sizeOf(other) >= size) || values.every((other) => sizeOf(other) <= size);
     if (isIdle)
       yield warning("no effect", `Varying ${name} changed nothing: check that the agent reads parameters.${name}.`);
-    else if (typeof value === "number" && values.length > 2 && isEdge) {
+    else if (typeof size === "number" && values.length > 2 && isEdge) {
       yield {
         check: "range",
         severity: "note",

@@ -5,13 +5,40 @@ import { parseSpace, type Point } from "./space.ts";
 test.each([
   ["a=5..16:5", [5, 10, 15]],
   ["a=-0.1..0.3", [-0.1, 0, 0.1, 0.2, 0.3]],
+  ["a=2%..10%:4%", ["2%", "6%", "10%"]],
+  ["a=0.1%..0.3%", ["0.1%", "0.2%", "0.3%"]],
   ["a=1, x,true,1", [1, "x", true]],
 ])("reads %s", (text, values) => {
   expect(parseSpace({ vary: [text], where: [] }).axes).toEqual([{ name: "a", values }]);
 });
 
-test.each(["a", "a=5", "a=9..1", "a=1..9:0", "a=1..999999", "a=1,,2", "a=1..5,9"])("refuses %s", (text) => {
+test.each([
+  "a",
+  "a=5",
+  "a=9..1",
+  "a=1..9:0",
+  "a=1..999999",
+  "a=1,,2",
+  "a=1..5,9",
+  "a=1..5%",
+  "a=1%..5%:0.01",
+  "a=1%..5%,9%",
+])("refuses %s", (text) => {
   expect(() => parseSpace({ vary: [text], where: [] })).toThrow(`found ${text}`);
+});
+
+test.each([
+  ["2%", "10%"],
+  ["-2%", "-1.5%"],
+  ["30m", "1h30m"],
+  ["4h", "1w"],
+  ["2", "10"],
+  ["long", "short"],
+])("a condition takes %s for less than %s", (less, more) => {
+  const { allows } = parseSpace({ vary: [`a=${less},${more}`, `b=${less},${more}`], where: ["a<b"] });
+  expect(allows([0, 1])).toBe(true);
+  expect(allows([1, 0])).toBe(false);
+  expect(allows([1, 1])).toBe(false);
 });
 
 async function tried(search: keyof typeof SEARCHES, last: number): Promise<string[]> {

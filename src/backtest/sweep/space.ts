@@ -1,9 +1,14 @@
+import { parseInterval } from "../../core/bar-interval.ts";
+import { parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 
 /** Runs of one sweep, and values of one parameter. */
 export const RUNS_MAX = 100_000;
 const NUMBER = String.raw`(-?\d{1,12}(?:\.\d{1,12})?)`;
 const RANGE = new RegExp(String.raw`^${NUMBER}(?:\.\.|:)${NUMBER}(?::${NUMBER})?$`);
+const PERCENT_RANGE = new RegExp(String.raw`^${NUMBER}%(?:\.\.|:)${NUMBER}%(?::${NUMBER}%)?$`);
+const PERCENT = /^-?\d*\.?\d+%$/;
 
 export type Value = string | number | boolean;
 
@@ -48,14 +53,24 @@ export function parametersText(parameters: Readonly<Record<string, Value>>): str
     .join(" ");
 }
 
+/** What a value is compared by: a percentage as a fraction, a length of time in nanoseconds, and any other as it is. */
+export function sizeOf(value: Value): Value {
+  if (typeof value !== "string") return value;
+  if (PERCENT.test(value)) return Number(`${value.slice(0, -1)}e-2`);
+  const intervalMs = parseInterval(value);
+  if (intervalMs !== undefined) return intervalMs * NS_PER_MILLISECOND;
+  return parseDuration(value, Infinity) ?? value;
+}
+
 function parseAxis(text: string): Axis {
   const refuse = (expected: string): UserError => new UserError(`--vary: expected ${expected}, found ${text}`);
   const [, name, list] = /^([^=\s]+)=(.+)$/.exec(text) ?? ["", "", ""];
-  const range = RANGE.exec(list);
+  const isPercent = list.endsWith("%");
+  const range = (isPercent ? PERCENT_RANGE : RANGE).exec(list);
   if (range === null) {
     const items = list.split(",").map((item) => item.trim());
-    if (items.length < 2 || items.some((item) => item === "" || /\d\.\./.test(item)))
-      throw refuse("a range such as fast=5..50:5 or a list such as fast=5,10,20");
+    if (items.length < 2 || items.some((item) => item === "" || /\d%?\.\./.test(item)))
+      throw refuse("a range such as fast=5..50:5 or stop=2%..6%:2%, or a list such as fast=5,10,20");
     return { name, values: [...new Set(items.map((item) => parseValue(item)))] };
   }
   // Counting in whole units keeps 0.1 + 0.2 from becoming 0.30000000000000004.
@@ -65,7 +80,8 @@ function parseAxis(text: string): Axis {
   if (step <= 0 || from + step > to) throw refuse("a rising range that holds at least one step");
   const length = Math.floor((to - from) / step) + 1;
   if (length > RUNS_MAX) throw refuse(`at most ${RUNS_MAX} values`);
-  return { name, values: Array.from({ length }, (_, i) => (from + i * step) / scale) };
+  const numbers = Array.from({ length }, (_, i) => (from + i * step) / scale);
+  return { name, values: isPercent ? numbers.map((number) => `${number}%`) : numbers };
 }
 
 /** As with --set, a value is JSON where it can be. */
@@ -84,8 +100,11 @@ function parseCondition(text: string, axes: readonly Axis[]): Space["allows"] {
   if (a < 0 || b < 0 || excess !== undefined) {
     throw new UserError(`--where: expected a comparison of two varied parameters, such as "fast<slow", found ${text}`);
   }
+  const leftSizes = axes[a].values.map(sizeOf);
+  const rightSizes = axes[b].values.map(sizeOf);
   return (point) => {
-    const [x, y] = [axes[a].values[point[a]], axes[b].values[point[b]]];
+    const x = leftSizes[point[a]];
+    const y = rightSizes[point[b]];
     return sign === "!=" ? x !== y : sign.includes(x < y ? "<" : x > y ? ">" : "=");
   };
 }
