@@ -121,6 +121,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   onMarketEvent(event: MarketEvent): void {
     if (event.kind === "quote") {
+      this.#quotes.freshStops.onQuote(event.market, event);
       this.#look(event.market, event);
       const { desk } = this.#host.path.risk;
       for (const order of this.stops.heldTargets[event.market]) if (isAtTarget(order, desk)) this.#soon(order);
@@ -210,7 +211,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #onReached(order: ContingentOrder, leg: number): void {
-    if (!this.#quotes.holdsBack(order)) this.#trigger(order, leg);
+    if (!this.#quotes.holdsBack(order, leg)) this.#trigger(order, leg);
   }
 
   #trigger(order: ContingentOrder, leg: number): void {

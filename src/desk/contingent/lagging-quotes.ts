@@ -4,6 +4,7 @@ import { Side } from "../../model/side.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
+import { FreshStops } from "./fresh-stops.ts";
 import type { Touch } from "./leg.ts";
 
 /** No quote is doubted for longer. A real exchange's quote may also be this much older than its time says. */
@@ -12,18 +13,21 @@ const LAG_NS_MAX: Nanos = 2 * NS_PER_SECOND;
 /**
  * Fills and quotes come by different streams, so a fill may arrive before the move that has caused it. The old quote must then
  * neither start a trail from a price that the position has never seen, nor fire the break-even stop that the fill has set.
- * No other stop waits for it.
+ * Besides the stop of an entry that has just filled, no other stop waits for it.
  */
 export class LaggingQuotes {
+  readonly freshStops: FreshStops;
   readonly #host: ContingentOrdersHost;
   /** By market: a fill that the quotes do not show yet. */
   readonly #ahead = new Map<number, { readonly fill: VenueFill; readonly heardNs: Nanos }>();
 
   constructor(host: ContingentOrdersHost) {
     this.#host = host;
+    this.freshStops = new FreshStops(host, LAG_NS_MAX);
   }
 
   onFill(fill: VenueFill): void {
+    this.freshStops.onFill(fill);
     if (this.#isAhead(fill)) this.#ahead.set(fill.market, { fill, heardNs: this.#host.nowNs });
   }
 
@@ -31,8 +35,9 @@ export class LaggingQuotes {
     return this.#ticksAhead(market) !== undefined;
   }
 
-  holdsBack({ slice, market }: ContingentOrder): boolean {
-    return slice?.stop?.reason === "breakEven" && this.isLagging(market);
+  holdsBack(order: ContingentOrder, leg: number): boolean {
+    if (order.slice?.stop?.reason === "breakEven" && this.isLagging(order.market)) return true;
+    return this.freshStops.holdsBack(order, order.legs[leg]);
   }
 
   /** The prices for a trail to follow: while the quotes lag, none that is better than the fill's. */
