@@ -113,7 +113,8 @@ test("no sequence of tool calls passes a limit, leaves a position without a stop
         onDesk: (desk) => audit(desk, broken, reached),
       });
       expect([...new Set(broken)]).toEqual([]);
-      for (const { snapshot } of decisions) {
+      // A review of closed trades is shown no account.
+      for (const { snapshot } of decisions.filter(({ wokenBy }) => !wokenBy.includes("review"))) {
         const { positions, account, all_closed_trades } = snapshot as Record<string, Record<string, unknown>>;
         if (positions["length"] === 0) expect(all_closed_trades["net_pnl"]).toBe(account["own_net_pnl"]);
       }

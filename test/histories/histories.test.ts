@@ -215,12 +215,16 @@ test("random backtests run on all kinds of history, and up to a strike they are 
     const real = pathOn();
     const half = real.timeMs.length >> 1;
     const moment = { kind: "struck", fromMs: real.timeMs[half], stillMs: DAY_MS } as const;
-    const struck = [
-      otherHistory(options, { ...moment, gaps: { S0: -0.1 }, pauseMs: DAY_MS }),
-      otherHistory(options, { ...moment, episode: { startMs: real.timeMs[0], endMs: real.timeMs[0] + 7 * DAY_MS } }),
-    ];
-    for (const history of struck)
-      expect(pathOn(history).equity.slice(0, half + 1), `seed ${seed}`).toEqual(real.equity.slice(0, half + 1));
+    const paused = otherHistory(options, { ...moment, gaps: { S0: -0.1 }, pauseMs: DAY_MS });
+    const episode = { startMs: real.timeMs[0], endMs: real.timeMs[0] + 7 * DAY_MS };
+    // A later split makes the real run a portfolio, whose sum may differ in the last bit.
+    const amountsOf = ({ equity }: EquityPath, marks: number) => equity.slice(0, marks).map((each) => each.toFixed(8));
+    const expectReal = (history: History, marks: number) =>
+      expect(amountsOf(pathOn(history), marks), `seed ${seed}`).toEqual(amountsOf(real, marks));
+    expectReal(otherHistory(options, { ...moment, episode }), half + 1);
+    // A pause within a longer bar ends that bar early, so its orders for the close fill at the last real mark.
+    const endsBarEarly = options.intervalMs !== undefined && moment.fromMs % options.intervalMs !== 0;
+    expectReal(paused, endsBarEarly ? half : half + 1);
     for (const history of KINDS.map((kind) => copyOf(options, kind, seed, real.timeMs[0]))) {
       const rows = rowsOf(history.bars);
       const isSound = ({ time, open, high, low, close }: MadeUpBar, at: number) =>
