@@ -160,6 +160,10 @@ const CASES: Readonly<Record<string, Case>> = {
       submit("buy", 0.35),
     ],
   },
+  "a partial sale ends when a thin book leaves less than the minimum order": {
+    venue: "spot",
+    steps: [submit("buy", 0.14), { calls: [["sell", ETH, { qty: 0.071 }]], trouble: "thinBook" }],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],

@@ -76,7 +76,7 @@ export class WantedCalls {
       this.#coming.push({
         position,
         sign,
-        claim: { why: "target", qty, least: qty - slack, most: qty + slack },
+        claim: { why: "target", qty, least: qty - slack - this.#untradableQty(position), most: qty + slack },
         entry: {},
       });
   }
@@ -89,7 +89,13 @@ export class WantedCalls {
     const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
     if (qty + totalQty([...position.opposing, ...targets]) > position.qty)
       for (const order of position.opposing) order.isInDoubt = true;
-    if (blockedUntil !== "cancel") position.trade(-position.sign, { why, qty, least: qty - slack, most: qty + slack });
+    const least = qty - slack - (qty < position.qty ? this.#untradableQty(position) : 0);
+    if (blockedUntil !== "cancel") position.trade(-position.sign, { why, qty, least, most: qty + slack });
+  }
+
+  /** A thin book may leave a rest of an order that is below the exchange's minimum. */
+  #untradableQty({ price }: WantedPosition): number {
+    return this.#step.trouble === "thinBook" ? NOTIONAL_MIN / price : 0;
   }
 
   #givesUpPurchase(): boolean {
@@ -142,7 +148,7 @@ export class WantedCalls {
       this.#coming.push({
         position,
         sign,
-        claim: { why: "buy or sell", qty, least: qty - slack, most: qty + slack },
+        claim: { why: "buy or sell", qty, least: qty - slack - this.#untradableQty(position), most: qty + slack },
         entry: { exits },
       });
     }
