@@ -8,7 +8,7 @@ export const RUNS_MAX = 100_000;
 const NUMBER = String.raw`(-?\d{1,12}(?:\.\d{1,12})?)`;
 const RANGE = new RegExp(String.raw`^${NUMBER}(?:\.\.|:)${NUMBER}(?::${NUMBER})?$`);
 const PERCENT_RANGE = new RegExp(String.raw`^${NUMBER}%(?:\.\.|:)${NUMBER}%(?::${NUMBER}%)?$`);
-const PERCENT = /^-?\d*\.?\d+%$/;
+const PERCENT = /^-?\d*\.?\d+ ?%$/;
 
 export type Value = string | number | boolean;
 
@@ -56,7 +56,7 @@ export function parametersText(parameters: Readonly<Record<string, Value>>): str
 /** What a value is compared by: a percentage as a fraction, a length of time in nanoseconds, and any other as it is. */
 export function sizeOf(value: Value): Value {
   if (typeof value !== "string") return value;
-  if (PERCENT.test(value)) return Number(`${value.slice(0, -1)}e-2`);
+  if (PERCENT.test(value)) return Number(`${value.slice(0, -1).trimEnd()}e-2`);
   const intervalMs = parseInterval(value);
   if (intervalMs !== undefined) return intervalMs * NS_PER_MILLISECOND;
   return parseDuration(value, Infinity) ?? value;
@@ -103,8 +103,10 @@ function parseCondition(text: string, axes: readonly Axis[]): Space["allows"] {
   const leftSizes = axes[a].values.map(sizeOf);
   const rightSizes = axes[b].values.map(sizeOf);
   return (point) => {
-    const x = leftSizes[point[a]];
-    const y = rightSizes[point[b]];
+    // A word such as "off" has no size, so a pair with one is compared as it is written.
+    const hasSizes = typeof leftSizes[point[a]] === "number" && typeof rightSizes[point[b]] === "number";
+    const x = (hasSizes ? leftSizes : axes[a].values)[point[a]];
+    const y = (hasSizes ? rightSizes : axes[b].values)[point[b]];
     return sign === "!=" ? x !== y : sign.includes(x < y ? "<" : x > y ? ">" : "=");
   };
 }
