@@ -27,7 +27,7 @@ function outcomeOf(seed: number, staysAwake: boolean, mayDoze = false) {
 test("random strategies see, send and earn the same, whether or not their markets sleep", () => {
   const openings = vi.spyOn(BarLoop.prototype, "open");
   const stretches = vi.spyOn(Stretch.prototype, "next");
-  const totals = { rows: 0, slept: 0, fills: 0 };
+  const totals = { rows: 0, slept: 0, stretches: 0, fills: 0 };
   for (const seed of SEEDS) {
     const awake = outcomeOf(seed, true);
     const rows = awake.record.counts.bars;
@@ -36,25 +36,30 @@ test("random strategies see, send and earn the same, whether or not their market
     totals.rows += rows;
     totals.fills += awake.record.fills.length;
     totals.slept += rows - openings.mock.calls.length;
+    totals.stretches += stretches.mock.calls.length;
+    // A spy keeps each call, and with it the whole backtest.
+    stretches.mockClear();
   }
   expect(totals.slept / totals.rows).toBeGreaterThan(0.4);
-  expect(stretches.mock.calls.length).toBeGreaterThan(1_000);
+  expect(totals.stretches).toBeGreaterThan(1_000);
   expect(totals.fills / SEEDS.length).toBeGreaterThan(20);
-}, 120_000);
+});
 
 test("nor does it matter whether the markets of a portfolio doze", () => {
   const dozed = vi.spyOn(BarLoop.prototype, "skip");
-  const totals = { rows: 0, fills: 0 };
+  const totals = { rows: 0, dozed: 0, fills: 0 };
   // In these, one market's loss ends the account within a row.
   for (const seed of [...SEEDS, 954, 1_466]) {
     const awake = outcomeOf(seed, true, true);
     expect(outcomeOf(seed, false, true)).toEqual(awake);
     totals.rows += awake.record.counts.bars;
     totals.fills += awake.record.fills.length;
+    totals.dozed += dozed.mock.calls.length;
+    dozed.mockClear();
   }
-  expect(dozed.mock.calls.length / totals.rows).toBeGreaterThan(0.2);
+  expect(totals.dozed / totals.rows).toBeGreaterThan(0.2);
   expect(totals.fills / SEEDS.length).toBeGreaterThan(10);
-}, 120_000);
+});
 
 test("a late start shows the same history and series, whether its past comes market by market or close by close", () => {
   const preloads = vi.spyOn(LoadedPast.prototype, "preload");
@@ -95,7 +100,7 @@ test("a late start shows the same history and series, whether its past comes mar
   expect(
     preloads.mock.results.filter(({ value }) => Array.isArray(value) && value.length < 3 * 400).length,
   ).toBeGreaterThan(5);
-}, 120_000);
+});
 
 test("the bars that are promised to be quiet are the next ones, and leave the account as it is", () => {
   let promises = 0;
@@ -122,4 +127,4 @@ test("the bars that are promised to be quiet are the next ones, and leave the ac
     expect(promised).toEqual([]);
   }
   expect(promises).toBeGreaterThan(300);
-}, 120_000);
+});

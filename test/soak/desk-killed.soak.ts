@@ -13,13 +13,16 @@ import { soakSettings } from "./soak-settings.ts";
  */
 const ENDS_OF_A_MARKET = 50;
 const DELAY_MS_MAX = 200;
+/** Each life starts a process, so a thousand may take longer than the soak's usual hour. */
+const TIMEOUT_MS_OF_A_LIFE = 30_000;
 /** A stop takes as long as the lease, a kill does not. */
 const STOPS_SHARE = 0.1;
 const STOPS: readonly DeskEnd[] = ["stoppedInCommit", "stopped", "woken"];
 
 const { seeds, commands: ends } = soakSettings({ seeds: 1, commands: 1_000, profiles: [{ name: "all" }] });
+const timeout = Math.max(ends, ENDS_OF_A_MARKET) * TIMEOUT_MS_OF_A_LIFE;
 
-test.each(seeds)(`${ends} lives lose no order and double none, seed %i`, async (seed) => {
+test.each(seeds)(`${ends} lives lose no order and double none, seed %i`, { timeout }, async (seed) => {
   const random = RandomStream.named(seed, "soak", "kills");
   const takeoversMs = new Map<string, number[]>();
   for (let ended = 0; ended < ends; ended += ENDS_OF_A_MARKET) {
