@@ -169,13 +169,14 @@ export class WantedPosition {
       parcel.qty -= taken;
       left -= taken;
     }
-    this.#afterReduction();
+    // Fees leave parts of a lot here. The desk counts whole lots, so it may keep one where less than half is left.
+    this.#afterReduction(LOT / 1_000);
   }
 
-  #afterReduction(): void {
+  #afterReduction(crumbQtyMin = LOT / 2): void {
     const { opposing } = this;
     assume(Math.abs(this.qty * this.price - NOTIONAL_MIN) > 2, "a rest is dust, or clearly not");
-    const hasCrumb = this.parcels.some(({ qty }) => qty > LOT / 2 && qty <= QTY_SLACK);
+    const hasCrumb = this.parcels.some(({ qty }) => qty > crumbQtyMin && qty <= QTY_SLACK);
     assume(!hasCrumb || this.qty * this.price < NOTIONAL_MIN, "one of several parcels is gone, or clearly not");
     const isDust = this.isSpot && this.qty * this.price < NOTIONAL_MIN;
     this.parcels = isDust ? [] : this.parcels.filter(({ qty }) => qty > QTY_SLACK);
