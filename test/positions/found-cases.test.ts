@@ -164,6 +164,23 @@ const CASES: Readonly<Record<string, Case>> = {
     venue: "spot",
     steps: [submit("buy", 0.14), { calls: [["sell", ETH, { qty: 0.071 }]], trouble: "thinBook" }],
   },
+  "after maintenance, the desk asks at once about a stop that waits for its entry": {
+    venue: "spot",
+    secondDesk: "oneCoin",
+    linksOrders: true,
+    steps: [
+      {
+        calls: [
+          ["submit", "ETHUSDT", { side: "buy", orderType: "limit", qty: 0.34, price: 2970, tag: "order1" }],
+          ["setExits", "ETHUSDT", { stopLoss: "2%" }],
+        ],
+      },
+      { owner: ["transfer", "USDT", -5500], trouble: "stall" },
+      { maintenance: "running" },
+      { move: "ETHUSDT", to: 2967.5 },
+      { owner: ["transfer", "USDT", 3000], trouble: "away" },
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],
@@ -177,7 +194,8 @@ test.each(Object.entries(CASES))("%s", async (_name, found) => {
 });
 
 // They had a stop entry behind a close, a lost feed, a limit entry beside a stop, and a refusal of a displaced order.
-test.each([505, 902, 363, 454, 961])("seed %i", async (seed) => {
+// In the last, a sale left one lot of a parcel, where the judge counted half a lot.
+test.each([505, 902, 363, 454, 961, 172_187_979])("seed %i", async (seed) => {
   const outcome = await trySeed(seed);
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });

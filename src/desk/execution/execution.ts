@@ -141,6 +141,12 @@ export class Execution {
     this.#tracker.loseTrack(order);
   }
 
+  /** A real exchange is back. The queries of its outage were lost, and the pauses between them have grown long. */
+  querySoon(venue: number): void {
+    for (const order of this.orders.unfinished)
+      if (this.#tracker.venueOf(order) === venue) this.#tracker.querySoon(order);
+  }
+
   /** See `Outbox.unwrittenBelow`. */
   sendUnwritten(venue: number, belowOrder: number): void {
     this.#dispatcher.sendUnwritten(venue, belowOrder);

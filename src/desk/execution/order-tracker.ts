@@ -123,6 +123,14 @@ export class OrderTracker {
     this.waitFor(order, Math.min(doubled(policy.answerNs, order.queries - 1), policy.queryNsMax));
   }
 
+  /** Cuts short the pause before an unknown order's next query. The last query still gets its time to be answered. */
+  querySoon(order: OrderRecord): void {
+    const { host, policy } = this.#options;
+    const hasQueryLeft = order.query !== 0;
+    if (order.status !== "unknown" || !hasQueryLeft) return;
+    this.waitFor(order, Math.max(0, order.queriedNs + policy.answerNs - host.nowNs));
+  }
+
   #send(kind: "cancel" | "query", order: OrderRecord, durableAfter: number): void {
     const { dispatcher, host } = this.#options;
     const { number, agent } = order.plan;

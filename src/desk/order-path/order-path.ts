@@ -210,8 +210,10 @@ export class OrderPath {
         break;
       case "sessionUp":
         // Reconcile before taking new risk.
-        if (this.accounts.followers.has(venue)) this.risk.desk.isReconciling[venue] = true;
-        else this.accounts.doubt(venue);
+        if (this.accounts.followers.has(venue)) {
+          this.risk.desk.isReconciling[venue] = true;
+          this.execution.querySoon(venue);
+        } else this.accounts.doubt(venue);
         this.execution.onSession(venue, "up");
         this.execution.requestAccount(venue);
         break;
