@@ -104,7 +104,8 @@ test("a late start shows the same history and series, whether its past comes mar
 
 test("the bars that are promised to be quiet are the next ones, and leave the account as it is", () => {
   let promises = 0;
-  for (const seed of SEEDS) {
+  // In these, the account is lost and the run ends early.
+  for (const seed of [...SEEDS, 94, 428]) {
     const { options } = randomBacktest(seed);
     if (options.others?.length !== 0) continue;
     let promised: Bar[] = [];
@@ -124,7 +125,7 @@ test("the bars that are promised to be quiet are the next ones, and leave the ac
     };
     const forget = (): void => void (promised = []);
     runBacktest({ ...options, onAgent: watch, onCommand: forget });
-    expect(promised).toEqual([]);
+    expect(promised, `seed ${seed}`).toEqual([]);
   }
   expect(promises).toBeGreaterThan(300);
 });

@@ -87,9 +87,9 @@ export class Stretch implements QuietBars {
 
   /** See `StrategyPort.quietBars`. */
   ahead(countMax: number): Bar[] {
-    const { desk, host } = this.#sleeve;
+    const { desk, host, loop } = this.#sleeve;
     const mayCancel = desk.isWatched && desk.ticker.mayTrade;
-    if (!this.#isPossible || mayCancel || !this.#isCalm) return [];
+    if (!this.#isPossible || loop.isRuined || mayCancel || !this.#isCalm) return [];
     const { plan } = desk.venue.orders.exits;
     const entryMs = host.agent.strategy?.trades.openIn(desk.market)?.entryMs ?? Infinity;
     const first = this.#row < 0 ? this.#cursor.row + 1 : this.#row;

@@ -64,6 +64,18 @@ test.for<[style: string, setting: string, options: Partial<BacktestOptions>]>([
   expect(ahead).toEqual(run(EVERY_STRETCH, { parameters: { style }, ...options }));
 });
 
+test("a strategy that loses its whole account is sent no later bars, and its process serves the next run", () => {
+  const prices = Array.from({ length: 60 }, (_, row) => (row < 30 ? 100 : 50));
+  const bars = barsOf(prices.map((price) => [price, price, price, price, 1e6]));
+  const path = handling("ruined", "if row == 1: self.buy(self.market, qty=4000)");
+  const options = { agent: pythonAgent(path).create, bars, leverage: 5 };
+  const begun = vi.spyOn(Stretches.prototype, "begin");
+  const first = run(path, options);
+  expect(first.endMs).toBe(31 * HOUR_MS);
+  expect(run(path, options)).toEqual(first);
+  expect(begun).toHaveLastReturnedWith(undefined);
+});
+
 test("few messages are sent for a strategy that waits or warms up, and no coming bars for one that orders at every bar", () => {
   const asked = vi.spyOn(AwaitedPython.prototype, "ask");
   run(handling("waiting", "self.history(self.market, 1)"));
