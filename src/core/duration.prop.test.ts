@@ -44,7 +44,7 @@ describe("durations", () => {
 
 test("a formatted time of day is parsed as the same nanoseconds", () => {
   fc.assert(
-    fc.property(fc.integer({ min: 0, max: NS_PER_DAY }), (ns) => {
+    fc.property(fc.integer({ min: 0, max: NS_PER_DAY - 1 }), (ns) => {
       expect(parseTimeOfDay(formatTimeOfDay(ns, 9))).toBe(ns);
     }),
   );

@@ -1,5 +1,6 @@
 import { expect, test, vi } from "vitest";
 
+import type { RunningAgent } from "../../src/agents/port.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 
 /** A desk has tried to move its stop while the exchange was down, so it does not know whether the old one rests. */
@@ -10,7 +11,7 @@ function afterOutage(seconds: number): UnattendedDesk {
   });
   rig.run(10).stream("down");
   rig.faults.isUnreachable = true;
-  rig.act((agent, market) => agent.setExits(market, { stopTicks: 295_000 }));
+  rig.act((agent, market) => void (agent as RunningAgent).setExits(market, { stopTicks: 295_000 }));
   rig.run(seconds);
   rig.faults.isUnreachable = false;
   return rig;

@@ -52,8 +52,11 @@ export function play({
       onOrder: (_, event) => {
         if (steps === ann) events.push(event);
       },
-      onFill: (agent, { orderId }) => {
-        if (steps === ann) fills.push({ orderId, lotsAfter: agent.position(market) });
+      onFill: (_, { orderId, side, qtyLots }) => {
+        if (steps !== ann) return;
+        // The agent's position may already count a later fill of the same instant.
+        const lotsBefore = fills.at(-1)?.lotsAfter ?? 0;
+        fills.push({ orderId, lotsAfter: side === "buy" ? lotsBefore + qtyLots : lotsBefore - qtyLots });
       },
     });
   const listed = `{ symbol: ACME, base: ACME, quote: USD, tick: 0.01, lot: 1, ${instrument} }`;
