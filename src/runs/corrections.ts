@@ -3,7 +3,7 @@ import type { DeniedReason } from "../desk/model/denied-reason.ts";
 import type { Limits } from "../desk/model/limits.ts";
 import type { EquityPoint } from "../desk/risk/equity-watch.ts";
 import type { OrderFeature } from "../trading/desk-record.ts";
-import { isStop, TimeInForce, timeInForceOf } from "../model/order-flags.ts";
+import { FlagBits, isStop, TimeInForce, timeInForceOf } from "../model/order-flags.ts";
 import { TradingPhase } from "../model/phase.ts";
 import { RowKind } from "../store/columnar/recording-chunk.ts";
 import type { RuleSpecName } from "../world/scenario/rules-of.ts";
@@ -288,6 +288,11 @@ export const CORRECTIONS: readonly Correction[] = [
     name: "returned-order-ids",
     rule: "a bar's handler that returns its order's id does not fail",
     applies: ({ world }) => world.guards.some(({ returns }) => returns.hasHadOrderId),
+  },
+  {
+    name: "reduce-only-self-trades",
+    rule: "a resting reduce-only order trades with its own owner in one piece",
+    applies: ({ orderFlags }) => orderFlags.some((flags) => (flags & FlagBits.reduceOnly) !== 0),
   },
 ];
 

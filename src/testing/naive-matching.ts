@@ -144,7 +144,7 @@ export class NaiveMatching {
   #trade(taker: NaiveOrder, maker: NaiveOrder): void {
     const { priceTicks } = maker;
     const offeredLots = isHidden(maker) ? maker.leavesLots : maker.visibleLots;
-    const allowedLots = isReduceOnly(maker) ? this.reducibleLots(maker) : offeredLots;
+    const allowedLots = isReduceOnly(maker) && maker.owner !== taker.owner ? this.reducibleLots(maker) : offeredLots;
     const qtyLots = Math.min(taker.leavesLots, offeredLots, allowedLots);
     this.lastPriceTicks = priceTicks;
     this.tradedTicks.add(priceTicks);

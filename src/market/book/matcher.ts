@@ -139,7 +139,7 @@ export class Matcher {
       const wanted = words[taker + Order.leavesLots];
       const makerLeaves = words[maker + Order.leavesLots];
       const isPlain = ((words[maker + Order.flags] & Flag.reduceOnly) | words[maker + Order.extra]) === 0;
-      const qty = Math.min(wanted, isPlain ? makerLeaves : this.offeredBy(maker));
+      const qty = Math.min(wanted, isPlain ? makerLeaves : this.offeredBy(maker, owner));
       if (qty === 0) {
         this.cancelMaker(maker, opposite, Reason.reduceOnlyWouldIncrease);
         continue;
@@ -161,12 +161,16 @@ export class Matcher {
   }
 
   /** The most that a resting order gives in one trade. */
-  private offeredBy(maker: number): number {
+  private offeredBy(maker: number, takerOwner: number): number {
     const words = this.memory.words;
     const flags = words[maker | Order.flags];
     const shown = (flags & Flag.hidden) === 0 ? visibleLotsOf(words, maker) : words[maker | Order.leavesLots];
     if ((flags & Flag.reduceOnly) === 0) return shown;
-    return Math.min(shown, this.reducible(flags, words[maker | Order.owner])) | 0;
+    const owner = words[maker | Order.owner];
+    const reducible = this.reducible(flags, owner);
+    // A self-trade does not use up the position. In pieces of the position's size, it could take billions of trades.
+    if (reducible > 0 && owner === takerOwner) return shown;
+    return Math.min(shown, reducible) | 0;
   }
 
   /** Reduces a reduce-only order to its owner's position. @returns whether it was larger */

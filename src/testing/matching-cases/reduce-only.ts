@@ -188,4 +188,17 @@ export const REDUCE_ONLY_CASES: readonly BookCase[] = [
         1 has 5
     `,
   },
+  {
+    title: "It does so in one trade, however small the position has become",
+    script: `
+      given position 1 5
+      given sell 1:1 5@5000 reduce
+      given position 1 1
+      buy 1:2 5@5000
+        accepted 1:2 #1 buy 5@5000 left 5
+        trade 0 5@5000 buy 1:2 left 0, maker 1:1 left 0
+      positions 1
+        1 has 1
+    `,
+  },
 ];
