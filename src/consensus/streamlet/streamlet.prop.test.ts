@@ -16,6 +16,10 @@ describe("with fewer liars than a third no two replicas disagree, and the chain 
     }
   });
 
+  test("also when a delayed vote notarises a block that one replica has lost", () => {
+    expect(runHonestMajority(1_076).finalHeight).toBeGreaterThan(0);
+  });
+
   test("a seed decides everything", () => {
     expect(runHonestMajority(3)).toEqual(runHonestMajority(3));
   });

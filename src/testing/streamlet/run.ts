@@ -41,7 +41,7 @@ function run(plan: ClusterPlan): RunResult {
   const window = honestWindow(cluster, plan);
   cluster.runUntil(epochStartNs(window, DELTA_NS));
   const before = finalHeights(cluster);
-  runSharing(cluster, window, window + HONEST_EPOCHS);
+  runSharing(cluster, plan, window, window + HONEST_EPOCHS);
   for (const [place, height] of finalHeights(cluster).entries()) {
     if (height <= before[place]) {
       throw new StreamletCheckError(
@@ -61,10 +61,12 @@ function run(plan: ClusterPlan): RunResult {
 }
 
 /** Runs epochs of a network that is well: what one honest replica has seen notarised, all have within Delta. */
-function runSharing(cluster: StreamletCluster, firstEpoch: number, endEpoch: number): void {
+function runSharing(cluster: StreamletCluster, plan: ClusterPlan, firstEpoch: number, endEpoch: number): void {
   const endNs = epochStartNs(endEpoch, DELTA_NS);
   for (let nowNs = epochStartNs(firstEpoch, DELTA_NS); nowNs < endNs; nowNs += DELTA_NS) {
-    const seen = Math.max(...longestHeights(cluster));
+    // A delayed vote may still notarise a block of the rough time. Whoever lost that block must first ask for it.
+    const recent = cluster.honest.filter(({ chain }) => chain.tree.tip.block.epoch >= plan.gstEpoch);
+    const seen = Math.max(0, ...recent.map(({ chain }) => chain.tree.longestHeight));
     cluster.runUntil(nowNs + DELTA_NS);
     const least = Math.min(...longestHeights(cluster));
     if (least < seen)
