@@ -98,6 +98,7 @@ export class Judge {
       if (leavesStops(step)) checkStopsStay(this.#before.markets[symbol], markets[symbol]);
       position.tape.demandAllClaimed();
       if (settleDoubts(position, working) === "changed" || position.tape.hasShortfall) isLikeBacktest = false;
+      if (isEnteredLate(position, step)) isLikeBacktest = false;
       checkOrders(position, working);
       checkExchange(position, markets[symbol].open, evidence.alerts);
       checkHolding(position, view.holdings[symbol]);
@@ -193,6 +194,11 @@ export class Judge {
     demand(message !== undefined, "the chat hears of each trade", { symbol, news });
     return message ?? "";
   }
+}
+
+/** Whether trouble has held up an entry by more than a bar. Its time limits then end later than those of a backtest. */
+function isEnteredLate({ parcels, nowMs, barMs }: WantedPosition, step: Step): boolean {
+  return "trouble" in step && parcels.some(({ sinceMs }) => sinceMs > nowMs + barMs);
 }
 
 function isSilent(step: Step): boolean {

@@ -21,6 +21,10 @@ export class Tape {
     this.#unclaimed = fills?.map(({ qty }) => qty) ?? [];
   }
 
+  get hasSeveralFills(): boolean {
+    return this.#unclaimed.length > 1;
+  }
+
   /** @returns what has traded for the claim, at its average price and the time of its first fill */
   take(claim: Claim): ExchangeFill {
     const fills = this.#fills;

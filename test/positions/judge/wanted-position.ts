@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ExchangeFill } from "./evidence.ts";
-import { assume, QTY_SLACK } from "./evidence.ts";
+import { assume, PRICE_SLACK, QTY_SLACK } from "./evidence.ts";
 import type { ExitChange, Exits } from "./steps.ts";
 import { CASH, FEE_RATE, LOT, NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
 import type { Claim } from "./tape.ts";
@@ -138,6 +138,11 @@ export class WantedPosition {
     const nearest = entry.exits === undefined ? this.#byStop().findLast((parcel) => !isBare(parcel)) : undefined;
     const host = nearest ?? this.parcels.find((parcel) => isDeepStrictEqual(parcel.exits, exits));
     if (entry.exits === undefined) this.#assumeRanked(this.parcels.length - 1);
+    if (this.isSpot && this.qty > 0) {
+      // The desk counts a fee in the coin in whole lots, so what it holds may weigh one lot less in the average.
+      const shiftPerLot = (LOT * qty * Math.abs(price - this.entryPrice)) / (this.qty + qty) ** 2;
+      assume(shiftPerLot < 0.8 * PRICE_SLACK, "rounding does not decide the average price");
+    }
     this.entryPrice = (this.entryPrice * this.qty + price * qty) / (this.qty + qty);
     const sinceMs = this.parcels.at(0)?.sinceMs ?? timeMs - (timeMs % this.barMs);
     const parcel = this.#join({ sign, qty, enteredQty: qty, entryPrice: price, sinceMs, exits, targetsDone: 0 }, host);
@@ -145,7 +150,10 @@ export class WantedPosition {
     if (stopOf(parcel) === undefined) follow(parcel, this.price);
     // A fee in the coin is a reduction like any other.
     if (this.isSpot) this.#reduce(qty * FEE_RATE);
+    const [payer] = this.#byStop();
     follow(parcel, this.price);
+    // Between two fills a trail may overtake another stop, whose parcel then pays the rest of the fee.
+    if (this.isSpot && this.tape.hasSeveralFills) assume(this.#byStop()[0] === payer, "one parcel pays the fee");
   }
 
   #join(parcel: Parcel, host: Parcel | undefined): Parcel {
