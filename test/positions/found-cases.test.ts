@@ -1,7 +1,7 @@
 // Faults that the random search has found, as it shrank them.
 import { expect, test } from "vitest";
 import type { Call, CallStep, Case, MoveStep, Order, Side } from "./judge/steps.ts";
-import { failureText, tryCase, trySeed } from "./trial.ts";
+import { failureText, tryCase, trySeed, trySharedSeed } from "./trial.ts";
 
 const ETH = "ETHUSDT";
 const CLOSE: Call = ["close", ETH];
@@ -181,6 +181,29 @@ const CASES: Readonly<Record<string, Case>> = {
       { owner: ["transfer", "USDT", 3000], trouble: "away" },
     ],
   },
+  "a ladder keeps its first rung, which waits for a stop's lots while a later rung is to reverse the position": {
+    venue: "broker",
+    steps: [
+      submit("buy", 0.2, stop(2900)),
+      { calls: [3040, 3050, 3060].flatMap((price) => submit("sell", 0.08, { price }).calls) },
+      move(3090.5),
+    ],
+  },
+  "a limit order that made room for a stop comes back, although a market order is in its way at first": {
+    venue: "broker",
+    steps: [
+      submit("sell", 0.59, stop(3058)),
+      submit("buy", 0.0588, { price: 2985 }),
+      {
+        calls: [
+          ["sell", ETH, { qty: 0.34 }],
+          ["setExits", ETH, { stopPrice: null }],
+        ],
+        trouble: "429",
+      },
+      move(2980.5),
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],
@@ -194,8 +217,14 @@ test.each(Object.entries(CASES))("%s", async (_name, found) => {
 });
 
 // They had a stop entry behind a close, a lost feed, a limit entry beside a stop, and a refusal of a displaced order.
-// In the last, a sale left one lot of a parcel, where the judge counted half a lot.
-test.each([505, 902, 363, 454, 961, 172_187_979])("seed %i", async (seed) => {
+// In the last two, the desk's whole lots and the judge's fractions differed on a parcel's rest, and on an average price.
+test.each([505, 902, 363, 454, 961, 172_187_979, 406_880_812])("seed %i", async (seed) => {
   const outcome = await trySeed(seed);
+  expect(outcome.violation && failureText(outcome)).toBeUndefined();
+});
+
+// They had a time limit on an entry that came three bars late, and a trail that overtook a stop between two fills.
+test.each([406_879_109, 800_261])("seed %i on a shared account", async (seed) => {
+  const outcome = await trySharedSeed(seed);
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });

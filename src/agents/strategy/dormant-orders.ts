@@ -71,8 +71,8 @@ export class DormantOrders {
     }
     if (goal === undefined) {
       // A stop or a close needs its side of the book clear. A reversal comes back afterwards.
-      const isRefused =
-        (status === "denied" || status === "rejected") && reason !== "reducingOnly" && isPassing(status, reason);
+      const willPass = reason === "selfCross" ? this.#facesMarketOrder(own) : isPassing(status, reason);
+      const isRefused = (status === "denied" || status === "rejected") && reason !== "reducingOnly" && willPass;
       own.isDisplaced = isRefused ? own.isDisplaced === true : reason === "flattening";
       if (isRefused) own.dueMs = unixMsOf(this.#host) + REFUSED_MS;
       if (!own.isDisplaced) return event;
@@ -248,6 +248,13 @@ export class DormantOrders {
         (entry) =>
           entry.id < id && entry.order.side !== order.side && entry.goal !== undefined && entry.isUnwanted !== true,
       );
+  }
+
+  /** Until a market order is done, the desk keeps opposite limit orders away from its worst price. */
+  #facesMarketOrder({ market, order }: OwnOrder): boolean {
+    return this.#orders.working
+      .in(market)
+      .some((other) => other.order.orderType === "market" && other.order.side !== order.side);
   }
 
   /** Those that purchases may wait for. */

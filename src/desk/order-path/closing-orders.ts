@@ -94,7 +94,17 @@ export function wouldOpen(plan: OrderPlan, { orders }: Execution, desk: RiskDesk
   const { agent, market, side } = plan;
   if (!plan.reduceOnly && plan.reducesAccount !== true) return false;
   const stops = isSoleHolder(desk, plan) ? [] : orders.stopsOf(agent, market).filter((stop) => stop.plan.side === side);
-  return desk.exposure.worst(agent, market, side) + openLotsOf(stops) > 0;
+  // A ladder's later rungs may turn the position around. They would not have ended an order that had left at once, either.
+  const isRung = desk.rules[market] !== undefined && mayRest(plan);
+  const laterRungs = isRung ? orders.working.filter((other) => opensAfter(other.plan, plan)) : [];
+  return desk.exposure.worst(agent, market, side) - openLotsOf(laterRungs) + openLotsOf(stops) > 0;
+}
+
+/** Whether a limit order was placed after another one of the same side, and is free to open a position. */
+function opensAfter(plan: OrderPlan, earlier: OrderPlan): boolean {
+  const isSameSide = plan.agent === earlier.agent && plan.market === earlier.market && plan.side === earlier.side;
+  const mayOpen = !plan.reduceOnly && plan.reducesAccount !== true;
+  return isSameSide && plan.number > earlier.number && mayRest(plan) && mayOpen;
 }
 
 function sharesLots(plan: OrderPlan): boolean {
