@@ -5,7 +5,14 @@ import { NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
 import { highest, stopOf, targetsOf } from "./wanted-exits.ts";
 import type { WantedPosition } from "./wanted-position.ts";
 
-export function checkOrders({ orders }: WantedPosition, working: StrategyView["orders"]): void {
+export function checkOrders(position: WantedPosition, working: StrategyView["orders"]): void {
+  const { orders } = position;
+  if (position.isSpot && position.qty === 0)
+    demand(
+      orders.every(({ sign }) => sign > 0),
+      "no sale outlives its coins",
+      { working },
+    );
   for (const order of working)
     demand(
       orders.some(({ tag }) => tag === order.tag),

@@ -185,8 +185,8 @@ export class WantedPosition {
     const { opposing } = this;
     assume(Math.abs(this.qty * this.price - NOTIONAL_MIN) > 2, "a rest is dust, or clearly not");
     const hasCrumb = this.parcels.some(({ qty }) => qty > crumbQtyMin && qty <= QTY_SLACK);
-    assume(!hasCrumb || this.qty * this.price < NOTIONAL_MIN, "one of several parcels is gone, or clearly not");
     const isDust = this.isSpot && this.qty * this.price < NOTIONAL_MIN;
+    assume(!hasCrumb || isDust, "a parcel is gone, or clearly not");
     this.parcels = isDust ? [] : this.parcels.filter(({ qty }) => qty > QTY_SLACK);
     if (totalQty(opposing) > this.qty)
       for (const order of opposing) order.isInDoubt ||= this.isSpot || order.reduceOnly;
