@@ -16,6 +16,13 @@ const stop = (stopPrice: number): Order => ({ exits: { stopPrice } });
 const setStop = (stopPrice: number): CallStep => ({ calls: [["setExits", ETH, { stopPrice }]] });
 const move = (to: number): MoveStep => ({ move: ETH, to });
 
+const JOINED_STOP: CallStep[] = [
+  submit("buy", 0.2),
+  submit("sell", 0.12, { orderType: "stop", triggerPrice: 2970, tag: "stop", reduceOnly: true }),
+  { calls: [["setExits", ETH, { profitPrice: 3080 }]] },
+  submit("sell", 0.15, { price: 3030 }),
+];
+
 const CASES: Readonly<Record<string, Case>> = {
   "a stop covers what a limit order adds": {
     venue: "spot",
@@ -204,6 +211,26 @@ const CASES: Readonly<Record<string, Case>> = {
       move(2980.5),
     ],
   },
+  "a stop order that has joined the exits still cancels a limit order, which would open a short": {
+    venue: "contracts",
+    lagsQuotes: true,
+    steps: [...JOINED_STOP, move(2950.5), move(3040.5)],
+  },
+  "it does so too if it fills while the desk is away": {
+    venue: "contracts",
+    steps: [...JOINED_STOP, { ...move(2950.5), trouble: "away" }, move(3040.5)],
+  },
+  "an entry whose exits were set later outlives the stop of an opposite position": {
+    venue: "contracts",
+    steps: [
+      submit("sell", 0.17, { price: 3036 }),
+      { calls: [["setExits", ETH, { profitPrice: 2893 }]] },
+      submit("buy", 0.71, stop(2930)),
+      move(2904.5),
+      move(3040.5),
+      move(2880.5),
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],
@@ -217,8 +244,8 @@ test.each(Object.entries(CASES))("%s", async (_name, found) => {
 });
 
 // They had a stop entry behind a close, a lost feed, a limit entry beside a stop, and a refusal of a displaced order.
-// In the last two, the desk's whole lots and the judge's fractions differed on a parcel's rest, and on an average price.
-test.each([505, 902, 363, 454, 961, 172_187_979, 406_880_812])("seed %i", async (seed) => {
+// Then comes a sale that ends a bar after its coins. In the last three, a single lot decided a rest or an average price.
+test.each([505, 902, 363, 454, 961, 716_491, 713_729, 172_187_979, 406_880_812])("seed %i", async (seed) => {
   const outcome = await trySeed(seed);
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });

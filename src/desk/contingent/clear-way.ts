@@ -11,6 +11,7 @@ import { isClosing } from "../risk/trading-window.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { heldLots, targetLots } from "./contingent-parts.ts";
+import type { DeskPlans } from "./desk-plans.ts";
 
 /** Whether an exit with a limit must not be sent for now, because it would block a more urgent way out. */
 export function mustStandBack(
@@ -47,7 +48,12 @@ export function isAtTarget(exit: ContingentOrder, desk: RiskDesk): boolean {
  * Cancels the agent's orders that could close the position in a triggered stop's place, except stops of the same reach
  * or more. @returns whether the stop may be sent now
  */
-export function clearWay(stop: ContingentOrder, book: ContingentBook, { path }: ContingentOrdersHost): boolean {
+export function clearWay(
+  stop: ContingentOrder,
+  book: ContingentBook,
+  plans: DeskPlans,
+  { path }: ContingentOrdersHost,
+): boolean {
   const { agent, market } = stop;
   const { side } = activeLeg(stop);
   const claim = claimOf(stop);
@@ -55,8 +61,12 @@ export function clearWay(stop: ContingentOrder, book: ContingentBook, { path }: 
   const inTheWay = path.execution.orders.working.filter(
     ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side,
   );
-  for (const order of inTheWay)
-    if (givesWay(claimOfWorking(order.plan, book), claim)) displace(order, path.execution, path.risk.desk);
+  const pending = plans.of(stop)?.state.pending ?? [];
+  for (const order of inTheWay) {
+    if (!givesWay(claimOfWorking(order.plan, book), claim)) continue;
+    const laterExits = pending.find(({ orderId }) => orderId === order.plan.label?.orderId)?.exits;
+    displace(order, path.execution, path.risk.desk, laterExits);
+  }
   return inTheWay.length === 0;
 }
 

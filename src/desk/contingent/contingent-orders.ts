@@ -172,7 +172,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (filled !== undefined) this.#pauses.forget(filled);
     if (isStopFill(order.plan, fill.priceTicks) && filled !== undefined && part !== undefined && !isTriggered(filled)) {
       this.#trigger(filled, part.leg);
-      clearWay(filled, this.#book, this.#host);
+      clearWay(filled, this.#book, this.plans, this.#host);
     }
     this.#exitsMayChange(order.plan.agent, fill.market);
   }
@@ -299,7 +299,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   /** Whether the next part may be sent. Only a take-profit grows by further parts. */
   #isClear(order: ContingentOrder, parts: ReadonlySet<OrderRecord>): boolean {
     if (!order.isExit) return parts.size === 0;
-    return !isTriggered(order) || (parts.size === 0 && clearWay(order, this.#book, this.#host));
+    return !isTriggered(order) || (parts.size === 0 && clearWay(order, this.#book, this.plans, this.#host));
   }
 
   #send(order: ContingentOrder, active: number, lots: Lots): void {

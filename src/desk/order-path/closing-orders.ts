@@ -1,6 +1,7 @@
 import type { Lots } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
+import type { Exits } from "../model/exits.ts";
 import type { Intent } from "../model/intent.ts";
 import { hasReduceOnly } from "../model/market-rules.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
@@ -125,9 +126,12 @@ export function takeBackClosers(
   }
 }
 
-/** Cancels an order whose lots a more urgent way out needs. */
-export function displace(order: OrderRecord, execution: Execution, { exposure }: RiskDesk): void {
-  const { number, agent, market, side, label, reduceOnly, exits } = order.plan;
+/**
+ * Cancels an order whose lots a more urgent way out needs. An entry comes back afterwards.
+ * @param laterExits those that were set for it after it had left
+ */
+export function displace(order: OrderRecord, execution: Execution, { exposure }: RiskDesk, laterExits?: Exits): void {
+  const { number, agent, market, side, label, reduceOnly, exits = laterExits } = order.plan;
   const opens = exits !== undefined || openLotsOf([order]) > exposure.closable(agent, market, side);
   order.isDisplaced ||= label?.joins !== undefined && opens && !reduceOnly && !order.isUnwanted;
   execution.cancel(number);

@@ -123,7 +123,7 @@ export class AgentReports {
     };
     if (agent.working !== undefined) {
       const plan = this.#path.execution.orders.of(fill.clientOrderId)?.plan;
-      const exit = plan && exitReasonOf(fill, plan);
+      const exit = plan && exitReasonOf(fill, plan, orderId !== 0);
       event = agent.working.take({ ...event, fee: plainFeeOf(fill, this.#path.portfolio.listing), exit });
       if (leavesLots === 0 && exit === undefined) this.onEnded(number, orderId);
     }

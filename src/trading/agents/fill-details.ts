@@ -7,10 +7,18 @@ import { sumOfFees } from "../../desk/model/venue-fill.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { isByOperator } from "../../desk/model/order-label.ts";
 
-/** Undefined for the fill of an order that its agent sent itself. */
-export function exitReasonOf({ liquidity }: Pick<VenueFill, "liquidity">, plan: OrderPlan): ExitReason | undefined {
+/**
+ * Undefined for the fill of an order that its agent sent itself.
+ * @param isKnown whether the agent still has the order. A stop order that has joined the exits rests under its old label.
+ */
+export function exitReasonOf(
+  { liquidity }: Pick<VenueFill, "liquidity">,
+  plan: OrderPlan,
+  isKnown = true,
+): ExitReason | undefined {
   if (isByOperator(plan)) return "operator";
-  if (plan.part === undefined || plan.label !== undefined || plan.cancelsOwn !== true) return undefined;
+  const isOwnOrder = plan.label !== undefined && (isKnown || plan.stop === undefined);
+  if (plan.part === undefined || isOwnOrder || plan.cancelsOwn !== true) return undefined;
   const { stopReason = "stop", targetReason = "takeProfit" } = plan.part;
   if (plan.stop !== undefined)
     return plan.stop.targetTicks !== undefined && liquidity === "maker" ? targetReason : stopReason;

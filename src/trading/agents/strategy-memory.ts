@@ -121,20 +121,21 @@ export class StrategyMemory implements DurableStage {
   #onFill(fill: VenueFill): void {
     const { roster, markets, listing } = this.#options;
     const plan = this.#path.execution.orders.of(fill.clientOrderId)?.plan;
-    const { fills, trades } = (plan && this.#kept.get(roster.agents[plan.agent])) ?? {};
+    const { fills, trades, orders } = (plan && this.#kept.get(roster.agents[plan.agent])) ?? {};
     if (plan === undefined || fills === undefined || (plan.label ?? plan.part) === undefined) return;
     const market: Market = markets[fill.market];
+    const orderId = plan.label?.orderId ?? 0;
     fills.push({
       venue: market.venue,
       symbol: market.symbol,
-      orderId: plan.label?.orderId ?? 0,
+      orderId,
       tradeId: String(Number(fill.fillId)),
       side: SIDE_NAMES[fill.side],
       price: priceOf(market, fill.priceTicks),
       qty: qtyOf(market, fill.qtyLots),
       fee: plainFeeOf(fill, listing),
       liquidity: fill.liquidity,
-      exit: exitReasonOf(fill, plan),
+      exit: exitReasonOf(fill, plan, orders?.has(orderId)),
       ...(trades && { atNs: fill.venueTimeNs, heldQty: this.#heldQty(plan.agent, fill.market) }),
     });
     if (fills.length > FILLS_MAX) fills.shift();
