@@ -136,12 +136,16 @@ export function checkChat(position: WantedPosition, message: string): void {
   if (!message.includes("ENTRY")) return;
   const stated = Array.from(message.matchAll(/stop ([\d.]+)/g), ([, price]) => Number(price));
   // The message may have left before the first price that moves a trail.
-  const untrailed = position.copy(position.tape);
-  for (const parcel of untrailed.parcels) if (parcel.isTrailing === true) parcel.earnedStop = undefined;
-  demand(areStops(position, stated) || (stated.length > 0 && areStops(untrailed, stated)), "the chat has the stops", {
-    message,
-    stops,
-  });
+  const isEarly =
+    stated.length > 0 && position.parcels.some((_, first) => areStops(untrailed(position, first), stated));
+  demand(areStops(position, stated) || isEarly, "the chat has the stops", { message, stops });
+}
+
+/** The position before the trails of its newer parcels moved. */
+function untrailed(position: WantedPosition, firstParcel: number): WantedPosition {
+  const copy = position.copy(position.tape);
+  for (const parcel of copy.parcels.slice(firstParcel)) if (parcel.isTrailing === true) parcel.earnedStop = undefined;
+  return copy;
 }
 
 export function hasBareLots(position: WantedPosition): boolean {
