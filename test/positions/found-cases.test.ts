@@ -211,6 +211,16 @@ const CASES: Readonly<Record<string, Case>> = {
       move(2980.5),
     ],
   },
+  "it also comes back if the stop's cancel is answered late": {
+    venue: "broker",
+    steps: [
+      submit("buy", 0.34),
+      submit("sell", 0.2, { orderType: "stop", triggerPrice: 2960, tag: "stop", reduceOnly: true }),
+      submit("sell", 0.22, { price: 3010 }),
+      { calls: [["cancel", ETH, "stop"]], trouble: "lostAnswers" },
+      move(3020.5),
+    ],
+  },
   "a stop order that has joined the exits still cancels a limit order, which would open a short": {
     venue: "contracts",
     lagsQuotes: true,

@@ -71,8 +71,7 @@ export class DormantOrders {
     }
     if (goal === undefined) {
       // A stop or a close needs its side of the book clear. A reversal comes back afterwards.
-      const willPass = reason === "selfCross" ? this.#facesMarketOrder(own) : isPassing(status, reason);
-      const isRefused = (status === "denied" || status === "rejected") && reason !== "reducingOnly" && willPass;
+      const isRefused = this.#isRefusedForNow(own, event);
       own.isDisplaced = isRefused ? own.isDisplaced === true : reason === "flattening";
       if (isRefused) own.dueMs = unixMsOf(this.#host) + REFUSED_MS;
       if (!own.isDisplaced) return event;
@@ -248,6 +247,13 @@ export class DormantOrders {
         (entry) =>
           entry.id < id && entry.order.side !== order.side && entry.goal !== undefined && entry.isUnwanted !== true,
       );
+  }
+
+  /** Whether an order has not reached the book, for a reason that will pass. */
+  #isRefusedForNow(own: OwnOrder, { status, reason }: OrderEvent): boolean {
+    if (reason === "tooLate") return true;
+    if (reason === "selfCross") return this.#facesMarketOrder(own);
+    return (status === "denied" || status === "rejected") && reason !== "reducingOnly" && isPassing(status, reason);
   }
 
   /** Until a market order is done, the desk keeps opposite limit orders away from its worst price. */
