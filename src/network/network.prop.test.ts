@@ -15,6 +15,10 @@ import { plainLink } from "./link-spec.ts";
 
 const SECOND = 1e9;
 const END_NS = 20 * SECOND;
+/** A receiver keeps messages behind a gap until a later one tells it that the sender has given up on them. */
+const LAST_MESSAGE_NS = 7_200 * SECOND;
+/** One burst of losses outlasts all of a sender's attempts. */
+const LONG_BURST_SEED = 193_280_823;
 
 function drawLink(random: RandomStream): LinkSpec {
   const loss = { kind: "gilbertElliott", p: random.uniform() / 20, r: 0.3, h: random.uniform(), k: 1 } as const;
@@ -76,11 +80,8 @@ function stageOf(seed: number, transport: "reliable" | "datagram"): { stage: Net
   ]);
   for (const [from, to] of pairs) {
     let atNs = 0;
-    stage.send(
-      from,
-      to,
-      Array.from({ length: 200 }, () => (atNs += random.integer(0, 150_000_000))),
-    );
+    const timesNs = Array.from({ length: 200 }, () => (atNs += random.integer(0, 150_000_000)));
+    stage.send(from, to, [...timesNs, LAST_MESSAGE_NS]);
   }
   return { stage, pairs };
 }
@@ -113,12 +114,12 @@ test("streams: messages arrive once and in order, and missing ones were abandone
           .filter((arrival) => arrival.from === from && arrival.to === to)
           .map(({ number }) => number);
         expect(numbers.every((number, i) => i === 0 || number > numbers[i - 1])).toBe(true);
-        if (counts.abandoned + counts.unreachable + counts.refused === 0) expect(numbers.length).toBe(200);
+        if (counts.abandoned + counts.unreachable + counts.refused === 0) expect(numbers.length).toBe(201);
       }
       expect([inFlight, stage.kernel.pool.held]).toEqual([0, 0]);
       repeated += counts.repeated;
     }),
-    { numRuns: 60 },
+    { numRuns: 61, examples: [[LONG_BURST_SEED]] },
   );
   expect(repeated).toBeGreaterThan(1_000);
 });
