@@ -49,7 +49,7 @@ export function backtestAgents(casting: Casting): BacktestAgent[] {
 
 function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): BacktestAgent {
   const { create, name: file, settings, markets: all } = casting;
-  const { timeoutMs, legacyBars = false } = settings;
+  const { timeoutMs, rules } = settings;
   const market = all[at];
   let name = all.length === 1 ? file : `${file}-${at + 1}`;
   const markets = [market];
@@ -66,7 +66,7 @@ function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): Backt
     },
   });
   // Only the first one's handlers can tell whether it wants all markets.
-  const offered = at === 0 && !legacyBars ? [...all] : [market];
+  const offered = at === 0 && rules["strategy-layer"] ? [...all] : [market];
   const setup: AgentSetup = {
     name,
     number: at + 1,
@@ -80,8 +80,7 @@ function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): Backt
   const declared = new DeclaredAgent(create, setup, {
     guard,
     origin: name,
-    isLegacy: legacyBars,
-    hasLegacySeries: settings.legacySeries === true,
+    rules,
     readable: casting.readable,
   });
   const { handlers, isOnBars, models } = declared;

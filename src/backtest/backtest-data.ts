@@ -18,19 +18,16 @@ import type { BacktestOptions } from "./stage.ts";
 import { holdsDbn } from "../connectors/databento/import/holds-dbn.ts";
 import { type ExtraSource, loadExtraData } from "./extra-data.ts";
 import { chooseFiles, fundingFiles } from "../data/folder-choice.ts";
-import { readsAsMeant } from "../data/reading-rules.ts";
 import { describedAs, respeltDescriptions } from "../model/respelt-descriptions.ts";
 import { respelt } from "../core/symbol-spelling.ts";
+import { rulesOf } from "../core/rules.ts";
 import { namedAsWanted } from "./spellings.ts";
 
 /** A file or a folder, or a program's bars by symbol. */
 export type DataSource = string | Readonly<Record<string, BarArrays>>;
 
 /** The data of a backtest, and how to read it. */
-export interface DataSources<Source extends DataSource = string> extends Pick<
-  GivenSettings,
-  "instruments" | "legacyInstruments" | "rules"
-> {
+export interface DataSources<Source extends DataSource = string> extends Pick<GivenSettings, "instruments" | "rules"> {
   readonly data: readonly Source[];
   readonly funding?: string | undefined;
   readonly extraData?: readonly ExtraSource[] | undefined;
@@ -71,17 +68,15 @@ export async function loadData(
   const {
     data,
     instruments = [],
-    legacyInstruments: isLegacy,
-    rules,
     reading: { roles = [], ...reading },
   } = sources;
   const { timeZone, dateOrder, decimalMark } = reading;
-  const isAsMeant = readsAsMeant({ isLegacy, rules });
+  const rules = rulesOf(sources);
+  const isAsMeant = rules["files-as-meant"];
   const shared = {
     timeZone,
     dateOrder,
     decimalMark,
-    isLegacy,
     rules,
     termsOf: (symbol: string): SeriesTerms =>
       descriptionOf(isAsMeant ? describedAs(instruments, symbol) : instruments, symbol),
@@ -125,7 +120,7 @@ export async function loadData(
   const symbols = traded.map(({ symbol }) => symbol);
   const choice = chooseFiles(paths, { ...reading, ...shared });
   findings.push(...choice.notes.map((note) => readingNote(note)));
-  const ofRates = { timeZone, dateOrder, decimalMark, isLegacy, rules };
+  const ofRates = { timeZone, dateOrder, decimalMark, rules };
   const funding =
     sources.funding === undefined
       ? await fundingBeside(choice, symbols, { ...ofRates, findings })

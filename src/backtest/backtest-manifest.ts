@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { realpathSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { UserError } from "../core/errors.ts";
+import { checkEdition, type RuleStamp, rulesOfBacktest, TODAYS_STAMP } from "../core/stored-rules.ts";
 import { modulesOf } from "../runs/inputs/agent-modules.ts";
 import { BACKTEST_FILE } from "../runs/kinds/run-files.ts";
 import type { Manifest, ManifestFile } from "../runs/manifest.ts";
@@ -9,15 +10,11 @@ import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import type { RecordedAnswer } from "./answers.ts";
 import type { BacktestSources } from "./backtest-inputs.ts";
 import type { Checkpoint } from "./order-tape.ts";
-import type { BacktestSettings } from "./settings.ts";
+import { type BacktestSettings, settingsOf, storedSettings, type StoredSettings } from "./settings.ts";
 import type { CandleTrader } from "./trader/cast-trader.ts";
-import { Rules } from "../core/rules.ts";
-
-/** A backtest that lacks one of them was made before the rules that it turns off. */
-const BEFORE_THESE_SETTINGS = { legacyBars: true, legacyInstruments: true, legacySeries: true, rules: Rules.first };
 
 /** What it takes to repeat a backtest and to prove the repeat equal. */
-export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {
+export interface BacktestManifest extends RuleStamp, Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {
   /** The agent, then its imports. */
   readonly code: readonly ManifestFile[];
   /** Files or folders, each with the hash of all of them. */
@@ -35,8 +32,6 @@ export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" 
   readonly answers?: readonly RecordedAnswer[];
   /** In place of `code` and `answers`. */
   readonly trader?: StoredTrader;
-  /** The corrected rules that it was made with. Earlier versions leave it out. */
-  readonly corrections?: readonly string[];
   readonly result: string;
 }
 
@@ -64,22 +59,38 @@ export function fundingHash(
   return hash("sha256", Float64Array.from([...(funding?.timeMs ?? []), ...(funding?.rate ?? [])]));
 }
 
-/** Adds a checksum, so that a reader can trust every field. */
-export function sealed(manifest: BacktestManifest): BacktestManifest & { readonly checksum: string } {
-  return { ...manifest, checksum: hash("sha256", JSON.stringify(manifest)) };
+/** A manifest as its file holds it. */
+interface StoredManifest extends Omit<BacktestManifest, "settings"> {
+  readonly settings: StoredSettings;
+  readonly checksum: string;
 }
 
-/** @throws {UserError} if the file is damaged or was edited */
+/** Adds today's edition, and a checksum so that a reader can trust every field. */
+export function sealed(manifest: BacktestManifest): StoredManifest {
+  const stored = { ...manifest, settings: storedSettings(manifest.settings), ...TODAYS_STAMP };
+  return { ...stored, checksum: checksumOf(stored) };
+}
+
+/** @throws {UserError} if the file is damaged, was edited, or is of a newer edition of the rules */
 export function readBacktestManifest(run: string): BacktestManifest {
   const path = join(realpathSync(run), BACKTEST_FILE);
+  const { checksum, ...stored } = parsedManifest(path);
+  if (checksumOf(stored) !== checksum)
+    throw new UserError(`${path} was changed after the run: its checksum does not match`);
+  const { settings } = stored;
+  const chosenEdition = typeof settings.rules === "number" ? settings.rules : 0;
+  checkEdition(path, { ...stored, edition: Math.max(stored.edition ?? 0, chosenEdition) });
+  return { ...stored, settings: settingsOf({ ...settings, rules: rulesOfBacktest(settings) }) };
+}
+
+function parsedManifest(path: string): StoredManifest {
   try {
-    const { checksum, ...manifest } = JSON.parse(boundedFile(path, BytesMax.state).toString()) as ReturnType<
-      typeof sealed
-    >;
-    if (sealed(manifest).checksum === checksum)
-      return { ...manifest, settings: { ...BEFORE_THESE_SETTINGS, ...manifest.settings } };
+    return { ...(JSON.parse(boundedFile(path, BytesMax.state).toString()) as StoredManifest) };
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${String(error)}`);
   }
-  throw new UserError(`${path} was changed after the run: its checksum does not match`);
+}
+
+function checksumOf(stored: Omit<StoredManifest, "checksum">): string {
+  return hash("sha256", JSON.stringify(stored));
 }

@@ -13,7 +13,6 @@ import type { BacktestManifest } from "./backtest-manifest.ts";
 import type { CheckedBacktest } from "./checked-backtest.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
-import { POSITION_EXITS } from "./mended-rules.ts";
 import { resultHash } from "./order-tape.ts";
 import { resultFigures } from "../runs/performance/results.ts";
 
@@ -105,7 +104,6 @@ export function storeBacktest(
     reading: sources.reading,
     settings,
     result: resultHash(record),
-    corrections: [POSITION_EXITS.name],
     orders,
     ...(answers.length > 0 && { answers }),
     ...(storing.period && { period: storing.period }),

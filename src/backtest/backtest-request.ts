@@ -43,13 +43,15 @@ export async function settleRequest<Source extends DataSource>(
   const named = typeof benchmark === "string" && !existsSync(benchmark) ? benchmark : undefined;
   const own = benchmark === undefined || named !== undefined ? [] : [benchmark];
   const settings = settingsOf({ ...request, benchmark: named, instruments: await layersOf(request) });
-  const { leverage, maintenance, instruments, legacyInstruments, rules } = settings;
+  const { leverage, maintenance, instruments, rules } = settings;
   if (leverage * maintenance >= 1)
     throw new UserError(
       `--leverage: expected less than ${1 / maintenance}, at which --maintenance liquidates at once, found ${leverage}`,
     );
-  if (legacyInstruments && (instruments ?? request.currency ?? rates.at(0)) !== undefined)
-    throw new UserError("the legacy rules know no --instruments, --currency or --rates: leave out one or the other");
+  if (!rules["instrument-kinds"] && (instruments ?? request.currency ?? rates.at(0)) !== undefined)
+    throw new UserError(
+      "without the rule instrument-kinds there are no --instruments, --currency or --rates: leave them out, or choose later --rules",
+    );
   const roles = [...rates.map(() => "rates" as const), ...own.map(() => "benchmark" as const)];
   const { decimalMark, stamps, priceScale } = request;
   const reading = {
@@ -67,7 +69,7 @@ export async function settleRequest<Source extends DataSource>(
   };
   return {
     settings,
-    sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, legacyInstruments, rules },
+    sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, rules },
   };
 }
 

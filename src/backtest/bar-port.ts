@@ -9,6 +9,7 @@ import type { PlotRecorder } from "../runs/performance/plot-columns.ts";
 import type { HostedFill } from "../agents/strategy/working-orders.ts";
 import { assert } from "../core/assert.ts";
 import { powerOfTen } from "../core/decimal.ts";
+import type { ExplainedRule } from "../core/changed-rules.ts";
 import type { ExitUpdate } from "../desk/model/position-plan.ts";
 import { leastLotsAt, onlyReduces, signOf } from "./bars/bar-order.ts";
 import type { BarCommand } from "./bar-command.ts";
@@ -123,6 +124,7 @@ export interface BarPortOptions {
   readonly funding: Funding | undefined;
   /** How often each was given. */
   readonly notices: Map<string, number>;
+  readonly metRules: Set<ExplainedRule>;
 }
 
 /** A backtest as the strategy layer sees it, for one agent. */
@@ -280,5 +282,9 @@ export class BarPort implements StrategyPort {
   notice(text: string): void {
     const { notices } = this.#options;
     notices.set(text, (notices.get(text) ?? 0) + 1);
+  }
+
+  met(rule: ExplainedRule): void {
+    this.#options.metRules.add(rule);
   }
 }

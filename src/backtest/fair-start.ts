@@ -1,6 +1,5 @@
 import type { Bar } from "../agents/bar.ts";
 import { DAY_MS } from "../core/bar-interval.ts";
-import { followsRules, Rules } from "../core/rules.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import { dayNamed } from "./instruments/market-days.ts";
@@ -27,7 +26,7 @@ export class FairStart {
     this.#sleeves = sleeves;
     this.#portfolio = portfolio;
     const isWarmingUp =
-      followsRules(stage.settings.rules, Rules.tradingDays) &&
+      stage.settings.rules["fair-start"] &&
       sleeves.every(({ host }) => host.agent.strategy !== undefined && host.ordersSent === 0) &&
       stage.agents.every(({ universe }) => universe?.lack(1) !== undefined);
     if (isWarmingUp)

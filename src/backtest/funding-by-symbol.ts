@@ -5,11 +5,11 @@ import { namesText } from "../core/names-text.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
 import { readingNote } from "../data/data-findings.ts";
 import { type FileChoice, isSeriesOf, marketOfSeries } from "../data/folder-choice.ts";
-import { readsAsMeant } from "../data/reading-rules.ts";
 import type { Bar } from "../agents/bar.ts";
 import { NoMarketData } from "../data/readings.ts";
 import { NoBars } from "../data/settle-series.ts";
 import { pairKey, spellingsIn } from "../core/symbol-spelling.ts";
+import { rulesOf } from "../core/rules.ts";
 
 /** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
 export async function openFundingOf(
@@ -18,9 +18,10 @@ export async function openFundingOf(
   options: BarOptions,
 ): Promise<Funding> {
   const isOf = (file: string, symbol: string): boolean =>
-    isNamedAfter(file, symbol) || (readsAsMeant(options) && (isSeriesOf(file, symbol) || beginsWithPair(file, symbol)));
+    isNamedAfter(file, symbol) ||
+    (rulesOf(options)["files-as-meant"] && (isSeriesOf(file, symbol) || beginsWithPair(file, symbol)));
   const isFileAMarket =
-    readsAsMeant(options) && paths.length > 1 && paths.every((file) => file.includes("-funding_rate."));
+    rulesOf(options)["files-as-meant"] && paths.length > 1 && paths.every((file) => file.includes("-funding_rate."));
   if (symbols.length === 1 && !isFileAMarket) {
     try {
       return await openFunding(paths, options);

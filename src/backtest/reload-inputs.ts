@@ -26,11 +26,10 @@ export async function reloadInputs(
     options.data === undefined
       ? find(await withStoredFiles(manifest.data))
       : [options.data, ...find(await withStoredFiles(untraded))];
-  const { instruments, legacyInstruments, rules } = manifest.settings;
+  const { instruments, rules } = manifest.settings;
   const extraFiles = await withStoredFiles(manifest.extraData ?? []);
   const sources = {
     instruments,
-    legacyInstruments,
     rules,
     agent: files.at(0)?.path ?? "",
     data,

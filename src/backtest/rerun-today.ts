@@ -1,37 +1,76 @@
+import { CHANGED_RULES, type KeptRule, type RuleName } from "../core/changed-rules.ts";
 import { UserError } from "../core/errors.ts";
+import { OPTIONAL_RULES, type Rules, TODAYS_RULES, without } from "../core/rules.ts";
 import { performanceOf } from "../runs/performance/performance.ts";
 import { loadInputs } from "./backtest-inputs.ts";
 import type { BacktestManifest } from "./backtest-manifest.ts";
-import { POSITION_EXITS } from "./mended-rules.ts";
 import { resultHash } from "./order-tape.ts";
 import type { reloadInputs } from "./reload-inputs.ts";
 import { runBacktest } from "./run-backtest.ts";
 
-/** Runs a backtest of the legacy rules by today's. @returns undefined if the result is the same, and else the mended rules that it meets */
-export async function rerunToday(
-  { settings, result }: BacktestManifest,
-  old: Awaited<ReturnType<typeof reloadInputs>>,
-): Promise<{ totalReturn: number | null; rules: string[] } | undefined> {
-  const rules: string[] = [];
-  const today = { legacyBars: false, legacyInstruments: false };
+type Reloaded = Awaited<ReturnType<typeof reloadInputs>>;
+
+/** What becomes of an older backtest by today's rules. */
+export interface Today {
+  /** Null if today's rules refuse the backtest. */
+  readonly totalReturn: number | null;
+  readonly refusal?: string;
+  /** The rules that change its fills or its equity. */
+  readonly met: readonly RuleName[];
+}
+
+interface Outcome extends Today {
+  /** The hash of the result, or the refusal. */
+  readonly result: string;
+}
+
+/**
+ * Runs a backtest of earlier rules by today's. If its result changes, the missing rules are turned on one after the other, to
+ * find those that change it. @returns undefined if the result is the same
+ */
+export async function rerunToday(manifest: BacktestManifest, old: Reloaded): Promise<Today | undefined> {
+  const missing = OPTIONAL_RULES.filter((name) => !manifest.settings.rules[name]);
+  if (missing.length === 0) return undefined;
+  const today = await outcomeBy(TODAYS_RULES, manifest, old);
+  if (today.result === manifest.result) return undefined;
+
+  const met: RuleName[] = [];
+  let resultBefore = manifest.result;
+  for (const [at, name] of missing.entries()) {
+    const stillOff = missing.slice(at + 1);
+    const outcome = stillOff.length === 0 ? today : await outcomeBy(without(TODAYS_RULES, stillOff), manifest, old);
+    if (outcome.result !== resultBefore) met.push(...partsOrWhole(name, outcome.met));
+    resultBefore = outcome.result;
+  }
+  return { ...today, met };
+}
+
+async function outcomeBy(rules: Rules, { settings, period }: BacktestManifest, old: Reloaded): Promise<Outcome> {
+  const met: RuleName[] = [];
   try {
-    const inputs = await loadInputs({ ...old.sources, ...today });
-    if (inputs.others.length !== old.others.length)
-      rules.push("different symbols are never joined into one instrument");
+    const inputs = await loadInputs({ ...old.sources, rules });
+    if (inputs.others.length !== old.others.length) met.push("separate-symbols");
     const record = runBacktest({
       ...settings,
-      ...today,
       ...inputs,
+      ...period,
+      rules,
       answers: old.answers,
       plots: "none",
-      // The replay has had that rule too, so it explains no difference.
-      onMendedRules: (met) => rules.push(...met.filter((rule) => rule !== POSITION_EXITS.rule)),
+      onMetRules: (names) => met.push(...names),
     });
-    if (resultHash(record) === result) return undefined;
-    if (rules.length === 0) rules.push("the file is read by today's rules, which the findings of a new backtest name");
-    return { totalReturn: performanceOf(record).totalReturn, rules };
+    return { result: resultHash(record), totalReturn: performanceOf(record).totalReturn, met };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return { totalReturn: null, rules: [...rules, error.message] };
+    return { result: error.message, totalReturn: null, refusal: error.message, met };
   }
+}
+
+/** The parts of a rule that a run has met say more than the whole rule does. */
+function partsOrWhole(whole: KeptRule, met: readonly RuleName[]): RuleName[] {
+  const parts = met.filter((name) => {
+    const rule = CHANGED_RULES[name];
+    return rule.kind === "kept" && rule.isPart === true && rule.needs === whole;
+  });
+  return parts.length > 0 ? parts : [whole];
 }

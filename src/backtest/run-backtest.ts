@@ -9,7 +9,7 @@ import type { Asking } from "./bar-mail.ts";
 import { describeBacktest, type BacktestCounts } from "./describe-backtest.ts";
 import { summaryOf, type InstrumentSummary } from "./instruments/describe-instruments.ts";
 import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.ts";
-import { mendedRules } from "./mended-rules.ts";
+import { rulesMetBy } from "./met-rules.ts";
 import { play } from "./play.ts";
 import { Portfolio } from "./portfolio/portfolio.ts";
 import { rowsAheadOf } from "./rows-ahead.ts";
@@ -194,11 +194,11 @@ function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): Bac
   const [counts, layers] = [countsOf(sleeves), layerAssumptions(plan, options)];
   const traded = sleeves.map(({ terms }) => terms);
   const instruments = traded.map((terms) => summaryOf(terms, settings));
-  options.onMendedRules?.(mendedRules(stage, sleeves));
+  options.onMetRules?.(rulesMetBy(stage, sleeves));
   return {
     ...record,
     // A fill bears its row's opening time, and rows of other zones open in between.
-    ...(portfolio && !settings.legacyInstruments && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
+    ...(portfolio && settings.rules["own-clocks"] && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
     ...describeBacktest({ stage, record, traded, instruments, counts, layers }),
     counts,
     instruments,

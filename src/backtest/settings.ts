@@ -1,6 +1,7 @@
 import type { InstrumentDescriptions } from "../model/instrument-description.ts";
 import type { MarketModel } from "./layers/market-layers.ts";
-import { CURRENT_RULES, Rules } from "../core/rules.ts";
+import { type RuleChoice, type Rules, rulesOf } from "../core/rules.ts";
+import { backtestFieldsOf } from "../core/stored-rules.ts";
 
 /** The assumptions of a backtest, as plain data. Rates and shares are fractions. */
 export interface BacktestSettings {
@@ -33,17 +34,7 @@ export interface BacktestSettings {
   readonly timeZone?: string | undefined;
   /** Real time that one handler may take. */
   readonly timeoutMs?: number | undefined;
-  /** Repeats a backtest from before the strategy layer: no past, no waiting for sales, no end of an instrument. */
-  readonly legacyBars?: boolean | undefined;
-  /** Repeats a backtest from before instruments had kinds: each is a coin in dollars, on a grid that fits the cash. */
-  readonly legacyInstruments: boolean;
-  /**
-   * Repeats a backtest from before indicators were series: nothing is preloaded, `previous` is no number, `donchian` and
-   * the like ignore `source`, and the agent sees no funding rate.
-   */
-  readonly legacySeries?: boolean | undefined;
-  /** The edition of the rules: see `Rules`. */
-  readonly rules?: number | undefined;
+  readonly rules: Rules;
   /** What the user has stated: a file's, then each option's. */
   readonly instruments?: readonly InstrumentDescriptions[] | undefined;
   /** The account's; by default that of the instruments. */
@@ -56,13 +47,16 @@ export interface BacktestSettings {
   readonly marketModel?: MarketModel | undefined;
 }
 
-export type GivenSettings = { readonly [Name in keyof BacktestSettings]?: BacktestSettings[Name] | undefined };
+/** Settings as a file holds them. */
+export type StoredSettings = Omit<BacktestSettings, "rules"> & RuleChoice;
+
+export type GivenSettings = { readonly [Name in keyof StoredSettings]?: StoredSettings[Name] | undefined };
 
 /** Fills in the defaults, and drops all other fields. */
 export function settingsOf(given: GivenSettings): BacktestSettings {
   const { seed = 1, parameters = {}, cash = 10_000, leverage = 1, maintenance = 0.005, limits = {} } = given;
   const { fee = 0.001, slippage = 0, borrow = 0, volumeShare = 0.1, delayBars = 0, intrabar = "worst" } = given;
-  const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs, legacyBars = false } = given;
+  const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs } = given;
   const { instruments, currency, fixedRates, benchmark } = given;
   const account = { currency, fixedRates, cash, leverage, maintenance, borrow, limits };
   const fills = { fee, makerFee, slippage, volumeShare, delayBars, intrabar, marketModel: given.marketModel };
@@ -77,12 +71,16 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     intervalMs,
     timeZone,
     timeoutMs,
-    legacyBars,
-    legacyInstruments: legacyBars || given.legacyInstruments === true,
-    legacySeries: legacyBars || given.legacySeries === true,
-    rules: legacyBars || given.legacyInstruments === true ? Rules.first : (given.rules ?? CURRENT_RULES),
+    rules: rulesOf(given),
     instruments,
     benchmark,
     cashRate: given.cashRate,
   };
+}
+
+/** Keeps the order of the fields, because the name of a research folder is a hash of them. */
+export function storedSettings(settings: BacktestSettings): StoredSettings {
+  const ruleFields = Object.entries(backtestFieldsOf(settings.rules));
+  const fields = Object.entries(settings).flatMap((field) => (field[0] === "rules" ? ruleFields : [field]));
+  return Object.fromEntries(fields) as StoredSettings;
 }

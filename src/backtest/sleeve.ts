@@ -99,7 +99,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   const funding = fundingOf(options.funding, symbol);
   // Only a spot exchange keeps a small position from being closed.
   const isSpot =
-    terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && !settings.legacyInstruments;
+    terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && settings.rules["instrument-kinds"];
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
   const rules = { ...fillRulesOf(terms, instrument, settings, options.feeScale), sales };
   const ticker = new Ticker(market, originMs);
@@ -124,7 +124,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
   };
   const books: BacktestBooks = new BacktestBooks({ agent: name, instrument, account, recorder, ...carry });
-  const shown = settings.legacySeries === true ? undefined : (options.shownFunding ?? options.funding);
+  const shown = settings.rules.series ? (options.shownFunding ?? options.funding) : undefined;
   const paid = fundingOf(shown, symbol);
   const features = new BarFeatures(delayBars, {
     hasBook: book !== undefined,
@@ -155,6 +155,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     barMs,
     plots,
     notices,
+    metRules: stage.metRules,
     readable: stage.readable,
     funding: shown,
     staysAwake: options.staysAwake === true,

@@ -1,8 +1,7 @@
-import { followsRules, Rules } from "../core/rules.ts";
 import { pairKey, respelt, spellingKey, spellingsIn } from "../core/symbol-spelling.ts";
+import { rulesOf } from "../core/rules.ts";
 import { respeltDescriptions } from "../model/respelt-descriptions.ts";
 import type { BarOptions } from "../data/bar-types.ts";
-import { readsAsMeant } from "../data/reading-rules.ts";
 import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import type { BacktestOptions } from "./stage.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
@@ -14,7 +13,7 @@ export function namedAsWanted(
   options: BarOptions & { readonly findings: Finding[] },
 ): SpooledBars[] {
   const { wantedSymbols = [] } = options;
-  if (wantedSymbols.length === 0 || !readsAsMeant(options)) return [...series];
+  if (wantedSymbols.length === 0 || !rulesOf(options)["files-as-meant"]) return [...series];
   const names = respelt(
     series.map(({ symbol }) => symbol),
     wantedSymbols,
@@ -35,8 +34,8 @@ export function namedAsWanted(
 
 /** Spells the symbols of a backtest's descriptions and of its benchmark as its bars do. */
 export function speltAsBars<Options extends Omit<BacktestOptions, "agent">>(options: Options): Options {
-  const { bars, others = [], instruments, benchmark, rules, legacyInstruments } = options;
-  if (legacyInstruments === true || !followsRules(rules, Rules.tradingDays)) return options;
+  const { bars, others = [], instruments, benchmark } = options;
+  if (!rulesOf(options)["files-as-meant"]) return options;
   const symbols = [bars, ...others].map(({ symbol }) => symbol);
   return {
     ...options,

@@ -9,6 +9,7 @@ import { bySymbol, type SeriesTraits } from "../agents/strategy/universe.ts";
 import { areMonths, makesBars, intervalText, parseInterval, MONTH_MS } from "../core/bar-interval.ts";
 import { UserError } from "../core/errors.ts";
 import { nearest } from "../core/suggestion.ts";
+import type { RuleName } from "../core/changed-rules.ts";
 import type { Calendar } from "../runs/performance/calendar.ts";
 import type { EquityPath } from "../runs/performance/equity-path.ts";
 import { PlotRecorder } from "../runs/performance/plot-columns.ts";
@@ -71,8 +72,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions {
   readonly staysAwake?: boolean | undefined;
   /** Multiplies all fees. */
   readonly feeScale?: number | undefined;
-  /** Asks for the rules that `mendedRules` names. */
-  readonly onMendedRules?: ((rules: readonly string[]) => void) | undefined;
+  /** Asks which of the changed rules the run has met. */
+  readonly onMetRules?: ((rules: readonly RuleName[]) => void) | undefined;
   readonly name?: string | undefined;
   readonly funding?: Funding | undefined;
   /** Rates that the agent sees in place of those, and that are not charged. */
@@ -94,7 +95,7 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions {
 }
 
 /** What the instruments of a backtest share. */
-export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "interest"> {
+export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "metRules" | "interest"> {
   readonly mail: BarMail;
   readonly originMs: number;
   readonly fromMs: number;
@@ -125,7 +126,7 @@ export function stageOf(options: BacktestOptions): Stage {
   const { bars, book, name = "strategy", fromMs = -Infinity, toMs = Infinity, onProgress } = options;
   const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
   const { cast, cashRate = 0 } = options;
-  const declared = settings.legacyBars === true ? undefined : cast ? {} : barSettingsOf(options.agent);
+  const declared = !settings.rules["strategy-layer"] ? undefined : cast ? {} : barSettingsOf(options.agent);
   const given = [bars, ...(options.others ?? [])];
   const sessions = sharedSessions(given);
   const all = given.map((each, at) => termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }, sessions[at]));
@@ -198,6 +199,7 @@ export function stageOf(options: BacktestOptions): Stage {
     ...times,
     plots: options.plots === "none" ? undefined : new PlotRecorder(),
     notices: new Map(),
+    metRules: new Set(),
     incidents: new Incidents(),
     columns: new BacktestColumns(
       all.map((terms) => terms.bars),
@@ -255,7 +257,7 @@ function untradedOf(
 function benchmarkOf(
   all: readonly MarketTerms[],
   traded: readonly MarketTerms[],
-  { benchmark, legacyBars }: BacktestSettings,
+  { benchmark, rules }: BacktestSettings,
   currency: string,
 ): { name: string; members: readonly MarketTerms[] } | undefined {
   const named = all.find(({ bars }) => bars.role === "benchmark" || bars.symbol === benchmark);
@@ -267,7 +269,7 @@ function benchmarkOf(
       `--benchmark: expected a file or one of ${namesText(symbols)}, found ${benchmark}${meant === undefined ? "" : `; did you mean ${meant}?`}`,
     );
   }
-  if (legacyBars === true) return undefined;
+  if (!rules["equal-weights"]) return undefined;
   if (traded.length > 1) return { name: "equal weights", members: traded };
   const [only] = traded;
   const isPlain = only.actions.length === 0 && only.membership === undefined && only.currency === currency;

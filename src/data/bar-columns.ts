@@ -2,6 +2,7 @@ import { basename } from "node:path";
 
 import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
+import { type Rules, rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
 import { parseBoolean } from "../store/import/tick-table.ts";
 import type { BarOptions, SeriesTerms } from "./bar-types.ts";
@@ -9,7 +10,6 @@ import { COLUMNS_ADVICE, namedColumns } from "./named-columns.ts";
 import type { FurtherTable } from "./own/table-types.ts";
 import { type AdjustmentColumn, findAdjustmentColumns } from "./adjustment-columns.ts";
 import { englishKeys } from "./header-words.ts";
-import { readsAsMeant } from "./reading-rules.ts";
 import type { ContractTerms } from "../model/contract-terms.ts";
 
 type Role = keyof typeof NAMES;
@@ -78,7 +78,7 @@ const NAMES = {
   factor: [],
 } as const;
 
-/** Tried after those, and not for `isLegacy`: the names of Stooq, NSE, Alpha Vantage, Tiingo, Quandl and Bloomberg. */
+/** Tried after those, under the rule `share-files`: the names of Stooq, NSE, Alpha Vantage, Tiingo, Quandl and Bloomberg. */
 const MORE_NAMES: Partial<Record<Role, readonly RegExp[]>> = {
   time: [/^(?:data|traddt|dtyyyymmdd|observationdate)$/],
   clock: [/^czas$/],
@@ -127,9 +127,9 @@ const PRICE_ORDERS = {
 
 /** @returns undefined for a table of anything else. @throws {UserError} where candles lack a column or have it twice */
 export function findColumns(layout: Header, place: string, options: BarOptions = {}): BarColumns | undefined {
-  const isLegacy = options.isLegacy === true;
+  const rules = rulesOf(options);
   const shape = layout.firstRow.map((field) => shapeOf(field)).join("");
-  const written = readsAsMeant(options)
+  const written = rules["files-as-meant"]
     ? englishKeys(layout.names, layout.firstRow)
     : layout.names.map((name) => columnKey(name));
   const hasHeader =
@@ -137,26 +137,26 @@ export function findColumns(layout: Header, place: string, options: BarOptions =
     (written.length >= shape.length && /[a-z]/.test(written.join("")));
   const width = Math.max(written.length, shape.length);
   const named = namedColumns(options.columns ?? {}, { names: layout.names, width, place });
-  const isShaped = isLegacy || (options.columns === undefined && written.length < shape.length);
+  const isShaped = !rules["share-files"] || (options.columns === undefined && written.length < shape.length);
   const known = hasHeader ? withoutPrefix(written) : isShaped ? keysOfShape(shape, layout.firstRow, options) : [];
   const keys = [...known];
-  if (readsAsMeant(options) && !hasHeader && shape === "tn" && place.includes("-funding_rate."))
+  if (rules["files-as-meant"] && !hasHeader && shape === "tn" && place.includes("-funding_rate."))
     keys[1] = "fundingrate";
   for (const [role, column] of Object.entries(named)) keys[column] = role === "time" || role === "clock" ? "" : role;
   const at = rolesOf(
     Array.from(keys, (key: string | undefined) => key ?? ""),
-    { layout, shape, isLegacy },
+    { layout, shape, rules },
   );
   for (const [role, column] of Object.entries(named))
     at[role === "price" ? "close" : role === "qty" ? "volume" : (role as Role)] = column;
-  if (!isLegacy && at.close < 0 && at.open < 0) [at.close, at.adjusted] = [at.adjusted, -1];
+  if (rules["share-files"] && at.close < 0 && at.open < 0) [at.close, at.adjusted] = [at.adjusted, -1];
   const columns = describe(at, {
     keys: Array.from({ length: width }, (_, i) => keys[i] ?? ""),
     layout,
     place,
     hasHeader,
   });
-  if (columns === undefined || isLegacy) return columns?.hasClosesOnly === true ? undefined : columns;
+  if (columns === undefined || !rules["share-files"]) return columns?.hasClosesOnly === true ? undefined : columns;
   if (columns.kind === "candles") findAdjustmentColumns(at, layout.names);
   // yfinance leaves out the adjusted close where it has adjusted all prices.
   const isAdjusted = (known[at.close] ?? "").startsWith("adj") || (keys[at.split] === "stocksplits" && at.adjusted < 0);
@@ -177,11 +177,11 @@ export function findColumns(layout: Header, place: string, options: BarOptions =
 }
 
 function keysOfShape(shape: string, firstRow: readonly string[], options: BarOptions): string[] {
-  const row = readsAsMeant(options) ? `${shape} ${firstRow[0]}` : "";
+  const row = rulesOf(options)["files-as-meant"] ? `${shape} ${firstRow[0]}` : "";
   const newer = MORE_SHAPES.find(([sign]) => sign.test(row));
   if (newer !== undefined) return newer[1].split(" ");
   const isKraken =
-    options.isLegacy !== true &&
+    rulesOf(options)["share-files"] &&
     /^\d{10}(?:[.,]\d+)?$/.test(firstRow[0] ?? "") &&
     (/^tn[nt]$/.test(shape) || (/^tn[nt]x/.test(shape) && /^[bs]$/.test(firstRow[3])));
   const keys = SHAPES.find(([sign]) => sign.test(shape))?.[1] ?? (isKraken ? `${KRAKEN} side` : undefined);
@@ -190,10 +190,10 @@ function keysOfShape(shape: string, firstRow: readonly string[], options: BarOpt
 
 function rolesOf(
   keys: readonly string[],
-  { layout, shape, isLegacy }: { layout: Header; shape: string; isLegacy: boolean },
+  { layout, shape, rules }: { layout: Header; shape: string; rules: Rules },
 ): Record<Role, number> {
   const find = (role: Role): number =>
-    [...NAMES[role], ...(isLegacy ? [] : (MORE_NAMES[role] ?? []))]
+    [...NAMES[role], ...(rules["share-files"] ? (MORE_NAMES[role] ?? []) : [])]
       .map((name) => keys.findIndex((key) => name.test(key)))
       .find((i) => i >= 0) ?? -1;
   const at = Object.fromEntries(Object.keys(NAMES).map((role) => [role, find(role as Role)])) as Record<Role, number>;

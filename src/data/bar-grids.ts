@@ -1,4 +1,5 @@
 import type { BarChunk, BarFacts, BarOptions } from "./bar-types.ts";
+import { rulesOf } from "../core/rules.ts";
 
 const DECIMALS_MAX = 12;
 const LOT_DECIMALS_MAX = 8;
@@ -14,8 +15,9 @@ const POWERS = Float64Array.from({ length: DECIMALS_MAX + 1 }, (_, n) => Number(
 /** The tick and the lot that the numbers' decimals suggest. */
 export function gridsOf(
   chunks: () => Iterable<BarChunk>,
-  { isLegacy }: BarOptions = {},
+  options: BarOptions = {},
 ): Pick<BarFacts, "tick" | "lot" | "hasVolume"> {
+  const rules = rulesOf(options);
   let priceDecimals = 0;
   let lotDecimals = 0;
   let highest = 0;
@@ -30,13 +32,13 @@ export function gridsOf(
     hasVolume ||= volume.some((value) => value > 0);
   }
   const within = (ticks: number): number => Math.floor(Math.log10(ticks / highest));
-  if (isLegacy !== true && priceDecimals > 4) priceDecimals = float32Decimals(chunks, priceDecimals);
+  if (rules["share-files"] && priceDecimals > 4) priceDecimals = float32Decimals(chunks, priceDecimals);
   const isComputed = priceDecimals >= Math.min(DECIMALS_MAX, within(TICKS_MAX));
   const needed = isComputed
     ? Math.max(within(INT32_MAX), Math.ceil(Math.log10(COMPUTED_TICKS_MIN / smallest)))
     : Infinity;
   return {
-    tick: step(Math.min(priceDecimals, needed, within(isLegacy === true ? INT32_MAX : TICKS_MAX))),
+    tick: step(Math.min(priceDecimals, needed, within(rules["large-quantities"] ? TICKS_MAX : INT32_MAX))),
     lot: step(hasVolume ? Math.min(lotDecimals, LOT_DECIMALS_MAX) : LOT_DECIMALS_DEFAULT),
     hasVolume,
   };

@@ -2,6 +2,7 @@ import type { Defect } from "./defects.ts";
 import type { ContractTerms } from "../model/contract-terms.ts";
 import type { Spool } from "./row-spool.ts";
 import type { FurtherTables, OwnTable } from "./own/table-types.ts";
+import type { Rules } from "../core/rules.ts";
 
 /** Candles or trades of one instrument, in time order. A trade is a bar with one price. */
 export interface Bars extends BarFacts {
@@ -141,10 +142,8 @@ export interface BarOptions extends Overrules {
   readonly wantedIntervalMs?: number | undefined;
   readonly wantedSymbols?: readonly string[] | undefined;
   readonly termsOf?: ((symbol: string) => SeriesTerms) | undefined;
-  /** Reads and joins files as versions did that knew no shares or futures, so that their backtests can be repeated. */
-  readonly isLegacy?: boolean | undefined;
-  /** The edition of the rules to read by; today's if left out. */
-  readonly rules?: number | undefined;
+  /** The rules to read by; today's if left out. */
+  readonly rules?: Rules | undefined;
   /** Takes each row of a table as it is written, and no bars are made. */
   readonly takeRow?: (place: string, fields: readonly unknown[], line: number) => void;
   readonly signal?: AbortSignal | undefined;

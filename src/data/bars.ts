@@ -1,6 +1,7 @@
 import { namesText } from "../core/names-text.ts";
 import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
+import { rulesOf } from "../core/rules.ts";
 import type { BarOptions, Funding } from "./bar-types.ts";
 import { instrumentsOf, joined } from "./join-readings.ts";
 import { readFiles } from "./read-files.ts";
@@ -51,7 +52,9 @@ async function readOne(
   options: BarOptions,
 ): Promise<{ reading: Reading; files: Readings["files"] }> {
   const readings = await readFiles(paths, { ...options, isSingle: true });
-  const parts = options.isLegacy === true ? readings.all : withoutOtherKind(instrumentsOf(readings, options), options);
+  const parts = rulesOf(options)["separate-symbols"]
+    ? withoutOtherKind(instrumentsOf(readings, options), options)
+    : readings.all;
   const named = parts.filter(({ isNamed }) => isNamed);
   const found = [...readings.symbols.values()];
   const names = printable(found.slice(0, 20).join(", ")).slice(0, 400) + (found.length > 20 ? ", …" : "");

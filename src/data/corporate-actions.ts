@@ -7,7 +7,7 @@ import { blocksOf, forEachRow, rewritten, RowSlot } from "./row-spool.ts";
 import type { Spool } from "./row-spool.ts";
 import { dayStartMs, dayText } from "./time-zones.ts";
 import { namesText } from "../core/names-text.ts";
-import { followsRules, Rules } from "../core/rules.ts";
+import { rulesOf } from "../core/rules.ts";
 import { completedActions, mayBeShare, scaledBack } from "./apply-restatements.ts";
 import { findImpossibleDividends } from "./impossible-dividends.ts";
 import { findRestatements } from "./restatements.ts";
@@ -41,8 +41,7 @@ type Settled = { spool: Spool } & Pick<BarFacts, "actions" | "prices">;
 export function settleActions(sorted: Spool, reading: Reading, terms: Terms): Settled {
   const written = settleWritten(sorted, reading, terms);
   const { spool, actions = [] } = written;
-  const isOpen =
-    followsRules(terms.rules, Rules.tradingDays) && written.prices !== "adjusted" && mayBeShare(reading, terms);
+  const isOpen = rulesOf(terms)["files-as-meant"] && written.prices !== "adjusted" && mayBeShare(reading, terms);
   const found = isOpen ? findRestatements(spool, reading, terms) : undefined;
   if (found === undefined) return written;
   const { column, events, hasDividends } = found;
@@ -109,7 +108,7 @@ function settleWritten(sorted: Spool, reading: Reading, terms: Terms): Settled {
       doubt(`the prices allow for the dividend of ${event.dividend} already, so it was not paid`);
     return { timeMs, split, dividend: prices === "adjusted" ? 0 : event.dividend };
   });
-  const refused = followsRules(terms.rules, Rules.tradingDays)
+  const refused = rulesOf(terms)["files-as-meant"]
     ? findImpossibleDividends(spool, mergedActions(actions), reading, terms)
     : new Set<number>();
   for (const action of actions) if (refused.has(action.timeMs)) action.dividend = 0;

@@ -5,7 +5,7 @@ import { LINES_PER_FILE } from "./defects.ts";
 import type { Reading } from "./readings.ts";
 import { forEachRow, RowSlot, type Spool } from "./row-spool.ts";
 import { dayText } from "./time-zones.ts";
-import { CURRENT_RULES } from "../core/rules.ts";
+import { TODAYS_RULES } from "../core/rules.ts";
 import { describedInBacktest, SUBUNITS } from "../model/known-symbols.ts";
 
 /** The prices must show a dividend that is this many average moves, within these shares of the price. */
@@ -67,7 +67,7 @@ export function findImpossibleDividends(
 
 /** Where prices are in pence or cents, vendors often write the dividends in pounds or rand. */
 function noteWholeUnits(payments: readonly Payment[], { symbol, assumptions }: Reading, terms: Terms): void {
-  const isInHundredths = SUBUNITS.has(describedInBacktest(symbol, false, CURRENT_RULES).currency ?? "");
+  const isInHundredths = SUBUNITS.has(describedInBacktest(symbol, false, TODAYS_RULES).currency ?? "");
   const written = payments.filter(({ day }) => terms.dividends?.[day] === undefined);
   const areTiny = written.length > 0 && written.every(({ dividend, before }) => dividend < TINY_SHARE * before);
   if (!isInHundredths || !areTiny) return;

@@ -10,7 +10,7 @@ import { extentOf } from "./spooled-bars.ts";
 import { hasExpiry, withoutPeriod } from "./symbol-names.ts";
 import { rezoned } from "./time-zones.ts";
 import { spellingKey } from "../core/symbol-spelling.ts";
-import { readsAsMeant } from "./reading-rules.ts";
+import { rulesOf } from "../core/rules.ts";
 
 /** The most that a price moves, and the longest that trading rests, over what passes for a change of name. */
 const RENAME_FACTOR_MAX = 1.25;
@@ -33,7 +33,7 @@ export function instrumentsOf(readings: Readings, options: BarOptions): Reading[
     replace(parts, whole);
   };
   const prices = readings.all.filter(({ columns }) => columns.kind !== "funding");
-  const keyOf = readsAsMeant(options) ? spellingKey : symbolKey;
+  const keyOf = rulesOf(options)["files-as-meant"] ? spellingKey : symbolKey;
   for (const parts of Map.groupBy(prices, (reading) => keyOf(stemOf(reading))).values()) {
     if (parts.length === 1) continue;
     const whole = joined(parts, stemOf(parts[0]) || parts[0].symbol, options);

@@ -4,6 +4,7 @@ import type { DuckDBConnection } from "@duckdb/node-api";
 import type { Table } from "@uwdata/flechette";
 
 import { UserError } from "../core/errors.ts";
+import { rulesOf } from "../core/rules.ts";
 import { SIDE_NAMES } from "../model/side.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { RowFlag, RowKind } from "../store/columnar/recording-chunk.ts";
@@ -182,13 +183,13 @@ async function readersFor({ path: place, symbol, readings, options }: Job, table
   const { time } = found[0].at;
   const finder = new DateOrderFinder(place, options);
   let { dateOrder } = options;
-  if (dateOrder === undefined && options.isLegacy !== true && UNORDERED_DATE.test(firstRow[time] ?? "")) {
+  if (dateOrder === undefined && rulesOf(options)["share-files"] && UNORDERED_DATE.test(firstRow[time] ?? "")) {
     (await table.texts?.(time))?.some((text, i) => finder.add(String(text), i + 1));
     dateOrder = finder.finish();
   }
   const inFooter = stored?.actions === undefined ? {} : { split: -1, dividend: -1 };
   const sets = found.map((columns) => ({ ...columns, ...finder.note, at: { ...columns.at, ...inFooter } }));
-  const hasWallDates = options.isLegacy !== true && table.isWall?.(time) === true;
+  const hasWallDates = rulesOf(options)["share-files"] && table.isWall?.(time) === true;
   return readersOf(
     readings,
     { place, symbol: stored?.symbol ?? symbol, names, sets, dialect: PLAIN_DIALECT, stored, hasWallDates },

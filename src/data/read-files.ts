@@ -12,6 +12,7 @@ import { textTable } from "./text-table.ts";
 import { holdsDbn } from "../connectors/databento/import/holds-dbn.ts";
 import { memorySource } from "./memory-source.ts";
 import { chooseFiles, WORKBOOK } from "./folder-choice.ts";
+import { rulesOf } from "../core/rules.ts";
 
 /** What Databento adds to a download. */
 const BESIDE_DBN = /(?:^|[/\\.])(?:metadata|manifest|condition|symbology)\.(?:json|csv)$/;
@@ -72,7 +73,7 @@ export async function readFiles(
 
 /** Where files or sheets are named after the symbol that was asked for, the others are not its own. */
 function chosen<Input extends { readonly symbol: string }>(inputs: Input[], options: BarOptions): Input[] {
-  if (options.symbol === undefined || options.isLegacy === true) return inputs;
+  if (options.symbol === undefined || !rulesOf(options)["separate-symbols"]) return inputs;
   const isWanted = wantedSymbolsOf(options);
   const own = inputs.filter((input) =>
     [input.symbol, withoutPeriod(input.symbol, () => true)].some((name) => isWanted(name)),

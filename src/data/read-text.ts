@@ -1,4 +1,5 @@
 import { UserError } from "../core/errors.ts";
+import { rulesOf } from "../core/rules.ts";
 import { LineReader, OVERLONG, pushLines, type TextSource } from "../store/import/line-reader.ts";
 import type { LineHandler } from "../store/import/line-splitter.ts";
 import { excerpt } from "../store/import/quarantine.ts";
@@ -10,7 +11,6 @@ import { NoMarketData, type Readings } from "./readings.ts";
 import { readersOf } from "./table-reader.ts";
 import { type TextTable, textTable } from "./text-table.ts";
 import { type SettledMark, settleDecimalMark } from "./decimal-mark.ts";
-import { readsAsMeant } from "./reading-rules.ts";
 import { nameNote } from "./symbol-names.ts";
 
 /** How vendors sign an export. */
@@ -41,7 +41,7 @@ export async function readText(
     throw new NoMarketData(`${text.place}: holds ${name}, ${expected}${advice}`);
   }
   const { source, omissions = [] } = table;
-  const isAsMeant = readsAsMeant(options);
+  const isAsMeant = rulesOf(options)["files-as-meant"];
   const mark: SettledMark =
     isAsMeant || options.decimalMark !== undefined ? await settleDecimalMark(table, options) : table.layout;
   const layout = { ...table.layout, decimalMark: mark.decimalMark };

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { namesText } from "../core/names-text.ts";
 import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
+import { rulesOf } from "../core/rules.ts";
 import { plural } from "../runs/performance/figure-text.ts";
 import { gridsOf } from "./bar-grids.ts";
 import { alignRows, findGaps, spacingOf } from "./bar-spacing.ts";
@@ -25,7 +26,6 @@ import type { SpooledBars } from "./spooled-bars.ts";
 import { calendarOf, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
 import { candleOpener, ofImport } from "./source-conventions.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
-import { readsAsMeant } from "./reading-rules.ts";
 
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
@@ -46,17 +46,18 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     assumptions,
     places,
   } = reading;
-  const isCurrent = options.isLegacy !== true;
+  const rules = rulesOf(options);
   const symbol = printable(options.symbol ?? reading.symbol);
   // The name that the user has given tells what the rows are, and options must use it.
-  if (options.symbol !== undefined && readsAsMeant(options)) reading.symbol = symbol;
-  const stated = (isCurrent ? options.termsOf?.(symbol) : undefined) ?? {};
+  if (options.symbol !== undefined && rules["files-as-meant"]) reading.symbol = symbol;
+  const stated = (rules["instrument-kinds"] ? options.termsOf?.(symbol) : undefined) ?? {};
   let timeZone =
     stated.timeZone ?? stored.at(0)?.timeZone ?? zoneOfOffsets(reading.offsets, options.timeZone) ?? reading.wallZone;
   let spool = sortedRows(reading, { ...stated, timeZone });
   let spacing = kind === "candles" ? spacingFor(spool, reading, options) : undefined;
   const opener =
-    isCurrent && (options.stamps === undefined ? !reading.columns.isStampedAtClose : options.stamps === "close")
+    rules["market-days"] &&
+    (options.stamps === undefined ? !reading.columns.isStampedAtClose : options.stamps === "close")
       ? periodOpener(readBlock(spool, 0)[RowSlot.time], spacing?.intervalMs ?? 0, timeZone, assumptions)
       : undefined;
   if (opener !== undefined) {
@@ -66,11 +67,11 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const intervalMs = spacing?.intervalMs ?? 0;
   if (spacing !== undefined)
     spool = settleCandles(spool, reading, { ...spacing, ...options, ...(opener && { stamps: "open" }) });
-  const isDaily = isCurrent && intervalMs >= DAY_MS;
+  const isDaily = rules["market-days"] && intervalMs >= DAY_MS;
   if (isDaily) timeZone ??= zoneOfMidnights(readBlock(spool, 0)[RowSlot.time]);
   if (isDaily && stated.timeZone !== undefined) spool = asLocalDays(spool, reading, stated.timeZone);
   const place = { intervalMs, timeZone, stated, hasWeekends: spacing?.hasWeekends };
-  const days = isCurrent && kind !== "funding" ? settleDays(spool, reading, place, options) : undefined;
+  const days = rules["market-days"] && kind !== "funding" ? settleDays(spool, reading, place, options) : undefined;
   const session = days?.session;
   const countOfAllHours = spool.count;
   if (days?.startOf !== undefined) {
@@ -79,11 +80,11 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   }
   if (days !== undefined) spool = withinStatedHours(spool, reading, { ...place, session }, options);
   if (spacing !== undefined && spool.count < countOfAllHours) spacing = { ...spacingOf(spool), intervalMs };
-  if (timeZone === "UTC" || !isCurrent) timeZone = undefined;
-  const terms = { ...stated, timeZone, intervalMs, rules: options.rules };
+  if (timeZone === "UTC" || !rules["market-days"]) timeZone = undefined;
+  const terms = { ...stated, timeZone, intervalMs, rules };
   spool = withinStatedDays(spool, reading, terms, session);
   const { spool: settled, ...shares } =
-    isCurrent && kind !== "funding" ? settleActions(spool, reading, terms) : { spool };
+    rules["corporate-actions"] && kind !== "funding" ? settleActions(spool, reading, terms) : { spool };
   // A day is chosen by its date, wherever it begins.
   const eveMs = isDaily ? eveMsOf(session) : 0;
   const bound = (ms: number): number =>
@@ -105,13 +106,13 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
       options.files.length === 1
         ? options.files[0].sha256
         : hash("sha256", options.files.map(({ sha256 }) => sha256).join("")),
-    ...(isCurrent && { ...shares, timeZone, ...originOf(reading), ...contractIn(reading) }),
+    ...(rules["instrument-kinds"] && { ...shares, timeZone, ...originOf(reading), ...contractIn(reading) }),
     ...(session !== undefined && { session }),
   };
   const holidays =
     spacing && findGaps((needs) => byDate(blocks(needs), eveMs), { ...spacing, symbol, timeZone }, log, assumptions);
   // Ratios say nothing about a price that crosses zero.
-  if (spacing !== undefined && isCurrent && log.count("negative") === 0)
+  if (spacing !== undefined && rules["corporate-actions"] && log.count("negative") === 0)
     findJumps(blocks(), { ...terms, ...spacing, ...series }, reading);
   const earlier = inherited(stored.flatMap(({ defects }) => defects)).filter(
     (defect) => !["jump", "unit", "spike", "negative"].includes(defect.kind),

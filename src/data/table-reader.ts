@@ -1,4 +1,5 @@
 import { UserError } from "../core/errors.ts";
+import { type Rules, rulesOf } from "../core/rules.ts";
 import { plural } from "../runs/performance/figure-text.ts";
 import type { Dialect } from "../store/import/delimited-text.ts";
 import { excerpt } from "../store/import/quarantine.ts";
@@ -17,7 +18,6 @@ import { furtherTableOf } from "./own/further-table.ts";
 import { adjustmentColumnsOf } from "./adjustment-columns.ts";
 import { noNumberText } from "./own/cells.ts";
 import { RowClock } from "./row-clock.ts";
-import { readsAsMeant } from "./reading-rules.ts";
 import { withOverrules } from "./source-conventions.ts";
 import { type WrittenTime, writtenTime } from "./written-time.ts";
 
@@ -86,7 +86,7 @@ export class TableReader {
   readonly #scanner: LineScanner;
   readonly #firstPosition: number;
   readonly #hasOnePrice: boolean;
-  readonly #readsAsMeant: boolean;
+  readonly #rules: Rules;
   readonly #badVolumes = new Map<Reading, { line: number; text: string; count: number }>();
   /** Undefined for symbols that were not asked for. */
   readonly #targets = new Map<string, RowClock | undefined>();
@@ -103,7 +103,7 @@ export class TableReader {
     this.#table = table;
     this.#columns = table.columns;
     this.#options = options;
-    this.#readsAsMeant = readsAsMeant(options);
+    this.#rules = rulesOf(options);
     this.#row[Slot.side] = 0;
     this.#scanner = new LineScanner(table.columns, table.dialect, this.#row);
     this.#firstPosition = table.index * LINES_PER_FILE;
@@ -217,7 +217,7 @@ export class TableReader {
   #open(name: string): RowClock | undefined {
     const { index, columns, stored, symbol, isNamed = false } = this.#table;
     // An apostrophe keeps a spreadsheet from taking a code for a number.
-    const code = this.#readsAsMeant ? name.replace(/^'(?=\d+$)/, "") : name;
+    const code = this.#rules["files-as-meant"] ? name.replace(/^'(?=\d+$)/, "") : name;
     const reading = this.#readings.of(name === "" ? { symbol, isNamed } : { symbol: code, isNamed: true }, columns);
     if (reading === undefined) return undefined;
     reading.addTable(index, columns);
@@ -225,7 +225,7 @@ export class TableReader {
     for (const action of stored?.actions ?? []) reading.actions.push({ ...action, source: "import" });
     const options = this.#options;
     const stated =
-      (options.isLegacy === true ? undefined : options.termsOf?.(options.symbol ?? reading.symbol).timeZone) ??
+      (this.#rules["market-days"] ? options.termsOf?.(options.symbol ?? reading.symbol).timeZone : undefined) ??
       options.timeZone;
     return new RowClock(reading, columns, stated);
   }
@@ -235,7 +235,7 @@ export class TableReader {
     if (typeof field === "number") return field;
     const { dialect } = this.#table;
     const value = readNumber(String(field), dialect);
-    return value === undefined && this.#readsAsMeant ? readUnusualNumber(String(field), dialect) : value;
+    return value === undefined && this.#rules["files-as-meant"] ? readUnusualNumber(String(field), dialect) : value;
   }
 
   /** A candle keeps its prices whatever stands for its volume. A trade needs its quantity. */
@@ -243,7 +243,7 @@ export class TableReader {
     const { at, kind } = this.#columns;
     const volume = this.#number(fields, at.volume);
     const isKnown = volume !== undefined && volume >= 0 && volume < Number.MAX_VALUE;
-    if (isKnown || at.volume < 0 || kind !== "candles" || !this.#readsAsMeant) return volume;
+    if (isKnown || at.volume < 0 || kind !== "candles" || !this.#rules["files-as-meant"]) return volume;
     if (Number.isNaN(this.#row[Slot.close]) || this.#table.stored !== undefined) return NaN;
     const bad = this.#badVolumes.get(reading);
     if (bad === undefined) this.#badVolumes.set(reading, { line, text: textAt(fields, at.volume), count: 1 });
@@ -267,7 +267,7 @@ export class TableReader {
   /** Leaves the time as the scanner does. */
   #readTime(fields: readonly Field[], line: number): string | undefined {
     const { at, midnightMs } = this.#columns;
-    const { dateOrder, isLegacy } = this.#options;
+    const { dateOrder } = this.#options;
     const field = fields[at.time] ?? "";
     this.#row[Slot.time] =
       typeof field === "string" ? NaN : typeof field === "number" ? unixMs(field) : field.getTime();
@@ -278,8 +278,9 @@ export class TableReader {
     const text = at.clock < 0 ? String(field) : `${String(field)} ${textAt(fields, at.clock)}`;
     const last = this.#table.lastTime;
     if (last.time === undefined || last.text !== text) {
-      const ordered = dateOrder === "mdy" && isLegacy !== true ? text.replace(/^(\d\d?)\.(\d\d?)\./, "$1/$2/") : text;
-      last.written = this.#readsAsMeant ? writtenTime(ordered) : { text: ordered };
+      const ordered =
+        dateOrder === "mdy" && this.#rules["share-files"] ? text.replace(/^(\d\d?)\.(\d\d?)\./, "$1/$2/") : text;
+      last.written = this.#rules["files-as-meant"] ? writtenTime(ordered) : { text: ordered };
       last.time = readTime(last.written.text, this.#table.dialect, dateOrder);
       last.text = text;
       last.offsetMs = writtenOffsetMs(last.written.text);
@@ -314,7 +315,7 @@ export class TableReader {
     if (
       kind === "funding"
         ? Math.abs(row[Slot.close]) < 1
-        : isSound(row) && (row[Slot.low] > 0 || this.#options.isLegacy !== true)
+        : isSound(row) && (row[Slot.low] > 0 || this.#rules["prices-below-zero"])
     ) {
       if (row[Slot.low] <= 0 && kind !== "funding") reading.hasPricesBelowZero = true;
       if (kind === "candles" && row[Slot.extra] > 0) this.#applyExtra(reading);
@@ -332,7 +333,7 @@ export class TableReader {
     const extra = row[Slot.extra];
     const isAdjusted = this.#columns.at.adjusted >= 0;
     // `settleActions` decides whether prices are scaled.
-    if (isAdjusted && this.#options.isLegacy !== true) return;
+    if (isAdjusted && this.#rules["corporate-actions"]) return;
     row[Slot.extra] = NaN;
     if (!isAdjusted) takeCoinVolume(row, extra, reading);
     else if (scaleRow(row, extra)) reading.assumptions.add(SCALED);

@@ -1,4 +1,5 @@
 import { UserError } from "../core/errors.ts";
+import { rulesOf } from "../core/rules.ts";
 import { columnKey, detectDialect, FIELDS_MAX, splitFields } from "../store/import/delimited-text.ts";
 import { readHead } from "../store/import/line-reader.ts";
 import type { TextSource } from "../store/import/line-reader.ts";
@@ -13,7 +14,6 @@ import { NoMarketData } from "./readings.ts";
 import { columnSets } from "./wide-columns.ts";
 import { inOwnCodePage } from "./code-pages.ts";
 import type { JsonRows } from "./json-document.ts";
-import { readsAsMeant } from "./reading-rules.ts";
 
 /** Enough to see a table's dialect, and cheap beside reading it. */
 const LAYOUT_LINES = 200;
@@ -41,18 +41,18 @@ export interface TextTable extends PlainText {
 
 /** Recognises candles, trades or funding rates in delimited text or in JSON. */
 export async function textTable(text: TextSource, options: BarOptions = {}): Promise<TextTable | undefined> {
-  const isLegacy = options.isLegacy === true;
-  const start = (isLegacy ? undefined : await plainStart(text)) ?? (await readHead(text));
+  const readsShareFiles = rulesOf(options)["share-files"];
+  const start = (readsShareFiles ? await plainStart(text) : undefined) ?? (await readHead(text));
   const plain = await plainText(text, start, options);
   const { source, timeZone } = plain;
   const head = (source === text ? start : await readHead(source)).slice(0, LAYOUT_LINES);
-  if (!isLegacy && options.columns === undefined && ACTIONS_ONLY.test(head.at(0) ?? ""))
+  if (readsShareFiles && options.columns === undefined && ACTIONS_ONLY.test(head.at(0) ?? ""))
     throw new NoMarketData(
       `${text.place}: holds dividends or splits without prices, and they were not applied: add them to the prices as columns, or to the --instruments file`,
     );
   const usual = detectLayout(widened(head));
   // Two columns, a symbol that has no price yet, or tickers that are numbers, hide where the data begins.
-  const dated = isLegacy ? undefined : datedLayout(head);
+  const dated = readsShareFiles ? datedLayout(head) : undefined;
   const isUsual =
     dated === undefined ||
     (usual.columns.length > 0 &&
@@ -77,7 +77,8 @@ async function plainText(text: TextSource, start: readonly string[], options: Ba
     .join("\n");
   // One object with more inside is a document, even if it has a price of its own.
   const isDocument = /^\s*\{[^[{}]*[[{]/.test(opening) && !opening.trimStart().includes("\n{");
-  if (!readsAsMeant(options) || (source !== text && !isDocument)) return { source, isJson: source !== text };
+  if (!rulesOf(options)["files-as-meant"] || (source !== text && !isDocument))
+    return { source, isJson: source !== text };
   const unwrapped = await unwrappedJson(text, start, options);
   if (unwrapped !== undefined) return { ...unwrapped, isJson: true };
   if (source !== text) return { source, isJson: true };
@@ -101,7 +102,7 @@ function tableOf(
   const names = above.find((fields) => fields.map((field) => columnKey(field)).join(",") === header) ?? layout.columns;
   const rows = [layout.firstRow, ...lines.slice(layout.linesAbove + 1)];
   // Without a header, a blank first volume would hide the column.
-  const mayHideVolume = names.length === 0 && rows[0].length === 5 && readsAsMeant(options);
+  const mayHideVolume = names.length === 0 && rows[0].length === 5 && rulesOf(options)["files-as-meant"];
   if (mayHideVolume && head.some((line) => splitFields(line, layout).length === 6)) rows[0] = [...rows[0], "-"];
   const titles = above.filter((fields) => shapeOf(fields[0] ?? "") !== "t");
   let sets: BarColumns[] = [];

@@ -1,6 +1,7 @@
 import { namesText } from "../core/names-text.ts";
 import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
+import { rulesOf } from "../core/rules.ts";
 import { plural } from "../runs/performance/figure-text.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
 import type { BarOptions } from "./bar-types.ts";
@@ -23,7 +24,8 @@ export async function openUniverse(
   options: BarOptions = {},
 ): Promise<{ series: SpooledBars[]; findings: Finding[] }> {
   const warnings: string[] = [];
-  const series = await (options.isLegacy === true ? openLegacyUniverse : openAllSeries)(paths, options, warnings);
+  const open = rulesOf(options)["separate-symbols"] ? openAllSeries : openLegacyUniverse;
+  const series = await open(paths, options, warnings);
   if (series[0].kind === "funding") throw new UserError(`${paths[0]}: holds funding rates, expected candles or trades`);
   return {
     series,

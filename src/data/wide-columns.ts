@@ -1,8 +1,8 @@
 import { UserError } from "../core/errors.ts";
+import { rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
 import { type BarColumns, findColumns, looksLikeTime } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { readsAsMeant } from "./reading-rules.ts";
 import { LEAN_DAY_FILE, withConventions } from "./source-conventions.ts";
 
 const FIELD = "open|high|low|adj[ ._]?close|close|volume|adjusted|dividends|stock splits";
@@ -33,7 +33,7 @@ export interface TableHead {
  * @throws {UserError} where candles lack a column
  */
 export function columnSets(head: TableHead, options: BarOptions): BarColumns[] {
-  if (!readsAsMeant(options)) return findSets(head, options);
+  if (!rulesOf(options)["files-as-meant"]) return findSets(head, options);
   const day = head.names.length === 0 ? LEAN_DAY_FILE.exec(head.place) : null;
   if (day === null)
     return findSets(head, options).map((columns) =>
@@ -50,7 +50,7 @@ function findSets(head: TableHead, options: BarOptions): BarColumns[] {
     const columns = findColumns({ names, firstRow: rows.at(0) ?? [] }, place, { ...options, columns: named });
     return columns === undefined ? [] : [columns];
   };
-  if (options.isLegacy === true) return plain(undefined);
+  if (!rulesOf(options)["share-files"]) return plain(undefined);
   if (options.columns?.["close"] === "*")
     return setsOf(
       head,

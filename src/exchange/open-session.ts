@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { UserError } from "../core/errors.ts";
-import { CORRECTIONS } from "../runs/corrections.ts";
+import { simulationFieldsOf } from "../core/stored-rules.ts";
 import { guardsOf } from "../runs/flight.ts";
 import { withPathsFrom } from "../runs/inputs/moved-files.ts";
 import { stateKind } from "../runs/kinds/run-files.ts";
@@ -58,10 +58,9 @@ export async function openSession(options: SessionOptions): Promise<Session> {
     startedAt: new Date().toISOString(),
     versions: currentVersions(),
     commit: currentCommit(),
-    corrections: CORRECTIONS.map(({ name }) => name),
+    ...simulationFieldsOf({}),
     files: [],
     guardsAgents: true,
-    distrustsLoneQuotes: true,
     command: "tradeswarm exchange",
   };
   const world = new World(scenario, { ...loaded, journal, ...guardsOf(draft, undefined) });

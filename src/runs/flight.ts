@@ -1,5 +1,6 @@
 import type { AgentStop, Isolation } from "../agents/guard/isolation.ts";
 import type { Nanos } from "../core/units.ts";
+import { rulesOfSimulation } from "../core/stored-rules.ts";
 import type { Clock } from "../kernel/clock.ts";
 import type { Driver, Progress, RunEnd } from "../kernel/driver.ts";
 import type { ExternalInput } from "../kernel/external-input.ts";
@@ -44,12 +45,13 @@ export interface FlightOptions {
 
 /** How the world of a manifest treats its agents. @param stops those of the run that is repeated */
 export function guardsOf(
-  { guardsAgents, distrustsLoneQuotes }: Manifest,
+  manifest: Manifest,
   stops: readonly AgentStop[] | undefined,
   isolation: Isolation = RUN_ISOLATION,
 ): Pick<WorldOptions, "isolation" | "isUnguarded" | "trustsLoneQuotes"> {
-  const guards = guardsAgents === true ? { isolation: { ...isolation, stops } } : { isUnguarded: true };
-  return { ...guards, trustsLoneQuotes: distrustsLoneQuotes !== true };
+  const rules = rulesOfSimulation(manifest);
+  const guards = rules["guarded-agents"] ? { isolation: { ...isolation, stops } } : { isUnguarded: true };
+  return { ...guards, trustsLoneQuotes: !rules["lone-quotes"] };
 }
 
 /** Runs a world to its end, or to a limit in the options. */

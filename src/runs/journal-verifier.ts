@@ -1,13 +1,13 @@
 import type { RollingHash } from "../core/hash.ts";
 import { RECORD_WORDS } from "../core/hash.ts";
 import type { Nanos } from "../core/units.ts";
+import type { NamedRule } from "../core/changed-rules.ts";
 import type { JournalPort } from "../kernel/journal-port.ts";
 import { CommandWord } from "../model/command.ts";
 import { RecordKind, recordKindName } from "../model/record.ts";
 import type { EntryKind as AnyEntryKind } from "../store/journal/entry-kind.ts";
 import { EntryKind } from "../store/journal/entry-kind.ts";
 import type { JournalReader } from "../store/journal/journal-reader.ts";
-import type { Correction } from "./corrections.ts";
 import { checkpointEventsOf, writeCheckpoint } from "./tape-record.ts";
 
 /** The first difference between a replay and its journal. */
@@ -27,7 +27,7 @@ export class Divergence extends Error {
 /** Where a replay left its journal because a rule has been corrected since. */
 export interface Departure {
   /** The corrected rules that had come into play by then. */
-  readonly rules: readonly Pick<Correction, "name" | "rule">[];
+  readonly rules: readonly NamedRule[];
   /** Number and time of the first entry that differs. */
   readonly sequence: number;
   readonly timeNs: Nanos;
@@ -36,7 +36,7 @@ export interface Departure {
 }
 
 /** Names the corrected rules that may explain a difference, given the flags of the orders so far. */
-type Explain = (orderFlags: readonly number[]) => readonly Correction[];
+type Explain = (orderFlags: readonly number[]) => readonly NamedRule[];
 
 /** Takes the place of the recorder in a replay: compares what happens with what was written. */
 export class JournalVerifier implements JournalPort {
@@ -60,7 +60,7 @@ export class JournalVerifier implements JournalPort {
   /** Stops comparing if a corrected rule explains a difference. @returns whether one does, or did earlier */
   depart(timeNs: Nanos): boolean {
     if (this.departure !== undefined) return true;
-    const rules = this.#explain([...this.#orderFlags]).map(({ name, rule }) => ({ name, rule }));
+    const rules = this.#explain([...this.#orderFlags]);
     if (rules.length === 0) return false;
     this.departure = { rules, sequence: this.#reader.sequence, timeNs, provenNs: this.#provenNs };
     this.#ended = true;

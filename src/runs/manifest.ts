@@ -1,9 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import type { Scenario } from "../world/scenario/schema.ts";
+import type { SimulationRules } from "../core/stored-rules.ts";
 
 /** Everything that a run is made of, so that it can be made again. */
-export interface Manifest {
+export interface Manifest extends SimulationRules {
   readonly format: 1;
   /** As it was run: defaults filled in, the seed that was used. */
   readonly scenario: Scenario;
@@ -13,16 +14,10 @@ export interface Manifest {
   readonly versions: { readonly tradeswarm: string; readonly node: string; readonly v8: string };
   /** Commit of the program, with `+changes` where the checkout had any; empty outside a checkout. */
   readonly commit: string;
-  /** Names of the corrected rules that were in force (`corrections.ts`); none if left out. Set by `recordRun`. */
-  readonly corrections?: readonly string[] | undefined;
   /** Files that entered the run, with their SHA-256: agents' code and recordings. Packages are known by version alone. */
   readonly files: readonly ManifestFile[];
   /** The command that makes the run again. */
   readonly command: string;
-  /** Whether agents' calls are checked and failing agents are set aside. Without it the first failure ends the run. */
-  readonly guardsAgents?: boolean | undefined;
-  /** Whether the population ignored prices that nothing confirmed. Set by `recordRun`; a fork keeps its origin's. */
-  readonly distrustsLoneQuotes?: boolean | undefined;
   readonly forkedFrom?: { readonly run: string; readonly events: number } | undefined;
 }
 

@@ -6,7 +6,6 @@ import type { Driver, RunEnd } from "../kernel/driver.ts";
 import { JournalUnusable } from "../store/journal/journal-error.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
-import { CORRECTIONS } from "./corrections.ts";
 import { rewriteDecisions, writeDecisions } from "./decisions/decision-file.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
@@ -28,6 +27,7 @@ import { withPathsFrom } from "./inputs/moved-files.ts";
 import { watchBehaviour } from "./events/watch-behaviour.ts";
 import { modelUsersOf } from "./inputs/scenario-models.ts";
 import { openPaidAnswers } from "./paid-answers.ts";
+import { simulationFieldsOf } from "../core/stored-rules.ts";
 
 const RESUME_ADVICE =
   "An agent that uses callbacks, the clock or Math.random survives a restart only on a paper or live desk";
@@ -63,11 +63,7 @@ export interface Recorded {
  */
 export async function recordRun(options: RecordOptions): Promise<Recorded> {
   const { factories, recording } = options;
-  const manifest = {
-    distrustsLoneQuotes: options.manifest.forkedFrom === undefined,
-    ...options.manifest,
-    corrections: CORRECTIONS.map(({ name }) => name),
-  };
+  const manifest = { ...options.manifest, ...simulationFieldsOf(options.manifest) };
   const earlier = options.resumes && surveyJournal(options.resumes.journal);
   const session = new SessionJournal();
   const { recorder } = session;

@@ -3,6 +3,7 @@ import type { AgentFactory } from "../agents/port.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { parseExactJson } from "../core/exact-json.ts";
 import type { Nanos } from "../core/units.ts";
+import { checkEdition, correctionsSince } from "../core/stored-rules.ts";
 import { ActorFailure } from "../kernel/actor-failure.ts";
 import type { RunEnd } from "../kernel/driver.ts";
 import type { ExternalInput, MessageInput } from "../kernel/external-input.ts";
@@ -13,7 +14,7 @@ import { openJournal } from "../store/journal/recovery.ts";
 import type { Change } from "../world/change.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
-import { correctionsSince } from "./corrections.ts";
+import { correctionsMetInWorld } from "./corrections.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
 import type { EndEntry, InputEntry } from "./journal-recorder.ts";
@@ -38,7 +39,7 @@ export interface JournalOutline {
   readonly report: JournalReport;
 }
 
-/** @throws {UserError} when the journal is damaged, or begins with no manifest of ours */
+/** @throws {UserError} when the journal is damaged, begins with no manifest of ours, or is of a newer edition of the rules */
 export function readOutline(path: string): JournalOutline {
   const { report, reader } = openJournal(path);
   let manifest: unknown;
@@ -69,6 +70,7 @@ export function readOutline(path: string): JournalOutline {
       exitCode: ExitCode.failed,
     });
   }
+  checkEdition(path, manifest);
   return { manifest, stops, changes, inputs, end, lastTimeNs, report };
 }
 
@@ -123,7 +125,7 @@ export async function replayRun(path: string, outline: JournalOutline, options: 
   const { reader } = openJournal(path);
   try {
     const verifier = new JournalVerifier(reader, (orderFlags) =>
-      correctionsSince(manifest).filter(({ applies }) => applies({ world, orderFlags })),
+      correctionsMetInWorld(manifest, { world, orderFlags }),
     );
     const { factories, recording, surveillance } = options;
     const watched = surveillance === undefined ? {} : { surveillance };

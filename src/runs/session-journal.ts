@@ -5,6 +5,7 @@ import type { AgentStop } from "../agents/guard/isolation.ts";
 import { UserError } from "../core/errors.ts";
 import type { RollingHash } from "../core/hash.ts";
 import type { Nanos } from "../core/units.ts";
+import { checkEdition } from "../core/stored-rules.ts";
 import { answeredQuestion } from "../kernel/external-input.ts";
 import type { JournalPort } from "../kernel/journal-port.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -31,6 +32,7 @@ export interface Survey {
   readonly ended: string | undefined;
 }
 
+/** @throws {UserError} if the journal is of a newer edition of the rules */
 export function surveyJournal(path: string): Survey {
   const reader = new JournalReader(new FileSource(path));
   const stops: AgentStop[] = [];
@@ -45,8 +47,10 @@ export function surveyJournal(path: string): Survey {
       counts.bytes = reader.byteOffset;
       counts.entries++;
       if (isRecordEntryKind(entryKind)) counts.records++;
-      else if (entryKind === EntryKind.manifest) manifest = json as Manifest;
-      else if ("stop" in (json as InputEntry)) stops.push((json as { stop: AgentStop }).stop);
+      else if (entryKind === EntryKind.manifest) {
+        manifest = json as Manifest;
+        checkEdition(path, manifest);
+      } else if ("stop" in (json as InputEntry)) stops.push((json as { stop: AgentStop }).stop);
     }
     return { manifest, stops, ...counts, ended: undefined };
   } finally {

@@ -14,6 +14,7 @@ import { TimeInForce } from "../model/order-flags.ts";
 import type { Transfer } from "../desk/model/entries/ensemble-entry.ts";
 import type { PlotPoint } from "../agents/strategy/strategy-port.ts";
 import { Listeners } from "../core/listeners.ts";
+import type { ExplainedRule } from "../core/changed-rules.ts";
 
 const NOTICES_MAX = 100;
 
@@ -26,13 +27,7 @@ export type OrderFeature =
   | "stop"
   | "reduceOnly"
   | "market"
-  | "share"
-  | "overtakenReplace"
-  | "setExits"
-  | "strategy"
-  | "flood"
-  | "keptStop"
-  | "keptStopOfEntry";
+  | "share";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {
@@ -54,6 +49,7 @@ export class DeskRecord implements DeskObserver {
   readonly executions: { readonly agent: number; readonly algorithm: string; readonly report: ExecutionReport }[] = [];
   /** What the agents' orders have used, so that a replay can tell which rules were in play. */
   readonly features = new Set<OrderFeature>();
+  readonly metRules = new Set<ExplainedRule>();
   /** What the strategy layer had to say, and how often. */
   readonly notices = new Map<string, number>();
   readonly noticeListeners = new Listeners<(text: string) => void>();
@@ -105,6 +101,11 @@ export class DeskRecord implements DeskObserver {
     // A reduce-only order asks to be cut to the position.
     else if (outcome.clampedBy !== undefined && outcome.clampedBy !== "reducingOnly")
       this.onCut(agent, outcome.clampedBy);
+  }
+
+  /** Called in the branch that a rule has changed, so that the replay of an older run can name it. */
+  met(rule: ExplainedRule): void {
+    this.metRules.add(rule);
   }
 
   onCut(agent: number, reason: string): void {

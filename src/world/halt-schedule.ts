@@ -4,6 +4,7 @@ import type { VenueActor } from "../venues/simulated/venue-actor.ts";
 import { ruleOf } from "./scenario/rules-of.ts";
 import type { Scenario } from "./scenario/schema.ts";
 import { NS_PER_MILLISECOND } from "../core/units.ts";
+import { rulesOfInstrument } from "../core/stored-rules.ts";
 import { Reason } from "../model/reason.ts";
 import { liveBooksOf } from "./scenario/exchange-venues.ts";
 import { originMsOf } from "./scenario/origin-of.ts";
@@ -32,8 +33,9 @@ export function scheduleSessions(actor: VenueActor, scenario: Scenario, venue: n
   const { instruments, localChain } = scenario.venues[venue];
   const originMs = originMsOf(scenario);
   const endMs = originMs + scenario.duration / NS_PER_MILLISECOND;
-  for (const [instrument, { described, keepsHours }] of instruments.entries()) {
-    if (described === undefined || keepsHours !== true || localChain !== undefined) continue;
+  for (const [instrument, typed] of instruments.entries()) {
+    const { described } = typed;
+    if (described === undefined || !rulesOfInstrument(typed)["market-hours"] || localChain !== undefined) continue;
     const hours = new TradingHours(scenario, described);
     const enter = (phase: TradingPhase, atMs: number): void => {
       if (atMs >= endMs) return;

@@ -12,6 +12,7 @@ import type { Scenario } from "./scenario/schema.ts";
 import type { Nanos } from "../core/units.ts";
 import { TradingHours } from "./trading-hours.ts";
 import type { TradingDays } from "../core/trading-days.ts";
+import { rulesOfInstrument } from "../core/stored-rules.ts";
 
 /** An instrument's description in a desk's units and times; undefined if it has none. */
 export function termsOf(
@@ -20,7 +21,9 @@ export function termsOf(
   listed: Listed,
   originMs: () => number,
 ): InstrumentTerms | undefined {
-  const { described, multiplier, expiresMs, keepsHours = false } = venue.instruments[listed.index];
+  const typed = venue.instruments[listed.index];
+  const { described, multiplier, expiresMs } = typed;
+  const keepsHours = rulesOfInstrument(typed)["market-hours"];
   if (described === undefined) return undefined;
   const { margin: { initial, maintenance } = {}, lastDay, lastTime } = described;
   const marginOf = (amount: MarginAmount | undefined, share = 1): LotMargin | undefined => {
@@ -51,8 +54,8 @@ export function termsOf(
       venue.exchange === undefined || multiplier !== undefined ? described.fees : undefined,
     ),
     dayEnd: dayEndOf(scenario, described, originMs),
-    days: ownDaysOf(scenario, venue.instruments[listed.index]),
-    localDays: localDaysOf(venue.instruments[listed.index]),
+    days: ownDaysOf(scenario, typed),
+    localDays: localDaysOf(typed),
     ends: endsMs === Infinity ? undefined : keepsHours ? utcText(endsMs) : `the end of ${lastDay}`,
     opensNs: () => nsOf(hours.firstMs),
     endsNs: () => nsOf(endsMs),
@@ -84,15 +87,18 @@ export function ownDaysOf(
   scenario: Scenario,
   typed: Scenario["venues"][number]["instruments"][number] | undefined,
 ): TradingDays | undefined {
-  const { described = {}, keepsHours = false } = typed ?? {};
+  const { described = {} } = typed ?? {};
+  const keepsHours = rulesOfInstrument(typed)["market-hours"];
   const isZoned = keepsHours && (described.timeZone ?? described.dayEnds ?? described.opens) !== undefined;
   return isZoned ? new TradingHours(scenario, described).days : undefined;
 }
 
 /** Undefined for the days of UTC. */
-export function localDaysOf({ described = {}, keepsHours }: Described): LocalDays | undefined {
-  const { timeZone, dayEnds } = described;
-  return keepsHours === true && (timeZone ?? dayEnds) !== undefined ? { timeZone, dayEnds } : undefined;
+export function localDaysOf(typed: Described): LocalDays | undefined {
+  const { timeZone, dayEnds } = typed.described ?? {};
+  return rulesOfInstrument(typed)["market-hours"] && (timeZone ?? dayEnds) !== undefined
+    ? { timeZone, dayEnds }
+    : undefined;
 }
 
 function utcText(timeMs: number): string {

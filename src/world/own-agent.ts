@@ -8,6 +8,7 @@ import { DAY_MS, periodInUtc } from "../core/bar-interval.ts";
 import type { TradingDays } from "../core/trading-days.ts";
 import { UserError } from "../core/errors.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../core/units.ts";
+import { rulesOfAgent } from "../core/stored-rules.ts";
 import { originMsOf } from "./scenario/origin-of.ts";
 import type { Scenario } from "./scenario/schema.ts";
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
@@ -30,8 +31,7 @@ export function makeOwnAgent(
 ): MadeAgent {
   const { name, market } = setup;
   const { file: origin, barInterval: intervalNs, capital, leverage } = spec;
-  const isLegacy = (spec as Partial<typeof spec>).legacyBars ?? true;
-  const hasLegacySeries = (spec as Partial<typeof spec>).legacySeries ?? true;
+  const rules = rulesOfAgent(spec);
   const guard = new AgentGuard(name, guarding);
   let onBars: MadeAgent["onBars"];
   let columns: MadeAgent["columns"];
@@ -49,11 +49,7 @@ export function makeOwnAgent(
     ...(path.timeAfter && { timeAfter: path.timeAfter.bind(path) }),
   };
   const declare: RemoteParts["declare"] = (factory) => {
-    const declared = new DeclaredAgent(
-      factory,
-      { ...setup, fundamental },
-      { guard, origin, isLegacy, hasLegacySeries },
-    );
+    const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules });
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };
@@ -87,7 +83,7 @@ export function makeOwnAgent(
     return withBars(declared.handlers, {
       market,
       intervalNs,
-      ...(isLegacy ? { dateMs: 0, startNs: scenario.start } : { ...clock, days: daysOf(market) }),
+      ...(rules["strategy-layer"] ? { ...clock, days: daysOf(market) } : { dateMs: 0, startNs: scenario.start }),
     });
   };
   return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, capital, leverage };

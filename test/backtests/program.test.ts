@@ -123,6 +123,6 @@ test("a backtest of the legacy rules replays, and names the rule that changes it
     "100",
   );
   expect((await place.run("replay", String(run))).stdout).toMatch(
-    /^equal.*\n.*returns 0.0+% instead of .18.0+%:\n {2}splits, dividends and rolls act/,
+    /^equal.*\n.*returns 0.0+% instead of .18.0+%:\n {2}corporate-actions: splits, dividends and rolls act/,
   );
 });

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
 import { type BarOptions, type Bars, openBars } from "../../src/data/bars.ts";
 import { cli, closesOf, daysCsv, fileOf, scratch, weekday } from "./files.ts";
+import { rulesOf } from "../../src/core/rules.ts";
 
 /** Three bonus shares for ten on the fourth day, and a dividend of 1 on the eighth. A holder gains nothing. */
 const RAW = [65, 65, 65, 50, 50, 50, 50, 49, 49, 49];
@@ -56,7 +57,7 @@ test("a factor is not applied to prices that allow for it, nor a flag or a signa
 
 test("the previous close of a future, and that of the first rules, adjusts nothing", async () => {
   expect(rounded(await open(RAW, { pre_close: PREVIOUS }, { symbol: "ESH24" }))).toEqual(RAW);
-  expect(rounded(await open(RAW, { pre_close: PREVIOUS }, { rules: 1 }))).toEqual(RAW);
+  expect(rounded(await open(RAW, { pre_close: PREVIOUS }, { rules: rulesOf({ rules: 1 }) }))).toEqual(RAW);
 });
 
 test("a written dividend stays money, and only the rest of a restated close becomes shares", async () => {

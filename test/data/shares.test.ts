@@ -5,6 +5,7 @@ import type { SeriesTerms } from "../../src/data/bar-types.ts";
 import { type Bars, openBars } from "../../src/data/bars.ts";
 import { resample } from "../../src/data/resample.ts";
 import { cli, closesOf, daysCsv, fileOf, rowsOf, scratch, weekday } from "./files.ts";
+import { rulesOf } from "../../src/core/rules.ts";
 
 const [RAW, SPLIT, ADJUSTED] = [
   [400, 100, 99],
@@ -104,11 +105,15 @@ test.each([
   [[100 / 3, 100 / 7], "0.0000001", "0.0000001"],
 ])("the tick of %j is %s, and was %s", async (prices, tick, legacy) => {
   const path = fileOf(daysCsv(prices));
-  expect([(await openBars(path)).tick, (await openBars(path, { isLegacy: true })).tick]).toEqual([tick, legacy]);
+  expect([
+    (await openBars(path)).tick,
+    (await openBars(path, { rules: rulesOf({ legacyInstruments: true }) })).tick,
+  ]).toEqual([tick, legacy]);
 });
 
 test("an old backtest gets the rows that it had", async () => {
-  const closes = async (text: string): Promise<number[]> => closesOf(await openBars(fileOf(text), { isLegacy: true }));
+  const closes = async (text: string): Promise<number[]> =>
+    closesOf(await openBars(fileOf(text), { rules: rulesOf({ legacyInstruments: true }) }));
   expect(await closes(daysCsv(RAW, VANTAGE))).toEqual(ADJUSTED);
   expect(await closes(daysCsv([18, -37, 10]))).toEqual([18, 10]);
 });

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
+import { rulesOf } from "../../src/core/rules.ts";
 import { type BarOptions, openBars } from "../../src/data/bars.ts";
 import { isGuess } from "../../src/data/source-conventions.ts";
 import { openUniverse } from "../../src/data/universe.ts";
@@ -206,13 +207,13 @@ test.each([
 test("options overrule each guess, and the first rules read as they did", async () => {
   const ninja = fileOf(twice("", "20240116 14#00;20;24.5;19;23;5000"), "ES 03-24.Last.txt");
   await expectCandles(ninja, "20:16", { stamps: "open", timeZone: "America/Chicago" });
-  expect(await openBars(ninja, { rules: 1 })).toMatchObject({
+  expect(await openBars(ninja, { rules: rulesOf({ rules: 1 }) })).toMatchObject({
     symbol: "ES 03-24.Last",
     firstMs: Date.parse("2024-01-16T19:16Z"),
   });
   const lean = fileOf(twice("", "202401# 00:00,200000,245000,190000,230000,5000"));
   expect(closesOf(await openBars(lean, { priceScale: 1 }))).toEqual([230_000, 230_000]);
-  expect(closesOf(await openBars(lean, { rules: 1 }))).toEqual([230_000, 230_000]);
+  expect(closesOf(await openBars(lean, { rules: rulesOf({ rules: 1 }) }))).toEqual([230_000, 230_000]);
   const { stdout } = await cli("data", "inspect", lean, "--price-scale", "0.01", "--time-zone", "UTC");
   expect(stdout).toContain("2 candles");
   expect(stdout).not.toContain("LEAN");
@@ -230,8 +231,8 @@ test.each([
   ["@ES", { multiplier: "50" }],
   ["YMH24", { multiplier: "5" }],
 ])("the name %s tells %j, but not to a stored backtest", (symbol, told) => {
-  expect(describedInBacktest(symbol, false, 2)).toMatchObject(told);
-  expect(describedInBacktest(symbol, false, 1)).toEqual({});
+  expect(describedInBacktest(symbol, false, rulesOf({}))).toMatchObject(told);
+  expect(describedInBacktest(symbol, false, rulesOf({ rules: 1 }))).toEqual({});
 });
 
 test("no volume costs a price", async () => {

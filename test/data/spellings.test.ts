@@ -7,6 +7,7 @@ import { openBars } from "../../src/data/bars.ts";
 import { openUniverse } from "../../src/data/universe.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { cli, closesOf, fileOf, folderOf, HEADER, hoursCsv, scratch, START_MS } from "./files.ts";
+import { rulesOf } from "../../src/core/rules.ts";
 
 const MARKS = ["", "_", "/"];
 
@@ -81,7 +82,7 @@ test("--symbol chooses files and rows by any spelling, and keeps spot and perpet
 test("files that spell a pair differently are joined", async () => {
   const folder = folderOf({ "BTC_USDT.csv": hoursCsv([0, 1]), "BTCUSDT.csv": hoursCsv([2, 3]) });
   expect((await openUniverse([folder])).series).toMatchObject([{ count: 4 }]);
-  expect((await openUniverse([folder], { rules: 1 })).series).toHaveLength(2);
+  expect((await openUniverse([folder], { rules: rulesOf({ rules: 1 }) })).series).toHaveLength(2);
 });
 
 test("what is stated under another spelling shapes the reading, and is not used by the first rules", async () => {

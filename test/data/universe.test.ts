@@ -8,6 +8,7 @@ import { parseColumns } from "../../src/data/named-columns.ts";
 import { openUniverse } from "../../src/data/universe.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { cli, closesOf, daysCsv, fileOf, folderOf, rowsOf, scratch, weekday } from "./files.ts";
+import { rulesOf } from "../../src/core/rules.ts";
 
 const [MON, TUE, WED] = [0, 1, 2].map((day) => weekday(day));
 const TWO = { AAA: [10, 11, 12], LOW: [50, 51] };
@@ -160,7 +161,7 @@ test("joins two symbols only when told to, or for an old backtest", async () => 
   const folder = folderOf({ "OLD.csv": daysCsv([10, 10]), "NEW.csv": daysCsv([11, 11], {}, 2) });
   expect((await read(folder)).said).toContain("NEW begins after OLD ends");
   const termsOf: BarOptions["termsOf"] = (symbol) => (symbol === "NEW" ? { formerly: ["OLD"] } : {});
-  for (const options of [{ termsOf }, { isLegacy: true }])
+  for (const options of [{ termsOf }, { rules: rulesOf({ legacyInstruments: true }) }])
     expect((await read(folder, options)).closes).toEqual({ NEW: [10, 10, 11, 11] });
   expect((await read(folder, { symbol: "OLD" })).closes).toEqual({ OLD: [10, 10] });
 });

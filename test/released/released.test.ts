@@ -5,7 +5,6 @@ import { gunzipSync } from "node:zlib";
 
 import { describe, expect, test } from "vitest";
 
-import { CORRECTIONS } from "../../src/runs/corrections.ts";
 import { Divergence } from "../../src/runs/journal-verifier.ts";
 import { readOutline } from "../../src/runs/replay-run.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
@@ -21,6 +20,7 @@ import { Workplace } from "../e2e/command-line.ts";
 import { surfaceOf } from "./surface.ts";
 import { checkParity } from "../../src/backtest/parity/parity.ts";
 import { checkTape } from "../../src/backtest/parity/session-tape.ts";
+import { TODAYS_STAMP } from "../../src/core/stored-rules.ts";
 
 const HERE = import.meta.dirname;
 const place = new Workplace();
@@ -64,7 +64,7 @@ describe("a run made under a rule that has been corrected", () => {
 
   test("fails if it claims today's rules, or differs before the rule is in play", async () => {
     using runs = new RunsFolder();
-    const json = { ...readOutline(journal).manifest, corrections: CORRECTIONS.map(({ name }) => name) };
+    const json = { ...readOutline(journal).manifest, ...TODAYS_STAMP };
     const claiming = runs.rewrite(journal, (entries) => entries.with(0, { kind: EntryKind.manifest, timeNs: 0, json }));
     await expect(replay(claiming)).rejects.toThrow(Divergence);
     await expect(replay(runs.rewrite(journal, (entries) => entries.toSpliced(50, 1)))).rejects.toThrow(Divergence);

@@ -5,19 +5,17 @@ import { expect, test } from "vitest";
 
 import { EXPORTED_FILES, MANIFEST, projectFiles, ROOT, sourceFiles } from "./project-files.ts";
 
-/** A file has one subject. The best code of this field has its 90th percentile below this. */
-const LINES_MAX = 350;
-/** A test file may be longer, to cover more cases of its subject. */
-const TEST_LINES_MAX = 500;
+/** A file has one subject. Under a tighter cap, classes shed fragments that still write each other's fields. */
+const LINES_MAX = 500;
 
 /** Such a folder collects what nobody placed. */
 const FOLDERS_WITHOUT_SUBJECT = /(^|\/)(utils?|common|misc|helpers?|shared|lib)\//;
 
-test(`no source file has more than ${LINES_MAX} lines, and no test more than ${TEST_LINES_MAX}`, () => {
+test(`no file of the sources has more than ${LINES_MAX} lines`, () => {
   const long = sourceFiles()
     .filter(({ path }) => path.startsWith("src/"))
     .map(({ path, text }) => ({ path, lines: text.trimEnd().split("\n").length }))
-    .filter(({ path, lines }) => lines > (path.endsWith(".test.ts") ? TEST_LINES_MAX : LINES_MAX));
+    .filter(({ lines }) => lines > LINES_MAX);
   expect(long).toEqual([]);
 });
 

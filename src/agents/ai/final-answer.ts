@@ -6,6 +6,7 @@ import { objectBetweenBraces, readBetweenBraces, type ReaderChoice } from "./ans
 import { replyParts } from "./answers/reply-parts.ts";
 import type { ModelFailure } from "./model-protocol.ts";
 import { TOOL_NAMES } from "./tools/tool.ts";
+import { rulesOfTrader } from "../../core/stored-rules.ts";
 
 const TOOL = `(?:${TOOL_NAMES.join("|")})`;
 /** A call that fails the decision even beside a whole answer, which would report an order that was never sent. */
@@ -27,9 +28,9 @@ const ANY_FIELDS = z.record(z.string(), z.unknown());
 export function conclusionIn(
   said: string,
   schema: z.ZodType<Conclusion>,
-  { answerReader }: ReaderChoice,
+  choice: ReaderChoice,
 ): Conclusion | ModelFailure {
-  if (answerReader !== 2) return conclusionBetweenBraces(said, schema);
+  if (!rulesOfTrader(choice)["fitting-answers"]) return conclusionBetweenBraces(said, schema);
   const reply = replyParts(said);
   if (CALL_AS_JSON.test(reply.text)) return CALL_DID_NOT_RUN;
   const toSound = (fields: Facts): Conclusion | undefined => soundPart(fields, schema);

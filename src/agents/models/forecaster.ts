@@ -52,7 +52,7 @@ export class Forecaster {
   }
 
   /** Whether an earlier release trained it, so that it needs the indicators as they were then. */
-  get isLegacy(): boolean {
+  get wasTrainedBeforeSeries(): boolean {
     const card = this.task.loaded?.card;
     return card !== undefined && card.trials === undefined;
   }
@@ -62,7 +62,7 @@ export class Forecaster {
     const card = this.task.loaded?.card;
     const names = card === undefined ? [] : uncheckedFeatures(card);
     if (names.length === 0) return undefined;
-    const advice = this.isLegacy
+    const advice = this.wasTrainedBeforeSeries
       ? "its file is of an earlier release, so train it again"
       : "train again after a change";
     return `the model ${this.name}: ${names.join(", ")} could not be checked against what it learned: ${advice}`;

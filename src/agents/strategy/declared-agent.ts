@@ -15,6 +15,7 @@ import { USED_MODELS, type UsedModel } from "../models/with-models.ts";
 import { ColumnIndicator } from "./indicators/sampled-series.ts";
 import type { ColumnRequest } from "./own-column.ts";
 import { respelt } from "../../core/symbol-spelling.ts";
+import type { Rules } from "../../core/rules.ts";
 
 /** Joins an agent and the `bars` that its file exports. An export of that name that is no object means something else. */
 export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, bars: unknown): Factory {
@@ -29,10 +30,7 @@ interface Making {
   readonly guard: AgentGuard;
   /** Names the file in errors. */
   readonly origin: string;
-  /** Whether it runs without the strategy layer, as runs did that were recorded before there was one. */
-  readonly isLegacy: boolean;
-  /** See `legacySeries` among a backtest's settings. */
-  readonly hasLegacySeries: boolean;
+  readonly rules: Pick<Rules, "strategy-layer" | "series">;
   /** All markets of the run, if those are more than the setup's. */
   readonly readable?: readonly Market[];
 }
@@ -54,18 +52,18 @@ export class DeclaredAgent {
   readonly forecasters: Forecaster[] = [];
   readonly #indicators: DeclaredIndicator[] = [];
   readonly #watched: readonly Market[];
-  readonly #reach: { readonly markets: readonly Market[]; readonly isLegacy: boolean };
+  readonly #reach: { readonly markets: readonly Market[]; readonly rules: Pick<Rules, "series"> };
   readonly #names: { readonly name: string; readonly origin: string };
 
   /** @throws {UserError} if it cannot be made */
   constructor(create: AgentFactory, given: AgentSetup, making: Making) {
-    const { guard, origin, isLegacy, hasLegacySeries } = making;
-    const written = isLegacy ? undefined : barSettingsOf(create);
+    const { guard, origin, rules } = making;
+    const written = rules["strategy-layer"] ? barSettingsOf(create) : undefined;
     const settings = written && speltAsListed(written, making.readable ?? given.markets);
     this.#names = { name: given.name, origin };
     const setup = settings === undefined ? given : this.#checked(() => setupFor(settings, given));
     const { readable = given.markets.filter(({ venue }) => venue === given.market.venue) } = making;
-    this.#reach = { markets: readable, isLegacy: hasLegacySeries };
+    this.#reach = { markets: readable, rules };
     this.#watched = this.#checked(() => watchedMarkets(settings, readable));
     guard.readOnly = { watched: this.#watched, readable: making.readable };
     const indicators = indicatorsInto(this.#indicators, { market: setup.market, ...this.#reach });
@@ -86,8 +84,11 @@ export class DeclaredAgent {
     const isPortfolio = this.handlers.onBars !== undefined;
     this.settings = settings ?? {};
     this.isStrategy = isPortfolio || settings !== undefined || this.#indicators.length + this.forecasters.length > 0;
-    this.isOnBars = this.isStrategy || (this.handlers.onBar !== undefined && !isLegacy);
-    if (this.isStrategy && isLegacy) throw this.#error("onBars and indicators cannot be used with legacy bars");
+    this.isOnBars = this.isStrategy || (this.handlers.onBar !== undefined && rules["strategy-layer"]);
+    if (this.isStrategy && !rules["strategy-layer"])
+      throw this.#error(
+        "onBars and indicators need the rule strategy-layer, which legacyBars and --rules ccf46b9 turn off",
+      );
     this.markets = marketsOf(this.handlers);
     this.intervalMs = parseInterval(settings?.interval ?? "");
     if (settings?.symbols !== undefined && this.handlers.onBar !== undefined && !isPortfolio)
@@ -106,7 +107,7 @@ export class DeclaredAgent {
   /** @throws {UserError} if its declarations do not fit bars of that length */
   universe(intervalMs: number, traitsOf?: UniverseOptions["traitsOf"]): Universe {
     const { markets } = this;
-    const settings = this.isStrategy && !this.#reach.isLegacy ? this.settings : { ...this.settings, preload: 0 };
+    const settings = this.isStrategy && this.#reach.rules.series ? this.settings : { ...this.settings, preload: 0 };
     return this.#checked(() => {
       for (const forecaster of this.forecasters) forecaster.fitTo(intervalMs);
       const learningBars = Math.max(0, ...this.forecasters.map(({ pastBars }) => pastBars));
@@ -131,7 +132,7 @@ export class DeclaredAgent {
           indicators: indicatorsInto(this.#indicators, {
             market,
             ...this.#reach,
-            isLegacy: this.#reach.isLegacy || forecaster.isLegacy,
+            rules: { series: this.#reach.rules.series && !forecaster.wasTrainedBeforeSeries },
           }),
         });
   }

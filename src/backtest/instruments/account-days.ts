@@ -1,4 +1,3 @@
-import { followsRules, Rules } from "../../core/rules.ts";
 import { daysSinceMonday } from "../../core/trading-days.ts";
 import type { CalendarOptions } from "../../runs/performance/calendar.ts";
 import type { BacktestSettings } from "../settings.ts";
@@ -14,7 +13,7 @@ export function accountDaysOf(traded: readonly MarketTerms[], { timeZone, rules 
   const endOf = ({ calendar }: MarketTerms): number => dayNamed(calendar, SOME_DAY).endMs;
   const haveOneDay = traded.every((each) => endOf(each) === endOf(traded[0]));
   // Another market's next day may begin before midnight, so the account's day ends with the last session.
-  const endsAtClose = followsRules(rules, Rules.tradingDays) && !haveOneDay;
+  const endsAtClose = rules["session-bars"] && !haveOneDay;
   const closeOf = (terms: MarketTerms): number =>
     endsAtClose ? terms.calendar.lastCloseBy(endOf(terms)) : endOf(terms);
   const { days } = traded.reduce((last, each) => (closeOf(each) > closeOf(last) ? each : last));

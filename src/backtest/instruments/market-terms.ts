@@ -2,7 +2,6 @@ import type { Adjustment } from "../../agents/strategy/adjustment.ts";
 import { DAY_MS, periodInUtc, WEEK_MS } from "../../core/bar-interval.ts";
 import type { PeriodOf } from "../../core/bar-interval.ts";
 import { decimalGrid } from "../../core/decimal.ts";
-import { followsRules, Rules } from "../../core/rules.ts";
 import { descriptionOf, isFuture } from "../../model/instrument-description.ts";
 import type { InstrumentDescription, InstrumentKind } from "../../model/instrument-description.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
@@ -57,13 +56,13 @@ const inherited = new WeakMap<Bars, MarketTerms>();
 export function termsOf(bars: Bars, settings: BacktestSettings, session = bars.session): MarketTerms {
   const ofOriginal = inherited.get(bars);
   if (ofOriginal !== undefined) return ofOriginal;
-  const { instruments = [], tick, lot, minNotional, timeZone, legacyInstruments, cash, leverage, rules } = settings;
+  const { instruments = [], tick, lot, minNotional, timeZone, cash, leverage, rules } = settings;
   const hours = JSON.stringify(session);
   const layers = [instruments.length, ...instruments];
-  const key = [...layers, tick, lot, minNotional, timeZone, legacyInstruments, cash * leverage, rules, hours];
+  const key = [...layers, tick, lot, minNotional, timeZone, cash * leverage, rules, hours];
   const last = known.get(bars);
   if (last?.key.every((part, at) => part === key[at]) === true) return last.terms;
-  const terms = legacyInstruments ? legacyTerms(bars, settings) : inferTerms(bars, settings, session);
+  const terms = rules["instrument-kinds"] ? inferTerms(bars, settings, session) : coinTerms(bars, settings);
   known.set(bars, { key, terms });
   return terms;
 }
@@ -97,9 +96,9 @@ function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHour
   const rolls = stated.rollGaps === undefined ? (bars.contract?.rolls ?? []) : [];
   const named = byName.kind === "future" && (stated.kind ?? "future") !== "future" ? {} : byName;
   const ownZone = stated.timeZone ?? bars.timeZone ?? settings.timeZone;
-  const survey = surveyOf(bars, { timeZone: ownZone, isLegacy: false });
+  const survey = surveyOf(bars, { timeZone: ownZone, rules: settings.rules });
   const told = stated.kind ?? (isFuture(stated) ? "future" : named.kind) ?? (bars.actions && "share");
-  const followsDays = followsRules(settings.rules, Rules.tradingDays);
+  const followsDays = settings.rules["session-bars"];
   const closesAtNight = followsDays && bars.session?.breakFrom !== undefined;
   const kind = told ?? (survey.closesAtWeekends || closesAtNight || stated.calendar === "weekdays" ? "share" : "coin");
   const showsWeek = bars.intervalMs <= DAY_MS && bars.lastMs - bars.firstMs >= 2 * WEEK_MS;
@@ -191,9 +190,9 @@ function lotOf(bars: Bars, { lowest, highest }: Survey, tick: string): string {
 }
 
 /** Earlier versions took everything for a coin, on a grid that kept prices and the account within 32 bits. */
-function legacyTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
+function coinTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
   const { timeZone, minNotional, cash, leverage } = settings;
-  const survey = surveyOf(bars, { timeZone, isLegacy: true });
+  const survey = surveyOf(bars, { timeZone, rules: settings.rules });
   const tick =
     settings.tick ?? stepOf(Math.max(2, decimalGrid(bars.tick).scale), (4 * survey.highest) / PRICE_TICKS_MAX);
   const lotMin = Math.max((cash * leverage) / 1e8 / survey.lowest, (cash * leverage) / 1e13 / Number(tick));

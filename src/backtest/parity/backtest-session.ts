@@ -3,6 +3,7 @@ import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random.ts";
 import type { Nanos } from "../../core/units.ts";
+import { TODAYS_RULES, without } from "../../core/rules.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
@@ -144,14 +145,14 @@ export class SessionBacktest {
     const group = scenario.agents.find(({ name }) => agentNameOf(name, setup.number) === setup.name);
     const venue = scenario.venues.find(({ name }) => name === setup.market.venue);
     assert(group !== undefined && venue !== undefined, "a traced agent is in the scenario");
-    const legacyBars = this.#memberOf(setup.name)?.layer === undefined;
-    if (legacyBars && venueTermsOf(venue).instruments !== undefined)
+    const isOnBars = this.#memberOf(setup.name)?.layer !== undefined;
+    if (!isOnBars && venueTermsOf(venue).instruments !== undefined)
       throw new UserError("it takes no bars, and its backtest would ignore the scenario's instruments");
     const latencyMs = (roundTripsNs.toSorted((a, b) => a - b).at(roundTripsNs.length >> 1) ?? 0) / 1e6;
     return {
       name: setup.name,
       cash: this.#cashIn(setup.market.instrument.quote),
-      legacyBars,
+      rules: without(TODAYS_RULES, isOnBars ? [] : ["strategy-layer"]),
       verdicts,
       leverage: 1_000,
       maintenance: 0,

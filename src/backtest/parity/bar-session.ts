@@ -6,6 +6,8 @@ import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
 import { periodInUtc } from "../../core/bar-interval.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
+import { TODAYS_RULES, without } from "../../core/rules.ts";
+import { rulesOfAgent } from "../../core/stored-rules.ts";
 import { Side } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
@@ -235,7 +237,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     parameters: spec.parameters,
     leverage: spec.leverage,
     ...venueTermsOf(venue),
-    legacySeries: (spec as Partial<typeof spec>).legacySeries ?? true,
+    rules: without(TODAYS_RULES, rulesOfAgent(spec).series ? [] : ["series"]),
     untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
     shownFunding: fundingOfBars(series),
     volumeShare: 0,

@@ -5,6 +5,9 @@ import { isDeepStrictEqual } from "node:util";
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
+import type { NamedRule } from "../../core/changed-rules.ts";
+import { rulesOfTape } from "../../core/stored-rules.ts";
+import { rulesOffInRun } from "../../runs/earlier-rules.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { layoutsOf } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
@@ -27,6 +30,8 @@ export interface Parity extends Readonly<Rerun> {
   readonly originNs: Nanos;
   readonly changedFiles: readonly string[];
   readonly cause: Cause | null;
+  /** The kept rules that the session went without, and so the rerun too. */
+  readonly rulesOff: readonly NamedRule[];
   /** Of each agent from a file. Empty if the rerun differs already. */
   readonly backtests: readonly AgentBacktest[];
 }
@@ -74,9 +79,10 @@ export async function checkParity(path: string, agents?: string, onBars?: BarSes
     });
   };
   const rerun = await run();
-  const { difference } = rerun;
+  const { difference, met } = rerun;
   const cause =
-    difference && causeOf(difference, { header, changedFiles, isRepeatable: isDeepStrictEqual(rerun, await run()) });
+    difference &&
+    causeOf(difference, { header, changedFiles, met, isRepeatable: isDeepStrictEqual(rerun, await run()) });
   // Traced in a run of its own, so that tracing cannot change the verdict above.
   const backtest = new SessionBacktest(header);
   if (difference === null && files.length > 0) await run(backtest);
@@ -89,6 +95,7 @@ export async function checkParity(path: string, agents?: string, onBars?: BarSes
     ...rerun,
     changedFiles,
     cause,
+    rulesOff: rulesOffInRun(rulesOfTape(header), header.scenario),
     backtests,
   };
 }
@@ -96,11 +103,12 @@ export async function checkParity(path: string, agents?: string, onBars?: BarSes
 interface Evidence {
   readonly header: TapeHeader;
   readonly changedFiles: readonly string[];
+  readonly met: readonly NamedRule[];
   readonly isRepeatable: boolean;
 }
 
 /** Both sides had the same data at the same times, which leaves few causes. */
-function causeOf({ session, backtest }: Difference, { header, changedFiles, isRepeatable }: Evidence): Cause {
+function causeOf({ session, backtest }: Difference, { header, changedFiles, met, isRepeatable }: Evidence): Cause {
   const [then, now] = [header.versions.tradeswarm, currentVersions().tradeswarm];
   if (!isRepeatable)
     return {
@@ -115,6 +123,7 @@ function causeOf({ session, backtest }: Difference, { header, changedFiles, isRe
       sentence: "The agent did not fail alike in both: see its error. Timeouts depend on the machine's load.",
     };
   if (then !== now) return { kind: "version", sentence: `The session ran on tradeswarm ${then}, the rerun on ${now}.` };
+  if (met.length > 0) return { kind: "version", sentence: "The session ran on an earlier build of this version." };
   if (header.files.length === 0 || (session?.action === backtest?.action && session?.agent === backtest?.agent))
     return {
       kind: "desk",

@@ -10,6 +10,10 @@ import { watchDecisions } from "./decisions.ts";
 import type { TapeHeader } from "./session-tape.ts";
 import { readTape } from "./session-tape.ts";
 import { earlierNs } from "../../core/instants.ts";
+import type { NamedRule } from "../../core/changed-rules.ts";
+import { stampOfTape } from "../../core/stored-rules.ts";
+import { AgentGuard } from "../../agents/guard/agent-guard.ts";
+import { correctionsMetAtDesks } from "../../runs/corrections.ts";
 
 export interface Difference {
   readonly timeNs: Nanos;
@@ -26,6 +30,8 @@ export interface Rerun {
   /** False if the tape was cut off, as by a crash. */
   hasEnded: boolean;
   difference: Difference | null;
+  /** The rules that were corrected after the session, and that the rerun had met when it differed. */
+  met: readonly NamedRule[];
 }
 
 /**
@@ -40,7 +46,7 @@ export async function rerunSession(
 ): Promise<Rerun> {
   const desk = new TapedDesk(header, factories);
   watch(desk.desk);
-  const rerun: Rerun = { inputs: 0, decisions: 0, equal: 0, hasEnded: false, difference: null };
+  const rerun: Rerun = { inputs: 0, decisions: 0, equal: 0, hasEnded: false, difference: null, met: [] };
   for await (const line of readTape(path)) {
     if (line[0] === "end") rerun.hasEnded = true;
     else if (line[0] === "firstEntry") desk.lastEntry = line[1] - 1;
@@ -54,7 +60,14 @@ export async function rerunSession(
       if (rerun.difference === null) compare(rerun, decisions, desk.step(timeNs, spentNs));
     }
   }
+  if (rerun.difference !== null) rerun.met = correctionsMet(header, desk.desk, rerun.difference.timeNs);
   return rerun;
+}
+
+function correctionsMet(header: TapeHeader, desk: TapedDesk["desk"], nowNs: Nanos): NamedRule[] {
+  const guards = [...desk.agents.guards.values()].filter((guard) => guard instanceof AgentGuard);
+  const run = { scenario: header.scenario, desks: [desk], markets: desk.options.markets, guards, nowNs };
+  return correctionsMetAtDesks(stampOfTape(header), run);
 }
 
 function compare(rerun: Rerun, recorded: readonly Decision[], repeated: readonly Decision[]): void {

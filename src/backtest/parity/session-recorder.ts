@@ -4,6 +4,7 @@ import { messageOf } from "../../agents/guard/isolation.ts";
 import { exactJson } from "../../core/exact-json.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import { TODAYS_TAPE_FIELDS } from "../../core/stored-rules.ts";
 import type { JournalPort } from "../../kernel/journal-port.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";
 import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
@@ -53,7 +54,7 @@ export class SessionRecorder {
       const made = { scenario, files: withPathsFrom(folder, options.files), versions: currentVersions() };
       this.#add([
         "header",
-        { format: 1, deskRules: 2, ...made, desk: desk.name, epoch, startNs, opened: journal.opened, earlier },
+        { format: 1, ...TODAYS_TAPE_FIELDS, ...made, desk: desk.name, epoch, startNs, opened: journal.opened, earlier },
       ]);
     });
     this.#flush();

@@ -5,6 +5,7 @@ import { messageOf } from "../../agents/guard/isolation.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { parseExactJson } from "../../core/exact-json.ts";
 import type { Nanos } from "../../core/units.ts";
+import { checkEdition, rulesOfTape, type TapeRules } from "../../core/stored-rules.ts";
 import type { JournaledEntry } from "../../desk/journal/desk-journal.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { Manifest } from "../../runs/manifest.ts";
@@ -12,12 +13,10 @@ import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import type { Decision } from "./decisions.ts";
 
 /** The first line of a tape. One tape holds one epoch of one desk, as gzipped lines of JSON. */
-export interface TapeHeader extends Pick<Manifest, "format" | "scenario" | "files" | "versions"> {
+export interface TapeHeader extends TapeRules, Pick<Manifest, "format" | "scenario" | "files" | "versions"> {
   readonly desk: string;
   readonly epoch: number;
   readonly startNs: Nanos;
-  /** Left out by versions whose desks neither shared an account nor ended a halt by themselves. */
-  readonly deskRules?: 2;
   /** What the desk remembered of earlier epochs. */
   readonly opened: IdentityEntry | undefined;
   readonly earlier: readonly JournaledEntry[];
@@ -42,11 +41,16 @@ export interface WrittenTape {
   readonly timeNs: Nanos;
 }
 
-/** Leaves out a last line that a crash has torn. @throws {UserError} if the tape is damaged elsewhere */
+/** Leaves out a last line that a crash has torn. @throws {UserError} if the tape is damaged elsewhere, or of a newer edition */
 export async function* readTape(
   path: string,
   range?: { start: number; end: number },
 ): AsyncGenerator<TapeLine, undefined> {
+  for await (const line of linesOf(path, range))
+    yield line[0] === "header" ? ["header", settledHeader(path, line[1])] : line;
+}
+
+async function* linesOf(path: string, range?: { start: number; end: number }): AsyncGenerator<TapeLine, undefined> {
   // Errors reach the loop through `input`.
   const input = pipeline(
     createReadStream(path, range),
@@ -59,7 +63,7 @@ export async function* readTape(
       if (isTorn) throw new Error("expected lines of JSON");
       const line = parseLine(text);
       if (line === undefined) isTorn = true;
-      else yield line[0] === "header" ? ["header", withItsOwnRules(line[1])] : line;
+      else yield line;
     }
   } catch (error) {
     throw new UserError(`${path} is damaged: ${messageOf(error)}`, { exitCode: ExitCode.inconclusive });
@@ -79,8 +83,9 @@ export async function checkTape(path: string): Promise<TapeHeader> {
 }
 
 /** An older session must repeat as it happened, so its scenario states the defaults of its time. */
-function withItsOwnRules(header: TapeHeader): TapeHeader {
-  if (header.format !== 1 || header.deskRules !== undefined) return header;
+function settledHeader(path: string, header: TapeHeader): TapeHeader {
+  checkEdition(path, header);
+  if (header.format !== 1 || rulesOfTape(header)["shared-accounts"]) return header;
   const desks = header.scenario.desks.map((desk) => ({ ...desk, sharesAccount: false, recoveriesMax: 0 }));
   return { ...header, scenario: { ...header.scenario, desks } };
 }

@@ -1,16 +1,16 @@
-import { Rules } from "../../core/rules.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import type { BacktestSettings } from "../settings.ts";
+import type { StoredSettings } from "../settings.ts";
+import { rulesOfInstrument } from "../../core/stored-rules.ts";
 
-export type VenueTerms = Pick<BacktestSettings, "fee" | "makerFee" | "instruments" | "rules">;
+export type VenueTerms = Pick<StoredSettings, "fee" | "makerFee" | "instruments" | "rulesOff">;
 type Venue = Scenario["venues"][number];
 
 /** The fees, multipliers, margins and hours under which a desk has traded at a venue, for a backtest. */
 export function venueTermsOf({ exchange, fees, instruments }: Venue): VenueTerms {
   const fee = fees.takerBps / 1e4;
   const keepsBarsOfUtc = instruments.some(({ described }) => described?.dayEnds !== undefined && !described.opens);
-  const rules = keepsBarsOfUtc && { rules: Rules.first };
+  const rules = keepsBarsOfUtc && { rulesOff: ["session-bars"] as const };
   const isOfCoins = exchange !== undefined && instruments.every(({ multiplier }) => multiplier === undefined);
   if (isOfCoins || instruments.every(({ described }) => described === undefined)) {
     const hours = instruments.map((typed) => [typed.symbol, hoursOf(typed)] as const);
@@ -41,9 +41,9 @@ export function venueTermsOf({ exchange, fees, instruments }: Venue): VenueTerms
   return { fee, instruments: [Object.fromEntries(all)], ...rules };
 }
 
-function hoursOf({ described = {}, keepsHours }: Venue["instruments"][number]): InstrumentDescription {
-  if (keepsHours !== true) return {};
-  const { timeZone, dayEnds, opens, reopens, breakFrom, calendar } = described;
+function hoursOf(typed: Venue["instruments"][number]): InstrumentDescription {
+  if (!rulesOfInstrument(typed)["market-hours"]) return {};
+  const { timeZone, dayEnds, opens, reopens, breakFrom, calendar } = typed.described ?? {};
   return {
     ...(timeZone !== undefined && { timeZone }),
     ...(dayEnds !== undefined && { dayEnds }),

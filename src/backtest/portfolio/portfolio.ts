@@ -1,6 +1,5 @@
 import type { Bar } from "../../agents/bar.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
-import { followsRules, Rules } from "../../core/rules.ts";
 import type { WeightSeries } from "../../runs/performance/track-record.ts";
 import type { Asking } from "../bar-mail.ts";
 import { lastingToTheEnd } from "../instruments/account-days.ts";
@@ -47,17 +46,19 @@ export class Portfolio {
   #openedMs = NaN;
   /** The close for which orders were last called, since rows last closed. */
   #calledMs = NaN;
+  readonly #hasOwnClocks: boolean;
   #nextCloseMs = Infinity;
   #isOver = false;
 
   constructor(sleeves: readonly Sleeve[], stage: Stage) {
-    for (const { desk } of sleeves) desk.venue.holdsPurchases = stage.settings.legacyBars !== true;
+    for (const { desk } of sleeves) desk.venue.holdsPurchases = stage.settings.rules["sales-first"];
     for (const { loop } of sleeves) loop.isAlone = false;
     for (const { host } of sleeves) host.onClosing = (bars) => this.#tradeAtClose(bars);
     this.holdings = sleeves.map((sleeve) => new Holding(sleeve, stage.fromMs));
-    this.#areRowsBars = !stage.settings.legacyInstruments && sleeves.every(({ loop }) => loop.isRowABar);
+    this.#hasOwnClocks = stage.settings.rules["own-clocks"];
+    this.#areRowsBars = this.#hasOwnClocks && sleeves.every(({ loop }) => loop.isRowABar);
     this.#stage = stage;
-    const markets = followsRules(stage.settings.rules, Rules.tradingDays) ? sleeves.map(({ terms }) => terms) : [];
+    const markets = stage.settings.rules["session-bars"] ? sleeves.map(({ terms }) => terms) : [];
     this.#lasting = lastingToTheEnd(markets);
     this.#account = new SharedAccount(stage.settings);
     this.#weights = new WeightLog(this.holdings, this.#account);
@@ -122,7 +123,7 @@ export class Portfolio {
 
   #advanceTo(timeMs: number): void {
     if (!this.#stage.mail.isEmpty) for (const each of this.holdings) wakeUp(each);
-    if (this.#stage.barMs > this.#rowMs || this.#stage.settings.legacyInstruments) this.#closeBars(timeMs);
+    if (this.#stage.barMs > this.#rowMs || !this.#hasOwnClocks) this.#closeBars(timeMs);
     // Otherwise a market's clock matters only once something happens in it.
     if (this.#isWatched || !this.#stage.mail.isEmpty)
       for (const { loop, closeMs } of this.holdings) if (closeMs === Infinity) loop.advanceTo(timeMs);
@@ -130,7 +131,7 @@ export class Portfolio {
 
   /** Whether every market must be told of every day and close. */
   get #isWatched(): boolean {
-    return this.holdings[0].sleeve.desk.isWatched || this.#stage.settings.legacyInstruments;
+    return this.holdings[0].sleeve.desk.isWatched || !this.#hasOwnClocks;
   }
 
   /** Hands the agents their bars that have ended by a time, those of one end together. */
@@ -141,7 +142,7 @@ export class Portfolio {
       for (const { loop, closeMs } of holdings)
         if (closeMs === Infinity && loop.barEndMs < endMs) endMs = loop.barEndMs;
       if (endMs > timeMs) return;
-      if (this.#stage.settings.legacyInstruments) endMs = timeMs;
+      if (!this.#hasOwnClocks) endMs = timeMs;
       this.#closeBarsOf(endMs);
       if (endMs === timeMs) return;
     }
@@ -166,7 +167,7 @@ export class Portfolio {
     const flat: Holding[] = [];
     for (const each of this.holdings) {
       if (each.cursor.openMs === openMs) (each.isFlat ? flat : due).push(each);
-      else if (each.cursor.openMs === Infinity && settings.legacyBars !== true) this.#end(each);
+      else if (each.cursor.openMs === Infinity && settings.rules.delistings) this.#end(each);
     }
     for (const each of flat) due.push(each);
     setCloses(due);
@@ -175,7 +176,7 @@ export class Portfolio {
     for (const each of due) {
       if (each.isDozing && !dozesThroughRow(each)) wakeUp(each);
       if (!each.isDozing) {
-        if (!settings.legacyInstruments) each.cursor.closeMs = each.closeMs;
+        if (this.#hasOwnClocks) each.cursor.closeMs = each.closeMs;
         if (each.actionMs <= openMs) applyActions(each, openMs);
         each.ticker.mayTrade ||= each.hasMembership;
         each.ticker.isInRow = true;
@@ -214,7 +215,7 @@ export class Portfolio {
     wakeUp(holding);
     const { ticker, sleeve } = holding;
     const joinsOrLeaves = holding.hasMembership && isMemberAt(sleeve.terms, openMs) !== sleeve.desk.isMember;
-    if (this.#stage.settings.legacyInstruments || joinsOrLeaves || !this.#canSleep(holding)) holding.state = "awake";
+    if (!this.#hasOwnClocks || joinsOrLeaves || !this.#canSleep(holding)) holding.state = "awake";
     else holding.state = ticker.mayTrade || holding.hasCarry ? "resting" : "idle";
     if (this.#stage.options.staysAwake === true)
       holding.isKeptAwake = !ticker.mayTrade && !holding.hasCarry && !joinsOrLeaves && this.#account.survives(holding);
@@ -251,7 +252,7 @@ export class Portfolio {
     updateRates(this.#foreign, account, closeMs, "close");
     for (const each of due) {
       if (each.isDozing) closeDozedRow(each, account);
-      else closeRow(each, account, settings.legacyInstruments);
+      else closeRow(each, account, settings.rules);
       each.cursor.next();
       each.closeMs = Infinity;
     }
@@ -261,7 +262,7 @@ export class Portfolio {
     for (const each of this.#isWatched ? holdings : []) {
       account.share(each);
       const { desk } = each.sleeve;
-      if (each.hasPrice && settings.legacyInstruments) desk.ticker.onClose(each.markTicks);
+      if (each.hasPrice && !this.#hasOwnClocks) desk.ticker.onClose(each.markTicks);
       if (each.hasPrice) desk.mark(each.markTicks);
     }
 

@@ -111,7 +111,7 @@ export class SharedAccount {
    * If it is short while a market that opens at another time has yet to sell, all wait for their next opening.
    */
   buy(buyers: Holding[], awaitsSale: () => boolean): void {
-    const { leverage, legacyInstruments } = this.#settings;
+    const { leverage, rules } = this.#settings;
     const purchases = buyers.flatMap((holding) => purchasesOf(holding));
     const targets = purchases.filter(({ order }) => order.request.isTarget === true);
     const power = this.equity * leverage;
@@ -121,10 +121,10 @@ export class SharedAccount {
 
     // An order with `size` has no lots yet.
     const cost = purchases.reduce((sum, each) => sum + (each.lots || Infinity) * each.lotCost + each.orderCost, 0);
-    if (!legacyInstruments && cost > room + TRIM_MAX * power && awaitsSale()) {
+    if (rules["own-clocks"] && cost > room + TRIM_MAX * power && awaitsSale()) {
       for (const { lane } of buyers) lane.postpone();
     } else for (const [at, { desk, order }] of targets.entries()) desk.cut(order, lots[at], isTrim);
-    if (!legacyInstruments && (cost > room || this.#hasLimits))
+    if (rules["own-clocks"] && (cost > room || this.#hasLimits))
       buyers.sort((a, b) => bySymbol(a.sleeve.desk.market, b.sleeve.desk.market));
     for (const each of buyers) {
       this.share(each);

@@ -3,7 +3,7 @@ import { isObject } from "../../agents/guard/shape.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { BarSettings } from "../../agents/strategy/bar-settings.ts";
 import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 import { nearest } from "../../core/suggestion.ts";
 import { fractionOf, type InstrumentDescriptions, type RateText } from "../../model/instrument-description.ts";
@@ -15,8 +15,8 @@ import { DEFAULT_MODEL, MARKET_LAYERS, type MarketLayer, type MarketModel } from
 import type { BacktestSettings } from "../settings.ts";
 import type { BarArrays } from "../../data/bars-of-arrays.ts";
 import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
+import { rulesOf } from "../../core/rules.ts";
 import { type ExtraData, extraSources } from "./extra-option.ts";
-import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 import type { Overrules } from "../../data/bar-types.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
@@ -66,8 +66,8 @@ export interface LabOptions extends Overrules {
   readonly columns?: Readonly<Record<string, string>>;
   readonly timeZone?: string;
   readonly dateOrder?: "dmy" | "mdy";
-  /** An earlier edition of the rules, to get the results of an earlier version. */
-  readonly rules?: number;
+  /** The rules of an earlier release, such as "2c63eb4", or single ones to turn off, such as "no-fair-start". */
+  readonly rules?: string | number;
   readonly seed?: number;
   readonly timeoutMs?: number;
   /** The layer, alone or with its settings. */
@@ -143,7 +143,13 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   decimalMark: z.enum(["point", "comma"]),
   stamps: z.enum(["open", "close"]),
   priceScale: positive,
-  rules: z.int().min(Rules.first).max(CURRENT_RULES),
+  rules: text.or(z.int()).superRefine((rules, context) => {
+    try {
+      rulesOf({ rules });
+    } catch (error) {
+      context.addIssue(errorMessage(error));
+    }
+  }),
   seed: z.int().min(0),
   timeoutMs: positive,
   market: layer.or(model.partial()),

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
+import { rulesOf } from "../../core/rules.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { EquityPath } from "../../runs/performance/equity-path.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
@@ -19,7 +20,6 @@ import { spooledBars, type SpooledBars } from "../../data/spooled-bars.ts";
 import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
 import { type Probe, type Probed, probeRun } from "../stress/probe.ts";
 import type { Value } from "./space.ts";
-import { followsRules, Rules } from "../../core/rules.ts";
 
 /** What all runs of a sweep share. */
 export interface SweepInputs {
@@ -128,7 +128,7 @@ export async function runTask(
     ...(history && historyFor(shared, history)),
     seed,
     fromMs,
-    zeroMs: fromMs,
+    zeroMs: rulesOf(shared)["sweep-clock"] ? fromMs : undefined,
     plots: isReported ? "columns" : "none",
     keepsCurve: isReported,
     equityPath: path,
@@ -140,7 +140,7 @@ export async function runTask(
     trial: trialOf(record),
     lateStart: record.warmUp && { fromMs: record.startMs, from: record.warmUp.from },
     cashGrowth: record.daily.cashGrowth && Float64Array.from(record.daily.cashGrowth),
-    lacksHistory: followsRules(shared.rules, Rules.tradingDays)
+    lacksHistory: rulesOf(shared)["fair-start"]
       ? record.warmUp !== undefined
       : record.findings?.some(({ check }) => check === "history") === true,
     equity: Float64Array.from(record.daily.equity),

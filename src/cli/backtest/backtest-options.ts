@@ -1,14 +1,15 @@
 import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
-import { UserError } from "../../core/errors.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
 import type { BacktestSources } from "../../backtest/backtest-inputs.ts";
 import type { BacktestRequest } from "../../backtest/backtest-request.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import { collect, milliseconds, positive, wholeNumber } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import { AN_INTERVAL, parseFixedInterval, parseInterval } from "../../core/bar-interval.ts";
+import { type Rules, rulesOf } from "../../core/rules.ts";
+import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
-import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
@@ -97,18 +98,12 @@ export function addBacktestFlags(command: Command): Command {
     .addOption(stampsOption())
     .addOption(priceScaleOption())
     .option(
-      "--rules <edition>",
-      `edition of the backtest rules; 1 is that of version 0.1.0 (default: ${CURRENT_RULES})`,
-      edition,
+      "--rules <release>",
+      `use the rules of an earlier release (${RELEASES.slice(0, -1).join(", ")}), or turn some off, such as no-fair-start; docs/live/upgrades.md lists them`,
+      chosenRules,
     )
-    .option(
-      "--legacy-bars",
-      "use the rules of release ccf46b9: no warm-up, files in the given order, positions kept when their data ends",
-    )
-    .option(
-      "--legacy-instruments",
-      "treat every instrument as a coin, as release ccf46b9 did; implied by --legacy-bars",
-    )
+    .addOption(new Option("--legacy-bars", "the same as --rules ccf46b9").hideHelp())
+    .addOption(new Option("--legacy-instruments", "the same as --rules no-instrument-kinds").hideHelp())
     .option("--seed <number>", "seed for agent.random and all other randomness (default: 1)", wholeNumber)
     .option("--timeout <duration>", "time limit for each call of a strategy's handler (default: 5s)", milliseconds);
 }
@@ -198,10 +193,12 @@ export function fixedInterval(text: string): number {
   return lengthMs;
 }
 
-function edition(text: string): number {
-  const known = Object.values(Rules).find((rules) => String(rules) === text);
-  if (known === undefined) throw new InvalidArgumentError(`Expected a number from ${Rules.first} to ${CURRENT_RULES}.`);
-  return known;
+function chosenRules(text: string): Rules {
+  try {
+    return rulesOf({ rules: text });
+  } catch (error) {
+    throw new InvalidArgumentError(errorMessage(error).replace(/^expected/, "Expected"));
+  }
 }
 
 /** A value is JSON where it can be, and otherwise text. */

@@ -1,12 +1,16 @@
 import { realpathSync } from "node:fs";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { type NamedRule, namedRule, ruleLines, type RuleName } from "../../core/changed-rules.ts";
+import { OPTIONAL_RULES } from "../../core/rules.ts";
+import { correctionsSince } from "../../core/stored-rules.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { readBacktestManifest } from "../../backtest/backtest-manifest.ts";
-import { POSITION_EXITS } from "../../backtest/mended-rules.ts";
 import { firstDifference, OrderTape, resultHash } from "../../backtest/order-tape.ts";
 import { reloadInputs } from "../../backtest/reload-inputs.ts";
-import { rerunToday } from "../../backtest/rerun-today.ts";
+import { rerunToday, type Today } from "../../backtest/rerun-today.ts";
 import { runBacktest } from "../../backtest/run-backtest.ts";
+import { unrecordedModelOf } from "../../backtest/paid-calls.ts";
+import { rulesOffLines } from "../../runs/earlier-rules.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { percentText, plural } from "../../runs/performance/figure-text.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
@@ -31,52 +35,76 @@ export async function replayBacktest(run: string, options: Options): Promise<num
     );
   const tape = new OrderTape();
   const inputs = await withConsole("nowhere", () => reloadInputs(manifest, realpathSync(run), options));
-  const rules: string[] = [];
+  const met: RuleName[] = [];
   const record = await withConsole("nowhere", () =>
     runBacktest({
       plots: "none",
       ...manifest.settings,
       ...inputs,
       onCommand: tape.onCommand,
-      onMendedRules: (met) => rules.push(...met),
+      onMetRules: (names) => met.push(...names),
     }),
   );
   const strayMs = firstDifference(manifest.orders, tape.checkpoints);
   const result = resultHash(record);
+  const { totalReturn } = performanceOf(record);
   const terminal = createTerminal(options);
   if (strayMs !== undefined || result !== manifest.result) {
     const what = strayMs === undefined ? "its fills or equity differ" : `it sent other orders by ${timeText(strayMs)}`;
-    if (rules.includes(POSITION_EXITS.rule) && manifest.corrections?.includes(POSITION_EXITS.name) !== true) {
-      const { totalReturn } = performanceOf(record);
-      if (options.json === true)
-        terminal.outJson({ proof: "partial", result, today: { totalReturn, rules: [POSITION_EXITS.rule] } });
-      else
-        terminal.out(
-          `not equal: ${what}, and it meets a rule that was corrected after the run:\n  ${POSITION_EXITS.rule}\nBy today's rules it returns ${percentText(totalReturn)}. The stored results are unchanged.`,
-        );
-      return ExitCode.ok;
-    }
-    throw new UserError(
-      `the replay is not equal: ${what}. Does the agent use Math.random, the clock or a file that has changed? The run was made with tradeswarm ${manifest.versions.tradeswarm}.`,
-      { exitCode: ExitCode.failed },
-    );
+    const corrected = correctionsSince(manifest).filter((name) => met.includes(name));
+    if (corrected.length === 0)
+      throw new UserError(
+        `the replay is not equal: ${what}. Does the agent use Math.random, the clock or a file that has changed? The run was made with tradeswarm ${manifest.versions.tradeswarm}.`,
+        { exitCode: ExitCode.failed },
+      );
+    const today = { totalReturn, met: corrected };
+    if (options.json === true) terminal.outJson({ proof: "partial", result, today: todayJson(today) });
+    else terminal.out(departureLines(what, today).join("\n"));
+    return ExitCode.ok;
   }
+
   const { bars, orders } = record.counts;
   const fills = record.fills.length;
-  const today = manifest.settings.legacyInstruments
-    ? await withConsole("nowhere", () => rerunToday(manifest, inputs))
-    : undefined;
-  if (options.json === true) terminal.outJson({ proof: "equal", bars, orders, fills, result, today });
-  else
-    terminal.out(
-      `equal: ${plural(orders, "order")}, ${plural(fills, "fill")} and each day's equity over ${plural(bars, "bar")}`,
-    );
-  if (options.json !== true && today !== undefined) {
-    const outcome =
-      today.totalReturn === null
-        ? "cannot be run as it is"
-        : `returns ${percentText(today.totalReturn)} instead of ${percentText(performanceOf(record).totalReturn)}`;
-    terminal.out([`That is by the rules of its time. By today's it ${outcome}:`, ...today.rules].join("\n  "));
+  const rulesOff = namedRules(OPTIONAL_RULES.filter((name) => !manifest.settings.rules[name]));
+  // Other rules raise other questions for a model, and nobody has agreed to pay for them.
+  const asksModel = manifest.trader !== undefined || unrecordedModelOf(inputs.sources.agent) !== undefined;
+  const today = asksModel ? undefined : await withConsole("nowhere", () => rerunToday(manifest, inputs));
+  if (options.json === true) {
+    terminal.outJson({ proof: "equal", bars, orders, fills, result, rulesOff, today: today && todayJson(today) });
+    return ExitCode.ok;
   }
+  const verdict = `equal: ${plural(orders, "order")}, ${plural(fills, "fill")} and each day's equity over ${plural(bars, "bar")}`;
+  if (today !== undefined) terminal.out([verdict, ...changeLines(today, totalReturn)].join("\n"));
+  else if (asksModel || rulesOff.length === 0) terminal.out([verdict, ...rulesOffLines(rulesOff)].join("\n"));
+  else terminal.out(`${verdict}\nThat is by the rules of its time. Today's give the same fills and equity.`);
   return ExitCode.ok;
+}
+
+function departureLines(what: string, { totalReturn, met }: Today): string[] {
+  const rules = met.length === 1 ? "a rule that was" : "rules that were";
+  return [
+    `not equal: ${what}, and it meets ${rules} corrected after the run:`,
+    ...ruleLines(namedRules(met)),
+    `By today's rules it returns ${percentText(totalReturn)}. The stored results are unchanged.`,
+  ];
+}
+
+function changeLines({ totalReturn, refusal, met }: Today, returnThen: Today["totalReturn"]): string[] {
+  const outcome =
+    refusal === undefined
+      ? `returns ${percentText(totalReturn)} instead of ${percentText(returnThen)}`
+      : "cannot be run as it is";
+  const lines = [`That is by the rules of its time. By today's it ${outcome}:`, ...ruleLines(namedRules(met))];
+  return refusal === undefined ? lines : [...lines, refusal];
+}
+
+/** `rules` has the sentences alone, as released programs expect. */
+function todayJson({ totalReturn, refusal, met }: Today): object {
+  const named = namedRules(met);
+  const sentences = named.map(({ rule }) => rule);
+  return { totalReturn, rules: refusal === undefined ? sentences : [...sentences, refusal], met: named };
+}
+
+function namedRules(names: readonly RuleName[]): NamedRule[] {
+  return names.map((name) => namedRule(name));
 }

@@ -43,7 +43,7 @@ export function furtherTableOf(
   const others = head.names.filter((name, at) => !taken.has(at) && name !== "" && !NO_FIGURE.test(columnKey(name)));
   const names = others.filter((name) => !isKnownAt(name));
   if (names.length === 0) return undefined;
-  const { timeZone, dateOrder, decimalMark, rules, isLegacy } = options;
+  const { timeZone, dateOrder, decimalMark, rules } = options;
   const columns = unnamed === undefined ? options.columns : undefined;
   const knownAt = others.find((name) => isKnownAt(name));
   const { previous, change, factor } = sets[0].at;
@@ -52,7 +52,7 @@ export function furtherTableOf(
     names,
     adjusting: head.names.filter((_, at) => [previous, change, factor].includes(at)),
     knownAt,
-    options: { timeZone, dateOrder, decimalMark, rules, columns, isLegacy },
+    options: { timeZone, dateOrder, decimalMark, rules, columns },
     loaded: new Map(),
   };
 }

@@ -1,4 +1,5 @@
 import type { Dialect } from "../../store/import/delimited-text.ts";
+import type { Rules } from "../../core/rules.ts";
 
 /** A table before its rows. */
 export interface TableHead {
@@ -48,9 +49,8 @@ export interface FurtherTable {
     readonly timeZone: string | undefined;
     readonly dateOrder: "dmy" | "mdy" | undefined;
     readonly columns: Readonly<Record<string, string>> | undefined;
-    readonly isLegacy: boolean | undefined;
     readonly decimalMark?: "point" | "comma" | undefined;
-    readonly rules?: number | undefined;
+    readonly rules?: Rules | undefined;
   };
   /** Undefined for a program's arrays, which are loaded at once. */
   file?: { readonly name: string; readonly path: string; readonly sha256: string };

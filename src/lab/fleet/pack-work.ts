@@ -28,10 +28,11 @@ export function packAgent(sources: BacktestSources, inputs: BacktestInputs, sett
   const { name, sha256, bars, others, funding } = inputs;
   const packer = new Packer();
   const agent = packer.addCode(codeOf(realpathSync(sources.agent)));
-  const choosing = { ...wantedBy(inputs.agent, sources.reading), rules: sources.rules };
+  const { rules } = settings;
+  const choosing = { ...wantedBy(inputs.agent, sources.reading), rules };
   const tradedCount = sources.data.length - (sources.reading.roles?.length ?? 0);
   const data = sources.data.map((path, index) =>
-    packer.addData(path, index, index < tradedCount ? choosing : { rules: sources.rules }),
+    packer.addData(path, index, index < tradedCount ? choosing : { rules }),
   );
   const extraData = sources.extraData?.map(({ path, delayMs }, index) => ({
     path: packer.addData(path, data.length + index),

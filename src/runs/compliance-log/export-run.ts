@@ -1,8 +1,8 @@
 import type { Nanos } from "../../core/units.ts";
+import { correctionsSince } from "../../core/stored-rules.ts";
 import { EntryKind } from "../../store/journal/entry-kind.ts";
 import { openJournal } from "../../store/journal/recovery.ts";
 import type { World } from "../../world/world.ts";
-import { correctionsSince } from "../corrections.ts";
 import type { JournalOutline, ReplayOptions, Replayed } from "../replay-run.ts";
 import { replayRun } from "../replay-run.ts";
 import { checkpointEventsOf } from "../tape-record.ts";

@@ -104,7 +104,7 @@ export class BarAgents {
   }
 
   start(): void {
-    if (this.#strategies.size > 0) this.#desk.record.features.add("strategy");
+    if (this.#strategies.size > 0) this.#desk.record.met("position-exits");
     for (const text of this.#desk.options.notices ?? []) this.#desk.record.notice(text);
     if (this.#strategies.size < 2 || this.#withoutCapital.length === 0) return;
     if (this.#desk.options.budgetUnits !== undefined) return;

@@ -45,6 +45,7 @@ export class DeskAgents {
   readonly #dependencies: DeskAgentsDependencies;
   readonly #groups: AgentGroups;
   readonly #guards = new Map<number, Guard>();
+  readonly guards: ReadonlyMap<number, Guard> = this.#guards;
   readonly #floods: FloodWatch | undefined;
   readonly notes: DeskNotes;
   readonly #numbers = new Map<string, number>();
@@ -171,7 +172,7 @@ export class DeskAgents {
   /** Its orders are canceled whatever the supervision says, and without waiting for its next event. */
   #setAside(agent: number, reason: string): void {
     if (this.#guards.get(agent)?.onOverflow(reason) !== true) return;
-    this.#dependencies.record.features.add("flood");
+    this.#dependencies.record.met("floods");
     this.#reports.serve(() => this.#cancelEverywhere(agent));
   }
 

@@ -11,6 +11,7 @@ import type {
 } from "../../agents/strategy/strategy-port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import type { ExplainedRule } from "../../core/changed-rules.ts";
 import { nearestOf } from "../../desk/model/exit-prices.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
@@ -198,6 +199,10 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   notice(text: string): void {
     this.#parts.desk.record.notice(`${this.#made.name}: ${text}`);
+  }
+
+  met(rule: ExplainedRule): void {
+    this.#parts.desk.record.met(rule);
   }
 
   whenReady(markets: readonly Market[], run: () => void): void {

@@ -202,7 +202,7 @@ export class DirectOrders implements DeskObserver {
     const allLots = filledLots + fill.qtyLots;
     // A fill beyond the order's quantity has overtaken the answer to a replace.
     const isReplaced = allLots > plan.qtyLots;
-    if (isReplaced) this.#dependencies.record.features.add("overtakenReplace");
+    if (isReplaced) this.#dependencies.record.met("overtaken-replace");
     const leavesLots = (isReplaced ? fillableLots(order) : plan.qtyLots) - allLots;
     this.#reports.fill(fill, { agent: plan.agent, orderId: agentOrder.orderId, leavesLots });
   }

@@ -240,7 +240,7 @@ export class WaitingOrders implements DeskObserver {
     for (const { number, active: _, ...terms } of stops.slice(-KEPT_STOPS_MAX)) {
       contingent.cancel(number);
       contingent.hold({ ...terms, label: undefined, endsWhenFlat: true });
-      record.features.add(terms.entry === undefined ? "keptStop" : "keptStopOfEntry");
+      record.met(terms.entry === undefined ? "kept-stops" : "kept-stops-of-entries");
     }
   }
 

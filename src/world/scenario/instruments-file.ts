@@ -21,7 +21,7 @@ export interface Described extends Pick<InstrumentSpec, "multiplier" | "moneyDec
   readonly isMargined?: boolean;
   /** As its exchange tells, in Unix milliseconds. */
   readonly expiresMs?: number | undefined;
-  /** Older runs lack it: their markets never closed, and their daily bars ended at midnight UTC. */
+  /** Marks the rule `market-hours`; see `rulesOfInstrument`. */
   readonly keepsHours?: true;
 }
 

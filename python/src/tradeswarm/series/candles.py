@@ -15,7 +15,7 @@ from .columns import PRICES
 
 _READING = ("data", "extra_data", "extra_delay", "to", "symbol", "columns", "time_zone", "date_order")
 _OVERRULING = ("decimal_mark", "stamps", "price_scale", "interval")
-_DESCRIBING = ("instruments", "instrument", "legacy_bars", "legacy_instruments")
+_DESCRIBING = ("instruments", "instrument", "rules", "legacy_bars", "legacy_instruments")
 
 
 @dataclass(frozen=True)

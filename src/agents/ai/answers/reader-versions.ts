@@ -4,12 +4,12 @@ import type { Facts } from "../../decision-event.ts";
 import { issuesText } from "../closed-schema.ts";
 import type { TraderSettings } from "../settings.ts";
 import { readAnswer, type Reading } from "./read-answer.ts";
+import { rulesOfTrader } from "../../../core/stored-rules.ts";
 
 export type ReaderChoice = Pick<TraderSettings, "answerReader">;
 
-/** A stored run without the setting used version 1. Its failed decisions must fail again in a replay. */
-export function readerOf({ answerReader }: ReaderChoice): typeof readAnswer {
-  return answerReader === 2 ? readAnswer : readBetweenBraces;
+export function readerOf(choice: ReaderChoice): typeof readAnswer {
+  return rulesOfTrader(choice)["fitting-answers"] ? readAnswer : readBetweenBraces;
 }
 
 /** Version 1: the answer is everything from the first brace to the last. */

@@ -22,6 +22,7 @@ import { INTERVAL, absentMarketText } from "../bar-settings.ts";
 import { SeriesView } from "./series-view.ts";
 import { Timeline } from "./series-values.ts";
 import { parseInterval } from "../../../core/bar-interval.ts";
+import { type Rules, TODAYS_RULES } from "../../../core/rules.ts";
 
 export type { Indicator, IndicatorOptions, Indicators } from "./series-types.ts";
 
@@ -54,8 +55,8 @@ const OPTIONS = fields<IndicatorOptions>({
 
 /** `markets` are all that can be read. */
 interface Surroundings extends Pick<AgentSetup, "market" | "markets"> {
-  /** See `legacySeries` among a backtest's settings. */
-  readonly isLegacy?: boolean;
+  /** Today's if left out. */
+  readonly rules?: Pick<Rules, "series"> | undefined;
 }
 
 /** `setup.indicators`. It adds to a list, which is frozen once the agent has been made. */
@@ -140,7 +141,7 @@ class Declarer {
       return indicator;
     }
     const declaration = this.#declaration(place, title, options);
-    const isIgnored = source !== undefined && ignoresPrice(name, declaration.isLegacy);
+    const isIgnored = source !== undefined && ignoresPrice(name, declaration.rules);
     if (isIgnored)
       declaration.timeline.warn(`the source ${source} is ignored by ${place}, which takes all prices of a bar`);
     const input = source === undefined || isIgnored ? undefined : priceInput(name, source);
@@ -166,14 +167,14 @@ class Declarer {
     title: string,
     bars: { market?: Market | string; interval?: string | undefined },
   ): Declaration {
-    const { market, markets, isLegacy = false } = this.#setup;
+    const { market, markets, rules = TODAYS_RULES } = this.#setup;
     return {
       place,
       title,
       market: bars.market === undefined ? market : readableMarket(place, bars.market, markets),
       interval: bars.interval,
       timeline: this.#declared.at(0)?.values.timeline ?? new Timeline(),
-      isLegacy,
+      rules,
     };
   }
 }

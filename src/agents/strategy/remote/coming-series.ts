@@ -18,9 +18,9 @@ export class ComingSeries {
   constructor(first: Universe, settings: BarSettings, declarations: Made["indicators"]) {
     const { markets, intervalMs, traitsOf } = first;
     const [market] = markets;
-    const isLegacy = first.graph.seriesOf(market).at(0)?.isLegacy ?? false;
+    const rules = first.graph.seriesOf(market).at(0)?.rules;
     const indicators: DeclaredIndicator[] = [];
-    const series = new RemoteSeries(indicatorsInto(indicators, { market, markets, isLegacy }), () =>
+    const series = new RemoteSeries(indicatorsInto(indicators, { market, markets, rules }), () =>
       assert(false, "the function of a series is never asked about a coming bar"),
     );
     for (const { name, given, options } of declarations) series.declare(name, [...given, options]);
