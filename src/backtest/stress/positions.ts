@@ -1,13 +1,12 @@
 import type { Period } from "../../core/bar-interval.ts";
 import type { EquityPath } from "../../runs/performance/equity-path.ts";
+import { heldAfter } from "../../runs/performance/held-quantity.ts";
 import type { TrackFill } from "../../runs/performance/track-record.ts";
 import { BarCursor } from "../bar-cursor.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { Rate, Rates } from "../instruments/rates.ts";
 import { markAt } from "./spans.ts";
 
-/** What rounding leaves of a sum that is really zero, relative to its parts. */
-const RESIDUE = 1e-9;
 const ORDERED_EXITS: ReadonlySet<TrackFill["exit"]> = new Set([undefined, "close", "time"]);
 
 /** A position as it is held at a close, or as it will be once the orders of that close have filled. */
@@ -148,7 +147,7 @@ class Position {
 
   #fillBefore(timeMs: number): void {
     while (this.#filled < this.#fills.length && this.#fills[this.#filled].timeMs < timeMs)
-      this.#heldQty = qtyAfter(this.#heldQty, this.#fills[this.#filled++]);
+      this.#heldQty = heldAfter(this.#heldQty, this.#fills[this.#filled++]);
   }
 
   /** Stops and targets depend on the next row's prices, so only the strategy's own orders count. */
@@ -159,12 +158,7 @@ class Position {
     const split = this.#isActionDue() ? this.#actions[this.#applied].split : 1;
     let qty = this.#heldQty * split;
     for (let at = this.#filled; at < fills.length && fills[at].timeMs === this.#cursor.openMs; at++)
-      if (ORDERED_EXITS.has(fills[at].exit)) qty = qtyAfter(qty, fills[at]);
+      if (ORDERED_EXITS.has(fills[at].exit)) qty = heldAfter(qty, fills[at]);
     return qty / split;
   }
-}
-
-function qtyAfter(held: number, { side, qty }: TrackFill): number {
-  const left = held + (side === "buy" ? qty : -qty);
-  return Math.abs(left) < RESIDUE * qty ? 0 : left;
 }

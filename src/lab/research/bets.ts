@@ -1,5 +1,6 @@
 import { firstFrom } from "../../core/first-from.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
+import { heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
 
 /** A position has swung if the smaller of two sizes is at most this share of the larger. */
@@ -44,12 +45,10 @@ export function meanWeight(positions: readonly HeldPosition[], { startMs, endMs 
 
 function positionsAfter(fills: readonly TrackFill[], { daily, endMs }: TrackRecord): HeldPosition[] {
   const positions: HeldPosition[] = [];
-  let qty = 0;
+  const held = heldAfterEach(fills);
   for (const [at, fill] of fills.entries()) {
     const { timeMs, price, pointValue = 1, splitFactor = 1 } = fill;
-    const change = (fill.side === "buy" ? fill.qty : -fill.qty) / splitFactor;
-    const isClosed = Math.abs(qty + change) < 1e-9 * Math.abs(change);
-    qty = isClosed ? 0 : qty + change;
+    const qty = held[at];
     const next = fills.at(at + 1);
     const wasNeverAtRisk = next?.timeMs === timeMs && next.price === price;
     if (wasNeverAtRisk) continue;

@@ -1,4 +1,5 @@
 import { NS_PER_MILLISECOND, type Nanos } from "../../core/units.ts";
+import { heldAfterEach, type PositionChange } from "../../runs/performance/held-quantity.ts";
 import type { Condition } from "./conditions.ts";
 
 /** Fills are stamped to the millisecond, so a strike keeps this far from them. */
@@ -21,17 +22,20 @@ export interface Strike {
 
 /** What a run held of one symbol, from the text of its `fills.csv`. */
 export function holdingsOf(fillsCsv: string, day: { symbol: string; lot: number; originMs: number }): Holding[] {
-  const changes: { fromNs: Nanos; qty: number }[] = [];
-  let lots = 0;
+  const fills: (PositionChange & { atNs: Nanos })[] = [];
   for (const [, time, symbol, side, qty] of fillsCsv.matchAll(/^([^,\n]+Z),[^,]*,([^,]*),(buy|sell),([^,]+),/gm)) {
     if (symbol !== day.symbol) continue;
-    lots += (side === "buy" ? 1 : -1) * Math.round(Number(qty) / day.lot);
-    const fromNs = (Date.parse(time) - day.originMs) * NS_PER_MILLISECOND;
-    changes.push({ fromNs, qty: Number((lots * day.lot).toPrecision(15)) });
+    const atNs = (Date.parse(time) - day.originMs) * NS_PER_MILLISECOND;
+    // Whole lots add up exactly, so equal positions compare as equal.
+    const lots = Math.round(Number(qty) / day.lot);
+    fills.push({ atNs, side: side as PositionChange["side"], qty: lots });
   }
-  return changes
-    .map((change, at) => ({ ...change, toNs: changes.at(at + 1)?.fromNs ?? Infinity }))
-    .filter(({ qty }) => qty !== 0);
+  const holdings = heldAfterEach(fills).map((lots, at) => ({
+    fromNs: fills[at].atNs,
+    toNs: fills.at(at + 1)?.atNs ?? Infinity,
+    qty: Number((lots * day.lot).toPrecision(15)),
+  }));
+  return holdings.filter(({ qty }) => qty !== 0);
 }
 
 /**
