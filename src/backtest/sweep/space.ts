@@ -1,6 +1,7 @@
 import { parseInterval } from "../../core/bar-interval.ts";
 import { parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
+import { parsePercentage } from "../../core/percentage.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 
 /** Runs of one sweep, and values of one parameter. */
@@ -8,7 +9,6 @@ export const RUNS_MAX = 100_000;
 const NUMBER = String.raw`(-?\d{1,12}(?:\.\d{1,12})?)`;
 const RANGE = new RegExp(String.raw`^${NUMBER}(?:\.\.|:)${NUMBER}(?::${NUMBER})?$`);
 const PERCENT_RANGE = new RegExp(String.raw`^${NUMBER}%(?:\.\.|:)${NUMBER}%(?::${NUMBER}%)?$`);
-const PERCENT = /^-?\d*\.?\d+ ?%$/;
 
 export type Value = string | number | boolean;
 
@@ -56,7 +56,8 @@ export function parametersText(parameters: Readonly<Record<string, Value>>): str
 /** What a value is compared by: a percentage as a fraction, a length of time in nanoseconds, and any other as it is. */
 export function sizeOf(value: Value): Value {
   if (typeof value !== "string") return value;
-  if (PERCENT.test(value)) return Number(`${value.slice(0, -1).trimEnd()}e-2`);
+  const percentage = parsePercentage(value);
+  if (percentage !== undefined) return percentage.fraction;
   const intervalMs = parseInterval(value);
   if (intervalMs !== undefined) return intervalMs * NS_PER_MILLISECOND;
   return parseDuration(value, Infinity) ?? value;
