@@ -82,6 +82,19 @@ def test_a_function_gets_each_symbol_of_files_with_extra_data_as_it_was_known() 
         assert seen.tolist() == pytest.approx((frame["close"].shift(freq="1h")[5:] + known).tolist())
 
 
+@pytest.mark.parametrize(("rules", "rows"), [(None, 400), ("no-files-as-meant", 399)])
+def test_a_function_gets_the_candles_as_the_chosen_rules_read_them(rules: str | None, rows: int) -> None:
+    HOURS.assign(volume=["1000"] * 200 + ["unknown"] + ["1000"] * 199).to_csv("DATA.csv")
+    lengths = []
+
+    def count(frame: pd.DataFrame) -> pd.DataFrame:
+        lengths.append(len(frame))
+        return causal(frame)
+
+    backtest(FOLLOW, "DATA.csv", series=count, rules=rules, **QUICK)
+    assert lengths == [rows]
+
+
 @pytest.mark.parametrize("zone", [None, "America/New_York"])
 def test_a_function_gets_the_names_and_times_of_the_users_frame(zone: str | None) -> None:
     days = walk(40).rename(columns=str.title).set_axis(pd.bdate_range("2024-02-20", periods=40, tz=zone))

@@ -95,7 +95,9 @@ test.each(OPTIONAL_RULES)("a backtest without %s trades, and replays without it"
 test("the replay of a backtest of 2c63eb4 names only the rule that changes its result", async () => {
   const run = await storedBacktest("average.mjs", "--rules", "2c63eb4");
   expect(await place.json("replay", run)).toMatchObject({ proof: "equal", today: { met: [{ name: "fair-start" }] } });
-  expect((await place.run("replay", run)).stdout).toMatch(/By today's it returns .*:\n {2}fair-start: results count/);
+  expect((await place.run("replay", run)).stdout).toMatch(
+    /also returns .*, but its fills or its days differ:\n {2}fair-start: results count/,
+  );
 });
 
 test("the replay of a backtest that no newer rule changes says so, and one of today's rules says nothing", async () => {

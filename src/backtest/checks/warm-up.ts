@@ -1,4 +1,5 @@
 import { plural } from "../../runs/performance/figure-text.ts";
+import { heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
 import type { CheckSubject } from "./subject.ts";
 
@@ -95,20 +96,16 @@ function isFlatAround(spells: readonly Spell[], timeMs: number, barMs: number): 
 }
 
 function lastDisagreement(cold: readonly TrackFill[], warm: readonly TrackFill[]): number | undefined {
-  let [coldQty, warmQty, next] = [0, 0, 0];
+  const coldHeld = heldAfterEach(cold);
+  const warmHeld = heldAfterEach(warm);
+  let warmQty = 0;
+  let next = 0;
   let lastMs: number | undefined;
   for (const [index, fill] of cold.entries()) {
-    coldQty = after(coldQty, fill);
     if (cold.at(index + 1)?.timeMs === fill.timeMs) continue;
-    while (next < warm.length && warm[next].timeMs <= fill.timeMs) warmQty = after(warmQty, warm[next++]);
+    while (next < warm.length && warm[next].timeMs <= fill.timeMs) warmQty = warmHeld[next++];
+    const coldQty = coldHeld[index];
     if (coldQty !== 0 && coldQty * warmQty <= 0) lastMs = fill.timeMs;
   }
   return lastMs;
-}
-
-/** The position after a fill, without the residue of binary fractions. */
-function after(position: number, { side, qty: shares, splitFactor = 1 }: TrackFill): number {
-  const qty = shares / splitFactor;
-  const sum = position + (side === "buy" ? qty : -qty);
-  return Math.abs(sum) < qty * 1e-10 ? 0 : sum;
 }

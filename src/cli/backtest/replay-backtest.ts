@@ -89,13 +89,18 @@ function departureLines(what: string, { totalReturn, met }: Today): string[] {
   ];
 }
 
-function changeLines({ totalReturn, refusal, met }: Today, returnThen: Today["totalReturn"]): string[] {
-  const outcome =
-    refusal === undefined
-      ? `returns ${percentText(totalReturn)} instead of ${percentText(returnThen)}`
-      : "cannot be run as it is";
-  const lines = [`That is by the rules of its time. By today's it ${outcome}:`, ...ruleLines(namedRules(met))];
+function changeLines(today: Today, returnThen: Today["totalReturn"]): string[] {
+  const { refusal, met } = today;
+  const heading = `That is by the rules of its time. By today's it ${outcomeText(today, returnThen)}:`;
+  const lines = [heading, ...ruleLines(namedRules(met))];
   return refusal === undefined ? lines : [...lines, refusal];
+}
+
+function outcomeText({ totalReturn, refusal }: Today, returnThen: Today["totalReturn"]): string {
+  if (refusal !== undefined) return "cannot be run as it is";
+  const now = percentText(totalReturn);
+  const then = percentText(returnThen);
+  return now === then ? `also returns ${now}, but its fills or its days differ` : `returns ${now} instead of ${then}`;
 }
 
 /** `rules` has the sentences alone, as released programs expect. */
