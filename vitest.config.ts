@@ -1,9 +1,14 @@
 import { availableParallelism } from "node:os";
 
 import { defineConfig } from "vitest/config";
+import { JsonReporter } from "vitest/node";
 
+import { BriefReporter } from "./scripts/brief-reporter.ts";
 import { LongFilesFirst } from "./scripts/long-files-first.ts";
 import { SlowestFiles } from "./scripts/slowest-files.ts";
+import { thoroughFiles } from "./scripts/suites/suite-files.ts";
+import type { Suite } from "./scripts/suites/suites.ts";
+import { SUITES } from "./scripts/suites/suites.ts";
 
 const NODE_MAJOR_MIN = 24;
 
@@ -14,29 +19,6 @@ if (Number(process.versions.node.split(".")[0]) < NODE_MAJOR_MIN) {
   );
 }
 
-const EXCLUDED = ["**/node_modules/**", "dist/**", "runs/**"];
-const UNIT = ["{src,test,bench,soak,examples,scripts}/**/*.test.ts"];
-// These install from a registry, which no other test may need.
-const PACKAGE = ["test/package/*.test.ts"];
-// This needs a language model on the machine.
-const MODEL = ["test/real-model/*.test.ts"];
-// These need Chromium.
-const BROWSER = ["test/browser/*.test.ts"];
-// These need anvil, solc or the packages of contracts/package.json.
-const CHAIN = ["{src,test,bench,soak}/**/*.chain.test.ts"];
-// These need servers (Redis, NATS, an S3 store), validators or network namespaces.
-const FLEET = ["{src,test}/**/*.fleet.test.ts"];
-// Long by nature: real processes, leases and timeouts; whole scenarios, recordings and studies. CI and the soak run them.
-const SLOW = [
-  "{src,test,bench,soak}/**/*.slow.test.ts",
-  "test/{e2e,scenarios}/*.test.ts",
-  "test/recordings/*.test.ts",
-  "test/import/{binance-recordings,lobster-recording}.test.ts",
-  "test/ops/prometheus.test.ts",
-  "src/live/live-feed/live-feed.test.ts",
-  "src/lab/studies/surveillance/study.test.ts",
-];
-const SOAK = ["{src,test}/**/*.soak.ts"];
 // No test is about time. This only ends one that would hang, on a machine that may stand still for a minute.
 const UNIT_TIMEOUT_MS = 600_000;
 const POLL_TIMEOUT_MS = 120_000;
@@ -62,27 +44,7 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include:
-      {
-        soak: [...SOAK, ...UNIT],
-        slow: SLOW,
-        package: PACKAGE,
-        model: MODEL,
-        browser: BROWSER,
-        chain: CHAIN,
-        fleet: FLEET,
-      }[mode] ?? UNIT,
-    exclude: [
-      ...EXCLUDED,
-      ...(mode === "fleet" || mode === "soak" ? [] : FLEET),
-      ...(mode === "browser" ? [] : BROWSER),
-      ...(mode === "chain" || mode === "soak" ? [] : CHAIN),
-      ...({ soak: [...PACKAGE, ...MODEL], slow: [], chain: [], fleet: [], package: [], model: [] }[mode] ?? [
-        ...SLOW,
-        ...PACKAGE,
-        ...MODEL,
-      ]),
-    ],
+    ...filePatterns(mode),
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
     expect: { poll: { timeout: POLL_TIMEOUT_MS } },
@@ -97,12 +59,21 @@ export default defineConfig(({ mode }) => ({
     maxWorkers: availableParallelism() + 1,
     globalSetup: "test/global-setup.ts",
     setupFiles: ["test/compile-cache.ts", "test/property-seed.ts"],
-    env: { ...NO_KEYS, ...(mode === "soak" ? { MODE: mode } : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },
+    env: { ...NO_KEYS, MODE: mode, ...(mode === "soak" ? {} : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },
     sequence: { sequencer: LongFilesFirst },
-    reporters:
-      reportFile === undefined
-        ? ["default", new SlowestFiles()]
-        : ["default", new SlowestFiles(), ["json", { outputFile: reportFile }]],
+    reporters: [
+      mode === "quick" || mode === "thorough" ? new BriefReporter() : "default",
+      new SlowestFiles(),
+      ...(reportFile === undefined ? [] : [new JsonReporter({ outputFile: reportFile })]),
+    ],
     passWithNoTests: mode === "soak",
   },
 }));
+
+/** Without a mode, any unit test runs at the size that CI gives it. */
+function filePatterns(mode: string): { include: string[]; exclude: string[] } {
+  if (mode === "thorough") return { include: thoroughFiles(import.meta.dirname), exclude: [] };
+  const suites: Readonly<Partial<Record<string, Suite>>> = SUITES;
+  const { include, exclude } = suites[mode] ?? SUITES.unit;
+  return { include: [...include], exclude: [...exclude] };
+}

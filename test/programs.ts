@@ -6,8 +6,8 @@ import { describe, test } from "vitest";
 export const QUICKFIX = { "g++": "apt install g++", "/usr/include/quickfix": "apt install libquickfix-dev" };
 
 /**
- * Describes tests that need external programs. If one is missing, a skipped test stands in their place and a line on
- * stderr says so. Where `CI` is set, that is an error.
+ * Describes tests that need external programs. If one is missing, a skipped test stands in their place and a warning
+ * says so. Where `CI` is set, that is an error.
  * @param programs how to install each, by its name or absolute path
  */
 export function describeWithPrograms(
@@ -22,7 +22,7 @@ export function describeWithPrograms(
   if (missing !== undefined) {
     const problem = `there is no ${missing} (${programs[missing]})`;
     if (process.env["CI"] !== undefined) throw new Error(problem);
-    process.stderr.write(`\nSKIPPED: ${problem}, so not proven: ${name}\n`);
+    console.warn(`SKIPPED: ${problem}, so not proven: ${name}`);
   }
   describe.skipIf(missing !== undefined)(name, () => {
     if (missing === undefined) define();

@@ -22,8 +22,8 @@ export function recordingPath(relativePath: string, folder = RECORDINGS): string
 }
 
 /**
- * Describes tests on a real recording. Without the data folder, one skipped test stands in their place and a line on
- * stderr says so: a suite that silently proves less than it says would be worse than a red one.
+ * Describes tests on a real recording. Without the data folder, one skipped test stands in their place and a warning
+ * says so: a suite that silently proves less than it says would be worse than a red one.
  * If only the recording is missing, that test fails.
  *
  * @param relativePath as for `recordingPath`.
@@ -33,7 +33,7 @@ export function describeWithRecording(relativePath: string, name: string, define
   const hasFolder = existsSync(RECORDINGS);
   const path = fileURLToPath(new URL(relativePath, RECORDINGS));
   if (!hasFolder) {
-    process.stderr.write(`\nSKIPPED: recording ../shared/data/${relativePath} is missing, so not proven: ${name}\n`);
+    console.warn(`SKIPPED: recording ../shared/data/${relativePath} is missing, so not proven: ${name}`);
   }
   // The body of a skipped suite still runs when the tests are collected, hence no call of `define` there.
   describe.skipIf(!hasFolder)(name, () => {

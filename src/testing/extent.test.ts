@@ -10,3 +10,14 @@ test("the suite tries less than the soak", () => {
     }),
   ).toEqual([6, 200]);
 });
+
+test.each([
+  ["quick", 2],
+  ["thorough", 6],
+  ["slow", 6],
+  ["soak", 200],
+])("the mode %s has its size, or the suite's if the test names none for it", (mode, size) => {
+  vi.stubEnv("MODE", mode);
+  expect(extent({ quick: 2, suite: 6, soak: 200 })).toBe(size);
+  expect(extent({ suite: 6 })).toBe(6);
+});

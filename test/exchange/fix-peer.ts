@@ -15,8 +15,7 @@ export const ES = readFileSync(join(import.meta.dirname, "../../scenarios/future
   "population:",
 )[0];
 const FOLDER = recordingPath("fix");
-if (FOLDER === undefined)
-  process.stderr.write("\nSKIPPED: the recording fix/ is missing, so no dictionary checks the acceptor\n");
+if (FOLDER === undefined) console.warn("SKIPPED: the recording fix/ is missing, so no dictionary checks the acceptor");
 
 export interface FixPeer {
   readonly session: FixSession;

@@ -1,0 +1,63 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+import { z } from "zod";
+
+import { SoakError } from "./soak-error.ts";
+
+/** Git ignores this folder, and `npm ci` leaves it alone. */
+export const SOAK_FOLDER = ".soak";
+const STATE_FILE = `${SOAK_FOLDER}/state.json`;
+
+const ROUND = z.strictObject({
+  number: z.int().positive(),
+  /** The files that have passed or failed. */
+  ended: z.array(z.string()),
+  /** The files that had all of a run's minutes and did not end, with those minutes. */
+  tooLong: z.record(z.string(), z.number().positive()),
+});
+
+const FAILURE = z.strictObject({
+  file: z.string(),
+  seed: z.int(),
+  /** Repeats the failure. */
+  command: z.string(),
+  test: z.string(),
+  /** The file with the test runner's output. */
+  log: z.string(),
+});
+
+const STATE = z.strictObject({
+  /** By the command that chooses the files and their sizes, so that a run of one part leaves the others' place alone. */
+  rounds: z.record(z.string(), ROUND),
+  failures: z.array(FAILURE),
+});
+
+export type Round = z.infer<typeof ROUND>;
+export type Failure = z.infer<typeof FAILURE>;
+export type SoakState = z.infer<typeof STATE>;
+
+/** @throws {SoakError} if the file is damaged. It is left as it is. */
+export function readState(root: string): SoakState {
+  const path = join(root, STATE_FILE);
+  if (!existsSync(path)) return { rounds: {}, failures: [] };
+  try {
+    return STATE.parse(JSON.parse(readFileSync(path, "utf8")));
+  } catch {
+    throw new SoakError(`${STATE_FILE} is damaged. Start over with: npm run soak -- --restart`);
+  }
+}
+
+/** Replaces the file in one step, so that a kill leaves the old state or the new one. */
+export function writeState(root: string, state: SoakState): void {
+  const path = join(root, STATE_FILE);
+  const draft = `${path}.${process.pid}`;
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(draft, `${JSON.stringify(state, undefined, 2)}\n`);
+  renameSync(draft, path);
+}
+
+/** Reads the state anew for each change, because a soak of another part may have written it meanwhile. */
+export function changeState(root: string, change: (state: SoakState) => SoakState): void {
+  writeState(root, change(readState(root)));
+}

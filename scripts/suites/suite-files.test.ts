@@ -1,0 +1,59 @@
+import { join } from "node:path";
+
+import { expect, test } from "vitest";
+
+import { madeUpProject } from "./made-up-project.ts";
+import { filesOf, soakFiles, thoroughFiles } from "./suite-files.ts";
+import { SUITES, THOROUGH_ONLY } from "./suites.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+const EXTENT = 'import { extent } from "./testing/extent.ts";\n';
+const FAST_CHECK = 'import fc from "fast-check";\n';
+
+const PROJECT = {
+  "src/plain.test.ts": 'import { a } from "./a.ts"; // A quick look at the soak.',
+  "src/a.ts": 'import { b } from "./b.ts";',
+  "src/b.ts": 'import { a } from "./a.ts";\nimport { lost } from "./lost.ts";',
+  "src/small.test.ts": `${EXTENT}extent({ quick: 1, suite: 2 });`,
+  "src/large.test.ts": `${EXTENT}extent({ suite: 2, soak: 3 });`,
+  "src/large.slow.test.ts": `${EXTENT}extent({ quick: 1, suite: 2, soak: 3 });`,
+  "src/property.test.ts": `${FAST_CHECK}fc.assert(property);`,
+  "src/sample.chain.test.ts": `${FAST_CHECK}fc\n  .sample(step);`,
+  "src/arbitrary-only.test.ts": `${FAST_CHECK}fc.nat();`,
+  "src/by-contract.test.ts": 'import {\n  cases,\n} from "./book.contract.ts";',
+  "src/book.contract.ts": 'export const cases = await import("./sizes.ts");',
+  "src/sizes.ts": `${EXTENT}extent({ quick: 1, suite: 2, soak: 3 });`,
+  "src/node_modules/foreign.test.ts": `${EXTENT}extent({ quick: 1, suite: 2, soak: 3 });`,
+  "test/browser/page.test.ts": `${FAST_CHECK}fc.assert(property);`,
+  "test/soak/long.soak.ts": "",
+  [THOROUGH_ONLY[0]]: "",
+};
+
+test("the soak takes its own files, and those with its size or a property, also by way of imports", () => {
+  expect(soakFiles(madeUpProject(PROJECT))).toEqual([
+    "src/by-contract.test.ts",
+    "src/large.slow.test.ts",
+    "src/large.test.ts",
+    "src/property.test.ts",
+    "src/sample.chain.test.ts",
+    "test/soak/long.soak.ts",
+  ]);
+});
+
+test("the thorough tests are the unit tests that npm test leaves out or runs small, also by way of imports", () => {
+  const expected = [THOROUGH_ONLY[0], "src/by-contract.test.ts", "src/small.test.ts"];
+  expect(new Set(thoroughFiles(madeUpProject(PROJECT)))).toEqual(new Set(expected));
+});
+
+test("every test file of this project runs in npm test or in another part of CI", () => {
+  const { quick, slow, model, browser, chain, fleet } = SUITES;
+  const inSuites = [quick, slow, SUITES.package, model, browser, chain, fleet].flatMap((suite) => filesOf(ROOT, suite));
+  const inCi = new Set([...inSuites, ...thoroughFiles(ROOT)]);
+  const all = filesOf(ROOT, { include: SUITES.unit.include, exclude: [] });
+  expect(all.length).toBeGreaterThan(900);
+  expect(all.filter((file) => !inCi.has(file))).toEqual([]);
+});
+
+test("each file that npm test leaves out exists", () => {
+  expect(new Set(filesOf(ROOT, { include: THOROUGH_ONLY, exclude: [] }))).toEqual(new Set(THOROUGH_ONLY));
+});
