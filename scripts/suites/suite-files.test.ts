@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 
 import { madeUpProject } from "./made-up-project.ts";
 import { filesOf, soakFiles, thoroughFiles } from "./suite-files.ts";
-import { SUITES, THOROUGH_ONLY } from "./suites.ts";
+import { SUITES } from "./suites.ts";
+import { THOROUGH_ONLY } from "./thorough-only.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const EXTENT = 'import { extent } from "./testing/extent.ts";\n';

@@ -3,7 +3,8 @@ import * as fs from "node:fs";
 import { join, posix } from "node:path";
 
 import type { Suite } from "./suites.ts";
-import { SUITES, THOROUGH_ONLY } from "./suites.ts";
+import { SUITES } from "./suites.ts";
+import { THOROUGH_ONLY } from "./thorough-only.ts";
 
 const RELATIVE_SOURCE = /\b(?:from|import|new URL)[\s(]+"(\.{1,2}\/[^"\n]+\.ts)"/g;
 const IMPORTS_EXTENT = /^import .*\/extent\.ts";$/m;

@@ -1,3 +1,5 @@
+import { THOROUGH_ONLY } from "./thorough-only.ts";
+
 /** Which test files each mode of the test runner takes, as patterns from the root of the project. */
 export interface Suite {
   readonly include: readonly string[];
@@ -27,9 +29,6 @@ const SLOW = [
   "src/lab/studies/surveillance/study.test.ts",
 ];
 const SOAK = ["{src,test}/**/*.soak.ts"];
-
-/** Unit tests that have no small size. `npm test` leaves them to `npm run test:thorough`. */
-export const THOROUGH_ONLY = ["scripts/soak/main.test.ts"];
 
 const NOT_UNIT = [...FOREIGN, ...SLOW, ...PACKAGE, ...MODEL, ...BROWSER, ...CHAIN, ...FLEET];
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 
+import { extent } from "../testing/extent.ts";
 import type { MeanRevertingPathOptions } from "./fundamental.ts";
 import { MeanRevertingPath, PATH_SECONDS_MAX } from "./fundamental.ts";
 
@@ -103,7 +104,7 @@ describe("MeanRevertingPath", () => {
 
   test("reversion inside a second is exact too: the middle's variance from a start on the mean", () => {
     const kappaPerNs = 2e-9;
-    const count = 20_000;
+    const count = extent({ quick: 2_000, suite: 20_000 });
     let sum = 0;
     for (let i = 0; i < count; i++) sum += (path({ name: String(i), kappaPerNs }).valueAt(SECOND / 2) - MEAN) ** 2;
     const expected = (SIGMA * SIGMA * (1 - Math.exp(-kappaPerNs * SECOND))) / (2 * kappaPerNs);

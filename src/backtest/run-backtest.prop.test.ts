@@ -61,6 +61,6 @@ test("random orders keep the position limit and the volume, add up to the equity
       const early = record.fills.filter(({ timeMs }) => timeMs < (rows.length - 1) * HOUR_MS);
       expect(scriptedBacktest(rows.slice(0, -1), script, options).record.fills).toEqual(early);
     }),
-    { numRuns: extent({ suite: 300, soak: 20_000 }) },
+    { numRuns: extent({ quick: 30, suite: 300, soak: 20_000 }) },
   );
 });

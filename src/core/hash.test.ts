@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 
+import { extent } from "../testing/extent.ts";
 import { hashParts, RECORD_WORDS, RollingHash } from "./hash.ts";
 import { RandomStream } from "./random.ts";
 
@@ -126,7 +127,7 @@ describe("RollingHash", () => {
 
   test("a flipped bit in the last record flips each bit of the digest half of the time", () => {
     const random = RandomStream.named(6, "test", "hash");
-    const rounds = 40;
+    const rounds = extent({ quick: 4, suite: 40 });
     const byInput = new Float64Array(RECORD_WORDS * 32);
     const byOutput = new Float64Array(128);
     for (let round = 0; round < rounds; round++) {

@@ -70,7 +70,7 @@ class Pair {
 
 test("over cuts, losses, damage and stalls no order is repeated, and each report comes once and in order", () => {
   let total = 0;
-  for (let seed = 1; seed <= extent({ suite: 100, soak: 10_000 }); seed++) {
+  for (let seed = 1; seed <= extent({ quick: 5, suite: 100, soak: 10_000 }); seed++) {
     const random = RandomStream.named(seed, "fix", "faults");
     const pair = new Pair().connect();
     for (let step = 1; step <= 500; step++) {
@@ -93,7 +93,7 @@ test("over cuts, losses, damage and stalls no order is repeated, and each report
     expect(pair.settle().had[0].at(-1)).toBe(999);
     total += orders.length;
   }
-  expect(total).toBeGreaterThan(3_000);
+  expect(total).toBeGreaterThan(extent({ quick: 150, suite: 3_000 }));
 });
 
 test("an order that a cut has swallowed is not sent again", () => {
@@ -151,7 +151,7 @@ test("data is read by its length, text stays text, and printing shows no secret"
 test("fuzz: the reader finds the same in a damaged stream however it is divided", () => {
   const random = RandomStream.named(1, "fix", "reader");
   const parts = [SOH, "=", "8=FIX", "9=", "10=", "95=", "-", "9", "0", "\u00ff", ""];
-  for (let count = 0; count < extent({ suite: 2_000, soak: 200_000 }); count++) {
+  for (let count = 0; count < extent({ quick: 100, suite: 2_000, soak: 200_000 }); count++) {
     const bytes = LOGON.repeat(3)
       .split("")
       .map((byte) => (random.chance(0.01) ? parts[random.integer(0, parts.length - 1)] : byte));
@@ -163,7 +163,7 @@ test("fuzz: no well-framed nonsense makes a session throw or talk for ever", () 
   const random = RandomStream.named(1, "fix", "session");
   const pick = <Item>(items: readonly Item[]) => items[random.integer(0, items.length - 1)];
   const values = ["Y", "0", "1", "5", "-1", "", "1e3", "999999999999999", "20260302-00:00:00"];
-  for (let count = 0; count < extent({ suite: 1_000, soak: 100_000 }); count++) {
+  for (let count = 0; count < extent({ quick: 50, suite: 1_000, soak: 100_000 }); count++) {
     const [pair, side] = [new Pair().connect(), count % 2];
     if (random.chance(0.9)) pair.settle();
     for (let step = 0; step < 8; step++) {

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { RandomStream } from "../core/random.ts";
+import { extent } from "../testing/extent.ts";
 import { EventQueue } from "./event-queue.ts";
 
 interface Pending {
@@ -92,7 +93,7 @@ describe("EventQueue against a sorted list", () => {
         while (pair.list.pending.length > 0) pair.pop();
         pair.pop();
       }),
-      { numRuns: 500 },
+      { numRuns: extent({ quick: 20, suite: 500 }) },
     );
   });
 

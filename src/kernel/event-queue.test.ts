@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 
 import { InvariantError } from "../core/assert.ts";
 import { RandomStream } from "../core/random.ts";
+import { extent } from "../testing/extent.ts";
 import { EventQueue, EVENTS_MAX } from "./event-queue.ts";
 import { BUCKETS_MIN, WIDTH_NS_AT_START } from "./event-wheel.ts";
 
@@ -92,8 +93,8 @@ describe("EventQueue", () => {
   test.each([
     [30_000, 0.6],
     [30_000, 0.99],
-    // A million and fifty thousand in the heap.
-    [700_000, 0.1],
+    // The suite has a million and fifty thousand in the heap.
+    [extent({ quick: 7_000, suite: 700_000 }), 0.1],
   ])(
     "keeps its order with %d pending, after a share of %d was canceled and half as many were added",
     (count, share) => {

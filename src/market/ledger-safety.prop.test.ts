@@ -8,9 +8,12 @@ import { RecordKind } from "../model/record.ts";
 import { ReportWord } from "../model/report.ts";
 import { Side } from "../model/side.ts";
 import type { BookStep } from "../testing/book-steps.ts";
+import { extent } from "../testing/extent.ts";
 import { waitingRecords } from "../testing/stale-words.ts";
 import { TradingFloor } from "../testing/trading-floor.ts";
 import { BTC } from "../testing/venue-cases/venue-case.ts";
+
+const RUNS = extent({ quick: 10, suite: 100 });
 
 /** An account that trades at two venues with one balance, and its counterparty. */
 const ACCOUNT = 2;
@@ -105,6 +108,7 @@ describe("one account at two venues", () => {
           }
         },
       ),
+      { numRuns: RUNS },
     );
   });
 
@@ -129,6 +133,7 @@ describe("one account at two venues", () => {
           expect(floor.ledger.free(ACCOUNT, 1)).toBe(left);
         }
       }),
+      { numRuns: RUNS },
     );
   });
 
@@ -145,6 +150,7 @@ describe("one account at two venues", () => {
           if (reports[0] === "orderAccepted none") accepted.add(name);
         }
       }),
+      { numRuns: RUNS },
     );
   });
 

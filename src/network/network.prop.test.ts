@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { RandomStream } from "../core/random.ts";
+import { extent } from "../testing/extent.ts";
 import { NetworkStage } from "../testing/network-stage.ts";
 import type { NetworkFault } from "./faults/fault.ts";
 import { drawFaults } from "./faults/random-faults.ts";
@@ -98,11 +99,12 @@ test("datagrams: each is delivered or counted as dropped, and all holds end", ()
       expect(counts.delivered).toBe(stage.arrivals.length);
       expect([inFlight, stage.kernel.pool.held]).toEqual([0, 0]);
     }),
-    { numRuns: 60 },
+    { numRuns: extent({ quick: 6, suite: 60 }) },
   );
 });
 
 test("streams: messages arrive once and in order, and missing ones were abandoned by the sender", () => {
+  const drawn = extent({ quick: 6, suite: 60 });
   let repeated = 0;
   fc.assert(
     fc.property(SEEDS, (seed) => {
@@ -119,9 +121,9 @@ test("streams: messages arrive once and in order, and missing ones were abandone
       expect([inFlight, stage.kernel.pool.held]).toEqual([0, 0]);
       repeated += counts.repeated;
     }),
-    { numRuns: 61, examples: [[LONG_BURST_SEED]] },
+    { numRuns: drawn + 1, examples: [[LONG_BURST_SEED]] },
   );
-  expect(repeated).toBeGreaterThan(1_000);
+  expect(repeated).toBeGreaterThan((1_000 * drawn) / 60);
 });
 
 test("a run interrupted anywhere and resumed equals the uninterrupted run", () => {
@@ -133,6 +135,6 @@ test("a run interrupted anywhere and resumed equals the uninterrupted run", () =
       expect(stage.kernel.tape.digest()).toBe(whole.kernel.tape.digest());
       expect(stage.network.counts).toEqual(whole.network.counts);
     }),
-    { numRuns: 20 },
+    { numRuns: extent({ quick: 2, suite: 20 }) },
   );
 });

@@ -10,6 +10,7 @@ import { copyTo, withDatabase } from "../../src/data/database.ts";
 import { extraFiles } from "../../src/data/own/extra-files.ts";
 import { ownRows } from "../../src/data/own/own-table.ts";
 import { type OwnFileOptions, readOwnData } from "../../src/data/own/read-own-data.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { mutated } from "../fuzz/mutated-text.ts";
 import { fileOf, scratch } from "./files.ts";
 
@@ -123,7 +124,7 @@ test("a damaged text gives finite rows or an error that names the file", async (
       });
       for (const line of outcome) expect(line).toMatch(/a\.csv: |^[-\d :.e+]+$/);
     }),
-    { numRuns: 1_000 },
+    { numRuns: extent({ quick: 30, suite: 1_000 }) },
   );
 });
 

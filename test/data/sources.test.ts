@@ -7,6 +7,7 @@ import { type BarOptions, openBars } from "../../src/data/bars.ts";
 import { isGuess } from "../../src/data/source-conventions.ts";
 import { openUniverse } from "../../src/data/universe.ts";
 import { describedInBacktest } from "../../src/model/known-symbols.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { cli, closesOf, fileOf, HEADER, rowsOf, START_MS, weekday } from "./files.ts";
 
 const CANDLE = [20, 24.5, 19, 23, 5_000];
@@ -178,7 +179,7 @@ test("any JSON is read, or refused with a message", async () => {
       const outcome = await openBars(fileOf(JSON.stringify(document))).catch((error: unknown) => error);
       expect(outcome).toSatisfy((found) => found instanceof UserError || !(found instanceof Error));
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: 1, numRuns: extent({ quick: 30, suite: 300 }) },
   );
 });
 

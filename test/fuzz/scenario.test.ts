@@ -6,10 +6,13 @@ import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
 import { mutated } from "./mutated-text.ts";
+
+const RUNS = extent({ quick: 40, suite: 600 });
 
 const RMSC04 = readFileSync(join(import.meta.dirname, "..", "..", "scenarios", "rmsc04.yaml"), "utf8");
 
@@ -56,8 +59,8 @@ test("a broken scenario is refused with line and column, and one that is not ref
       world.kernel.run(world.endNs, 2_000);
       made++;
     }),
-    { numRuns: 600 },
+    { numRuns: RUNS },
   );
   // Most changes break something, and a check that refused everything would look as good.
-  expect(made).toBeGreaterThan(60);
+  expect(made).toBeGreaterThan(RUNS / 10);
 });

@@ -205,7 +205,7 @@ describe("redrawn", () => {
 });
 
 test("random backtests run on all kinds of history, and up to a strike they are the real ones", () => {
-  for (let seed = 0; seed < extent({ suite: 25, soak: 1_000 }); seed++) {
+  for (let seed = 0; seed < extent({ quick: 2, suite: 25, soak: 1_000 }); seed++) {
     const { options } = randomBacktest(seed);
     const pathOn = (history?: History) => {
       const equityPath = new EquityPath();

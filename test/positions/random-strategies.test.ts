@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { extent } from "../../src/testing/extent.ts";
 import { failureText, shrink, trySeed, trySharedSeed } from "./trial.ts";
 
-const FIRST_SEED = extent({ suite: 1, soak: randomInt(1e9) });
+// The soak draws that variable, and names it in the command that repeats a failure.
+const FIRST_SEED = extent({ suite: 1, soak: Number(process.env["TRADESWARM_PROPERTY_SEED"] ?? randomInt(1e9)) });
 const SEEDS = extent({ suite: 80, soak: 2_000 });
 const SHARED_SEEDS = extent({ suite: 25, soak: 500 });
 const REASONS = [

@@ -9,7 +9,7 @@ import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import type { UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 import { extent } from "../../src/testing/extent.ts";
 
-const SEEDS = Array.from({ length: extent({ suite: 20, soak: 1_000 }) }, (_, seed) => seed + 1);
+const SEEDS = Array.from({ length: extent({ quick: 4, suite: 20, soak: 1_000 }) }, (_, seed) => seed + 1);
 /** Just above the minimum notional at the lowest price. */
 const DUST_LOTS = 30;
 

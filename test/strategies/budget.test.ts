@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
+import { extent } from "../../src/testing/extent.ts";
 import type { Steps } from "./script.ts";
 import { failuresOf, scripted } from "./script.ts";
 
@@ -123,7 +124,7 @@ describe.each(["spot", "contract"] as const)("a budget, %s", (kind) => {
         }
         expect(failuresOf(desk)).toEqual([]);
       }),
-      { numRuns: 30 },
+      { numRuns: extent({ quick: 3, suite: 30 }) },
     );
     expect(most).toBeGreaterThan(900);
   });

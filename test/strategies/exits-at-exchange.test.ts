@@ -4,6 +4,7 @@ import type { AgentFactory } from "../../src/agents/port.ts";
 import { holdingsOf } from "../../src/live/desk/holdings-status.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
+import { extent } from "../../src/testing/extent.ts";
 import type { Steps } from "./script.ts";
 import { closeOf, scripted } from "./script.ts";
 
@@ -161,7 +162,8 @@ test("wherever the desk dies, targets, trail and trades go on, and a standby agr
     ]);
     return rig.journal.entries.length;
   };
-  for (let entries = play() - 1; entries > 0; entries--) play(entries);
+  const stride = extent({ quick: 37, suite: 1 });
+  for (let entries = play() - 1; entries > 0; entries -= stride) play(entries);
 });
 
 test("afterFees says so if the desk knows no fee", () => {

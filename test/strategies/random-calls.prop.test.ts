@@ -7,7 +7,7 @@ import type { Steps } from "./script.ts";
 import { HOSTS, scripted } from "./script.ts";
 
 const CLOSES = 10;
-const SEEDS = Array.from({ length: extent({ suite: 10, soak: 200 }) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: extent({ quick: 2, suite: 10, soak: 200 }) }, (_, at) => at + 1);
 
 /** On spot only, where no close competes with them. The simulated dealer leaves the book between quotes, when such a bid would trigger stops. */
 const restsBids = (seed: number): boolean => seed % 4 === 1;

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { BlockForge, GENESIS } from "../../testing/block-forge.ts";
 import { ChainChecker } from "../../testing/chain-checker.ts";
 import { COIN_ACCOUNTS, coinLedger, payment } from "../../testing/coins.ts";
+import { extent } from "../../testing/extent.ts";
 import type { AccountLedger } from "../ledger/account-ledger.ts";
 import type { SignedTransaction } from "../transaction.ts";
 import type { Block } from "./block.ts";
@@ -150,13 +151,14 @@ test("after every block the tip is the heaviest valid one that can be reached, a
     // Nothing was dropped on the way.
     expect(waiting.filter(({ isValid }) => isValid)).toEqual([]);
   };
+  const runs = extent({ quick: 15, suite: 150 });
   fc.assert(fc.property(fc.array(plan, { minLength: 1, maxLength: 40, size: "max" }), check), {
-    numRuns: 150,
+    numRuns: runs,
     seed: 7,
   });
   // The property was put to the test.
-  expect(reorganisations).toBeGreaterThan(100);
-  expect(refused).toBeGreaterThan(50);
+  expect(reorganisations).toBeGreaterThan((2 * runs) / 3);
+  expect(refused).toBeGreaterThan(runs / 3);
 });
 
 /** Hands the checker each valid block whose parent it has. */

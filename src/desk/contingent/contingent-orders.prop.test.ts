@@ -6,9 +6,12 @@ import { Side } from "../../model/side.ts";
 import { deskFaults } from "../../testing/desk/desk-faults.ts";
 import { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { ANN, intentOf } from "../../testing/desk/risk-stage.ts";
+import { extent } from "../../testing/extent.ts";
 import { parseClientOrderId } from "../execution/client-order-id.ts";
 import type { Exits } from "../model/exits.ts";
 import type { Leg } from "../model/order-leg.ts";
+
+const RUNS = extent({ quick: 1, suite: 10 });
 
 const STEP_NS = 200 * NS_PER_MILLISECOND;
 const ROUGH_STEPS = 300;
@@ -95,9 +98,9 @@ test("exits close exactly the position, despite lost messages and crashes", () =
       expect(deskFaults(rig)).toEqual([]);
       bought += most;
     }),
-    { numRuns: 10 },
+    { numRuns: RUNS },
   );
-  expect(bought).toBeGreaterThan(100);
+  expect(bought).toBeGreaterThan(10 * RUNS);
 });
 
 /** Two ways to buy: a limit that rests, or a stop above it. */
@@ -141,7 +144,7 @@ test("an order that waits never buys more than it was to, whichever of its ways 
       }
       expect([...rig.contingent.remembered()]).toEqual([]);
     }),
-    { numRuns: 10 },
+    { numRuns: RUNS },
   );
-  expect(bought).toBeGreaterThan(100);
+  expect(bought).toBeGreaterThan(10 * RUNS);
 });

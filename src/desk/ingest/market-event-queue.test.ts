@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { RandomStream } from "../../core/random.ts";
 import { Side } from "../../model/side.ts";
 import { textOfBook } from "../../testing/desk/feed-venue.ts";
+import { extent } from "../../testing/extent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import { copyMessage } from "./copy-message.ts";
 import { EVENTS_PER_TURN, EVENTS_WAITING_MAX, MarketEventQueue } from "./market-event-queue.ts";
@@ -109,7 +110,7 @@ test("a subscriber ends with the same books and quotes, and has every trade in o
         expect(lastQuote(told)).toEqual(lastQuote(all));
       }
     }),
-    { numRuns: 30 },
+    { numRuns: extent({ quick: 3, suite: 30 }) },
   );
 });
 

@@ -80,7 +80,7 @@ test("every position has an owner, whatever fills are reported or claimed, acros
     fc.property(fc.nat(), (seed) => {
       expectToAddUp(liveRoughDay({ seed, roughNs: 20 * NS_PER_SECOND, alsoAct }));
     }),
-    { numRuns: extent({ suite: 6, soak: 200 }) },
+    { numRuns: extent({ quick: 3, suite: 6, soak: 200 }) },
   );
-  expect(Math.min(odd, claimed, compared)).toBeGreaterThan(50);
+  expect(Math.min(odd, claimed, compared)).toBeGreaterThan(extent({ quick: 25, suite: 50 }));
 });

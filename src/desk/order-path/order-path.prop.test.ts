@@ -24,7 +24,7 @@ test("behind a bad line and through crashes nothing is sent twice, nothing is lo
     fc.property(fc.nat(), (seed) => {
       expect(deskFaults(liveRoughDay({ seed, roughNs: 20 * NS_PER_SECOND, alsoAct }))).toEqual([]);
     }),
-    { numRuns: extent({ suite: 20, soak: 80 }) },
+    { numRuns: extent({ quick: 3, suite: 20, soak: 80 }) },
   );
-  expect(compared).toBeGreaterThan(100);
+  expect(compared).toBeGreaterThan(extent({ quick: 15, suite: 100 }));
 });

@@ -2,10 +2,13 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Side } from "../../model/side.ts";
 import { ASK_TICKS, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
+import { extent } from "../../testing/extent.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { LimitName } from "../model/limits.ts";
 import type { Scope } from "../model/scope.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
+
+const RUNS = extent({ quick: 15, suite: 150 });
 
 /** Every market's mid in half ticks. It is constant, since limits hold only at a given price. */
 const MID_HALF_TICKS = 200;
@@ -203,10 +206,10 @@ test("positions plus working orders never exceed a limit, whatever agents want a
       for (const order of working) engine.onDone(order.number);
       for (const venue of [0, 1]) for (const asset of [0, 1, 2]) expect(desk.funds.reserved(venue, asset)).toBe(0);
     }),
-    { numRuns: 150 },
+    { numRuns: RUNS },
   );
-  expect(replaced).toBeGreaterThan(50);
-  expect(takenBack).toBeGreaterThan(20);
+  expect(replaced).toBeGreaterThan(RUNS / 3);
+  expect(takenBack).toBeGreaterThan((2 * RUNS) / 15);
 });
 
 /** Recomputes exposure from orders and fills alone. Only a position held before a limit was lowered may exceed it. */

@@ -4,10 +4,12 @@ import { describe, expect, test } from "vitest";
 import { Side } from "../../model/side.ts";
 import type { BatchOrder, BatchResult } from "../../testing/batch.ts";
 import { runBatch } from "../../testing/batch.ts";
+import { extent } from "../../testing/extent.ts";
 import { CASE_RULES } from "../../testing/matching-cases/book-case.ts";
 import { FastBook } from "../fast-book.ts";
 import type { BookRules } from "../order-book.ts";
 
+const RUNS = extent({ quick: 10, suite: 100 });
 const PRICE_MIN = 100;
 const PRICE_MAX = 108;
 const ORDERS_MAX = 24;
@@ -74,6 +76,7 @@ describe("uncrossing an auction", () => {
         expect(found.priceTicks).toBe(expected?.price);
         expect(found.surplusLots).toBe(expected?.surplus);
       }),
+      { numRuns: RUNS },
     );
   });
 
@@ -97,6 +100,7 @@ describe("uncrossing an auction", () => {
           expect((traded.get(nameOf(order)) ?? 0) + left).toBe(order.qtyLots);
         }
       }),
+      { numRuns: RUNS },
     );
   });
 
@@ -114,6 +118,7 @@ describe("uncrossing an auction", () => {
           }
         }
       }),
+      { numRuns: RUNS },
     );
   });
 
@@ -128,6 +133,7 @@ describe("uncrossing an auction", () => {
         expect(again.trades).toEqual(found.trades);
         expect(again.left).toEqual(found.left);
       }),
+      { numRuns: RUNS },
     );
   });
 
@@ -150,6 +156,7 @@ describe("uncrossing an auction", () => {
           }
         }
       }),
+      { numRuns: RUNS },
     );
   });
 });

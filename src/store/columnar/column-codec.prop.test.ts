@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
+import { extent } from "../../testing/extent.ts";
 import { type ColumnArray, type ColumnType, newColumn } from "./column.ts";
 import {
   blockBytes,
@@ -66,7 +67,7 @@ describe("columns", () => {
         const { decoded } = roundTrip("f64", input);
         expect([...decoded].every((value, i) => Object.is(value, input[i]))).toBe(true);
       }),
-      { numRuns: 500 },
+      { numRuns: extent({ quick: 30, suite: 500 }) },
     );
   });
 
@@ -77,7 +78,7 @@ describe("columns", () => {
         const scaled = input.map((value) => Math.imul(value, unit));
         expect([...roundTrip("i32", scaled).decoded]).toEqual(scaled);
       }),
-      { numRuns: 500 },
+      { numRuns: extent({ quick: 30, suite: 500 }) },
     );
   });
 

@@ -16,6 +16,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
 import { InvariantError } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
+import { extent } from "../../testing/extent.ts";
 import { DatasetError } from "./dataset-error.ts";
 import { readDatasetSummary } from "./dataset-footer.ts";
 import type { DatasetHeader } from "./dataset-header.ts";
@@ -23,6 +24,9 @@ import { DatasetWriter } from "./dataset-writer.ts";
 import { RECORDING_COLUMNS, type RecordingRow, RowFlag, RowKind } from "./recording-chunk.ts";
 import { openDataset, readDataset, ROWS_IN_MEMORY_MAX } from "./recording-reader.ts";
 import { RecordingWriter } from "./recording-writer.ts";
+
+/** An odd stride meets each place in a word. */
+const BYTE_STRIDE = extent({ quick: 17, suite: 1 });
 
 const HEADER: Omit<DatasetHeader, "columns" | "rowsPerChunk"> = {
   source: { kind: "test", files: [{ name: "made-up.gz", sha256: "0".repeat(64), bytes: 1 }] },
@@ -195,7 +199,7 @@ describe("a damaged file", () => {
     const whole = readFileSync(path);
     const { chunks } = readDatasetSummary(path).footer;
     const chunkEnds = [...chunks.slice(1).map(({ byteOffset }) => byteOffset), footerOffset(whole)];
-    for (let length = whole.length - 1; length >= 0; length--) {
+    for (let length = whole.length - 1; length >= 0; length -= BYTE_STRIDE) {
       truncateSync(path, length);
       const { rows, error } = readUntilFault(path);
       const wholeChunks = chunkEnds.filter((end) => end <= length).length;
@@ -216,7 +220,7 @@ describe("a damaged file", () => {
     const { chunks } = readDatasetSummary(path).footer;
     const file = openSync(path, "r+");
     const put = (at: number, byte: number): void => void writeSync(file, Uint8Array.of(byte), 0, 1, at);
-    for (let at = 0; at < whole.length; at++) {
+    for (let at = 0; at < whole.length; at += BYTE_STRIDE) {
       put(at, whole[at] ^ (1 << (at & 7)));
       const { rows, error } = readUntilFault(path);
       put(at, whole[at]);

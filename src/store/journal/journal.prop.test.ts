@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
+import { extent } from "../../testing/extent.ts";
 import {
   MemorySink,
   appendSample,
@@ -42,7 +43,7 @@ test("any entries come back, whatever the segment size and wherever it was flush
       expect(reader.byteOffset).toBe(sink.bytes.length);
       expect(Buffer.from(reader.chain.previousHash).toString("hex")).toBe(writer.chainHead);
     }),
-    { numRuns: 300 },
+    { numRuns: extent({ quick: 15, suite: 300 }) },
   );
 });
 
@@ -64,7 +65,7 @@ test("any command comes back, in short or word for word", () => {
       const entries = commands.map((halves, i) => command(i * 1_000, ...halves.flat()));
       expect(readAll(joinBytes(journalOf(entries))).entries).toEqual(entries);
     }),
-    { numRuns: 1000 },
+    { numRuns: extent({ quick: 50, suite: 1000 }) },
   );
 });
 
@@ -113,7 +114,7 @@ test("reading any bytes ends, with entries, a torn tail or JournalCorrupt", () =
         else expect(error).toBeInstanceOf(JournalCorrupt);
       },
     ),
-    { numRuns: 2000 },
+    { numRuns: extent({ quick: 100, suite: 2000 }) },
   );
 });
 
@@ -150,6 +151,6 @@ test("any payload is decoded to its end or found malformed: each step takes at l
       expect(again.next()).toBe(false);
       expect(again.problem === undefined).toBe(decoder.problem === undefined);
     }),
-    { numRuns: 1000 },
+    { numRuns: extent({ quick: 50, suite: 1000 }) },
   );
 });

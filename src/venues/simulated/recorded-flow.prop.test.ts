@@ -51,7 +51,7 @@ test("without agents the book is the record after every frame, whatever trades c
       expect(market.flow.counts).toMatchObject({ refused: 0, cut: 0 });
       expect(market.flow.levels.levelCount).toBe([...record.lots.values()].filter((qty) => qty > 0).length);
     }),
-    { numRuns: extent({ suite: 15, soak: 60 }) },
+    { numRuns: extent({ quick: 3, suite: 15, soak: 60 }) },
   );
 });
 
@@ -78,7 +78,7 @@ test("beside agents recorded orders never stand for more than the record, and ju
         }
       }
     }),
-    { numRuns: extent({ suite: 15, soak: 60 }) },
+    { numRuns: extent({ quick: 3, suite: 15, soak: 60 }) },
   );
 });
 
@@ -134,7 +134,7 @@ test("without agents an order-level recording gives its own levels after every r
       }
       expect(market.flow.counts).toMatchObject({ unexplained: 0, refused: 0 });
     }),
-    { numRuns: extent({ suite: 15, soak: 60 }) },
+    { numRuns: extent({ quick: 3, suite: 15, soak: 60 }) },
   );
 });
 
@@ -159,6 +159,6 @@ test("beside agents no level stands for more than its recorded orders have left"
         }
       }
     }),
-    { numRuns: extent({ suite: 15, soak: 60 }) },
+    { numRuns: extent({ quick: 3, suite: 15, soak: 60 }) },
   );
 });

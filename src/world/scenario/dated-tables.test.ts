@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { stringify } from "yaml";
 
 import { UserError } from "../../core/errors.ts";
+import { extent } from "../../testing/extent.ts";
 import { liftTables } from "./dated-tables.ts";
 import { checkInstruments, parseInstruments } from "./instruments-file.ts";
 import { YamlSource } from "./yaml-source.ts";
@@ -45,7 +46,7 @@ test("a damaged file means what it means to the YAML library", () => {
         text,
       ).toEqual(expected);
     }),
-    { seed: 1, numRuns: 1_000 },
+    { seed: 1, numRuns: extent({ quick: 50, suite: 1_000 }) },
   );
 });
 

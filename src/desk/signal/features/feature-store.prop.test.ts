@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../../../core/units.ts";
 import { Side } from "../../../model/side.ts";
+import { extent } from "../../../testing/extent.ts";
 import type {
   FundingRateEvent,
   MarkPriceEvent,
@@ -17,6 +18,7 @@ import type { FeatureDeclaration } from "./feature-spec.ts";
 import { FeatureStore } from "./feature-store.ts";
 import { QUIET_STEPS_MAX } from "./steps.ts";
 
+const RUNS = extent({ quick: 10, suite: 100 });
 const LENGTH = 3;
 const FEATURES: readonly FeatureDeclaration[] = FEATURE_KIND_NAMES.map((kind) => {
   if (!("everyNs" in FEATURE_KINDS[kind].takes)) return { name: kind, kind };
@@ -105,6 +107,7 @@ test("a value depends only on the history up to its time, not on earlier reads",
         expect(valuesAt(again, atNs)).toEqual(valuesAt(live, atNs));
       }
     }),
+    { numRuns: RUNS },
   );
 });
 
@@ -122,6 +125,7 @@ test("each feature matches its definition, computed from the whole history at on
         else expect(found[kind], kind).toBeCloseTo(expected[kind], 9);
       }
     }),
+    { numRuns: RUNS },
   );
 });
 
