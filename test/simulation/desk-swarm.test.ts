@@ -49,7 +49,7 @@ const NETWORK =
   "{ kind: routed, topology: { kind: mesh, places: [one, two, office] }, link: { delay: 2ms, loss: { kind: bernoulli, probability: 0.02 } }, transport: { orders: datagram }, at: { XSIM: one, YSIM: two, alpha: office, maker: one }, faults: [{ kind: crash, at: 15s, for: 10s, who: [XSIM] }] }";
 
 /** The desk nets orders with the even ones. */
-const SEEDS = extent({ quick: [1], suite: [1, 5, 14], soak: Array.from({ length: 200 }, (_, number) => number + 1) });
+const SEEDS = extent({ suite: [1, 5, 14], soak: Array.from({ length: 200 }, (_, number) => number + 1) });
 
 test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the books are the venues' (%i)", (seed) => {
   const agentLimits = NAMES.map(

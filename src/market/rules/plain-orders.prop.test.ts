@@ -9,7 +9,6 @@ import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import { ChargeWord, ReportWord } from "../../model/report.ts";
 import { Side } from "../../model/side.ts";
 import type { BookStep } from "../../testing/book-steps.ts";
-import { extent } from "../../testing/extent.ts";
 import { RuleScene } from "../../testing/rule-scene.ts";
 import { waitingRecords } from "../../testing/stale-words.ts";
 import { TradingFloor } from "../../testing/trading-floor.ts";
@@ -18,7 +17,7 @@ import { PlainOrders } from "./plain-orders.ts";
 import type { RuleOptions } from "./registry.ts";
 
 const STEPS = 300;
-const SEEDS = extent({ quick: 4, suite: 40 });
+const SEEDS = 40;
 const OWNERS = 5;
 const FUNDS = 10_000_000_000_000;
 /** Reasons that the flows must produce for the comparison to mean something. */
