@@ -51,6 +51,7 @@ export class ExchangeServer {
   readonly url: string;
   readonly session: Session;
   readonly keys: ApiKeys;
+  readonly gateways: readonly Gateway[];
   readonly faults = new Faults();
   readonly users = new UserStreams(this.faults);
   readonly markets = new MarketStreams(this.faults);
@@ -60,7 +61,6 @@ export class ExchangeServer {
   /** Resolves when it has stopped, and rejects if that was for a failure. */
   readonly stopped = this.#done.promise;
   readonly #server: Server;
-  readonly #gateways: readonly Gateway[];
   readonly #outbox = new Outbox((onWritten) => this.session.journal.recorder.flush(onWritten));
   readonly #webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: REQUEST_BYTES_MAX });
   readonly #connections = new Map<Connection, ApiSocket | StreamSocket | CoinbaseFeed>();
@@ -102,11 +102,11 @@ export class ExchangeServer {
     this.limitFactor = limits;
     this.keys = new ApiKeys(session.directory.path);
     this.#server = server;
-    this.#gateways = [session.exchange.spot, session.exchange.usdm].flatMap((broker) =>
+    this.gateways = [session.exchange.spot, session.exchange.usdm].flatMap((broker) =>
       broker ? new Gateway(broker, this) : [],
     );
     const { keys, faults, users, limitFactor } = this;
-    const [gateways, outbox, delay, guard] = [this.#gateways, this.#outbox, this.#delay, this.#guard.bind(this)];
+    const [gateways, outbox, delay, guard] = [this.gateways, this.#outbox, this.#delay, this.#guard.bind(this)];
     this.fix =
       fix && new FixAcceptor(fix, { session, keys, faults, users, limitFactor, gateways, outbox, delay, guard });
     this.#coinbase = fix && new CoinbaseRest(this, gateways[0]);
@@ -134,7 +134,7 @@ export class ExchangeServer {
     const { exchange, journal } = this.session;
     const { account, holds } = request;
     const assets = new Set(
-      this.#gateways.flatMap(({ broker, product }) =>
+      this.gateways.flatMap(({ broker, product }) =>
         broker.markets.flatMap(({ base, quote }) => (product === "spot" ? [base, quote] : quote)),
       ),
     );
@@ -161,7 +161,7 @@ export class ExchangeServer {
   inject(text: string): void {
     const fault = parseFault(text);
     if ("incident" in fault) return this.#cause(fault);
-    if (fault.kind === "stale-snapshot") for (const gateway of this.#gateways) gateway.freezeBooks();
+    if (fault.kind === "stale-snapshot") for (const gateway of this.gateways) gateway.freezeBooks();
     if (fault.kind === "expire-listen-keys") this.users.expire(Infinity);
     else if (fault.kind === "delay") this.#delay.oneWayMs = fault.ms / 2;
     else if (fault.kind === "kill-sockets") this.#cutSockets(fault.on);
@@ -268,11 +268,11 @@ export class ExchangeServer {
   }
 
   #gatewayOf({ url = "" }: IncomingMessage): Gateway | undefined {
-    return this.#gateways.at(USDM_PATH.test(url) ? 1 : 0);
+    return this.gateways.at(USDM_PATH.test(url) ? 1 : 0);
   }
 
   #answer(request: IncomingMessage, response: ServerResponse, body: string | undefined): void {
-    const gateway = this.#gatewayOf(request) ?? this.#gateways[0];
+    const gateway = this.#gatewayOf(request) ?? this.gateways[0];
     const reply =
       this.#coinbase && COINBASE_PATH.test(request.url ?? "")
         ? this.#coinbase.answer(request, body)

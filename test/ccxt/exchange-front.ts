@@ -1,7 +1,7 @@
-import { onTestFinished, vi } from "vitest";
 import { depthOf } from "../../src/exchange/market-views.ts";
 import type { ConnectorSubject, Front } from "../../src/testing/desk/connected-desk.ts";
 import { PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
+import { onTestFinished } from "../../src/testing/side-by-side.ts";
 import type { TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
 import type { Amount } from "../../src/venues/broker/amount.ts";
 import { amountOf, amountText, over } from "../../src/venues/broker/amount.ts";
@@ -25,14 +25,28 @@ export function behindFront(exchange: (typeof EXCHANGES)[number]): ConnectorSubj
     product: exchange.endsWith("-perp") ? "usdm" : "spot",
     hasDeadMan: /okx|kraken/.test(exchange),
     front: async (backend) => {
-      // A lost order is given up after up to 130 s, which is too long to wait.
-      const synchronize = Reflect.get(CcxtConnector.prototype, "synchronize");
-      vi.spyOn(CcxtConnector.prototype, "synchronize").mockImplementation(function (this: CcxtConnector) {
-        return synchronize.call(Object.assign(this, { arrivalMs: 5_000 }));
-      });
+      shortenArrival();
       return new ExchangeFront(await startVenue(exchange), backend);
     },
   };
+}
+
+const synchronize = Reflect.get(CcxtConnector.prototype, "synchronize");
+let frontsOpen = 0;
+
+/**
+ * A lost order is given up after up to 130 s, which is too long to wait. Tests that run side by side share the
+ * prototype, so it is restored only when the last of them ends.
+ */
+function shortenArrival(): void {
+  frontsOpen++;
+  CcxtConnector.prototype.synchronize = function (this: CcxtConnector) {
+    return synchronize.call(Object.assign(this, { arrivalMs: 5_000 }));
+  };
+  onTestFinished(() => {
+    frontsOpen--;
+    if (frontsOpen === 0) CcxtConnector.prototype.synchronize = synchronize;
+  });
 }
 
 /** Has a loopback venue take its matching, book, balances and faults from the exchange, whose ether it calls BTC. */

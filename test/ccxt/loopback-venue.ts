@@ -3,12 +3,12 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { onTestFinished } from "vitest";
 import type { WebSocket } from "ws";
 import { WebSocketServer } from "ws";
 import { decimalOf, onGrid, quotient } from "../../src/connectors/ccxt/amounts.ts";
 import type { ExchangeSpec } from "../../src/connectors/connector.ts";
 import { decimalSum } from "../../src/connectors/remote/exchange-amounts.ts";
+import { onTestFinished } from "../../src/testing/side-by-side.ts";
 import type { Fill, Order, Rule, Terms } from "./venue-model.ts";
 import { BITCOIN, isReached } from "./venue-model.ts";
 

@@ -1,4 +1,4 @@
-import { onTestFinished, vi } from "vitest";
+import { vi } from "vitest";
 import { decimalGrid, formatOnGrid } from "../../src/core/decimal.ts";
 import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { wholeBook } from "../../src/desk/ingest/whole-book.ts";
@@ -6,6 +6,7 @@ import type { MarketEvent } from "../../src/desk/model/market-event.ts";
 import { FollowedMarket } from "../../src/live/live-feed/followed-market.ts";
 import type { Connector, ExchangeSpec } from "../../src/connectors/connector.ts";
 import { openExchange } from "../../src/connectors/exchanges.ts";
+import { onTestFinished } from "../../src/testing/side-by-side.ts";
 import { BybitVenue } from "./bybit-venue.ts";
 import { CoinbaseVenue } from "./coinbase-venue.ts";
 import { KrakenVenue } from "./kraken-venue.ts";

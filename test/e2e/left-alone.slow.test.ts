@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 
 import { RandomStream } from "../../src/core/random.ts";
 import { requestDesk } from "../../src/live/control/control-socket.ts";
@@ -11,6 +11,7 @@ import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts"
 import { ConnectedDesk, PRODUCTS, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";
 import { extent } from "../../src/testing/extent.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 
 const EMA_CROSS = join(import.meta.dirname, "../../examples/ema-cross.ts");
 /** It waits for the answer to each entry, which may take longer than the next quote. */
@@ -43,7 +44,7 @@ async function open(subject: ConnectorSubject, moreAgents = "") {
   writeFileSync(
     join(folder.path, "desk.yaml"),
     `{ version: 1, name: alone, desks: [{ name: alpha, reconcileEvery: 2s }],
-       venues: [{ name: X, exchange: ${subject.exchange}, address: "${exchange.url}", keys: LOCAL, ${fix} instruments: [{ symbol: ${symbol}${terms} }] }],
+       venues: [{ name: X, exchange: ${subject.exchange}, address: "${exchange.url}", keys: ${rig.keys.prefix}, ${fix} instruments: [{ symbol: ${symbol}${terms} }] }],
        agents: [{ name: brackets, file: brackets.ts, desk: alpha, timeout: 1m }, ${moreAgents}] }`,
   );
   const command = (line: string) => {
@@ -104,10 +105,13 @@ const ROUTES: Readonly<Record<string, ConnectorSubject>> = {
   "spot over FIX": { exchange: "binance", product: "spot", fix: {} },
 };
 
+keepTestsApart();
+
+// The routes run in turn, because many more desks at once would starve each other.
 describe.each(Object.entries(ROUTES))("a desk that is left alone at %s", (_route, subject) => {
   const { product } = subject;
 
-  test("trades round trips through an order by hand, kill -9, and a fall while it is dead", async () => {
+  test.concurrent("trades round trips through an order by hand, kill -9, and a fall while it is dead", async () => {
     const ema = `{ name: ema, file: ${EMA_CROSS}, desk: alpha, timeout: 1m, barInterval: 1s, parameters: { fast: 1, slow: 3, qty: "0.05" } }`;
     const { rig, command, live, held, stopped, status, move, inject } = await open(subject, ema);
     const fillsOf = async (name: string) => (await status()).agents.find((agent) => agent.name === name)?.fills;
@@ -146,7 +150,7 @@ describe.each(Object.entries(ROUTES))("a desk that is left alone at %s", (_route
     expect((await rig.read("openOrders")).map(({ price }) => Number(price))).toEqual([2_900]);
   });
 
-  test.each(extent({ suite: [1], soak: [1, 2, 3, 4, 5, 6] }))(
+  test.concurrent.each(extent({ suite: [1], soak: [1, 2, 3, 4, 5, 6] }))(
     "is protected again after random incidents, seed %i",
     async (seed) => {
       const { rig, command, live, held, stopped, status, move, inject } = await open(subject);

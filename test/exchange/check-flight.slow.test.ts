@@ -3,13 +3,14 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import type { FlightReport } from "../../src/live/check-flight/check-flight.ts";
 import { CheckFlight } from "../../src/live/check-flight/check-flight.ts";
 import { checkFees, readBooks, reconcile } from "../../src/live/check-flight/flight-books.ts";
 import { accessExchange } from "../../src/live/exchange-link/exchange-access.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk } from "../../src/testing/desk/connected-desk.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { amountOf } from "../../src/venues/broker/amount.ts";
 import { KRAKEN } from "../../src/connectors/ccxt/dialects/kraken.ts";
 import { exchangesOf } from "../../src/world/scenario/exchange-venues.ts";
@@ -54,12 +55,15 @@ function troubleOf({ steps }: FlightReport): string[] {
   return steps.flatMap(({ name, status, detail }) => (status === "failed" ? `${name}: ${detail}` : []));
 }
 
-test.each([SPOT, USDM, ...EXCHANGES.map((name) => behindFront(name))])(
+// Kraken allows a read every three seconds.
+beforeAll(() => void Reflect.set(KRAKEN, "costMs", () => 1));
+afterAll(() => void Reflect.deleteProperty(KRAKEN, "costMs"));
+
+keepTestsApart();
+
+test.concurrent.each([SPOT, USDM, ...EXCHANGES.map((name) => behindFront(name))])(
   "every step passes at $exchange with only USDT",
   async (subject) => {
-    // Kraken allows a read every three seconds.
-    Reflect.set(KRAKEN, "costMs", () => 1);
-    onTestFinished(() => void Reflect.deleteProperty(KRAKEN, "costMs"));
     const { fly, state } = await field(subject);
     const before = await state();
     const report = await fly();
@@ -71,7 +75,7 @@ test.each([SPOT, USDM, ...EXCHANGES.map((name) => behindFront(name))])(
   },
 );
 
-test.each([
+test.concurrent.each([
   [SPOT, "buy"],
   [USDM, "buy"],
   [USDM, "sell"],
@@ -91,7 +95,7 @@ test.each([
   expect(troubleOf(await fly()).join()).toMatch(/^order: the account's order \d+ is at the best price/);
 });
 
-test.each([
+test.concurrent.each([
   [SPOT, "account", "unknown-executed", ["order"]],
   [SPOT, "cancel", "no-answer", ["fill"]],
   [SPOT, "fill", "unknown-executed", ["stop"]],
@@ -106,7 +110,7 @@ test.each([
   expect(await state()).toEqual(before);
 });
 
-test("what cannot be closed is named, and so are a high fee and money that nothing explains", async () => {
+test.concurrent("what cannot be closed is named, and so are a high fee and money that nothing explains", async () => {
   const { rig, access, inject, fly } = await field(SPOT);
   const report = await fly({ stop: () => inject("grid lot=1") });
   expect(report).toMatchObject({ result: "failed", left: { orders: [], qty: "0.001998" } });
@@ -123,7 +127,7 @@ test("what cannot be closed is named, and so are a high fee and money that nothi
   await expect(reconcile(connector, filters, before, [])).rejects.toThrow("expected USDT to change by 0, found -0.001");
 });
 
-test("the command needs --confirm, cleans up on Ctrl-C, and shows no key", async () => {
+test.concurrent("the command needs --confirm, cleans up on Ctrl-C, and shows no key", async () => {
   const { rig, account, state } = await field(USDM);
   const cwd = mkdtempSync(join(tmpdir(), "check-flight-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -145,7 +149,7 @@ test("the command needs --confirm, cleans up on Ctrl-C, and shows no key", async
     expect(report + texts.stdout + texts.stderr).not.toMatch(new RegExp(`${account.apiKey}|${account.secret}`));
     return { code, report, ...texts };
   };
-  const named = `--exchange binance-usdm --symbol ETHUSDT --keys LOCAL --address ${rig.exchange.url}`;
+  const named = `--exchange binance-usdm --symbol ETHUSDT --keys ${rig.keys.prefix} --address ${rig.exchange.url}`;
   const unconfirmed = await run(named);
   expect(unconfirmed.stdout).toMatch(/at most 6\.\d+ USDT.*\n.*add --confirm/);
   expect([unconfirmed.code, await rig.read("allOrders")]).toEqual([2, []]);
@@ -160,7 +164,7 @@ test("the command needs --confirm, cleans up on Ctrl-C, and shows no key", async
   expect([refused.code, refused.stdout.includes("the key cannot trade")]).toEqual([2, true]);
 });
 
-test.each([
+test.concurrent.each([
   { ...SPOT, fix: {} },
   { ...USDM, exchange: "fix", fix: { senderCompId: "DESK", targetCompId: "BROKER" } },
 ])("it passes over FIX at $exchange", async (subject) => {

@@ -1,4 +1,4 @@
-import { onTestFinished } from "vitest";
+import { onTestFinished } from "../../src/testing/side-by-side.ts";
 import type { Body, TestAccount, TestExchangeOptions } from "../../src/testing/test-exchange.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 

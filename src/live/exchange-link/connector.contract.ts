@@ -1,14 +1,15 @@
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { NewOrder } from "../../agents/port.ts";
 import { decimalGrid, parseOnGrid } from "../../core/decimal.ts";
 import { wholeBook } from "../../desk/ingest/whole-book.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { ConnectorSubject } from "../../testing/desk/connected-desk.ts";
 import { ConnectedDesk, PRODUCTS, eventually } from "../../testing/desk/connected-desk.ts";
+import { keepTestsApart } from "../../testing/side-by-side.ts";
 import type { TestExchangeOptions } from "../../testing/test-exchange.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { exchangeContactOf } from "../desk/venue-contact.ts";
-import { Gateway } from "../../exchange/gateway.ts";
+import type { ApiRequest, Reply } from "../../exchange/gateway.ts";
 import { LimitError } from "../../exchange/rate-limits.ts";
 import { haltFromOutside } from "../halt/halt-from-outside.ts";
 import { stopCases } from "./stops.contract.ts";
@@ -18,11 +19,27 @@ import { FENCE_FILE } from "../desk/fence.ts";
 /** What every connector must do for a whole desk, at `tradeswarm exchange` under faults. */
 export function connectorContract(subject: ConnectorSubject): void {
   describe(`the connector of ${subject.exchange}`, () => {
+    keepTestsApart();
     orderCases(subject);
     feedCases(subject);
     accountCases(subject);
     stopCases(subject);
+    burstCase(subject);
   });
+}
+
+/** Collects the requests that this rig's exchange answers from now on, with their replies. */
+function watchAnswers(rig: ConnectedDesk): { request: ApiRequest; reply: Reply }[] {
+  const answers: { request: ApiRequest; reply: Reply }[] = [];
+  for (const gateway of rig.exchange.server.gateways) {
+    const answer = gateway.answer.bind(gateway);
+    gateway.answer = (request) => {
+      const reply = answer(request);
+      answers.push({ request, reply });
+      return reply;
+    };
+  }
+  return answers;
 }
 
 /** It is reached by FIX alone, and so has no key with rights, no funding and no streams. */
@@ -78,7 +95,7 @@ function orderCases(subject: ConnectorSubject): void {
   const isFixAlone = isBroker(subject) || isCoinbase(subject);
   const USER = isFixAlone ? "on=fix@report" : "on=user";
 
-  test.each([
+  test.concurrent.each([
     [[`unknown-executed ${ORDER}`]],
     [[`no-answer ${ORDER}`, ...(isBroker(subject) ? [] : [`skip-ids count=2 ${USER}`])]],
     [[`skip-ids count=2 ${USER}`]],
@@ -90,7 +107,7 @@ function orderCases(subject: ConnectorSubject): void {
     await expectSettled(subject, rig, { orders: 1, fills: 1 });
   });
 
-  test("an order that was lost is given up, and not sent again", async () => {
+  test.concurrent("an order that was lost is given up, and not sent again", async () => {
     const rig = await started(subject);
     rig.exchange.inject(`unknown-lost ${ORDER}`);
     rig.wanted.push(bid(subject, 301_000));
@@ -98,7 +115,7 @@ function orderCases(subject: ConnectorSubject): void {
     await expectSettled(subject, rig, { orders: 0, fills: 0 });
   });
 
-  test("fills during outages are found, and a cancel gets through every fault", async () => {
+  test.concurrent("fills during outages are found, and a cancel gets through every fault", async () => {
     const rig = await started(subject);
     const faults = ["unknown-lost", "unknown-executed", "429", subject.fix ? "no-answer" : "418 for=2s"].map(
       (fault) => `${fault} ${CANCEL}`,
@@ -119,29 +136,10 @@ function orderCases(subject: ConnectorSubject): void {
       await expectSettled(subject, rig, { orders: round + 1, fills: round + 1 });
     }
   });
-
-  test("a burst of orders stays within the exchange's limits, and can be canceled", async () => {
-    // Room for 20 orders in ten seconds on spot, and 60 on USD-M.
-    const rig = await ConnectedDesk.open(subject, { limits: 0.2 });
-    rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 20s");
-    await rig.start();
-    const answers = vi.spyOn(Gateway.prototype, "answer");
-    onTestFinished(() => answers.mockRestore());
-    rig.wanted.push(...Array.from({ length: 80 }, (_, step) => bid(subject, 300_000 - step)));
-    await eventually(() => expect(rig.statuses.length).toBeGreaterThanOrEqual(80));
-    expect(rig.statuses).toContain("accepted none");
-    rig.wanted.push("cancelAll");
-    await eventually(() => expect(rig.desk.path.execution.orders.working).toHaveLength(0));
-    expect(
-      rig.front?.requestsOverLimit ??
-        answers.mock.results.filter((result) => result.type === "return" && result.value.body instanceof LimitError)
-          .length,
-    ).toBe(0);
-  });
 }
 
 function feedCases(subject: ConnectorSubject): void {
-  test("the desk's book is the exchange's after every fault", async () => {
+  test.concurrent("the desk's book is the exchange's after every fault", async () => {
     const rig = await started(subject);
     const bids = [[299_000, lotsOf(subject, "5")]];
     const ofSnapshots = [
@@ -176,7 +174,7 @@ function feedCases(subject: ConnectorSubject): void {
 }
 
 function accountCases(subject: ConnectorSubject): void {
-  test("a wrong secret, a key that may withdraw, another account and a wrong tick are refused", async (context) => {
+  test.concurrent("a wrong secret, a key that may withdraw, another account and a wrong tick are refused", async (context) => {
     context.skip(isBroker(subject), "a broker checks the password only at the Logon, and shows no rights");
     const rig = await started(subject);
     await rig.stop();
@@ -188,7 +186,7 @@ function accountCases(subject: ConnectorSubject): void {
     await expect(rig.start()).rejects.toThrow("belongs to another exchange or account");
   });
 
-  test("balances agree through fees, funding, a reversal, a restart and a new journal", async () => {
+  test.concurrent("balances agree through fees, funding, a reversal, a restart and a new journal", async () => {
     const rig = await started(subject, {
       holds: { USDT: "100000", ETH: "1" },
       edit: (text) => (isBroker(subject) ? text : text.replace("venue: USDM, makerBps", "fundingInterval: 2s, $&")),
@@ -207,15 +205,15 @@ function accountCases(subject: ConnectorSubject): void {
     }
   });
 
-  test("the dead-man switch is armed where there is one, and a halt from outside cancels and ends the desk", async () => {
-    const answers = vi.spyOn(Gateway.prototype, "answer");
-    onTestFinished(() => answers.mockRestore());
-    const rig = await started(subject);
+  test.concurrent("the dead-man switch is armed where there is one, and a halt from outside cancels and ends the desk", async () => {
+    const rig = await ConnectedDesk.open(subject);
+    const answers = watchAnswers(rig);
+    await rig.start();
     rig.wanted.push(bid(subject, 300_000));
     await eventually(async () => {
       expect(await rig.read("openOrders")).toHaveLength(1);
       expect(
-        rig.front?.isDeadManArmed ?? answers.mock.calls.some(([{ values }]) => values["countdownTime"] === "60000"),
+        rig.front?.isDeadManArmed ?? answers.some(({ request }) => request.values["countdownTime"] === "60000"),
       ).toBe(subject.hasDeadMan === true);
     });
     rig.wanted.push(bid(subject, 300_001));
@@ -229,7 +227,7 @@ function accountCases(subject: ConnectorSubject): void {
     expect(await rig.read("allOrders")).toMatchObject([{ status: "CANCELED" }]);
   });
 
-  test("a desk that has lost its folder neither orders nor cancels", async () => {
+  test.concurrent("a desk that has lost its folder neither orders nor cancels", async () => {
     const rig = await started(subject);
     rig.wanted.push(bid(subject, 300_000));
     await eventually(async () => expect(await rig.read("openOrders")).toHaveLength(1));
@@ -237,5 +235,23 @@ function accountCases(subject: ConnectorSubject): void {
     rig.wanted.push(bid(subject, 300_001), "cancelAll");
     await rig.stop();
     expect(await rig.read("allOrders")).toMatchObject([{ status: "NEW" }]);
+  });
+}
+
+/** This case runs alone: a connector counts on its requests arriving within half a second, and others may delay them. */
+function burstCase(subject: ConnectorSubject): void {
+  test("a burst of orders stays within the exchange's limits, and can be canceled", async () => {
+    // Room for 20 orders in ten seconds on spot, and 60 on USD-M.
+    const rig = await ConnectedDesk.open(subject, { limits: 0.2 });
+    rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 20s");
+    await rig.start();
+    const answers = watchAnswers(rig);
+    rig.wanted.push(...Array.from({ length: 80 }, (_, step) => bid(subject, 300_000 - step)));
+    await eventually(() => expect(rig.statuses.length).toBeGreaterThanOrEqual(80));
+    expect(rig.statuses).toContain("accepted none");
+    rig.wanted.push("cancelAll");
+    await eventually(() => expect(rig.desk.path.execution.orders.working).toHaveLength(0));
+    const overLimit = answers.filter(({ reply }) => reply.body instanceof LimitError);
+    expect(rig.front?.requestsOverLimit ?? overLimit.length).toBe(0);
   });
 }

@@ -1,7 +1,8 @@
 import type { TestContext } from "vitest";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import type { ConnectorSubject } from "../../testing/desk/connected-desk.ts";
 import { ConnectedDesk, eventually, PRODUCTS } from "../../testing/desk/connected-desk.ts";
+import { onTestFinished } from "../../testing/side-by-side.ts";
 import type { Connector, ExchangeFill, ExchangeOrder, ExchangeOrderRequest } from "../../connectors/connector.ts";
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
@@ -27,33 +28,39 @@ interface Scene {
 export function stopCases(subject: ConnectorSubject): void {
   const kinds = [{}, { targetPrice: "3005" }];
 
-  test.for(kinds)("a stop with %j rests as one order, and is canceled after a restart", async (terms, context) => {
-    const connector = await (await withStop(subject, terms, context)).restart();
-    expect(await connector.openOrders(symbol)).toMatchObject([{ ...STOP, side: "sell", status: "open" }]);
-    expect(await connector.order(STOP)).toMatchObject({ ...STOP, status: "open" });
-    await connector.cancel(STOP);
-    await eventually(async () => expect(await connector.order(STOP)).toMatchObject({ status: "canceled" }));
-    expect(await connector.openOrders(symbol)).toEqual([]);
-    expect(await connector.order({ ...STOP, clientOrderId: "alphastop2" })).toBeUndefined();
-  });
+  test.concurrent.for(kinds)(
+    "a stop with %j rests as one order, and is canceled after a restart",
+    async (terms, context) => {
+      const connector = await (await withStop(subject, terms, context)).restart();
+      expect(await connector.openOrders(symbol)).toMatchObject([{ ...STOP, side: "sell", status: "open" }]);
+      expect(await connector.order(STOP)).toMatchObject({ ...STOP, status: "open" });
+      await connector.cancel(STOP);
+      await eventually(async () => expect(await connector.order(STOP)).toMatchObject({ status: "canceled" }));
+      expect(await connector.openOrders(symbol)).toEqual([]);
+      expect(await connector.order({ ...STOP, clientOrderId: "alphastop2" })).toBeUndefined();
+    },
+  );
 
-  test.for(kinds)("a stop with %j that triggers has its fills, also after a restart", async (terms, context) => {
-    const { restart, fall, events, fills } = await withStop(subject, terms, context);
-    await fall();
-    await eventually(() => expect(qtyOf(fills.filter(({ side }) => side === "sell"))).toBe("0.1"));
-    // A restarted desk meets the fill before it has asked for the order.
-    const connector = await restart();
-    const sale = (await connector.fills(symbol, { sinceMs: connector.nowMs() - 600_000 })).find(
-      ({ side }) => side === "sell",
-    );
-    expect(sale?.clientOrderId ?? (await connector.order({ symbol, orderId: sale?.orderId }))?.clientOrderId).toBe(
-      STOP.clientOrderId,
-    );
-    await expectEnded(await restart(), "0.1");
-    expect(events.filter(({ status, filledQty }) => status !== "open" && Number(filledQty) < 0.1)).toEqual([]);
-  });
+  test.concurrent.for(kinds)(
+    "a stop with %j that triggers has its fills, also after a restart",
+    async (terms, context) => {
+      const { restart, fall, events, fills } = await withStop(subject, terms, context);
+      await fall();
+      await eventually(() => expect(qtyOf(fills.filter(({ side }) => side === "sell"))).toBe("0.1"));
+      // A restarted desk meets the fill before it has asked for the order.
+      const connector = await restart();
+      const sale = (await connector.fills(symbol, { sinceMs: connector.nowMs() - 600_000 })).find(
+        ({ side }) => side === "sell",
+      );
+      expect(sale?.clientOrderId ?? (await connector.order({ symbol, orderId: sale?.orderId }))?.clientOrderId).toBe(
+        STOP.clientOrderId,
+      );
+      await expectEnded(await restart(), "0.1");
+      expect(events.filter(({ status, filledQty }) => status !== "open" && Number(filledQty) < 0.1)).toEqual([]);
+    },
+  );
 
-  test.for([{ targetPrice: "3005" }, { limitPrice: "2994" }])(
+  test.concurrent.for([{ targetPrice: "3005" }, { limitPrice: "2994" }])(
     "a stop with %j stays open while a part of it can fill",
     async (terms, context) => {
       context.skip(subject.exchange === "okx" && "targetPrice" in terms, "a target there is not in the book");

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, vi } from "vitest";
+import { expect, vi } from "vitest";
 import type { AgentFactory, NewOrder } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
@@ -20,6 +20,8 @@ import type { Desk } from "../../trading/desk.ts";
 import type { ExchangeKeys } from "../../connectors/connector.ts";
 import { passphraseOf } from "../../connectors/local.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
+import { OwnKeys } from "../own-keys.ts";
+import { onTestFinished } from "../side-by-side.ts";
 import type { Body, TestAccount, TestExchangeOptions } from "../test-exchange.ts";
 import { ONLY_USDT, TestExchange } from "../test-exchange.ts";
 
@@ -50,8 +52,8 @@ export const PRODUCTS = {
   usdm: { api: "/fapi/v1", fills: "userTrades", lot: "0.001" },
 } as const;
 
-/** A desk whose agent, in `agent.ts`, trades ether at a local exchange with the keys `LOCAL_API_…`. */
-export function connectedScenario({ exchange, product }: ConnectorSubject, address: string): string {
+/** A desk whose agent, in `agent.ts`, trades ether at a local exchange with the keys `LOCAL_API_…`, or others. */
+export function connectedScenario({ exchange, product }: ConnectorSubject, address: string, keys = "LOCAL"): string {
   return `
 version: 1
 name: connected
@@ -60,7 +62,7 @@ venues:
   - name: LOCAL
     exchange: ${exchange}
     address: ${address}
-    keys: LOCAL${exchange === "coinbase-exchange" ? "\n    uncheckedKey: true" : ""}
+    keys: ${keys}${exchange === "coinbase-exchange" ? "\n    uncheckedKey: true" : ""}
     instruments: [{ symbol: ETHUSDT, base: ETH, quote: USDT, tick: 0.01, lot: ${PRODUCTS[product].lot}, referencePrice: 3000 }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
 desks: [{ name: alpha, reconcileEvery: 2s, cash: { USDT: 100000 }, credit: { ETH: 10 } }]
@@ -203,16 +205,20 @@ export class LiveDesk {
 /** A desk at an exchange where only one other account trades. */
 export class ConnectedDesk extends LiveDesk {
   readonly exchange: TestExchange;
+  readonly keys: OwnKeys;
   front: Front | undefined;
   readonly #api: string;
   readonly #needsKeyPair: boolean;
 
   private constructor(subject: ConnectorSubject, exchange: TestExchange) {
-    super(connectedScenario(subject, exchange.url));
+    const keys = new OwnKeys();
+    super(connectedScenario(subject, exchange.url, keys.prefix));
+    this.keys = keys;
     this.exchange = exchange;
     this.#needsKeyPair = subject.exchange === "binance" && subject.fix !== undefined;
     const fix = JSON.stringify({ ...subject.fix, port: exchange.server.fix?.port });
-    if (subject.fix) this.scenario = this.scenario.replace("keys: LOCAL", (line) => `${line}\n    fix: ${fix}`);
+    if (subject.fix)
+      this.scenario = this.scenario.replace(`keys: ${keys.prefix}`, (line) => `${line}\n    fix: ${fix}`);
     this.#api = PRODUCTS[subject.product].api;
   }
 
@@ -235,7 +241,6 @@ export class ConnectedDesk extends LiveDesk {
       await rig.stop();
       await rig.exchange.close();
       rmSync(rig.folder.path, { recursive: true });
-      vi.unstubAllEnvs();
     });
     rig.useKeys(rig.newKeys());
     await rig.other("BUY", "5", "2990");
@@ -254,9 +259,7 @@ export class ConnectedDesk extends LiveDesk {
 
   useKeys({ apiKey, secret }: Pick<TestAccount, "apiKey" | "secret">): void {
     const keys = this.front?.keysFor({ apiKey, secret }) ?? { key: apiKey, secret, passphrase: passphraseOf(secret) };
-    vi.stubEnv("LOCAL_API_KEY", keys.key);
-    vi.stubEnv("LOCAL_API_SECRET", keys.secret);
-    vi.stubEnv("LOCAL_API_PASSPHRASE", keys.passphrase);
+    this.keys.set(keys);
   }
 
   async other(side: "BUY" | "SELL", quantity: string, price: string): Promise<void> {
