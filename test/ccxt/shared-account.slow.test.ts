@@ -1,9 +1,12 @@
 import { expect, test } from "vitest";
 
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
+import { keepTestsApart } from "../../src/testing/side-by-side.ts";
 import { behindFront } from "./exchange-front.ts";
 
-test.each([
+keepTestsApart();
+
+test.concurrent.each([
   ["budget: 5000", false],
   ["budget: 5000, deadManSwitch: unlessStops", true],
 ])("with %s, a switch for the whole account is armed: %s", async (fields, isArmed) => {
@@ -17,7 +20,7 @@ test.each([
   expect(rig.log.join().includes("the dead-man switch stays off")).toBe(!isArmed);
 });
 
-test("the start says that a contract cannot be shared", async () => {
+test.concurrent("the start says that a contract cannot be shared", async () => {
   const rig = await ConnectedDesk.open({ exchange: "binance-usdm", product: "usdm" });
   rig.scenario = rig.scenario.replace("credit: { ETH: 10 }", "budget: 5000");
   await rig.start();

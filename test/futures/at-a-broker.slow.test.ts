@@ -1,7 +1,9 @@
 import { readFileSync, rmSync } from "node:fs";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
+import { OwnKeys } from "../../src/testing/own-keys.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import type { Body } from "../../src/testing/test-exchange.ts";
 
@@ -28,19 +30,19 @@ async function openBroker() {
 async function openDesk(isPaper: boolean, margin = "initial: 12000", limits = "") {
   const broker = await openBroker();
   const { apiKey, secret } = broker.exchange.account();
-  vi.stubEnv("LOCAL_API_KEY", apiKey).stubEnv("LOCAL_API_SECRET", secret);
+  const keys = new OwnKeys();
+  keys.set({ key: apiKey, secret });
   const rig = new LiveDesk(`
 version: 1
 name: futures
 instruments: { ES: { band: 6, margin: { ${margin} } } }
-venues: [{ name: CME, exchange: binance-usdm, address: "${broker.exchange.url}", keys: LOCAL, instruments: [{ symbol: ESH7 }] }]
+venues: [{ name: CME, exchange: binance-usdm, address: "${broker.exchange.url}", keys: ${keys.prefix}, instruments: [{ symbol: ESH7 }] }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
 desks: [{ name: alpha, reconcileEvery: 1s, limits: [${limits}], cash: { USD: 30000 }, feeds: [{ venue: CME, maxAge: 10m }] }]`);
   onTestFinished(async ({ task }) => {
     if (task.result?.state === "fail") process.stderr.write(`${[...rig.log, ...rig.statuses].join("\n")}\n`);
     await rig.stop();
     rmSync(rig.folder.path, { recursive: true });
-    vi.unstubAllEnvs();
   });
   await rig.start({ isPaper });
   const holds = (lots: number): Promise<unknown> =>
@@ -48,7 +50,9 @@ desks: [{ name: alpha, reconcileEvery: 1s, limits: [${limits}], cash: { USD: 300
   return { ...broker, rig, holds };
 }
 
-test("the stand-in asks for margin and fees by contract, and counts points at their value", async () => {
+keepTestsApart();
+
+test.concurrent("the stand-in asks for margin and fees by contract, and counts points at their value", async () => {
   const { order, quote, account, exchange } = await openBroker();
   expect(await order("default", "SELL", 3, 4800)).toMatchObject({ code: -2019 });
   await order("default", "SELL", 2, 4800);
@@ -64,7 +68,7 @@ test("the stand-in asks for margin and fees by contract, and counts points at th
   expect(await order("default", "BUY", 1, 4700)).toMatchObject({ code: -2019 });
 });
 
-test.each(["live", "paper"])(
+test.concurrent.each(["live", "paper"])(
   "%s: the margin allows two ES, which earn 975 less fees across a restart",
   async (mode) => {
     const isPaper = mode === "paper";
@@ -86,7 +90,7 @@ test.each(["live", "paper"])(
   },
 );
 
-test("a short is closed when the account falls below the maintenance margin", async () => {
+test.concurrent("a short is closed when the account falls below the maintenance margin", async () => {
   const { rig, holds, quote } = await openDesk(false, "initial: 14900, maintenance: 14800");
   rig.wanted.push({ side: "sell", qtyLots: 3, priceTicks: 4 * 4800 });
   await holds(-2);
@@ -96,7 +100,7 @@ test("a short is closed when the account falls below the maintenance margin", as
   await holds(0);
 });
 
-test("a limit counts a contract's whole value, and a market order stays within the band", async () => {
+test.concurrent("a limit counts a contract's whole value, and a market order stays within the band", async () => {
   const { rig, holds } = await openDesk(
     true,
     undefined,
@@ -108,7 +112,7 @@ test("a limit counts a contract's whole value, and a market order stays within t
   await holds(1);
 });
 
-test("a desk that comes back after the expiry warns, and sends not even a closing order", async () => {
+test.concurrent("a desk that comes back after the expiry warns, and sends not even a closing order", async () => {
   const { rig, holds } = await openDesk(false);
   rig.wanted.push({ side: "buy", qtyLots: 1, priceTicks: 4 * 4800.25 });
   await holds(1);

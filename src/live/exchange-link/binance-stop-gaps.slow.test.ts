@@ -1,5 +1,6 @@
-import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
+import { keepTestsApart, onTestFinished } from "../../testing/side-by-side.ts";
 import { BinanceRest } from "../../connectors/binance/client/rest.ts";
 import type { ExchangeOrderRequest } from "../../connectors/connector.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
@@ -10,8 +11,6 @@ import { accessExchange } from "./exchange-access.ts";
 
 const SPOT = { exchange: "binance", product: "spot" } as const;
 const symbol = "ETHUSDT";
-
-afterEach(() => void vi.restoreAllMocks());
 
 /** A desk that bids 3000 for 0.1, with a stop at 2980. */
 async function withEntry(): Promise<ConnectedDesk> {
@@ -36,7 +35,9 @@ async function expectOpen(rig: ConnectedDesk, expected: readonly string[]): Prom
   });
 }
 
-test("an entry and its stop fill while the desk is dead, and the next start is flat", async () => {
+keepTestsApart();
+
+test.concurrent("an entry and its stop fill while the desk is dead, and the next start is flat", async () => {
   const rig = await withEntry();
   await rig.crash();
   await rig.other("SELL", "0.1", "3000");
@@ -50,6 +51,7 @@ test("an entry and its stop fill while the desk is dead, and the next start is f
   expect(rig.desk.path.portfolio.subAccounts.map(({ positions }) => positions[0].lots)).toEqual([0, 0]);
 });
 
+// This case spies on a prototype, so it runs alone.
 test("a carried stop gives way to the desk's own without a cancel", async () => {
   const rig = await withEntry();
   const send = vi.spyOn(BinanceRest.prototype, "send");
@@ -59,7 +61,7 @@ test("a carried stop gives way to the desk's own without a cancel", async () => 
   expect(send.mock.calls.flatMap(([{ method, path }]) => (method ? path : []))).toEqual(["order/cancelReplace"]);
 });
 
-test("a partial fill gets a stop, and the rest of the entry works on", async () => {
+test.concurrent("a partial fill gets a stop, and the rest of the entry works on", async () => {
   const rig = await withEntry();
   await rig.other("SELL", "0.04", "3000");
   await expectOpen(rig, ["LIMIT 0.06", "STOP_LOSS 0.0399"]);
@@ -67,14 +69,14 @@ test("a partial fill gets a stop, and the rest of the entry works on", async () 
   await expectOpen(rig, ["STOP_LOSS 0.0999"]);
 });
 
-test.each(["agent", "watcher"])("the %s cancels an entry together with its stop", async (who) => {
+test.concurrent.each(["agent", "watcher"])("the %s cancels an entry together with its stop", async (who) => {
   const rig = await withEntry();
   if (who === "agent") rig.wanted.push("cancelAll");
   else await cancelAtExchange(contactOf(rig));
   await expectOpen(rig, []);
 });
 
-test("a cancel-replace that places nothing is a refusal, whichever half has failed", async () => {
+test.concurrent("a cancel-replace that places nothing is a refusal, whichever half has failed", async () => {
   const rig = await ConnectedDesk.open(SPOT);
   const connector = (await accessExchange(contactOf(rig))).connect();
   onTestFinished(() => connector.close());

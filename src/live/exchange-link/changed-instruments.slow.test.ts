@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { connect } from "../../store/desk-journal/journal-database.ts";
 import { ConnectedDesk, eventually, PRODUCTS } from "../../testing/desk/connected-desk.ts";
+import { keepTestsApart } from "../../testing/side-by-side.ts";
 
 const SUBJECTS = [
   { exchange: "binance", product: "spot" },
@@ -43,7 +44,9 @@ async function valued({ desk }: ConnectedDesk): Promise<void> {
   await eventually(() => expect(desk.history.points.length).toBeGreaterThan(length));
 }
 
-test.each(SUBJECTS)(
+keepTestsApart();
+
+test.concurrent.each(SUBJECTS)(
   "$exchange: a position, its stop and the losses outlast finer grids and other instruments",
   async (subject) => {
     const rig = await ConnectedDesk.open(subject, { holds: undefined });
@@ -90,7 +93,7 @@ test.each(SUBJECTS)(
   },
 );
 
-test("a take-over keeps positions and stops, and without a journal says that it cannot", async () => {
+test.concurrent("a take-over keeps positions and stops, and without a journal says that it cannot", async () => {
   const rig = await ConnectedDesk.open(SUBJECTS[0]);
   rig.scenario = rig.scenario.replace("tick: 0.01", "tick: 0.1");
   await rig.start();
@@ -108,7 +111,7 @@ test("a take-over keeps positions and stops, and without a journal says that it 
   expect(rig.log.join()).toContain("coins count as the owner's");
 });
 
-test("on paper, ticks and lots mean what the scenario says", async () => {
+test.concurrent("on paper, ticks and lots mean what the scenario says", async () => {
   const rig = await ConnectedDesk.open(SUBJECTS[0]);
   await rig.other("SELL", "1.0001", "3003.37");
   rig.scenario = rig.scenario.replace("tick: 0.01, lot: 0.0001", "tick: 1, lot: 0.01");

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
+import { keepTestsApart } from "../../testing/side-by-side.ts";
 import { connectorContract } from "./connector.contract.ts";
 
 const BROKER = {
@@ -10,7 +11,9 @@ const BROKER = {
 
 connectorContract(BROKER);
 
-test("a wrong password ends the desk, and is not shown", async () => {
+keepTestsApart();
+
+test.concurrent("a wrong password ends the desk, and is not shown", async () => {
   const rig = await ConnectedDesk.open(BROKER);
   rig.useKeys({ apiKey: rig.newKeys().apiKey, secret: "not-the-one" });
   await rig.launch();
@@ -18,7 +21,7 @@ test("a wrong password ends the desk, and is not shown", async () => {
   expect(rig.log.join()).not.toContain("not-the-one");
 });
 
-test("with another feed and without collateral, an earlier position counts at its cost", async () => {
+test.concurrent("with another feed and without collateral, an earlier position counts at its cost", async () => {
   const fix = {
     ...BROKER.fix,
     host: "127.0.0.1",
