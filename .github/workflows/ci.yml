@@ -22,6 +22,7 @@ jobs:
       matrix:
         part:
           - unit
+          - thorough
           - examples
           - model
           - simulations
