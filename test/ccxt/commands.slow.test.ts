@@ -3,12 +3,11 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { decimalSum } from "../../src/connectors/remote/exchange-amounts.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { eventually, startVenue } from "./setup.ts";
-import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 
 /** Offers 0.29 at 100.7 until the desk lets one order through. */
 const AGENT = `export default ({ market }) => {
@@ -76,9 +75,7 @@ desks: [{ name: alpha, reconcileEvery: ${venue.exchange === "kraken" ? "1m" : "1
   };
 }
 
-keepTestsApart();
-
-test.concurrent.each(ROUTES)(
+test.each(ROUTES)(
   "live at %s books a fill once after a failed answer, cancels at its end, and shows no key",
   async (exchange) => {
     const venue = await startVenue(exchange);
@@ -113,7 +110,7 @@ test.concurrent.each(ROUTES)(
   },
 );
 
-test.concurrent("live refuses a key that may withdraw, and kill cancels with it", async () => {
+test("live refuses a key that may withdraw, and kill cancels with it", async () => {
   const venue = await startVenue("okx");
   const { start } = deskAt(venue);
   venue.mayWithdraw = true;
@@ -125,7 +122,7 @@ test.concurrent("live refuses a key that may withdraw, and kill cancels with it"
   expect(venue.open).toEqual([]);
 });
 
-test.concurrent("paper fills by the exchange's trades, and sends it only public requests", async () => {
+test("paper fills by the exchange's trades, and sends it only public requests", async () => {
   const venue = await startVenue("okx");
   const { start, fills } = deskAt(venue);
   start("paper desk.yaml --port 0");
@@ -137,7 +134,7 @@ test.concurrent("paper fills by the exchange's trades, and sends it only public 
   expect(venue.requests.filter(({ route }) => !route.includes("/public/"))).toEqual([]);
 });
 
-test.concurrent("live at okx starts again without a symbol that has left the listing, and waits out an empty one", async () => {
+test("live at okx starts again without a symbol that has left the listing, and waits out an empty one", async () => {
   const venue = await startVenue("okx");
   const { cwd, start } = deskAt(venue);
   const list = (...coins: string[]): void => {

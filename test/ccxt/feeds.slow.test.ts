@@ -1,11 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { Side } from "../../src/model/side.ts";
 import { EXCHANGES, eventually, follow, startVenue } from "./setup.ts";
-import { keepTestsApart } from "../../src/testing/side-by-side.ts";
 
-keepTestsApart();
-
-describe.concurrent.each(EXCHANGES)("market data of %s", (exchange) => {
+describe.each(EXCHANGES)("market data of %s", (exchange) => {
   const perUnit = exchange === "okx-perp" ? 100 : 1;
 
   test("a lost frame never shows as a book, and the book is right afterwards", async () => {
@@ -51,14 +48,14 @@ describe.concurrent.each(EXCHANGES)("market data of %s", (exchange) => {
   });
 });
 
-test.concurrent("a feed starts although the first request for the markets fails", async () => {
+test("a feed starts although the first request for the markets fails", async () => {
   const venue = await startVenue("okx");
   venue.faults.set("GET /api/v5/public/instruments", { status: 503 });
   const { book } = await follow(venue.spec);
   await eventually(() => expect(book()).toBeDefined());
 });
 
-test.concurrent("Kraken's checksums fit again after its tick has gained a decimal", async () => {
+test("Kraken's checksums fit again after its tick has gained a decimal", async () => {
   const venue = await startVenue("kraken");
   const { book } = await follow(venue.spec);
   await eventually(() => expect(book()).toBeDefined());
@@ -67,7 +64,7 @@ test.concurrent("Kraken's checksums fit again after its tick has gained a decima
   await eventually(() => expect(book()?.[0][0]).toEqual([100.2, 1]));
 });
 
-test.concurrent("a wrong tick and an unlisted pair are explained", async () => {
+test("a wrong tick and an unlisted pair are explained", async () => {
   const { spec } = await startVenue("okx");
   const coarse = await follow(spec, { tick: "7", lot: "1" });
   const unlisted = await follow({ ...spec, instruments: [{ symbol: "A", base: "ABC", quote: "USDT" }] });
@@ -75,7 +72,7 @@ test.concurrent("a wrong tick and an unlisted pair are explained", async () => {
   await eventually(() => expect(unlisted.log.join()).toContain("okx lists no spot market ABC/USDT"));
 });
 
-test.concurrent("a quiet book is confirmed by REST", async () => {
+test("a quiet book is confirmed by REST", async () => {
   const venue = await startVenue("okx");
   const { events, driver } = await follow(venue.spec);
   await eventually(() => expect(events).toHaveLength(1));

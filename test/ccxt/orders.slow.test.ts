@@ -2,16 +2,13 @@ import { describe, expect, test } from "vitest";
 import type { ExchangeFill, ExchangeOrder } from "../../src/connectors/connector.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { connect, EXCHANGES, eventually, startVenue } from "./setup.ts";
-import { keepTestsApart } from "../../src/testing/side-by-side.ts";
 
 const symbol = "BTCUSDT";
 const TERMS = { symbol, clientOrderId: "zzzzzzzzzzzzzzzzz0", side: "sell", price: "100.7", qty: "0.29" } as const;
 const ORDER = { ...TERMS, timeInForce: "GTC", cancelsOwn: false } as const;
 const DEAF = { onOrder: () => undefined, onFill: () => undefined, onLost: () => undefined };
 
-keepTestsApart();
-
-describe.concurrent.each(EXCHANGES)("an account at %s", (exchange) => {
+describe.each(EXCHANGES)("an account at %s", (exchange) => {
   const [whole, part] = exchange === "okx-perp" ? ["29", "7"] : ["0.29", "0.07"];
 
   test("shows its filters, holdings and key permissions, by a clock that is an hour off", async () => {
@@ -132,20 +129,6 @@ describe.concurrent.each(EXCHANGES)("an account at %s", (exchange) => {
     expect(await connector.fills(symbol, { sinceMs: venue.fills[0].timeMs })).toHaveLength(130);
   });
 
-  test("sends nothing until Retry-After", async () => {
-    const venue = await startVenue(exchange);
-    const connector = await connect(venue.spec);
-    venue.faults.set(venue.orderRoute, { status: 429, headers: { "Retry-After": "600" } });
-    await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited", retryAfterMs: 600_000 });
-    venue.requests.length = 0;
-    await expect(connector.cancelAll(symbol)).rejects.toMatchObject({ outcome: "limited" });
-    await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited" });
-    expect(venue.requests).toEqual([]);
-  });
-});
-
-// These cases fill a limit of one second or a few, so they run alone: others could delay them until it is free again.
-describe.each(EXCHANGES)("an account at %s", (exchange) => {
   test("holds back a flood of orders, and can still cancel", async () => {
     const venue = await startVenue(exchange);
     const connector = await connect(venue.spec);
@@ -157,6 +140,17 @@ describe.each(EXCHANGES)("an account at %s", (exchange) => {
     await connector.cancel({ symbol, clientOrderId: "a0" });
     await eventually(() => connector.cancelAll(symbol));
     expect(venue.open).toEqual([]);
+  });
+
+  test("sends nothing until Retry-After", async () => {
+    const venue = await startVenue(exchange);
+    const connector = await connect(venue.spec);
+    venue.faults.set(venue.orderRoute, { status: 429, headers: { "Retry-After": "600" } });
+    await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited", retryAfterMs: 600_000 });
+    venue.requests.length = 0;
+    await expect(connector.cancelAll(symbol)).rejects.toMatchObject({ outcome: "limited" });
+    await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited" });
+    expect(venue.requests).toEqual([]);
   });
 });
 
@@ -172,7 +166,7 @@ test("Bybit's headers stop orders when another client has used up the limit", as
   await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited" });
 });
 
-test.concurrent.each([
+test.each([
   ["bybit", { retCode: 170234, retMsg: "System Error" }, "unknown"],
   ["bybit", { retCode: 170035, retMsg: "Submitted to the system for processing!" }, "unknown"],
   ["bybit", { retCode: 429, retMsg: "high server load" }, "limited"],
@@ -184,23 +178,20 @@ test.concurrent.each([
   await expect((await connect(venue.spec)).submit(ORDER)).rejects.toMatchObject({ outcome });
 });
 
-test.concurrent("an order for OKX's testnet is marked as such, and expires", async () => {
+test("an order for OKX's testnet is marked as such, and expires", async () => {
   const venue = await startVenue("okx");
   await (await connect({ ...venue.spec, testnet: true })).submit(ORDER);
   expect(venue.sent()[0].headers).toMatchObject({ "x-simulated-trading": "1" });
   expect(Number(venue.sent()[0].headers["exptime"])).toBeLessThanOrEqual(venue.nowMs + 5_000);
 });
 
-test.concurrent.each(["okx", "bybit"] as const)(
-  "%s refuses a wrong secret, by REST and on the socket",
-  async (exchange) => {
-    const connector = await connect((await startVenue(exchange)).spec, { ...KEYS, secret: "wrong" });
-    await expect(connector.describe()).rejects.toMatchObject({ outcome: "refused" });
-    await expect(connector.listen(DEAF)).rejects.toThrow(exchange);
-  },
-);
+test.each(["okx", "bybit"] as const)("%s refuses a wrong secret, by REST and on the socket", async (exchange) => {
+  const connector = await connect((await startVenue(exchange)).spec, { ...KEYS, secret: "wrong" });
+  await expect(connector.describe()).rejects.toMatchObject({ outcome: "refused" });
+  await expect(connector.listen(DEAF)).rejects.toThrow(exchange);
+});
 
-test.concurrent.each([
+test.each([
   [
     "okx-perp",
     "GET /api/v5/account/config",

@@ -4,7 +4,6 @@ import { openExchange } from "../../src/connectors/exchanges.ts";
 import { KEYS } from "./loopback-venue.ts";
 import { connect, EXCHANGES, startVenue } from "./setup.ts";
 import { Workplace } from "../e2e/command-line.ts";
-import { keepTestsApart } from "../../src/testing/side-by-side.ts";
 
 const place = new Workplace();
 const symbol = "BTCUSDT";
@@ -18,9 +17,7 @@ const ORDER = {
   cancelsOwn: false,
 } as const;
 
-keepTestsApart();
-
-describe.concurrent.each(EXCHANGES)("%s", (exchange) => {
+describe.each(EXCHANGES)("%s", (exchange) => {
   test("tells an instrument's rules and candles by its name alone, without a key", async () => {
     const venue = await startVenue(exchange);
     const named = (name: string) =>
@@ -95,7 +92,7 @@ describe.concurrent.each(EXCHANGES)("%s", (exchange) => {
   });
 });
 
-test.concurrent.each([
+test.each([
   ["okx-perp", "99.5", "101.5"],
   ["bybit", "100", "101"],
 ] as const)("%s takes a price at the edge of its band, and none beyond", async (exchange, lowestSell, highestBuy) => {
@@ -105,7 +102,7 @@ test.concurrent.each([
   await expect(connector.submit({ ...ORDER, price: "99.4" })).rejects.toMatchObject({ reason: "priceBand" });
 });
 
-test.concurrent.each(["okx-perp", "bybit-perp"] as const)(
+test.each(["okx-perp", "bybit-perp"] as const)(
   "a reduce-only order at %s closes a small position, and opens none",
   async (exchange) => {
     const venue = await startVenue(exchange);
@@ -118,18 +115,15 @@ test.concurrent.each(["okx-perp", "bybit-perp"] as const)(
   },
 );
 
-test.concurrent.each(["okx", "kraken"] as const)(
-  "%s has no band, and its dead-man switch can be disarmed",
-  async (exchange) => {
-    const venue = await startVenue(exchange);
-    const connector = await connect(venue.spec);
-    expect(await connector.band!(symbol)).toBeUndefined();
-    await connector.armDeadMan!(0);
-    expect(venue.requests.at(-1)!.body).toMatch(/timeout\W+0\b/i);
-  },
-);
+test.each(["okx", "kraken"] as const)("%s has no band, and its dead-man switch can be disarmed", async (exchange) => {
+  const venue = await startVenue(exchange);
+  const connector = await connect(venue.spec);
+  expect(await connector.band!(symbol)).toBeUndefined();
+  await connector.armDeadMan!(0);
+  expect(venue.requests.at(-1)!.body).toMatch(/timeout\W+0\b/i);
+});
 
-test.concurrent("a market that is no longer listed counts as halted", async () => {
+test("a market that is no longer listed counts as halted", async () => {
   const venue = await startVenue("okx");
   const connector = await connect(venue.spec);
   venue.answers.set("GET /api/v5/public/instruments", { code: "0", data: [] });
@@ -137,7 +131,7 @@ test.concurrent("a market that is no longer listed counts as halted", async () =
   expect(await connector.openOrders(symbol)).toEqual([]);
 });
 
-test.concurrent("coins that Bybit has lent are not the account's", async () => {
+test("coins that Bybit has lent are not the account's", async () => {
   const venue = await startVenue("bybit");
   venue.answers.set("GET /v5/account/wallet-balance", {
     retCode: 0,
@@ -146,7 +140,7 @@ test.concurrent("coins that Bybit has lent are not the account's", async () => {
   expect(await (await connect(venue.spec)).holdings()).toEqual({ balances: [{ asset: "BTC", total: "0.2" }] });
 });
 
-test.concurrent.each(["sec1", "pkcs8"] as const)("Coinbase's key signs from one line of %s", async (type) => {
+test.each(["sec1", "pkcs8"] as const)("Coinbase's key signs from one line of %s", async (type) => {
   const venue = await startVenue("coinbase");
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
   const secret = String(privateKey.export({ type, format: "pem" })).replaceAll("\n", String.raw`\n`);

@@ -3,7 +3,6 @@ import { DAY_MS } from "../../src/core/bar-interval.ts";
 import type { ExchangeFill, ExchangeOrder } from "../../src/connectors/connector.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { connect, EXCHANGES, eventually, startVenue } from "./setup.ts";
-import { keepTestsApart } from "../../src/testing/side-by-side.ts";
 
 const symbol = "BTCUSDT";
 const REFERENCE = { symbol, clientOrderId: "stop1", isStop: true };
@@ -30,9 +29,7 @@ function fillHalf(venue: LoopbackVenue): void {
   venue.fill(venue.orders[0], String(Number(venue.orders[0].qty) / 2), "0.01", "94.9");
 }
 
-keepTestsApart();
-
-describe.concurrent.each(EXCHANGES)("a stop at %s", (exchange) => {
+describe.each(EXCHANGES)("a stop at %s", (exchange) => {
   test.each(["buy", "sell"] as const)("to %s rests, and the next process finds and cancels it", async (side) => {
     const { venue, connector, request } = await withPosition(exchange, side);
     await connector.submit(request);
@@ -118,7 +115,7 @@ describe.concurrent.each(EXCHANGES)("a stop at %s", (exchange) => {
   });
 });
 
-test.concurrent.each(EXCHANGES.filter((name) => name !== "kraken"))(
+test.each(EXCHANGES.filter((name) => name !== "kraken"))(
   "%s refuses a stop that the price has passed",
   async (exchange) => {
     const { venue, connector, request } = await withPosition(exchange);
@@ -128,7 +125,7 @@ test.concurrent.each(EXCHANGES.filter((name) => name !== "kraken"))(
   },
 );
 
-test.concurrent.each([
+test.each([
   ["effective", [], "open"],
   ["effective", ["1000", "1001"], "open"],
   ["partially_effective", ["1000"], "open"],
