@@ -16,6 +16,9 @@ import type { EXCHANGES } from "./setup.ts";
 import { startVenue } from "./setup.ts";
 import type { Order } from "./venue-model.ts";
 
+// Loading ccxt holds up the process for seconds, in which the requests of a test that is under way would expire.
+await import("ccxt");
+
 const symbol = "ETHUSDT";
 
 /** A subject of the connectors' contract: a dialect of ccxt, at `tradeswarm exchange` behind that dialect's protocol. */
