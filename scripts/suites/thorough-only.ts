@@ -16,7 +16,6 @@ export const THOROUGH_ONLY: readonly string[] = [
   "test/ai/hostile-model.prop.test.ts",
   "test/backtests/account.prop.test.ts",
   "test/fuzz/import.test.ts",
-  "test/positions/random-strategies.test.ts",
   "test/simulation/desk-swarm.test.ts",
   "test/simulation/desk.test.ts",
   // Statistics, whose bounds need their samples.

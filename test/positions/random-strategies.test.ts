@@ -6,8 +6,8 @@ import { failureText, shrink, trySeed, trySharedSeed } from "./trial.ts";
 
 // The soak draws that variable, and names it in the command that repeats a failure.
 const FIRST_SEED = extent({ suite: 1, soak: Number(process.env["TRADESWARM_PROPERTY_SEED"] ?? randomInt(1e9)) });
-const SEEDS = extent({ suite: 80, soak: 2_000 });
-const SHARED_SEEDS = extent({ suite: 25, soak: 500 });
+const SEEDS = extent({ quick: 6, suite: 80, soak: 2_000 });
+const SHARED_SEEDS = extent({ quick: 2, suite: 25, soak: 500 });
 const REASONS = [
   "submit",
   "buy or sell",
@@ -34,7 +34,8 @@ test("what a random strategy asks for comes true, and what it is told is true", 
     unjudged += outcome.unjudged;
   }
   // A judge that allowed nothing would find no fault either.
-  expect(reasons).toEqual(new Set(REASONS));
+  expect(REASONS).toEqual(expect.arrayContaining([...reasons]));
+  expect(reasons.size).toBeGreaterThanOrEqual(extent({ quick: REASONS.length / 2, suite: REASONS.length }));
   expect(unjudged / SEEDS).toBeLessThan(3);
 });
 
