@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 
+import type { AgentSetup } from "../../src/agents/port.ts";
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { CURRENT_EDITION } from "../../src/core/changed-rules.ts";
 import { OPTIONAL_RULES } from "../../src/core/rules.ts";
@@ -125,7 +126,7 @@ test.each([
 ])("in a sweep with the rules %s, the agent's clock shows %i days at the end of the warm-up", async (rules, days) => {
   const firstNs: number[] = [];
   await sweep({
-    strategy: ({ indicators }) => {
+    strategy: ({ indicators }: AgentSetup) => {
       const mean = indicators.sma(10);
       let isFirst = true;
       return {

@@ -1,5 +1,5 @@
 import { plural } from "../../runs/performance/figure-text.ts";
-import { heldAfterEach } from "../../runs/performance/held-quantity.ts";
+import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
 import type { CheckSubject } from "./subject.ts";
 
@@ -81,7 +81,8 @@ function flatSpellsOf(fills: readonly TrackFill[]): Spell[] {
   let lastMs = -Infinity;
   for (const fill of fills) {
     if (positions.size === 0) spells.push({ fromMs: lastMs, toMs: fill.timeMs });
-    const qty = after(positions.get(fill.instrument) ?? 0, fill);
+    const { side, splitFactor = 1 } = fill;
+    const qty = heldAfter(positions.get(fill.instrument) ?? 0, { side, qty: fill.qty / splitFactor });
     if (qty === 0) positions.delete(fill.instrument);
     else positions.set(fill.instrument, qty);
     lastMs = fill.timeMs;
