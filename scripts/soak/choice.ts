@@ -27,7 +27,9 @@ export function chosenFiles(root: string, paths: readonly string[], print: (line
   const chosen = paths.flatMap((path) => {
     const part = posix.normalize((isAbsolute(path) ? relative(root, path) : path).replaceAll("\\", "/"));
     const named = all.filter((file) => part === "." || file.includes(part));
-    if (named.length === 0) throw new SoakError(`No test file of the soak has "${path}" in its path.`);
+    // Without the two dashes, npm takes `--minutes` for itself and passes on only the number.
+    const advice = Number(path) > 0 ? ` For a time limit, run: npm run soak -- --minutes ${path}` : "";
+    if (named.length === 0) throw new SoakError(`No test file of the soak has "${path}" in its path.${advice}`);
     const namedAndDiffering = named.filter((file) => differing.includes(file));
     if (namedAndDiffering.length > 0) return namedAndDiffering;
     print(`The tests of ${path} have no other size or seeds in the soak, so they run as in CI.`);

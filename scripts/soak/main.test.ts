@@ -77,7 +77,9 @@ test("the limit stops a file that never ends, and the next soak goes on behind i
   const first = soak(root, ["--minutes", "0.01"]);
   expect(first.text).toMatch(/stopped after[^]*NOT FINISHED: test\/a\.soak\.ts[^]*1 of 2 files left/);
   expect(first.code).toBe(0);
-  expect(soak(root, ["--minutes", "0.01"]).text).toMatch(/\[2\/2\] test\/b[^]*is done, but for 2 of 2 files/);
+  expect(soak(root, ["--minutes", "0.01"]).text).toMatch(
+    /\[2\/2\] test\/b[^]*has ended with 2 of 2 files not finished/,
+  );
 });
 
 test.each([

@@ -85,7 +85,7 @@ test("a file that is longer than the limit gets all of it once, and is then name
   const rest = await soak(root, { files, minutes: 20 });
   expect(rest.started).toEqual(["c"]);
   expect(rest.text).toMatch(/NOT FINISHED: long needs more than --minutes 20\.\n.*npm run soak -- long\n/);
-  expect(rest.text).toContain("Round 1 is done, but for 1 of 3 files.");
+  expect(rest.text).toContain("Round 1 has ended with 1 of 3 files not finished.");
 
   const longer = await soak(root, { files, minutes: 40 });
   expect(longer.started).toEqual(["long"]);

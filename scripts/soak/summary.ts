@@ -35,10 +35,11 @@ export function roundLines({ choice, files, round, left }: Progress): string[] {
     `NOT FINISHED: ${file} needs more than --minutes ${round.tooLong[file]}.`,
     `    run it without a limit: ${commandOf({ ...choice, paths: [file] })}`,
   ]);
-  const butFor = tooLong.length === 0 ? "" : `, but for ${tooLong.length} of ${files.length} files`;
+  const end =
+    tooLong.length === 0 ? "is done" : `has ended with ${tooLong.length} of ${files.length} files not finished`;
   const place =
     left === 0
-      ? `Round ${round.number} is done${butFor}. The same command begins a new one.`
+      ? `Round ${round.number} ${end}. The same command begins a new one.`
       : `Round ${round.number} has ${left} of ${files.length} files left. The same command goes on there.`;
   return [...warnings, place];
 }

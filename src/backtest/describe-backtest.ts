@@ -1,5 +1,6 @@
 import { namesText } from "../core/names-text.ts";
 import { DAY_MS, intervalText, WEEK_MS } from "../core/bar-interval.ts";
+import { optionalRulesOff, type Rules } from "../core/rules.ts";
 import type { Finding, TrackDetails, TrackRecord } from "../runs/performance/track-record.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { BarFacts } from "../data/bar-types.ts";
@@ -68,6 +69,7 @@ export function describeBacktest(
     assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
     findings: [
       ...findings,
+      ...ruleFindings(settings.rules),
       ...backtest.stage.columns.findings(),
       ...findingsOfData(backtest),
       // The terminal shows the first warnings only, and these explain denied orders.
@@ -81,6 +83,13 @@ export function describeBacktest(
     ],
     limitsBroken: counts.lossLimitsReached + Number(counts.isLiquidated || incidents.has("marginCall")),
   };
+}
+
+function ruleFindings(rules: Rules): Finding[] {
+  const off = optionalRulesOff(rules);
+  if (off.length === 0) return [];
+  const sentence = `These results follow earlier rules, without ${off.join(", ")}. Leave out --rules to get today's.`;
+  return [{ check: "rules", severity: "warning", sentence }];
 }
 
 function assumptionsOf({

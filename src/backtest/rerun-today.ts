@@ -1,6 +1,6 @@
 import { CHANGED_RULES, type KeptRule, type RuleName } from "../core/changed-rules.ts";
 import { UserError } from "../core/errors.ts";
-import { OPTIONAL_RULES, type Rules, TODAYS_RULES, without } from "../core/rules.ts";
+import { optionalRulesOff, type Rules, TODAYS_RULES, without } from "../core/rules.ts";
 import { performanceOf } from "../runs/performance/performance.ts";
 import { loadInputs } from "./backtest-inputs.ts";
 import type { BacktestManifest } from "./backtest-manifest.ts";
@@ -29,7 +29,7 @@ interface Outcome extends Today {
  * find those that change it. @returns undefined if the result is the same
  */
 export async function rerunToday(manifest: BacktestManifest, old: Reloaded): Promise<Today | undefined> {
-  const missing = OPTIONAL_RULES.filter((name) => !manifest.settings.rules[name]);
+  const missing = optionalRulesOff(manifest.settings.rules);
   if (missing.length === 0) return undefined;
   const today = await outcomeBy(TODAYS_RULES, manifest, old);
   if (today.result === manifest.result) return undefined;

@@ -52,6 +52,7 @@ test.each([
   ["0", "found 0"],
   ["", "found nothing"],
   ["0.1.0", "three releases have that number"],
+  ["f61a103", "that release had no backtests"],
   ["fair-start", "did you mean no-fair-start?"],
   ["no-fairstart", "did you mean no-fair-start?"],
   ["no-constructor", "found no-constructor"],

@@ -11,6 +11,11 @@ export const TODAYS_RULES: Rules = rulesWhere(() => true);
 /** The rules that `--rules no-NAME` can turn off, each after those that it needs. */
 export const OPTIONAL_RULES: readonly KeptRule[] = KEPT_RULES.filter((name) => CHANGED_RULES[name].isOptional);
 
+const RELEASE_ADVICE = new Map([
+  ["0.1.0", "; three releases have that number, and docs/live/upgrades.md tells them apart"],
+  ["f61a103", "; that release had no backtests"],
+]);
+
 /** The ways in which a command, a program or a stored backtest chooses its rules. Without any, they are today's. */
 export interface RuleChoice {
   /** The rules themselves, the number of an edition, or the text of `--rules`. */
@@ -48,6 +53,11 @@ export function rulesOffIn(rules: Partial<Rules>): KeptRule[] {
   return KEPT_RULES.filter((name) => rules[name] === false && CHANGED_RULES[name].isPart !== true);
 }
 
+/** Those among them that matter to a backtest. */
+export function optionalRulesOff(rules: Rules): KeptRule[] {
+  return OPTIONAL_RULES.filter((name) => !rules[name]);
+}
+
 /** Reads the text of `--rules`: a release, rules to turn off, or both, as in `2c63eb4,no-instrument-kinds`. */
 function parseRules(text: string): Rules {
   const words = text.split(",").map((word) => word.trim());
@@ -64,10 +74,7 @@ function rulesOfRelease(word: string): Rules {
   const edition = RELEASES.findIndex((release, number) => word === release || (number > 0 && word === String(number)));
   if (edition >= 0) return rulesOfEdition(edition);
   const choices = [...RELEASES, ...OPTIONAL_RULES.map((name) => `no-${name}`)];
-  const advice =
-    word === "0.1.0"
-      ? "; three releases have that number, and docs/live/upgrades.md tells them apart"
-      : didYouMean(word, choices);
+  const advice = RELEASE_ADVICE.get(word) ?? didYouMean(word, choices);
   throw new UserError(`expected one of ${choices.join(", ")}, found ${printable(word) || "nothing"}${advice}`);
 }
 
@@ -80,7 +87,7 @@ function optionalRule(word: string): KeptRule {
   if (rule.kind === "kept" && rule.isOptional === true) return name as KeptRule;
   if (rule.kind === "kept" && rule.isPart === true)
     throw new UserError(`${name} is a part of ${rule.needs}: use no-${rule.needs}`);
-  if (rule.earlier === undefined) throw new UserError(`${name} cannot be turned off in a new run`);
+  if (rule.earlier === undefined) throw new UserError(`${name} cannot be turned off`);
   throw new UserError(`${name} is not a rule of backtests: use ${rule.earlier.replaceAll("`", "")}`);
 }
 

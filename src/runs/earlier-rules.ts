@@ -20,5 +20,5 @@ export function rulesOffInRun(rules: Rules, scenario: Scenario): NamedRule[] {
 
 /** Tells that a replay has followed earlier rules. Empty if it has not. */
 export function rulesOffLines(rulesOff: readonly NamedRule[]): string[] {
-  return rulesOff.length === 0 ? [] : ["That is by the rules of its time, without these:", ...ruleLines(rulesOff)];
+  return rulesOff.length === 0 ? [] : ["That is by earlier rules, without these:", ...ruleLines(rulesOff)];
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 
-import type { AgentSetup } from "../../src/agents/port.ts";
+import { defineAgent } from "../../src/agents/define-agent.ts";
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { CURRENT_EDITION } from "../../src/core/changed-rules.ts";
 import { OPTIONAL_RULES } from "../../src/core/rules.ts";
@@ -93,11 +93,19 @@ test.each(OPTIONAL_RULES)("a backtest without %s trades, and replays without it"
   expect(fills).toBeGreaterThan(10);
 });
 
+test.each(["backtest", "sweep --vary unused=1,2 --workers 1"])(
+  "%s says which rules it goes without",
+  async (command) => {
+    const { stdout } = await place.run(...command.split(" "), "average.mjs", "--data", DATA, "--rules", "2c63eb4");
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain("without series, files-as-meant, session-bars, fair-start");
+  },
+);
+
 test("the replay of a backtest of 2c63eb4 names only the rule that changes its result", async () => {
   const run = await storedBacktest("average.mjs", "--rules", "2c63eb4");
   expect(await place.json("replay", run)).toMatchObject({ proof: "equal", today: { met: [{ name: "fair-start" }] } });
   expect((await place.run("replay", run)).stdout).toMatch(
-    /also returns .*, but its fills or its days differ:\n {2}fair-start: results count/,
+    /also returns .*, but its fills or its daily equity differ:\n {2}fair-start: results count/,
   );
 });
 
@@ -126,7 +134,7 @@ test.each([
 ])("in a sweep with the rules %s, the agent's clock shows %i days at the end of the warm-up", async (rules, days) => {
   const firstNs: number[] = [];
   await sweep({
-    strategy: ({ indicators }: AgentSetup) => {
+    strategy: defineAgent(({ indicators }) => {
       const mean = indicators.sma(10);
       let isFirst = true;
       return {
@@ -136,7 +144,7 @@ test.each([
           isFirst = false;
         },
       };
-    },
+    }),
     data: DATA,
     vary: { unused: [1, 2] },
     ...(rules !== undefined && { rules }),

@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { type NamedRule, namedRule, ruleLines, type RuleName } from "../../core/changed-rules.ts";
-import { OPTIONAL_RULES } from "../../core/rules.ts";
+import { optionalRulesOff } from "../../core/rules.ts";
 import { correctionsSince } from "../../core/stored-rules.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { readBacktestManifest } from "../../backtest/backtest-manifest.ts";
@@ -65,7 +65,7 @@ export async function replayBacktest(run: string, options: Options): Promise<num
 
   const { bars, orders } = record.counts;
   const fills = record.fills.length;
-  const rulesOff = namedRules(OPTIONAL_RULES.filter((name) => !manifest.settings.rules[name]));
+  const rulesOff = namedRules(optionalRulesOff(manifest.settings.rules));
   // Other rules raise other questions for a model, and nobody has agreed to pay for them.
   const asksModel = manifest.trader !== undefined || unrecordedModelOf(inputs.sources.agent) !== undefined;
   const today = asksModel ? undefined : await withConsole("nowhere", () => rerunToday(manifest, inputs));
@@ -76,7 +76,7 @@ export async function replayBacktest(run: string, options: Options): Promise<num
   const verdict = `equal: ${plural(orders, "order")}, ${plural(fills, "fill")} and each day's equity over ${plural(bars, "bar")}`;
   if (today !== undefined) terminal.out([verdict, ...changeLines(today, totalReturn)].join("\n"));
   else if (asksModel || rulesOff.length === 0) terminal.out([verdict, ...rulesOffLines(rulesOff)].join("\n"));
-  else terminal.out(`${verdict}\nThat is by the rules of its time. Today's give the same fills and equity.`);
+  else terminal.out(`${verdict}\nThat is by earlier rules. Today's give the same fills and equity.`);
   return ExitCode.ok;
 }
 
@@ -91,7 +91,7 @@ function departureLines(what: string, { totalReturn, met }: Today): string[] {
 
 function changeLines(today: Today, returnThen: Today["totalReturn"]): string[] {
   const { refusal, met } = today;
-  const heading = `That is by the rules of its time. By today's it ${outcomeText(today, returnThen)}:`;
+  const heading = `That is by earlier rules. By today's it ${outcomeText(today, returnThen)}:`;
   const lines = [heading, ...ruleLines(namedRules(met))];
   return refusal === undefined ? lines : [...lines, refusal];
 }
@@ -100,7 +100,9 @@ function outcomeText({ totalReturn, refusal }: Today, returnThen: Today["totalRe
   if (refusal !== undefined) return "cannot be run as it is";
   const now = percentText(totalReturn);
   const then = percentText(returnThen);
-  return now === then ? `also returns ${now}, but its fills or its days differ` : `returns ${now} instead of ${then}`;
+  return now === then
+    ? `also returns ${now}, but its fills or its daily equity differ`
+    : `returns ${now} instead of ${then}`;
 }
 
 /** `rules` has the sentences alone, as released programs expect. */

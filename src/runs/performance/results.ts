@@ -109,6 +109,8 @@ function rankOf({ check, severity }: Finding, { warmUp }: TrackRecord): number {
   if (check === "history" && warmUp !== undefined) return SEVERITIES.indexOf(severity);
   // The terminal has room for few findings, and a look ahead would void all the others.
   if (check === "look-ahead" && severity === "not checked") return 0.75;
+  // Earlier rules may be the cause of the other warnings.
+  if (check === "rules") return 0.25;
   return Math.min(SEVERITIES.indexOf(severity), check === "history" || check === "universe" ? 0.5 : Infinity);
 }
 
