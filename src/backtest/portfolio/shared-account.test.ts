@@ -3,13 +3,13 @@ import { describe, expect, test, vi } from "vitest";
 import { MarginAccount } from "../bars/margin-account.ts";
 import { TRIM_MAX } from "../bar-desk.ts";
 import type { BarDesk } from "../bar-desk.ts";
-import type { BacktestSettings } from "../settings.ts";
+import { type GivenSettings, settingsOf } from "../settings.ts";
 import type { Holding } from "./holding.ts";
 import { SharedAccount } from "./shared-account.ts";
 
 /** 1,000 in cash at a leverage of 2. Instruments count in cents, and have a price of 10 in their own currency. */
-function openAccount(settings: Partial<BacktestSettings> = {}) {
-  const shared = new SharedAccount({ cash: 1_000, leverage: 2, limits: {}, ...settings } as BacktestSettings);
+function openAccount(settings: GivenSettings = {}) {
+  const shared = new SharedAccount(settingsOf({ cash: 1_000, leverage: 2, ...settings }));
   const released: string[] = [];
   const add = (
     symbol: string,
