@@ -3,8 +3,8 @@
  * CONTRIBUTING.md says how to add a row. Stored runs hold the names, so a name never changes.
  */
 
-/** The releases that have changed rules, by the number of the edition that each has brought. */
-export const RELEASES = ["ccf46b9", "2c63eb4", "0.2.0"] as const;
+/** The releases that have changed rules, by the number of the edition that each has brought. The last may be still to come. */
+export const RELEASES = ["ccf46b9", "2c63eb4", "0.2.0", "0.3.0"] as const;
 
 export const CURRENT_EDITION: number = RELEASES.length - 1;
 
@@ -209,6 +209,24 @@ export const CHANGED_RULES = {
   }),
   "returned-order-ids": explained(2, "a bar's handler that returns its order's id does not fail"),
   "reduce-only-self-trades": explained(2, "a resting reduce-only order trades with its own owner in one piece"),
+
+  // Brought by 0.3.0.
+  "lasting-fills": explained(
+    3,
+    "an order keeps its total and its fills through restarts and stops, and is accepted once",
+  ),
+  "checked-replaces": explained(
+    3,
+    "a desk checks a replace before it cancels the order, and says why one cannot apply",
+  ),
+  "resting-orders": explained(
+    3,
+    "a strategy's limit order that meets a passing refusal is placed when that is possible",
+  ),
+  "merged-stops": explained(3, "stops are merged into as many as the exchange takes"),
+
+  "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
+  "least-gain": explained(3, "a take-profit lies at least one tick beyond the entry"),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

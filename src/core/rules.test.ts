@@ -48,7 +48,7 @@ test("a part is off exactly when its rule is", () => {
 });
 
 test.each([
-  ["3", "expected one of ccf46b9, 2c63eb4, 0.2.0, no-strategy-layer"],
+  ["4", "expected one of ccf46b9, 2c63eb4, 0.2.0, 0.3.0, no-strategy-layer"],
   ["0", "found 0"],
   ["", "found nothing"],
   ["0.1.0", "three releases have that number"],
