@@ -1,5 +1,5 @@
 import { assert } from "../core/assert.ts";
-import type { Nanos, Ticks } from "../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../core/units.ts";
 import type { Algorithm } from "../desk/model/parent-plan.ts";
 import type { IntentTerms } from "../desk/model/intent.ts";
 import type { Leg } from "../desk/model/order-leg.ts";
@@ -27,6 +27,8 @@ export interface OrderRequest extends IntentTerms {
   readonly isTarget?: boolean | undefined;
   /** On a desk, for a market order that its strategy repeats until it is done. */
   readonly attempt?: Attempt | undefined;
+  /** On a desk, for the rest of a limit order that is placed again: what it has filled before. A replace counts that. */
+  readonly filledLots?: Lots | undefined;
   /** On a desk, for the `close` of an agent that is no strategy. If it falls short at an exchange, the desk finishes it. */
   readonly isClose?: boolean | undefined;
   /** In a backtest, for an order that trades at the close that has just been reached. */

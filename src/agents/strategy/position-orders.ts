@@ -1,4 +1,4 @@
-import type { Lots } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import type { NewOrder, SizedOrder } from "../new-order.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
@@ -42,6 +42,27 @@ export function passesFlat(heldLots: Lots, orders: readonly OwnOrder[]): boolean
 /** What it is still to trade, over all of its attempts. */
 export function wantedLots({ goal, change, filledLots, leavesLots }: OwnOrder): Lots {
   return goal?.leavesLots ?? (change === undefined ? leavesLots : change.qtyLots - filledLots);
+}
+
+/** The limit that it is to have. */
+export function wantedTicks({ change, order }: OwnOrder): Ticks {
+  return change?.priceTicks ?? order.priceTicks ?? 0;
+}
+
+/** Whether it is a limit order in one piece, without a trigger. Only those can be replaced. */
+export function isPlainLimit(own: OwnOrder): boolean {
+  const { orderType = "limit", algorithm, route } = own.order;
+  return orderType === "limit" && (algorithm ?? route) === undefined && !isStopOrder(own);
+}
+
+/** Whether it gets one attempt only. */
+export function isOnce({ order }: OwnOrder): boolean {
+  return order.timeInForce === "IOC" || order.timeInForce === "FOK";
+}
+
+/** Whether it is meant to rest in the book. */
+export function isResting(own: OwnOrder): boolean {
+  return isPlainLimit(own) && !isOnce(own);
 }
 
 /** Whether it reduces a position at the market, and is repeated until it has. */

@@ -1,6 +1,6 @@
 import type { Mutable } from "../../core/mutable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import type { HostedAgent } from "../hosted-agent.ts";
+import type { HostedAgent, OrderTerms } from "../hosted-agent.ts";
 import { type Attempt, type OrderRequest, requestOf } from "../order-request.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
@@ -8,10 +8,13 @@ interface Sending {
   readonly exits: OrderRequest["exits"];
   readonly attempt: Attempt;
   readonly isAtClose: boolean;
+  /** For the rest of a limit order. The order keeps its own terms until these are accepted. */
+  readonly rest: OrderTerms | undefined;
 }
 
 /** A strategy's order as its host gets it. Stored backtests have hashed it as JSON, so its keys must keep their order. */
-export function requestToSend(agent: HostedAgent, own: OwnOrder, { exits, attempt, isAtClose }: Sending): OrderRequest {
+export function requestToSend(agent: HostedAgent, own: OwnOrder, sending: Sending): OrderRequest {
+  const { exits, attempt, isAtClose, rest } = sending;
   const { id, order, isTarget, isFitted, goal, expiresMs } = own;
   const { store, originMs } = agent.host.port;
   const request: Mutable<OrderRequest> = requestOf(agent.name, order, id);
@@ -21,5 +24,12 @@ export function requestToSend(agent: HostedAgent, own: OwnOrder, { exits, attemp
   request.attempt = store === undefined || goal === undefined ? undefined : attempt;
   request.expiresNs = expiresMs === undefined ? undefined : (expiresMs - originMs) * NS_PER_MILLISECOND;
   if (isAtClose) request.isAtClose = true;
-  return request;
+  if (rest === undefined) return request;
+  return {
+    ...request,
+    limitTicks: rest.priceTicks,
+    qtyLots: rest.qtyLots,
+    size: undefined,
+    filledLots: own.filledLots,
+  };
 }

@@ -2,6 +2,7 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import type { Exits } from "../../desk/model/exits.ts";
 import type { Market } from "../market.ts";
 import type { Fill, NewOrder, OrderEvent, SizedOrder } from "../port.ts";
+import type { Delay } from "./delays.ts";
 import type { Goal } from "./goals.ts";
 import { priceOf, qtyOf } from "./plain-numbers.ts";
 import type { PlainFill, WorkingOrder } from "./strategy-calls.ts";
@@ -12,10 +13,22 @@ export interface HostedFill extends Fill, Pick<PlainFill, "fee" | "exit" | "tag"
   readonly heldLots?: Lots | undefined;
 }
 
+/** An order's event as a desk hands it to a strategy's layer. */
+export interface HostedOrderEvent extends OrderEvent {
+  /** Another replace of the order that is not answered yet. */
+  readonly pendingChange?: OwnOrder["change"];
+}
+
 /** That field is not for the strategy's own code. */
 export function withoutHeldLots(fill: HostedFill): HostedFill {
   if (!("heldLots" in fill)) return fill;
   const { heldLots: _, ...rest } = fill;
+  return rest;
+}
+
+export function withoutPendingChange(event: HostedOrderEvent): OrderEvent {
+  if (!("pendingChange" in event)) return event;
+  const { pendingChange: _, ...rest } = event;
   return rest;
 }
 
@@ -40,6 +53,10 @@ export interface OwnOrder {
   isForNext?: boolean;
   /** Whether the desk has taken it away, for an exit or a restart, and it is on its way back. */
   isDisplaced?: boolean;
+  /** For a limit order on a desk, while it is kept from the book. */
+  delay?: Delay | undefined;
+  /** On a desk: false until the strategy has heard that it was accepted. Release 0.2.0 did not save it. */
+  isAccepted?: boolean;
   /** When it is next sent back. */
   dueMs?: number;
   /** Whether a `close` or a `target` has counted on its cancel, so that a late fill of it must be undone. */

@@ -235,7 +235,10 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (order === undefined) return;
     // An entry that its own stop has canceled must not be sent again.
     const isOver = isCurrent(record, order) && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
-    if (isOver && !isRetried(order)) this.#end(order, "none");
+    // A strategy repeats its stop entry after a refusal that passes.
+    const isRefused = order.label?.joins !== undefined && (record.status === "rejected" || record.reason === "tooLate");
+    const refusal = record.reason === "none" ? "notConnected" : record.reason;
+    if (isOver && !isRetried(order)) this.#end(order, isRefused ? refusal : "none");
     else if (isOver && isRefusedAsDust(order, record, this.#host.path) && this.#mayGiveUp(order))
       this.#end(order, record.reason);
     else if (isOver && record.filledLots === 0) this.#pauses.begin(order);

@@ -6,7 +6,7 @@ import { doubled } from "../execution/order-timers.ts";
 import { claimOf, isStopped, isTriggered, isWaitingLimit, partOf, restingStopOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { closableUnder, hasReduceOnly } from "../model/market-rules.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
 import { RESTING_STOP, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
 import { leastLotsOf } from "../order-path/carried-stops.ts";
@@ -156,7 +156,8 @@ export class RestingStops {
 
   /** An exchange may free a canceled stop's coins late. A new stop would lock them again before the sale's next attempt. */
   #standBackFor({ plan, reason }: OrderRecord): void {
-    if (reason !== "insufficientFunds" || !plan.reduceOnly || mayRest(plan)) return;
+    const isRepeated = mayRest(plan) ? isRestingOfStrategy(plan) && plan.side === Side.sell : plan.reduceOnly;
+    if (reason !== "insufficientFunds" || !isRepeated) return;
     const guarded = this.#guarded[plan.market].get(plan.agent);
     if (guarded === undefined || guarded.stoodBackNs > guarded.placedNs) return;
     guarded.stoodBackNs = this.#host.nowNs;

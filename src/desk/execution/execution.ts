@@ -218,6 +218,7 @@ export class Execution {
   }
 
   onSession(venue: number, session: "up" | "down"): void {
+    if (session === "up" && !this.health[venue].isUp) this.health[venue].backNs = this.#host.nowNs;
     this.health[venue].isUp = session === "up";
     if (session === "down") this.#dispatcher.onSession(venue, "down");
     // Messages in flight when the session broke may or may not have arrived.

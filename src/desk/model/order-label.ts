@@ -2,14 +2,17 @@
 export interface OrderLabel {
   readonly orderId: number;
   readonly tag?: string | undefined;
-  /** Filled by the desk's earlier orders under this id. */
+  /** Filled by the desk's earlier orders under this id. Only release 0.2.0 reads it. */
   readonly filledLots?: number | undefined;
   /** For a strategy's entry: whether its lots join those with the nearest stop, or those with equal exits. */
   readonly joins?: "nearest" | "equal" | undefined;
 }
 
-/** Asked after a restart about an order of an earlier epoch. @returns its id, if its agent still knows it */
-export type Claim = (order: { readonly agent: number; readonly label?: OrderLabel | undefined }) => number | undefined;
+/** Asked after a restart about an order of an earlier epoch. @returns its id and all its fills, if its agent still knows it */
+export type Claim = (order: {
+  readonly agent: number;
+  readonly label?: OrderLabel | undefined;
+}) => { readonly orderId: number; readonly filledLots: number } | undefined;
 
 /** Why a position was reduced without an order of its agent. */
 export type ExitReason =

@@ -5,6 +5,7 @@ import type { PartOf } from "./contingent-order.ts";
 import type { Exits } from "./exits.ts";
 import type { OrderStatus } from "./order-status.ts";
 import type { OrderLabel } from "./order-label.ts";
+import { mayRest } from "./right-of-way.ts";
 
 /** The order to send, as approved by the risk stage. */
 export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks" | "isAtMarket" | "carries"> {
@@ -69,7 +70,7 @@ export interface OrderRecord {
   sentNs: Nanos | undefined;
   /** Whether it is to be canceled as soon as it is known where it stands. */
   isUnwanted: boolean;
-  /** Whether it is a strategy's order that was canceled only to let an exit go first. The strategy sends it again. */
+  /** Whether it is a strategy's order that was canceled only to let an exit go first, or for a halt that passes. The strategy sends it again. */
   isDisplaced: boolean;
   /** Consecutive status queries. */
   queries: number;
@@ -81,6 +82,11 @@ export interface OrderRecord {
   closedNs: Nanos;
   /** Why it ended, in the venue's words where it has some. */
   reason: string;
+}
+
+/** Whether it is a strategy's own limit order for the book. The strategy places it again if the desk has had to take it away. */
+export function isRestingOfStrategy(plan: OrderPlan): boolean {
+  return plan.label?.joins !== undefined && mayRest(plan) && (plan.part ?? plan.parent) === undefined;
 }
 
 /** An order that has gone nowhere yet. */

@@ -1,7 +1,10 @@
-import type { Nanos } from "../../core/units.ts";
+import { NS_PER_SECOND, type Nanos } from "../../core/units.ts";
 
 /** Over so many orders a venue's latency is averaged. */
 const LATENCIES = 8;
+
+/** After an outage, it takes no longer than this to learn what became of the orders. */
+const CATCH_UP_NS = 30 * NS_PER_SECOND;
 
 /** After how many failures in a row a venue leaves the route, and for how long. */
 export interface ExclusionPolicy {
@@ -16,6 +19,8 @@ export class VenueHealth {
   isSilent = false;
   /** How long it takes of late until an order is acknowledged; 0 before the first was. */
   latencyNs: Nanos = 0;
+  /** When its session last came back. */
+  backNs: Nanos = -Infinity;
   #failures = 0;
   #excludedUntilNs: Nanos = -Infinity;
 
@@ -26,6 +31,11 @@ export class VenueHealth {
 
   isOpen(nowNs: Nanos): boolean {
     return this.isUp && nowNs >= this.#excludedUntilNs;
+  }
+
+  /** Whether an order that was sent at that time, and is found canceled now, may have fallen to a dead-man switch. */
+  wasCutOff(sentNs: Nanos, nowNs: Nanos): boolean {
+    return !this.isUp || (sentNs < this.backNs && nowNs - this.backNs < CATCH_UP_NS);
   }
 
   /** It has accepted an order. @param answeredNs how long that took; undefined if unknown */

@@ -3,7 +3,7 @@ import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { Scope } from "../model/scope.ts";
 import type { TradingState } from "../model/trading-state.ts";
@@ -130,6 +130,9 @@ export class KillSwitch implements DurableStage {
     const kill: Kill = { scope, grade, by, atNs: nowNs, orders: inScope.map(({ plan }) => plan.number) };
     // Each write and each cancel lets the outbox send what is due.
     for (const order of inScope) this.#path.execution.withhold(order);
+    // A strategy's limit orders come back after a halt that passes.
+    if (!endsPurchases(kill))
+      for (const order of inScope) order.isDisplaced ||= !order.isUnwanted && isRestingOfStrategy(order.plan);
     this.#kills.push(kill);
     this.#apply();
     this.#write(entryOf(kill));

@@ -100,11 +100,14 @@ export class RiskEngine {
     };
   }
 
-  /** What `decide` would answer for a new order, without reserving or counting anything. */
+  /** What `decide` would answer, without reserving or counting anything. */
   preview(intent: Intent, nowNs: Nanos, yieldingLots = 0, yieldingUnits = 0): RiskVerdict {
     if (!this.#isOfDesk(intent)) return { lots: 0, rule: "invalidIntent", finding: undefined };
     const request = this.#fill(intent, nowNs, yieldingLots, yieldingUnits);
+    const replaced = this.#replacedBy(intent);
+    if (replaced !== undefined) this.reservations.lift(replaced);
     const reason = this.#reasonAgainst(request);
+    if (replaced !== undefined) this.reservations.lower(replaced);
     return {
       lots: reason === undefined ? request.lots : 0,
       rule: reason ?? this.#clampedBy,

@@ -8,7 +8,7 @@ import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { DeskTimers } from "../desk-timers.ts";
 import { serve } from "./supervised-handlers.ts";
-import type { HostedFill } from "../../agents/strategy/working-orders.ts";
+import type { HostedFill, HostedOrderEvent } from "../../agents/strategy/working-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { exitReasonOf, plainFeeOf } from "./fill-details.ts";
@@ -80,7 +80,7 @@ export class AgentReports {
 
   order(
     { agent: number, market, side, limitTicks }: ReportedOrder,
-    report: Pick<OrderEvent, "status" | "orderId" | "qtyLots" | "leavesLots" | "filledLots" | "clampedBy">,
+    report: Omit<HostedOrderEvent, "market" | "side" | "priceTicks" | "reason">,
     reason = "none",
   ): void {
     const agent = this.#members[number];
@@ -101,9 +101,18 @@ export class AgentReports {
   }
 
   /** Reports a cancel or replace that finds no eligible order. As at a venue, the report has no order details. */
-  refused({ agent, market }: Pick<ReportedOrder, "agent" | "market">, orderId: number, reason = "unknownOrder"): void {
+  refused(
+    { agent, market }: Pick<ReportedOrder, "agent" | "market">,
+    orderId: number,
+    reason = "unknownOrder",
+    more: Pick<HostedOrderEvent, "pendingChange"> = {},
+  ): void {
     const order = { agent, market, side: Side.buy, limitTicks: undefined };
-    this.order(order, { status: "requestRejected", orderId, qtyLots: 0, leavesLots: 0, filledLots: 0 }, reason);
+    this.order(
+      order,
+      { status: "requestRejected", orderId, qtyLots: 0, leavesLots: 0, filledLots: 0, ...more },
+      reason,
+    );
   }
 
   fill(fill: VenueFill, { agent: number, orderId, leavesLots, isReversal }: ReportedFill): void {

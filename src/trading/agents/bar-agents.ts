@@ -3,7 +3,7 @@ import type { MadeAgent } from "../../agents/made-agent.ts";
 import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Units } from "../../core/units.ts";
-import type { OrderLabel } from "../../desk/model/order-label.ts";
+import type { Claim } from "../../desk/model/order-label.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
@@ -124,14 +124,15 @@ export class BarAgents {
     this.purchases.submit(agent, market, { ...request, label });
   }
 
-  /** Gives a strategy an order of an earlier epoch back. @returns its id; undefined if no strategy knows it */
-  claim({ agent, label }: { readonly agent: number; readonly label?: OrderLabel | undefined }): number | undefined {
-    const saved = label && this.memory.orderOf(this.#desk.options.roster.agents[agent], label.orderId);
+  /** Gives a strategy an order of an earlier epoch back. */
+  claim({ agent, label }: Parameters<Claim>[0]): ReturnType<Claim> {
+    const name = this.#desk.options.roster.agents[agent];
+    const saved = label && this.memory.orderOf(name, label.orderId);
     if (saved === undefined || !this.#strategies.has(agent)) return undefined;
     this.#ports.get(agent)?.ids.add(saved.id);
     const { orderType, reduceOnly } = saved.terms["order"] as Record<string, unknown>;
     if (orderType === "market" && reduceOnly === true) this.purchases.awaitSale(agent, saved.id);
-    return saved.id;
+    return { orderId: saved.id, filledLots: this.memory.filledLotsOf(name, saved) };
   }
 
   #roomOf(agent: number): Units {

@@ -1,6 +1,6 @@
 import { AgentStopped, messageOf } from "../../agents/guard/isolation.ts";
 import { HostedAgent } from "../../agents/hosted-agent.ts";
-import type { AgentHost, OrderRequest } from "../../agents/hosted-agent.ts";
+import type { AgentHost, OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { Guard, MadeAgent } from "../../agents/made-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import type { Answer, AskOptions } from "../../agents/port.ts";
@@ -132,8 +132,8 @@ export class DeskAgents {
     for (const order of execution.orders.working) {
       const { plan } = order;
       if (plan.agent === HOUSE || (plan.part ?? plan.parent) !== undefined) continue;
-      const orderId = claim(plan);
-      if (orderId !== undefined) this.#direct.adopt(order, orderId);
+      const claimed = claim(plan);
+      if (claimed !== undefined) this.#direct.adopt(order, claimed);
       else if (cancels) execution.cancel(plan.number);
     }
     this.#waiting.adopt(claim);
@@ -224,6 +224,15 @@ export class DeskAgents {
     if (!isWaiting && !isDirect && !isLarge) this.#reports.refused({ agent, market }, orderId);
   }
 
+  #replace(agent: number, market: number, orderId: number, change: OrderTerms): void {
+    this.onBars.purchases.releaseFor(agent, market, orderId);
+    if (this.#waiting.replaceLimit(agent, orderId, change)) return;
+    if (!this.#waiting.has(agent, orderId) && !this.#large.has(agent, orderId))
+      return this.#direct.replace(agent, market, orderId, change);
+    this.#dependencies.record.met("checked-replaces");
+    this.#reports.refused({ agent, market }, orderId, "invalidFlags");
+  }
+
   #cancelAll(agent: number, market: number): void {
     this.onBars.purchases.cancel(agent, market);
     this.#netted.release(agent, market);
@@ -311,11 +320,7 @@ export class DeskAgents {
       },
       cancel: (market, orderId) => reports.serve(() => this.#cancel(agent, markets.indexOf(market), orderId)),
       replace: (market, orderId, change) =>
-        reports.serve(() => {
-          this.onBars.purchases.releaseFor(agent, markets.indexOf(market), orderId);
-          if (this.#waiting.replaceLimit(agent, orderId, change)) return;
-          this.#direct.replace(agent, markets.indexOf(market), orderId, change);
-        }),
+        reports.serve(() => this.#replace(agent, markets.indexOf(market), orderId, change)),
       cancelAll: (market) => reports.serve(() => this.#cancelAll(agent, markets.indexOf(market))),
       subscribe: (market, feedOptions) => {
         if (!isFeed(feedOptions) || !feed.subscribe(agent, market, feedOptions)) refuse(market, "invalidSubscription");

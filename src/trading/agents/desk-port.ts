@@ -10,7 +10,7 @@ import type {
   StrategyStore,
 } from "../../agents/strategy/strategy-port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND, type Ticks } from "../../core/units.ts";
 import type { ExplainedRule } from "../../core/changed-rules.ts";
 import { nearestOf } from "../../desk/model/exit-prices.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
@@ -21,6 +21,7 @@ import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import { reachMillionths } from "../../desk/risk/exit-price.ts";
 import { lastMidTicks, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { Side, type SideName } from "../../model/side.ts";
+import { nextDayEndNs } from "../../model/trading-day.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import type { DeskBars } from "./desk-bars.ts";
@@ -243,7 +244,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const { scopes, trading, holdsExits, isReconciling, arePositionsKnown, listing } = this.#parts.desk.path.risk.desk;
     const { number: at, venue } = listing.markets[this.markets.indexOf(market)];
     const isExit = purpose === "exit";
-    if (!isExit && this.#parts.bars.isSuspended(market)) return false;
+    if (!isExit && this.isSuspended(market)) return false;
     const isHalted = scopes
       .of(at, this.#agent)
       .some(({ number }) => trading[number] === "halted" && (!isExit || holdsExits[number]));
@@ -256,11 +257,30 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   endsPurchase(market: Market, orderId: number): boolean {
-    const { desk, memory } = this.#parts;
-    const scopes = desk.path.risk.desk.scopes.of(this.markets.indexOf(market), this.#agent);
-    const isAtLimit = scopes.some((scope) => isAtLossLimit(desk.path.risk.desk, scope));
-    const isKilled = desk.kill.engaged.some((kill) => scopes.includes(kill.scope) && endsPurchases(kill));
-    return isAtLimit || isKilled || memory.orderOf(this.#made.name, orderId)?.isKilled === true;
+    return this.isHalted(market, "entry") || this.#parts.memory.orderOf(this.#made.name, orderId)?.isKilled === true;
+  }
+
+  isHalted(market: Market, purpose: "entry" | "exit"): boolean {
+    const { kill, path } = this.#parts.desk;
+    const scopes = path.risk.desk.scopes.of(this.markets.indexOf(market), this.#agent);
+    const kills = kill.engaged.filter((each) => scopes.includes(each.scope) && endsPurchases(each));
+    if (purpose === "exit") return kills.some(({ grade }) => grade !== "reduceOnly");
+    return kills.length > 0 || scopes.some((scope) => isAtLossLimit(path.risk.desk, scope));
+  }
+
+  isSuspended(market: Market): boolean {
+    return this.#parts.bars.isSuspended(market);
+  }
+
+  touchTicks(market: Market, side: SideName): Ticks {
+    const { bidTicks, askTicks } = this.#parts.desk.path.risk.desk.references[this.markets.indexOf(market)];
+    return side === "buy" ? askTicks : bidTicks;
+  }
+
+  dayEndAfter(market: Market, timeMs: number): number {
+    const { listing, dayEndNs } = this.#parts.desk.options;
+    const dayEnd = listing.markets[this.markets.indexOf(market)].terms?.dayEnd ?? dayEndNs;
+    return this.originMs + nextDayEndNs((timeMs - this.originMs) * NS_PER_MILLISECOND, dayEnd) / NS_PER_MILLISECOND;
   }
 
   canValue(market: Market): boolean {

@@ -1,12 +1,15 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
+import { isOfTheMoment } from "../../agents/strategy/delays.ts";
+import type { HostedOrderEvent } from "../../agents/strategy/working-orders.ts";
 import type { Lots } from "../../core/units.ts";
 import { fillableLots } from "../../desk/execution/replace.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.ts";
+import type { Claim } from "../../desk/model/order-label.ts";
+import { type OrderRecord, type ReplaceOutcome, isRestingOfStrategy } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { closesAtMarket, exitTicks, maySendRemainder } from "../../desk/risk/exit-price.ts";
+import { closesAtMarket, exitTicks, isTaking, maySendRemainder } from "../../desk/risk/exit-price.ts";
 import { ordersInTheWay } from "../../desk/risk/in-the-way.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -26,10 +29,12 @@ interface DirectOrder extends AgentOrder {
   /** How often a remainder of it has been sent. */
   readonly resends?: number;
   readonly isNetted: boolean;
-  /** Lots filled by the orders that this one replaces; undefined for the first. */
+  /** Lots filled by the earlier orders under its id. */
   readonly filledBeforeLots: Lots | undefined;
   /** A change deferred until the order's state is known. */
   change: OrderTerms | undefined;
+  /** The change that this order carries out, until it is accepted. */
+  carriedChange?: OrderTerms | undefined;
   /** Whether it is being canceled to make room for that. */
   isMakingRoom: boolean;
   /** Whether it is being canceled to wait at the desk. */
@@ -68,7 +73,7 @@ export class DirectOrders implements DeskObserver {
       orderId,
       terms,
       isNetted,
-      filledBeforeLots: isNetted ? nettedLots : undefined,
+      filledBeforeLots: isNetted ? nettedLots : request.filledLots,
       change: undefined,
       isMakingRoom: false,
     });
@@ -87,7 +92,8 @@ export class DirectOrders implements DeskObserver {
   }
 
   /** Reports an order of an earlier epoch under its old id. */
-  adopt({ plan }: OrderRecord, orderId: number): void {
+  adopt({ plan, filledLots }: OrderRecord, claimed: NonNullable<ReturnType<Claim>>): void {
+    const { orderId } = claimed;
     const terms = {
       ...plan,
       orderId,
@@ -97,7 +103,11 @@ export class DirectOrders implements DeskObserver {
       legs: undefined,
       signal: undefined,
     };
-    const unchanged = { filledBeforeLots: plan.label?.filledLots, change: undefined, isMakingRoom: false };
+    const unchanged = {
+      filledBeforeLots: Math.max(0, claimed.filledLots - filledLots),
+      change: undefined,
+      isMakingRoom: false,
+    };
     this.#agentOrders.add(plan.number, { agent: plan.agent, orderId, terms, isNetted: false, ...unchanged });
   }
 
@@ -135,38 +145,73 @@ export class DirectOrders implements DeskObserver {
   replace(agent: number, market: number, orderId: number, change: OrderTerms): void {
     const order = this.#agentOrders.orderOf(agent, orderId);
     const agentOrder = order === undefined ? undefined : this.#agentOrders.agentOrderOf(order);
-    if (order === undefined || agentOrder === undefined || agentOrder.terms.limitTicks === undefined) {
+    if (order === undefined || agentOrder === undefined) {
       this.#reports.refused({ agent, market }, orderId);
+      return;
+    }
+    if (agentOrder.terms.limitTicks === undefined) {
+      this.#dependencies.record.met("checked-replaces");
+      this.#reports.refused({ agent, market }, orderId, "invalidFlags");
       return;
     }
     const record = this.#dependencies.strategies.pathWith(order).execution.orders.find(order);
     // A canceled order cannot be replaced.
-    if (record === undefined || (record.isUnwanted && !agentOrder.isMakingRoom)) {
+    const goesOn = agentOrder.isMakingRoom || agentOrder.isYieldingToStop === true || record?.isDisplaced === true;
+    if (record === undefined || (record.isUnwanted && !goesOn)) {
       this.#reports.refused({ agent, market }, orderId);
       return;
     }
-    if (change.qtyLots < 1) {
-      this.#reports.refused(record.plan, orderId, "invalidQty");
+    const refusal = change.qtyLots < 1 ? "invalidQty" : this.#reasonAgainst(record, agentOrder, change);
+    if (refusal !== undefined) {
+      this.#reports.refused(record.plan, orderId, refusal, pendingOf(agentOrder));
       return;
     }
     agentOrder.change = change;
-    this.#change(record, agentOrder);
+    // An order that is on its way to wait elsewhere takes the change along.
+    if (record.isUnwanted && !agentOrder.isMakingRoom) this.#dependencies.record.met("checked-replaces");
+    else this.#change(record, agentOrder);
+  }
+
+  /** Where an order must be canceled before its successor leaves, the successor is checked first. */
+  #reasonAgainst(
+    order: OrderRecord,
+    { agent, terms, filledBeforeLots = 0 }: DirectOrder,
+    change: OrderTerms,
+  ): string | undefined {
+    const { strategies, intents, record } = this.#dependencies;
+    const { market, number } = order.plan;
+    const path = strategies.pathWith(number);
+    const qtyLots = change.qtyLots - filledBeforeLots - order.filledLots;
+    if (qtyLots <= 0 || path.execution.canReplaceAt(market) || strategies.pathOf(agent) !== path) return undefined;
+    const successor = { ...terms, limitTicks: change.priceTicks, qtyLots, replaces: number };
+    const { lots, rule } = intents.preview(agent, market, successor, terms.signal);
+    const mustNotTake = terms.postOnly === true && terms.handling?.slides !== true;
+    const crossing =
+      mustNotTake && isTaking({ ...successor, market }, path.risk.desk) ? "postOnlyWouldTrade" : undefined;
+    const reason = lots === 0 ? rule : crossing;
+    // A strategy places the successor when that is possible.
+    if (reason === undefined || (isOfTheMoment(reason) && isRestingOfStrategy(order.plan))) return undefined;
+    record.met("checked-replaces");
+    return reason;
   }
 
   onAccepted(order: OrderRecord): void {
     const { plan, filledLots } = order;
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined || agentOrder.isNetted || agentOrder.resends !== undefined) return;
-    const { orderId, filledBeforeLots } = agentOrder;
+    const { orderId, filledBeforeLots = 0 } = agentOrder;
+    const isSuccessor = agentOrder.carriedChange !== undefined;
+    agentOrder.carriedChange = undefined;
     const reported = {
-      status: filledBeforeLots === undefined ? "accepted" : "replaced",
+      status: isSuccessor ? "replaced" : "accepted",
       orderId,
-      qtyLots: plan.qtyLots + (filledBeforeLots ?? 0),
+      qtyLots: plan.qtyLots + filledBeforeLots,
       leavesLots: plan.qtyLots - filledLots,
-      filledLots: filledLots + (filledBeforeLots ?? 0),
+      filledLots: filledLots + filledBeforeLots,
+      ...pendingOf(agentOrder),
     } as const;
     const rests = asItRests(order);
-    const reason = filledBeforeLots === undefined ? "none" : "lostPriority";
+    const reason = isSuccessor ? "lostPriority" : "none";
     this.#reports.order(rests, reported, rests.limitTicks === plan.limitTicks ? reason : "postOnlySlid");
   }
 
@@ -176,7 +221,7 @@ export class DirectOrders implements DeskObserver {
     if (agentOrder === undefined) return;
     const { orderId, filledBeforeLots = 0 } = agentOrder;
     if (outcome === "kept") {
-      this.#reports.refused(plan, orderId, reason);
+      this.#reports.refused(plan, orderId, reason, pendingOf(agentOrder));
       return;
     }
     const reported = {
@@ -185,6 +230,7 @@ export class DirectOrders implements DeskObserver {
       qtyLots: plan.qtyLots + filledBeforeLots,
       leavesLots: plan.qtyLots - filledLots,
       filledLots: filledLots + filledBeforeLots,
+      ...pendingOf(agentOrder),
     } as const;
     this.#reports.order(asItRests(order), reported, reason);
   }
@@ -214,12 +260,11 @@ export class DirectOrders implements DeskObserver {
     this.#agentOrders.delete(plan.number);
     const { orderId, change, isMakingRoom, filledBeforeLots = 0 } = agentOrder;
     const allFilledLots = filledBeforeLots + filledLots;
-    if (status === "canceled" && agentOrder.isYieldingToStop === true && !this.#waiting.isFullFor(plan.agent))
-      return this.#waiting.keepLimit(plan, {
-        orderId,
-        leavesLots: plan.qtyLots - filledLots,
-        filledLots: allFilledLots,
-      });
+    if (status === "canceled" && agentOrder.isYieldingToStop === true && !this.#waiting.isFullFor(plan.agent)) {
+      this.#waiting.keepLimit(plan, { orderId, leavesLots: plan.qtyLots - filledLots, filledLots: allFilledLots });
+      if (change !== undefined) this.#waiting.replaceLimit(plan.agent, orderId, change);
+      return;
+    }
     if (status !== "filled") {
       if (this.#sendRemainder(order, agentOrder) || this.#priceAnew(order, agentOrder)) return;
       const reason = isMakingRoom
@@ -230,12 +275,33 @@ export class DirectOrders implements DeskObserver {
       const ended =
         (status === "rejected" || status === "expired") && agentOrder.resends === undefined ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
-      const reported = { status: ended, orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
-      this.#reports.order(asItRests(order), reported, order.isDisplaced ? "flattening" : reason);
+      const reported = {
+        status: ended,
+        orderId,
+        qtyLots,
+        leavesLots: 0,
+        filledLots: allFilledLots,
+        ...pendingOf(agentOrder),
+      } as const;
+      this.#reports.order(asItRests(order), reported, this.#comesBack(order) ? "flattening" : reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
     if (wasToChange && (status === "filled" || !isMakingRoom)) this.#reports.refused(plan, orderId);
+  }
+
+  /** Whether an order was only taken away: by the desk, or by the exchange while the desk was cut off. */
+  #comesBack({ plan, status, reason, isDisplaced, isUnwanted, sentNs = -Infinity }: OrderRecord): boolean {
+    const { path, record, nowNs } = this.#dependencies;
+    if (!isRestingOfStrategy(plan)) return isDisplaced;
+    const { health, listing, scopes, trading } = path.risk.desk;
+    const isByExchange = status === "canceled" && !isUnwanted;
+    const wasCutOff =
+      isByExchange &&
+      (reason === "canceledOnDisconnect" || health[listing.markets[plan.market].venue].wasCutOff(sentNs, nowNs()));
+    const isHalted = scopes.of(plan.market, plan.agent).some(({ number }) => trading[number] !== "active");
+    if (wasCutOff || (isDisplaced && isHalted && !this.#dependencies.kill.isShuttingDown)) record.met("resting-orders");
+    return isDisplaced || wasCutOff;
   }
 
   /**
@@ -319,6 +385,7 @@ export class DirectOrders implements DeskObserver {
       terms: changed,
       filledBeforeLots: filledLots,
       change: undefined,
+      carriedChange: change,
       isMakingRoom: false,
     })?.reason;
   }
@@ -335,6 +402,12 @@ export class DirectOrders implements DeskObserver {
     if (terms.exits !== undefined) this.#waiting.expectExits(number, agentOrder, qtyLots);
     return undefined;
   }
+}
+
+/** A strategy's layer must know which replace is still open, to carry it out if the order has to wait. */
+function pendingOf({ terms, change, carriedChange }: DirectOrder): Pick<HostedOrderEvent, "pendingChange"> {
+  const pendingChange = change ?? carriedChange;
+  return terms.label?.joins === undefined || pendingChange === undefined ? {} : { pendingChange };
 }
 
 /** An order with the price that the venue has it rest at. */

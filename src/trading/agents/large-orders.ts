@@ -97,6 +97,10 @@ export class LargeOrders implements DeskObserver {
     return parent !== undefined;
   }
 
+  has(agent: number, orderId: number): boolean {
+    return this.#agentOrders.orderOf(agent, orderId) !== undefined;
+  }
+
   /** Includes orders from the agent's earlier epochs. */
   cancelAll(agent: number, market: number): void {
     this.#cancelWhere((plan) => plan.agent === agent && plan.market === market);
@@ -106,7 +110,7 @@ export class LargeOrders implements DeskObserver {
   adopt(claim: Claim): void {
     for (const entry of this.parents.remembered()) {
       if (entry.kind !== "parentHeld") continue;
-      const orderId = claim(entry.plan);
+      const orderId = claim(entry.plan)?.orderId;
       if (orderId !== undefined) this.#agentOrders.add(entry.number, { agent: entry.plan.agent, orderId });
     }
   }

@@ -1,5 +1,5 @@
 import type { Market } from "../../agents/market.ts";
-import { marketSavedAs, priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { lotsOf, marketSavedAs, priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type {
@@ -17,6 +17,7 @@ import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { DeskOptions } from "../desk-options.ts";
 import { exitReasonOf, plainFeeOf } from "./fill-details.ts";
+import type { Lots } from "../../core/units.ts";
 
 /** Only an agent that has stopped being a strategy leaves this many unhandled. */
 const FILLS_MAX = 10_000;
@@ -47,6 +48,16 @@ export class StrategyMemory implements DurableStage {
 
   orderOf(agent: string, orderId: number): SavedOrder | undefined {
     return this.#kept.get(agent)?.orders.get(orderId);
+  }
+
+  /** All that an order has filled, with the fills that its strategy has yet to hear of. */
+  filledLotsOf(agent: string, order: SavedOrder): Lots {
+    const market = marketSavedAs(order, this.#options.markets);
+    if (market === undefined) return 0;
+    let lots = lotsOf(market, Number(order.terms["filledQty"] ?? 0));
+    for (const { orderId, exit, qty } of this.#kept.get(agent)?.fills ?? [])
+      if (orderId === order.id && exit === undefined) lots += lotsOf(market, qty);
+    return lots;
   }
 
   follow(entry: DeskEntry): void {

@@ -12,7 +12,7 @@ import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
-import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
+import { leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { SHADOW_ORDERS_FROM } from "../../desk/shadow/shadow-desk.ts";
 import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
 import { DISABLED } from "../../desk/strategies/strategies.ts";
@@ -129,7 +129,11 @@ export class WaitingOrders implements DeskObserver {
     const filledLots = known.wantedLots - old.lots;
     const terms = { ...old, side: old.legs[0].side, limitTicks: priceTicks, reduceOnly: old.mayOpen !== true };
     const order = { orderId, leavesLots: qtyLots - filledLots, filledLots };
+    const { path, record } = this.#dependencies;
+    const isTooSmall = order.leavesLots > 0 && order.leavesLots < leastLotsAt(path.risk.desk, old.market, priceTicks);
+    if (isTooSmall) record.met("checked-replaces");
     if (priceTicks < 1 || qtyLots < 1) this.#reports.refused(old, orderId, "invalidIntent");
+    else if (isTooSmall) this.#reports.refused(old, orderId, "minNotional");
     else if (this.contingent.sentLots(old.number) > 0) this.#reports.refused(old, orderId, "tooLate");
     else if (order.leavesLots <= 0) this.contingent.cancel(old.number);
     else {
@@ -193,14 +197,23 @@ export class WaitingOrders implements DeskObserver {
   /** Reports the claimed orders of earlier epochs under their old ids. */
   adopt(claim: Claim): void {
     for (const order of this.contingent.all) {
-      const [{ number, agent, lots }, orderId] = [order, claim(order)];
-      if (orderId !== undefined) this.#agentOrders.add(number, { agent, orderId, wantedLots: lots, isBracket: false });
+      const { number, agent, lots } = order;
+      const claimed = claim(order);
+      if (claimed === undefined) continue;
+      const { orderId, filledLots } = claimed;
+      if (filledLots > 0) this.#dependencies.record.met("lasting-fills");
+      this.#agentOrders.add(number, { agent, orderId, wantedLots: filledLots + lots, isBracket: false });
     }
   }
 
   /** Registers an order with exits, which are reported under its id. */
   expectExits(order: number, agentOrder: AgentOrder, qtyLots: number): void {
     this.#agentOrders.add(order, { ...agentOrder, wantedLots: qtyLots, isBracket: true });
+  }
+
+  has(agent: number, orderId: number): boolean {
+    const order = this.#agentOrders.orderOf(agent, orderId);
+    return order !== undefined && this.#agentOrders.agentOrderOf(order)?.isBracket === false;
   }
 
   /** @returns whether there was such an order */
