@@ -8,8 +8,9 @@ const ETH = "ETHUSDT";
 test.each<[Call, number[]]>([
   [["setExits", ETH, { stopPrice: 2950 }], [2950]],
   [["close", ETH], []],
-  // A target leaves a market without a bar as it is.
-  [["target", { BNBUSDT: 0.1 }], [2900]],
+  // A target that drops the coin sells it when it can. One that keeps it leaves it as it is.
+  [["target", { BNBUSDT: 0.1 }], []],
+  [["target", { BNBUSDT: 0.1, ETHUSDT: 0.05 }], [2900]],
 ])("a stop rests through a suspension, in which the strategy calls %j", (call, stopPrices) => {
   const stage = new SimulatedStage({ venue: "spot" });
   onTestFinished(() => stage.close());

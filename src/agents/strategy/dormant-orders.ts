@@ -28,7 +28,7 @@ import {
   wantedLots,
 } from "./position-orders.ts";
 import { unixMsOf } from "./strategy-port.ts";
-import type { HostedFill, OwnOrder, WorkingOrders } from "./working-orders.ts";
+import { type HostedFill, type OwnOrder, type WorkingOrders, requestRejected } from "./working-orders.ts";
 
 /** Fees and a moving price explain a purchase that is smaller by this share. */
 const TRIM_MAX = 0.05;
@@ -133,9 +133,9 @@ export class DormantOrders {
 
   /** The desk knows nothing of an order that waits here. Its cancel or its replace is still to be carried out. */
   #onRequestRejected(own: OwnOrder, event: OrderEvent): OrderEvent | undefined {
-    if (event.reason !== "unknownOrder" || !this.ids.has(own.id)) return event;
+    if (event.reason !== "unknownOrder" || !this.ids.has(own.id) || this.scene === undefined) return event;
     this.#host.port.met("checked-replaces");
-    return own.isUnwanted === true || isPlainLimit(own) ? undefined : { ...event, reason: "invalidFlags" };
+    return undefined;
   }
 
   /** An order is accepted once. If it comes back with other terms, it counts as replaced. */
@@ -205,7 +205,7 @@ export class DormantOrders {
       // The old terms go back into the book.
       own.change = undefined;
       own.delay = delayOf(scene, own, { sinceMs: nowMs, untilMs, mayShrink: true });
-      return { ...event, status: "requestRejected", priceTicks: 0, qtyLots: 0, leavesLots: 0, filledLots: 0 };
+      return requestRejected(own, reason);
     }
     own.delay = next;
     if (next.closesOnly && nowMs - next.sinceMs >= BLOCKED_MS && takes(scene, own)) {

@@ -32,6 +32,12 @@ export function withoutPendingChange(event: HostedOrderEvent): OrderEvent {
   return rest;
 }
 
+/** The answer to a cancel or a replace that is refused. The order goes on. */
+export function requestRejected({ id, market, order }: OwnOrder, reason: string): OrderEvent {
+  const nothing = { priceTicks: 0, qtyLots: 0, leavesLots: 0, filledLots: 0 };
+  return { market, status: "requestRejected", orderId: id, side: order.side, reason, ...nothing };
+}
+
 /** The call that has made an order, unless that is `submit`. `buy` and `sell` make a trade, and a partial close a share. */
 export type OrderSource = "target" | "close" | "share" | "trade";
 

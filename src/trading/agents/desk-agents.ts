@@ -57,6 +57,7 @@ export class DeskAgents {
   readonly #waiting: WaitingOrders;
   readonly #direct: DirectOrders;
   readonly #large: LargeOrders;
+  readonly #room: RoomForStops;
   readonly #supervisor: AgentSupervisor | undefined;
   readonly #reports: AgentReports;
   readonly #questions: DeskQuestions;
@@ -87,7 +88,8 @@ export class DeskAgents {
     this.#questions = new DeskQuestions(dependencies.context);
     const parts = { members: this.members, questions: this.#questions, supervisor: this.#supervisor, reports };
     this.onBars = new BarAgents(dependencies, { ...parts, send: this.#submit.bind(this) });
-    dependencies.observers.addActing(new RoomForStops(dependencies.path, this.contingent, this.#direct));
+    this.#room = new RoomForStops(dependencies, this.contingent, this.#direct);
+    dependencies.observers.addActing(this.#room);
     this.durable = [
       this.contingent,
       this.#large.parents,
@@ -210,6 +212,8 @@ export class DeskAgents {
     this.#netted.release(agent, market);
     // An empty or invalid request still becomes an intent, so that its denial is recorded.
     if (!isSound) this.#direct.start(agent, market, { ...request, qtyLots: 0 });
+    else if (isPlain && this.#room.mustWait({ agent, market }, request))
+      this.#waiting.startLimit({ agent, market }, request);
     else if (isPlain) this.#direct.start(agent, market, request);
     else if (legs !== undefined) this.#waiting.start(agent, market, request, legs);
     else this.#large.start(agent, market, request);

@@ -1,12 +1,19 @@
+import type { OrderRequest } from "../../agents/hosted-agent.ts";
+import type { Lots } from "../../core/units.ts";
 import type { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
+import { type ContingentOrder, isTakeProfit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { closerOf, mayRest } from "../../desk/model/right-of-way.ts";
+import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { openLotsOf } from "../../desk/order-path/yielding-orders.ts";
+import { isTaking } from "../../desk/risk/exit-price.ts";
+import { leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { oppositeOf } from "../../model/side.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DirectOrders } from "./direct-orders.ts";
 
 /**
@@ -14,14 +21,47 @@ import type { DirectOrders } from "./direct-orders.ts";
  * position then wait at the desk, like any take-profit.
  */
 export class RoomForStops implements DeskObserver {
+  readonly #dependencies: DeskAgentsDependencies;
   readonly #path: OrderPath;
   readonly #contingent: ContingentOrders;
   readonly #direct: DirectOrders;
 
-  constructor(path: OrderPath, contingent: ContingentOrders, direct: DirectOrders) {
-    this.#path = path;
+  constructor(dependencies: DeskAgentsDependencies, contingent: ContingentOrders, direct: DirectOrders) {
+    this.#dependencies = dependencies;
+    this.#path = dependencies.path;
     this.#contingent = contingent;
     this.#direct = direct;
+  }
+
+  /**
+   * Whether a new sale on spot is to wait at the desk from the start, because the position's exits have locked its coins.
+   * Sent to the exchange, it would be denied beside a take-profit, and would leave a moment without the stop.
+   */
+  mustWait(holder: Holder, request: OrderRequest): boolean {
+    const { agent, market } = holder;
+    const { side, qtyLots, limitTicks } = request;
+    const { strategies, intents } = this.#dependencies;
+    const { desk } = this.#path.risk;
+    const isSpotSale = side === Side.sell && desk.rules[market] !== undefined && sellsOwnCoinsOnly(desk, market);
+    if (!isSpotSale || !isPlainOfStrategy(request) || strategies.pathOf(agent) !== this.#path) return false;
+
+    const isSound =
+      qtyLots >= leastLotsAt(desk, market, limitTicks ?? 0) && qtyLots <= desk.exposure.closable(agent, market, side);
+    const mustLeave = isTaking({ market, side, limitTicks }, desk) || this.#contingent.isFull;
+    if (!isSound || mustLeave || !this.#areCoinsLocked(holder, qtyLots)) return false;
+
+    const { rule } = intents.preview(agent, market, request, request.signal);
+    const lacksOnlyCoins = rule === undefined || rule === "freeBalance" || rule === "reducingOnly";
+    return lacksOnlyCoins && !this.#path.exits.isStopping({ agent, market, side });
+  }
+
+  /** Whether a resting stop or take-profit leaves fewer coins than these. */
+  #areCoinsLocked({ agent, market }: Holder, lots: Lots): boolean {
+    const stopLots = openLotsOf(this.#path.execution.orders.stopsOf(agent, market));
+    const isOffered = (exit: ContingentOrder): boolean =>
+      isTakeProfit(exit) && this.#contingent.sentLots(exit.number) > 0;
+    const hasExit = stopLots > 0 || [...this.#contingent.exitsOf(agent, market)].some(isOffered);
+    return hasExit && lots > this.#path.risk.desk.exposure.reducible(agent, market, Side.sell) - stopLots;
   }
 
   onSettled(order: OrderRecord): void {
@@ -71,10 +111,15 @@ export class RoomForStops implements DeskObserver {
   }
 
   #mayWait(order: OrderRecord): boolean {
-    const { agent, market, side, label, limitTicks, timeInForce, postOnly, handling, exits } = order.plan;
-    if (label?.joins === undefined || !isSettled(order) || order.isUnwanted) return false;
-    const isPlain = limitTicks !== undefined && timeInForce === TimeInForce.GTC && !postOnly;
-    const closableLots = this.#path.risk.desk.exposure.closable(agent, market, side);
-    return isPlain && (handling ?? exits) === undefined && openLotsOf([order]) <= closableLots;
+    const { agent, market, side } = order.plan;
+    if (!isPlainOfStrategy(order.plan) || !isSettled(order) || order.isUnwanted) return false;
+    return openLotsOf([order]) <= this.#path.risk.desk.exposure.closable(agent, market, side);
   }
+}
+
+/** Whether it is a strategy's limit order with no terms that would be lost while it waits at the desk. */
+function isPlainOfStrategy(order: OrderRequest | OrderPlan): boolean {
+  const { label, limitTicks, timeInForce, postOnly, handling, exits } = order;
+  const isPlain = limitTicks !== undefined && timeInForce === TimeInForce.GTC && postOnly !== true;
+  return label?.joins !== undefined && isPlain && (handling ?? exits) === undefined;
 }

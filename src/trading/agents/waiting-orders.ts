@@ -108,6 +108,16 @@ export class WaitingOrders implements DeskObserver {
       this.of(agent).plans.close(holder, "close");
   }
 
+  /** Takes a new limit order whose lots the position's exits need at the exchange. */
+  startLimit(holder: Holder, request: OrderRequest): void {
+    const { orderId, qtyLots: leavesLots, filledLots = 0, reduceOnly = false } = request;
+    const terms = { ...request, ...holder, reduceOnly };
+    const order = { orderId, leavesLots, filledLots };
+    this.#dependencies.record.met("resting-orders");
+    this.keepLimit(terms, order);
+    this.#reports.order(terms, { status: "accepted", qtyLots: filledLots + leavesLots, ...order });
+  }
+
   /** Takes over what is left of a limit order, whose lots a stop needs at the exchange. It leaves when its price is there. */
   keepLimit(
     { agent, market, side, limitTicks, label, reduceOnly }: ReportedOrder & Pick<OrderPlan, "label" | "reduceOnly">,

@@ -1,0 +1,233 @@
+// A strategy's limit order that is kept from the book is placed as soon as it can be, or given up with an alert.
+import { describe, expect, test } from "vitest";
+import { DELAYED_ORDERS_MAX } from "../../src/agents/strategy/delays.ts";
+import { type Call, OrderRig } from "./order-rig.ts";
+
+const bid: Call = (agent, eth) => agent.buy(eth, { qty: 1, price: 2990 });
+const long: Call = (agent, eth) => agent.buy(eth, { qty: 1, exits: { stopPrice: 2940 } });
+
+function grid(count: number): Call {
+  return (agent, eth) => {
+    for (let rung = 0; rung < count; rung++) agent.buy(eth, { qty: 0.01, price: 2990 - rung });
+  };
+}
+
+function setFeed(rig: OrderRig, state: "lost" | "back"): OrderRig {
+  rig.faults.isFeedLost = state === "lost";
+  return rig.stream(state === "lost" ? "down" : "up");
+}
+
+describe("an order comes to rest, and is accepted once", () => {
+  const troubles: Record<string, [(rig: OrderRig) => unknown, (rig: OrderRig) => unknown]> = {
+    "a rate limit": [(rig) => rig.limit("on"), (rig) => rig.limit("off")],
+    "an outage": [(rig) => setFeed(rig, "lost"), (rig) => setFeed(rig, "back")],
+    "a request that never arrived": [
+      (rig) => (rig.faults.isUnreachable = true),
+      (rig) => (rig.faults.isUnreachable = false),
+    ],
+    "a halt that passes": [(rig) => rig.kill("halt", "bus"), (rig) => rig.kill("release")],
+  };
+  test.each(Object.keys(troubles))("after %s", (name) => {
+    const [begin, end] = troubles[name];
+    const rig = new OrderRig();
+    begin(rig);
+    rig.call(bid).run(200);
+    expect([rig.rests, rig.known]).toEqual([[], ["1: 0 of 1 at 2990"]]);
+    end(rig);
+    rig.run(45);
+    expect([rig.rests, rig.heard, rig.givenUp]).toEqual([["1 at 2990"], ["1 accepted"], []]);
+  });
+
+  test("after a halt that passes has canceled it", () => {
+    const rig = new OrderRig().call(bid).fill(0.6).kill("halt", "bus").run(5);
+    expect(rig.rests).toEqual([]);
+    expect([rig.kill("release").run(5).rests, rig.heard]).toEqual([["0.4 at 2990"], ["1 accepted"]]);
+  });
+
+  test("after a dead-man switch has canceled it", () => {
+    const rig = setFeed(new OrderRig().call(bid), "lost").run(60).cancelLimits().run(5);
+    expect([setFeed(rig, "back").run(30).rests, rig.heard]).toEqual([["1 at 2990"], ["1 accepted"]]);
+  });
+
+  test("after a restart during the rate limit", () => {
+    const rig = new OrderRig().limit("on").call(bid).restart().limit("off").run(5);
+    expect([rig.rests, rig.heard]).toEqual([["1 at 2990"], ["1 accepted"]]);
+  });
+
+  test("after the cancel of an order that it would have crossed", () => {
+    const rig = new OrderRig("contract").call((agent, eth) => agent.sell(eth, { qty: 1, price: 3005 }));
+    rig.call((agent, eth) => {
+      agent.cancelAll(eth);
+      agent.buy(eth, { qty: 1, price: 3010 });
+    });
+    expect(rig.holds).toBe(1);
+  });
+});
+
+test("a grid rests whole behind a limit of eight orders a second, with few wasted requests", () => {
+  const rig = new OrderRig();
+  const times: number[] = [];
+  rig.account.refusal = () => {
+    if (rig.nowNs - (times.at(-8) ?? -Infinity) < 1e9) return "rateLimited";
+    times.push(rig.nowNs);
+    return undefined;
+  };
+  rig.call(grid(60)).run(12);
+  expect([rig.rests.length, rig.heard.length, rig.givenUp]).toEqual([60, 60, []]);
+  expect(rig.account.submits).toBeLessThan(3 * 60);
+});
+
+test("a faulty loop leaves a bounded queue, a trickle of requests and one alert", () => {
+  const rig = new OrderRig().limit("on");
+  for (let bar = 0; bar < 6; bar++) rig.call(grid(60));
+  const { submits } = rig.run(10).account;
+  rig.run(60);
+  expect([rig.known.length, rig.givenUp.length]).toEqual([DELAYED_ORDERS_MAX, 1]);
+  expect(rig.account.submits - submits).toBeLessThan(5 * 60);
+});
+
+describe("a waiting order ends", () => {
+  const waiting = (call: Call): OrderRig => new OrderRig().limit("on").call(call);
+
+  test("when it is canceled", () => {
+    const rig = waiting(bid).call((agent, eth) => agent.cancelAll(eth));
+    expect([rig.limit("off").run(10).rests, rig.heard, rig.givenUp]).toEqual([[], ["1 canceled"], []]);
+  });
+
+  test("when it expires", () => {
+    const rig = waiting((agent, eth) => agent.buy(eth, { qty: 1, price: 2990, expireAfter: "20s" })).run(20);
+    expect([rig.limit("off").run(10).rests, rig.heard]).toEqual([[], ["1 expired"]]);
+  });
+
+  test.each(["halt", "reduceOnly"] as const)("at a person's %s, and resume does not bring it back", (grade) => {
+    const rig = waiting(bid).kill(grade).run(5).kill("release");
+    expect([rig.limit("off").run(10).rests, rig.heard]).toEqual([[], ["1 canceled"]]);
+    expect(rig.givenUp).toEqual([expect.stringContaining("a halt or a loss limit has ended it")]);
+  });
+
+  test("with an alert when the exchange refuses its terms", () => {
+    const rig = waiting(bid);
+    rig.account.refusal = () => "tooManyOrders";
+    expect([rig.run(10).heard, rig.givenUp]).toEqual([
+      ["1 rejected tooManyOrders"],
+      [expect.stringContaining("an order to buy at 2990 has filled 0 of 1: it was rejected as tooManyOrders")],
+    ]);
+  });
+
+  test("after four refusals without a known reason", () => {
+    const rig = new OrderRig();
+    rig.account.refusal = () => "refusedByExchange";
+    rig.call(bid).run(120);
+    expect([rig.account.submits, rig.heard, rig.givenUp.length]).toEqual([4, ["1 rejected refusedByExchange"], 1]);
+  });
+});
+
+test("an order that a person cancels at the exchange stays canceled", () => {
+  const rig = new OrderRig().call(bid).cancelLimits().run(30);
+  expect([rig.rests, rig.heard]).toEqual([[], ["1 accepted", "1 canceled"]]);
+});
+
+test("an IOC order and a crossing post-only order get one attempt", () => {
+  const rig = new OrderRig().limit("on");
+  rig.call((agent, eth) => agent.submit(eth, { side: "buy", qty: 1, price: 3010, timeInForce: "IOC" }));
+  rig.limit("off").account.refusal = () => "postOnlyWouldTrade";
+  rig.call((agent, eth) => agent.submit(eth, { side: "buy", qty: 1, price: 3010, postOnly: "reject" })).run(10);
+  expect([rig.heard, rig.givenUp]).toEqual([["1 rejected rateLimited", "2 rejected postOnlyWouldTrade"], []]);
+});
+
+describe("a late entry that would trade at once", () => {
+  test.each([
+    { price: 2980, seconds: 20, holds: 1 },
+    { price: 2980, seconds: 70, holds: 0 },
+    { price: 2800, seconds: 20, holds: 0 },
+  ])("buys $holds at $price after $seconds s", ({ price, seconds, holds }) => {
+    const rig = new OrderRig("contract").limit("on").call(bid).price(price).run(seconds).limit("off").run(70);
+    expect([rig.holds, rig.known, rig.givenUp.length]).toEqual([holds, [], 1 - holds]);
+  });
+
+  test("is not bought beyond its own stop", () => {
+    const rig = new OrderRig().limit("on");
+    rig.call((agent, eth) => agent.buy(eth, { qty: 1, price: 2990, exits: { stopPrice: 2950 } }));
+    rig.price(2940).limit("off").run(70);
+    expect([rig.account.fills, rig.heard]).toEqual([[], ["1 expired"]]);
+  });
+
+  test("has the same bounds after a restart", () => {
+    const rig = new OrderRig().call(bid);
+    rig.restart(() => rig.price(2980).run(300));
+    expect([rig.holds, rig.heard, rig.givenUp.length]).toEqual([0, ["1 accepted", "1 expired"], 1]);
+  });
+});
+
+describe.each([1, -1])("an order that was only to close a position of %d", (sign) => {
+  const opening = sign > 0 ? "buy" : "sell";
+  const closing = sign > 0 ? "sell" : "buy";
+
+  function refused(reduceOnly: boolean): OrderRig {
+    const rig = new OrderRig("contract").call((agent, eth) => agent[opening](eth, { qty: 1 }));
+    rig.account.refusal = ({ limitTicks }) => (limitTicks === 100 * (3000 + 30 * sign) ? "rateLimited" : undefined);
+    return rig.call((agent, eth) => agent[closing](eth, { qty: 1, price: 3000 + 30 * sign, reduceOnly }));
+  }
+
+  test.each([true, false])("shrinks with it (reduceOnly: %s)", (reduceOnly) => {
+    const rig = refused(reduceOnly).call((agent, eth) => agent.close(eth, { share: 0.75 }));
+    rig.account.refusal = () => undefined;
+    expect(rig.run(5).rests).toEqual([`0.25 at ${3000 + 30 * sign}`]);
+  });
+
+  test.each([true, false])("ends with it (reduceOnly: %s)", (reduceOnly) => {
+    const rig = refused(reduceOnly).call((agent, eth) => agent.close(eth));
+    rig.account.refusal = () => undefined;
+    expect([rig.run(5).rests, rig.known, rig.givenUp]).toEqual([[], [], []]);
+  });
+
+  test("trades however late, and is an alert while it cannot", () => {
+    const rig = refused(true)
+      .price(3000 + 60 * sign)
+      .run(300);
+    expect(rig.alerts).toContain("exitBlocked");
+    rig.account.refusal = () => undefined;
+    expect(rig.run(5).holds).toBe(0);
+  });
+});
+
+describe("the desk's own exits are not in the way", () => {
+  test("of a market sale by submit, if the stop's coins come free late", () => {
+    const rig = new OrderRig().call(long);
+    rig.account.releasesLate = true;
+    rig.call((agent, eth) => agent.submit(eth, { side: "sell", orderType: "market", qty: 0.999 })).run(5);
+    expect([rig.holds, rig.heard]).toEqual([0, ["1 accepted", "2 accepted"]]);
+  });
+
+  test("of a limit sale, for which the stop never leaves", () => {
+    const rig = new OrderRig().call(long);
+    const { submits } = rig.account;
+    rig.call((agent, eth) => agent.sell(eth, { qty: 0.999, price: 3030 }));
+    expect([rig.account.submits, rig.rests]).toEqual([submits, ["stop 0.999 at 2940"]]);
+    expect(rig.price(3030).holds).toBe(0);
+  });
+
+  test("of a limit sale that is nearer than the take-profit", () => {
+    const rig = new OrderRig().call((agent, eth) => agent.buy(eth, { qty: 1, exits: { profitPrice: 3100 } }));
+    rig.call((agent, eth) => agent.sell(eth, { qty: 0.4, price: 3030 }));
+    expect(rig.rests.toSorted()).toEqual(["0.4 at 3030", "0.599 at 3100"]);
+  });
+});
+
+test.each([
+  { type: { orderType: "stop" }, holds: 0.999, rests: [] },
+  { type: { orderType: "stopLimit", price: 3040 }, holds: 0, rests: ["1 at 3040"] },
+] as const)("a triggered $type.orderType entry outlasts a rate limit", ({ type, holds, rests }) => {
+  const rig = new OrderRig().call((agent, eth) =>
+    agent.submit(eth, { side: "buy", qty: 1, triggerPrice: 3050, ...type }),
+  );
+  rig.limit("on").price(3055).limit("off").run(10);
+  expect([rig.holds, rig.rests, rig.heard]).toEqual([holds, rests, ["1 accepted", "1 triggered"]]);
+});
+
+test("the rest of an entry is not placed again once its stop has sold the part that had filled", () => {
+  const rig = new OrderRig("contract");
+  rig.call((agent, eth) => agent.buy(eth, { qty: 1, price: 2990, exits: { stopPrice: 2950 } })).fill(0.6);
+  rig.restart(() => rig.price(2940).price(3000));
+  expect([rig.holds, rig.rests, rig.known]).toEqual([0, [], []]);
+});
