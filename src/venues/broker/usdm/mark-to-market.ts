@@ -76,18 +76,21 @@ export function liquidate(broker: UsdmBroker, positions: readonly Position[], ma
   const { holding } = positions[0];
   const { account } = holding;
   const protectedFunds = account.wallet - margin;
-  const fee = times(
-    sumOf(positions, ({ notional, holding: { contract } }) => (contract.future ? 0n : magnitude(notional))),
-    LIQUIDATION_FEE,
+  const fees = positions.map(({ notional, holding: { contract } }) =>
+    contract.future ? 0n : times(magnitude(notional), LIQUIDATION_FEE),
   );
   for (const each of holding.isIsolated ? [holding] : account.holdings.filter(({ isIsolated }) => !isIsolated)) {
     broker.endAll(each, "EXPIRED");
     for (const algo of each.openAlgos) broker.setAlgoStatus(algo, "EXPIRED");
   }
   for (const position of positions) closeOut(broker, position);
-  const cleared = -smaller(fee, account.wallet - protectedFunds);
+  let cleared = 0n;
+  for (const [place, position] of positions.entries()) {
+    const amount = -smaller(fees[place], account.wallet - protectedFunds);
+    broker.pay(account, "INSURANCE_CLEAR", amount, position.holding.contract.market);
+    cleared += amount;
+  }
   broker.insuranceFund -= cleared;
-  broker.pay(account, "INSURANCE_CLEAR", cleared, holding.contract.market);
   account.listener?.(accountUpdate(account, "INSURANCE_CLEAR", positions, cleared));
 }
 
