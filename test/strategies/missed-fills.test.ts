@@ -220,3 +220,24 @@ describe.each([
     expect(story.trades).toMatchObject([{ side: "long", profit, exitReason: "order", tag: "in" }]);
   });
 });
+
+describe.each(["heard", "missed"])("a closing by the exchange that the strategy has %s", (how) => {
+  test.each([
+    { closing: "liquidation", side: "buy", exit: "liquidation" },
+    { closing: "deleveraging", side: "sell", exit: "liquidation" },
+    { closing: "delisting", side: "sell", exit: "delisting" },
+    { closing: "expiry", side: "buy", exit: "expiry" },
+  ] as const)("is named and costs its fee and charge: $closing", ({ closing, side, exit }) => {
+    const story = new Story("contract").next((agent, market) => agent[side](market, { qty: 0.1 }));
+    // Once the position is gone, this way out would open one.
+    const wayOut = { qty: 0.1, price: side === "buy" ? 3_050 : 2_950 };
+    story.next((agent, market) => agent[side === "buy" ? "sell" : "buy"](market, wayOut));
+    if (how === "missed") story.rig.crash();
+    story.rig.account.closeByExchange(closing, { chargeUnits: 15e6 });
+    story.pass([3_000]).rig.crash();
+    story.pass([3_000]);
+    expect(story.fills).toMatchObject([{ side }, { exit, qty: 0.1, price: 3_000, fee: near(15.3) }]);
+    expect(story.trades).toMatchObject([{ exitReason: exit, profit: near(-15.6) }]);
+    expect(story.rig.account.open).toEqual([]);
+  });
+});

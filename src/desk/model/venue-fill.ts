@@ -11,6 +11,9 @@ export interface VenueFee {
   readonly isFeePaidElsewhere?: true;
 }
 
+/** Why an exchange has closed a position by itself. The last two are deliveries. */
+export type ExchangeClosing = "liquidation" | "deleveraging" | "delisting" | "expiry";
+
 /** A trade of ours, as a venue reports it. Venues may report it late, more than once, and in any order. */
 export interface VenueFill extends VenueFee {
   readonly market: number;
@@ -27,7 +30,9 @@ export interface VenueFill extends VenueFee {
   readonly venueTimeNs: Nanos;
   /** The venue may still revert it, as a chain does in a reorganisation. A `FinalityEvent` follows. */
   readonly isProvisional?: boolean | undefined;
-  /** Set by the desk: it sent no such order. The owner traded by hand, or the exchange liquidated. */
+  /** The exchange made this trade by itself. The fees of a liquidation include its charge. */
+  readonly byExchange?: ExchangeClosing;
+  /** Set by the desk: it sent no such order. The owner traded by hand, or the exchange did. */
   readonly isOutside?: true;
   /** Set by the desk: somebody else's trade on a shared spot account. It moves balances, and no position or profit. */
   readonly isOfOthers?: true;
@@ -55,7 +60,16 @@ export function sumOfFees(fill: VenueFill, valueOf: (fee: VenueFee) => number): 
   return sum;
 }
 
-function refundOf<Fee extends VenueFee>(fee: Fee): Fee {
+/** All of a fill's fees, without its other fields. */
+export function feesOf(fill: VenueFill): VenueFee[] {
+  return [fill, ...(fill.otherFees ?? [])].map(({ feeAsset, feeUnits, feeQuoteUnits }) => ({
+    feeAsset,
+    feeUnits,
+    ...(feeQuoteUnits !== undefined && { feeQuoteUnits }),
+  }));
+}
+
+export function refundOf<Fee extends VenueFee>(fee: Fee): Fee {
   return {
     ...fee,
     feeUnits: 0 - fee.feeUnits,

@@ -8,13 +8,19 @@ import type { Protection } from "../contingent/protection.ts";
 import { JUMPED } from "../contingent/resting-stops.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import { HOUSE } from "../model/roster.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
+import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
 const GRACE_NS = 3 * NS_PER_SECOND;
+const CLOSINGS: Readonly<Record<ExchangeClosing, string>> = {
+  liquidation: "liquidated by the exchange",
+  deleveraging: "closed by the exchange's auto-deleveraging",
+  delisting: "settled by the exchange, which has delisted the contract",
+  expiry: "settled by the exchange at the contract's expiry",
+};
 
 /** Tells people when a position at a real exchange lacks its stop there, or has been closed without the desk. */
 export class PositionAlerts implements DeskObserver {
@@ -61,12 +67,12 @@ export class PositionAlerts implements DeskObserver {
       };
   }
 
-  onInternalFill({ market, side, qtyLots }: VenueFill, agent: number, cause: string): void {
+  onInternalFill({ market, side, qtyLots, byExchange }: VenueFill, agent: number, cause: string): void {
     if (agent === HOUSE) return;
     const [subject, qty] = [this.#subjectOf(agent, market), this.#qtyText(market, qtyLots)];
     const verb = this.#path.risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0 ? "reopened" : "closed";
-    if (cause === "outside")
-      this.#raise({ name: "accountChanged", subject, detail: `${qty} ${verb} without the desk` });
+    const what = byExchange === undefined ? `${verb} without the desk` : CLOSINGS[byExchange];
+    if (cause === "outside") this.#raise({ name: "accountChanged", subject, detail: `${qty} ${what}` });
     if (cause === "dust") this.#raise({ name: "dustLeft", subject, detail: `${qty} stay in the account` });
   }
 

@@ -9,6 +9,8 @@ import type { Transfer } from "../model/entries/ensemble-entry.ts";
 import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { HOUSE } from "../model/roster.ts";
+import { splitFill } from "../model/split-fill.ts";
+import { feesOf, refundOf } from "../model/venue-fill.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import { isTaking } from "../risk/exit-price.ts";
@@ -32,7 +34,7 @@ export interface InnerTradesOptions {
   readonly observers: DeskObservers;
 }
 
-type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks">;
+type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks" | "byExchange">;
 
 /** Moves lots between sub-accounts. At a real exchange this keeps each agent's position at what it can still close. */
 export class InnerTrades {
@@ -52,7 +54,8 @@ export class InnerTrades {
     books.transfer(entry);
     host.write(entry);
     return [terms.buyer, terms.seller].map((agent) => {
-      const fill = this.#fillOf({ ...terms, side: agent === terms.buyer ? Side.buy : Side.sell });
+      const side = agent === terms.buyer ? Side.buy : Side.sell;
+      const fill = { ...this.#fillOf({ ...terms, side }), ...feesPaidBy(agent, terms) };
       observers.onInternalFill(fill, agent, terms.cause);
       takeBackClosers(execution, risk.desk, { agent, market: terms.market });
       return fill;
@@ -190,11 +193,27 @@ export class InnerTrades {
     // What adds to the account's position in a contract closes nothing.
     const addedLots = isSpot ? 0 : Math.max(0, side === Side.buy ? allLots : 0 - allLots);
     const qtyLots = Math.max(0, Math.min(houseLots, fill.qtyLots - addedLots));
-    const leftLots = fill.qtyLots - qtyLots + this.closeOutside({ ...fill, qtyLots });
-    if (leftLots > 0) this.#unmatched = [...this.#unmatched.slice(-UNMATCHED_MAX), { ...fill, qtyLots: leftLots }];
+    const rest = this.#closeWith(fill, qtyLots);
+    if (rest.qtyLots > 0) this.#unmatched = [...this.#unmatched.slice(-UNMATCHED_MAX), rest];
     if (isSpot || allLots !== 0) return;
     // Of agents on opposite sides neither is left with anything that an exit could close.
     for (const each of [Side.buy, Side.sell]) this.closeOutside({ ...fill, side: each, qtyLots: Infinity });
+  }
+
+  /**
+   * Closes up to so many of the agents' lots with a fill. If the exchange has made it, they also bear their share of its fees.
+   * @returns the rest of the fill
+   */
+  #closeWith(fill: VenueFill, qtyLots: Lots): VenueFill {
+    const cut = { ...fill, qtyLots };
+    if (fill.byExchange === undefined) return { ...fill, qtyLots: fill.qtyLots - qtyLots + this.closeOutside(cut) };
+    let unshared = fill;
+    for (const loss of lossesByAgent(this.#options.risk.desk, cut)) {
+      const { part, rest } = splitFill(unshared, loss.qtyLots);
+      this.transfer({ ...transferToHouse(loss.agent, part, "outside"), fees: feesOf(part) });
+      unshared = rest;
+    }
+    return unshared;
   }
 
   /** The owner may have sold the fractions of a lot with which agents were to pay their next fees. */
@@ -211,12 +230,11 @@ export class InnerTrades {
     return Math.max(0, side === Side.sell ? lots : 0 - lots);
   }
 
-  #toHouse(agent: number, { market, side, qtyLots, priceTicks }: Cut, cause: Transfer["cause"]): void {
-    const [buyer, seller] = side === Side.buy ? [agent, HOUSE] : [HOUSE, agent];
-    this.transfer({ cause, market, buyer, seller, qtyLots, priceTicks });
+  #toHouse(agent: number, cut: Cut, cause: Transfer["cause"]): void {
+    this.transfer(transferToHouse(agent, cut, cause));
   }
 
-  #fillOf({ market, side, qtyLots, priceTicks }: Cut): VenueFill {
+  #fillOf({ market, side, qtyLots, priceTicks, byExchange }: Cut): VenueFill {
     const { portfolio, host } = this.#options;
     return {
       market,
@@ -230,6 +248,21 @@ export class InnerTrades {
       // Neither side has crossed the spread.
       liquidity: "maker",
       venueTimeNs: host.nowNs,
+      ...(byExchange && { byExchange }),
     };
   }
+}
+
+function transferToHouse(agent: number, cut: Cut, cause: Transfer["cause"]): Omit<Transfer, "kind"> {
+  const { market, side, qtyLots, priceTicks, byExchange } = cut;
+  const buyer = side === Side.buy ? agent : HOUSE;
+  const seller = side === Side.buy ? HOUSE : agent;
+  return { cause, market, buyer, seller, qtyLots, priceTicks, ...(byExchange && { byExchange }) };
+}
+
+/** One side's fees in a transfer, as the fields of a fill. */
+function feesPaidBy(agent: number, { fees }: Pick<Transfer, "fees">): Partial<VenueFill> {
+  if (fees === undefined) return {};
+  const [first, ...otherFees] = agent === HOUSE ? fees.map(refundOf) : fees;
+  return { ...first, ...(otherFees.length > 0 && { otherFees }) };
 }

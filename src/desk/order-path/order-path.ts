@@ -268,7 +268,8 @@ export class OrderPath {
   #book(reported: VenueFill, order: OrderRecord | undefined): FillOutcome {
     const { host, observers, isExclusive = false } = this.#options;
     const follower = this.accounts.followers.get(this.portfolio.listing.markets[reported.market].venue);
-    const isOutside = follower !== undefined && order === undefined && !isExclusive;
+    const mayBeOutside = !isExclusive || reported.byExchange !== undefined;
+    const isOutside = follower !== undefined && order === undefined && mayBeOutside;
     // So old a fill has been booked, and its order forgotten.
     if (isOutside && reported.venueTimeNs < follower.fillsSinceNs) return { kind: "duplicate" };
     if (isOutside && follower.isOfOthers(reported)) return follower.bookForOthers(reported);

@@ -147,9 +147,16 @@ export class Portfolio {
     }
   }
 
-  transfer({ market, buyer, seller, qtyLots, priceTicks }: Transfer): void {
+  transfer({ market, buyer, seller, qtyLots, priceTicks, fees }: Transfer): void {
     this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
     this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
+    if (fees === undefined) return;
+    assert(buyer === HOUSE || seller === HOUSE, "only the house passes fees on");
+    const agent = buyer === HOUSE ? seller : buyer;
+    for (const { feeAsset, feeUnits } of fees) {
+      this.subAccounts[HOUSE].fees.add(feeAsset, -BigInt(feeUnits));
+      this.subAccounts[agent].fees.add(feeAsset, BigInt(feeUnits));
+    }
   }
 
   /** Whole lots leave the position. What they exceed the fees by stays the agent's, and pays its next fee. */

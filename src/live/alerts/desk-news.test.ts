@@ -88,6 +88,18 @@ describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
   });
 });
 
+test.each([
+  ["liquidation", "liquidation by the exchange"],
+  ["deleveraging", "auto-deleveraging by the exchange"],
+  ["delisting", "delisting by the exchange"],
+] as const)("a %s is named, and its result includes its charge", (closing, reason) => {
+  const { rig, told, results, profit } = session("contract");
+  rig.submit(BUY).run(1).account.closeByExchange(closing, { chargeUnits: 15e6 });
+  rig.run(3);
+  expect(told("EXIT")).toEqual([expect.stringContaining(`now flat; reason: ${reason}`)]);
+  expect([results()[0], profit()]).toEqual([-15.61, expect.closeTo(-15.61)]);
+});
+
 test("a reversal is an exit and an entry, and a short gains when the price falls", () => {
   const { rig, told, results } = session("contract");
   rig

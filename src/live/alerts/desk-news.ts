@@ -31,6 +31,10 @@ const REASONS: Readonly<Record<string, string>> = {
   time: "time limit",
   operator: "closed by the operator",
   outside: "closed outside the desk",
+  liquidation: "liquidation by the exchange",
+  deleveraging: "auto-deleveraging by the exchange",
+  delisting: "delisting by the exchange",
+  expiry: "delivery at expiry",
 };
 
 export interface DeskNewsOptions {
@@ -170,7 +174,8 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   const deal = `${first.agent} ${verb} ${onGrid(qty, instrument.lot)} ${first.instrument} at ${onGrid(notional / qty)} on ${first.venue}`;
   const held = heldQty === 0 ? "now flat" : `now holds ${onGrid(heldQty, instrument.lot)}`;
   if (isExit) {
-    const reason = first.exit === undefined ? (first.tag ?? "order") : (REASONS[first.exit] ?? first.exit);
+    const exit = first.byExchange ?? first.exit;
+    const reason = exit === undefined ? (first.tag ?? "order") : (REASONS[exit] ?? exit);
     const result = `${signed(profit)} ${options.listing.assets.assets[quoteAsset].code} (${signed((100 * profit) / entryNotional / (first.pointValue ?? 1))}%)`;
     return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}`;
   }

@@ -1,5 +1,5 @@
 import { HOUSE } from "../../desk/model/roster.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { valueFill, watchFills } from "../../runs/events/desk-fills.ts";
 import type { SessionFill } from "../../runs/performance/sources/session-fills.ts";
@@ -26,6 +26,7 @@ export interface PositionChange {
 interface BookedFill extends SessionFill {
   readonly market: number;
   readonly venueTimeNs: number;
+  readonly byExchange: ExchangeClosing | undefined;
   /** An earlier start has reported it, and crashed before the journal had it. */
   readonly isKnown: boolean;
 }
@@ -97,6 +98,7 @@ export class PositionChanges {
       timeMs,
       market,
       venueTimeNs,
+      byExchange: fill.byExchange,
       isKnown,
     });
   }

@@ -34,6 +34,16 @@ function session(options: UnattendedOptions, capital?: number) {
   return { rig: rig.start(), report, folder };
 }
 
+test("a liquidation is named in the agents' trades, which share its fee and charge", async () => {
+  const { rig, report } = session({ kind: "contract" });
+  rig.submit(BUY).submit(BUY, 2).run(1).account.closeByExchange("liquidation", { chargeUnits: 15e6 });
+  rig.run(12);
+  const { trades, costs } = await report();
+  expect(trades).toMatchObject(["a-1", "a-2"].map((agent) => ({ agent, exitReason: "liquidation" })));
+  expect(trades.map(({ fees }) => Number(fees))).toEqual([expect.closeTo(8.1), expect.closeTo(8.1)]);
+  expect(costs).toBeCloseTo(16.2, 1);
+});
+
 describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
   test("a sale without the desk closes the agents' trades, at its price and with its fee", async () => {
     const { rig, report } = session({ kind });

@@ -5,7 +5,7 @@ import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { executionCosts } from "../performance/execution-costs.ts";
-import { exitReasonOf } from "../../trading/agents/fill-details.ts";
+import { exitByExchange, exitReasonOf } from "../../trading/agents/fill-details.ts";
 import type { TrackFill } from "../performance/track-record.ts";
 
 /** A fill in ordinary units of the desk's reporting asset, at the exchange rates of the moment. */
@@ -59,7 +59,8 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
   );
   const fee = sumOfFees(fill, ({ feeAsset, feeUnits }) => reported(desk, { asset: feeAsset, units: feeUnits }));
   const plan = desk.path.execution.orders.of(fill.clientOrderId)?.plan;
-  const [tag, exit] = [plan?.label?.tag, plan && exitReasonOf(fill, plan)];
+  const tag = plan?.label?.tag;
+  const exit = plan === undefined ? exitByExchange(fill) : exitReasonOf(fill, plan);
   return {
     price,
     qty,

@@ -1,7 +1,7 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import { reversalOf } from "../../desk/model/venue-fill.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OutgoingOrder, VenueOrderEvent } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -145,6 +145,24 @@ export class ModelAccount {
       bustOf: original.clientOrderId,
       venueTimeNs: this.#host.nowNs(),
     };
+    this.fills.push(fill);
+    this.#host.report({ kind: "filled", clientOrderId, fill });
+  }
+
+  /** Closes lots of a contract at the touch, as the exchange does by itself. The charge comes on top of the usual fee. */
+  closeByExchange(byExchange: ExchangeClosing, { qtyLots = Math.abs(this.lots), chargeUnits = 0 } = {}): void {
+    const { lotUnits, tickLotUnits, quoteAsset: feeAsset } = this.#listed;
+    const side = this.lots > 0 ? Side.sell : Side.buy;
+    const priceTicks = this.#touch(side);
+    const lots = side === Side.buy ? qtyLots : 0 - qtyLots;
+    const feeUnits = Math.round(qtyLots * priceTicks * tickLotUnits * this.feeRate);
+    this.baseUnits += lots * lotUnits;
+    this.quoteUnits -= lots * priceTicks * tickLotUnits + feeUnits + chargeUnits;
+    const fillId = String(this.fills.length + 1);
+    const clientOrderId = `~${byExchange}:${fillId}`;
+    const trade = { market: this.rules.market, fillId, clientOrderId, side, priceTicks, qtyLots, byExchange };
+    const fees = { feeAsset, feeUnits, otherFees: [{ feeAsset, feeUnits: chargeUnits }] };
+    const fill: VenueFill = { ...trade, ...fees, liquidity: "taker", venueTimeNs: this.#host.nowNs() };
     this.fills.push(fill);
     this.#host.report({ kind: "filled", clientOrderId, fill });
   }

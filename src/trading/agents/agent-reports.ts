@@ -11,7 +11,7 @@ import { serve } from "./supervised-handlers.ts";
 import type { HostedFill, HostedOrderEvent } from "../../agents/strategy/working-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
-import { exitReasonOf, plainFeeOf } from "./fill-details.ts";
+import { exitByExchange, exitReasonOf, plainFeeOf } from "./fill-details.ts";
 
 /** The fields that identify an order in every report. */
 export type ReportedOrder = Pick<OrderPlan, "agent" | "market" | "side" | "limitTicks">;
@@ -132,7 +132,7 @@ export class AgentReports {
     };
     if (agent.working !== undefined) {
       const plan = this.#path.execution.orders.of(fill.clientOrderId)?.plan;
-      const exit = plan && exitReasonOf(fill, plan, orderId !== 0);
+      const exit = plan === undefined ? exitByExchange(fill) : exitReasonOf(fill, plan, orderId !== 0);
       event = agent.working.take({ ...event, fee: plainFeeOf(fill, this.#path.portfolio.listing), exit });
       if (leavesLots === 0 && exit === undefined) this.onEnded(number, orderId);
     }

@@ -2,7 +2,7 @@ import { powerOfTen } from "../../core/decimal.ts";
 import type { DeskListing } from "../../desk/model/listing.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts";
 import { sumOfFees } from "../../desk/model/venue-fill.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { isByOperator } from "../../desk/model/order-label.ts";
@@ -23,6 +23,11 @@ export function exitReasonOf(
   if (plan.stop !== undefined)
     return plan.stop.targetTicks !== undefined && liquidity === "maker" ? targetReason : stopReason;
   return plan.timeInForce === TimeInForce.GTC ? targetReason : stopReason;
+}
+
+/** The word that a backtest has for it. Undefined for any fill that the exchange has not made by itself. */
+export function exitByExchange({ byExchange }: { readonly byExchange?: ExchangeClosing }): ExitReason | undefined {
+  return byExchange === "deleveraging" ? "liquidation" : byExchange;
 }
 
 /** In the quote asset. */

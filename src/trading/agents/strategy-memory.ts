@@ -1,7 +1,9 @@
+import { powerOfTen } from "../../core/decimal.ts";
 import type { Market } from "../../agents/market.ts";
 import { lotsOf, marketSavedAs, priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import type { Transfer } from "../../desk/model/entries/ensemble-entry.ts";
 import type {
   SavedFill,
   SavedOrder,
@@ -10,14 +12,15 @@ import type {
   SavedTrades,
 } from "../../desk/model/entries/saved-strategy.ts";
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
+import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import type { SwitchEntry } from "../../desk/monitor/kill-switch.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { DeskOptions } from "../desk-options.ts";
-import { exitReasonOf, plainFeeOf } from "./fill-details.ts";
 import type { Lots } from "../../core/units.ts";
+import { exitByExchange, exitReasonOf, plainFeeOf } from "./fill-details.ts";
 
 /** Only an agent that has stopped being a strategy leaves this many unhandled. */
 const FILLS_MAX = 10_000;
@@ -66,6 +69,7 @@ export class StrategyMemory implements DurableStage {
     else if (entry.kind === "feeTakenInKind") this.#onLotsGone(entry.agent, entry.market);
     else if (entry.kind === "positionTransferred" && entry.cause === "dust")
       this.#onLotsGone(entry.seller, entry.market);
+    else if (entry.kind === "positionTransferred" && entry.byExchange !== undefined) this.#onClosedByExchange(entry);
     else if (entry.kind === "killReleased" || entry.kind === "killEngaged") this.#onKill(entry);
   }
 
@@ -148,6 +152,31 @@ export class StrategyMemory implements DurableStage {
       liquidity: fill.liquidity,
       exit: exitReasonOf(fill, plan, orders?.has(orderId)),
       ...(trades && { atNs: fill.venueTimeNs, heldQty: this.#heldQty(plan.agent, fill.market) }),
+    });
+    if (fills.length > FILLS_MAX) fills.shift();
+  }
+
+  /** A restarted desk books a liquidation before its strategies listen, so it is kept like any fill that they have missed. */
+  #onClosedByExchange(transfer: Transfer): void {
+    const { roster, markets, listing } = this.#options;
+    const agent = transfer.buyer === HOUSE ? transfer.seller : transfer.buyer;
+    const { fills } = this.#kept.get(roster.agents[agent]) ?? {};
+    if (fills === undefined) return;
+    const market = markets[transfer.market];
+    const feeUnits = (transfer.fees ?? []).reduce((sum, fee) => sum + (fee.feeQuoteUnits ?? fee.feeUnits), 0);
+    const { decimals } = listing.assets.assets[listing.markets[transfer.market].listed.quoteAsset];
+    fills.push({
+      venue: market.venue,
+      symbol: market.symbol,
+      orderId: 0,
+      tradeId: "0",
+      side: agent === transfer.buyer ? "buy" : "sell",
+      price: priceOf(market, transfer.priceTicks),
+      qty: qtyOf(market, transfer.qtyLots),
+      fee: feeUnits / powerOfTen(decimals),
+      liquidity: "maker",
+      exit: exitByExchange(transfer),
+      heldQty: this.#heldQty(agent, transfer.market),
     });
     if (fills.length > FILLS_MAX) fills.shift();
   }

@@ -1,4 +1,5 @@
 import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
+import type { ExchangeClosing, VenueFee } from "../venue-fill.ts";
 
 /** A trade between two sub-accounts. The desk's account does not change, and one entry holds both sides. */
 export interface Transfer {
@@ -10,6 +11,10 @@ export interface Transfer {
   readonly seller: number;
   readonly qtyLots: Lots;
   readonly priceTicks: Ticks;
+  /** Set if the exchange has closed the lots by itself. */
+  readonly byExchange?: ExchangeClosing;
+  /** The agent's share of what that has cost. The house has paid it with the fill, and gets it back. */
+  readonly fees?: readonly VenueFee[];
 }
 
 /** A reserve is `called` when its primary is stopped, and `promoted` when the primary's orders have all ended. */

@@ -46,7 +46,11 @@ function handOver(parts: SessionFill[], from: SessionFill, to: SessionFill): boo
   const leftQty = fill.qty - to.qty;
   const left = leftQty > fill.qty * NOISE ? [shareOf(fill, Number(leftQty.toPrecision(12)))] : [];
   parts.splice(index, 1, ...left);
-  parts.push({ ...shareOf(fill, to.qty), agent: to.agent, ...(to.agent !== HOUSE && { exit: "outside" }) });
+  parts.push({
+    ...shareOf(fill, to.qty),
+    agent: to.agent,
+    ...(to.agent !== HOUSE && { exit: fill.exit ?? "outside" }),
+  });
   return true;
 }
 
@@ -63,7 +67,7 @@ function withReasons(fills: readonly SessionFill[]): SessionFill[] {
     const key = `${fill.agent} ${fill.venue} ${fill.instrument}`;
     const before = latest.get(key);
     let named = fill;
-    if (fill.cause === "outside") named = { ...fill, exit: "outside" };
+    if (fill.cause === "outside") named = { ...fill, exit: fill.exit ?? "outside" };
     else if (fill.cause !== undefined && before?.side === fill.side)
       named = { ...fill, tag: before.tag, exit: before.exit };
     latest.set(key, named);
