@@ -2,6 +2,7 @@ import type { ConnectorMemory } from "./connector-memory.ts";
 import type { FixSettings } from "./fix/fix-settings.ts";
 import type { LiveSource } from "./feeds/live-source.ts";
 import type { MarketEvent, PriceLevel } from "../desk/model/market-event.ts";
+import type { ExchangeClosing } from "../desk/model/venue-fill.ts";
 import type { Instrument } from "../model/instrument.ts";
 import type { Side } from "../model/side.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
@@ -145,6 +146,10 @@ export interface Connector {
   holdings(): Promise<ExchangeHoldings>;
   /** All funding payments since a time. Left out for spot markets. */
   funding?(sinceMs: number): Promise<readonly FundingPayment[]>;
+  /** What the ledger has charged for liquidations since a time, beyond their fills' fees. `movements` lists these too. */
+  liquidationCharges?(sinceMs: number): Promise<readonly LiquidationCharge[]>;
+  /** For an exchange that marks its own orders only by their client ids, which its lists of fills lack. */
+  closingOf?(order: { readonly symbol: string; readonly clientOrderId: string }): ExchangeClosing | undefined;
   /**
    * Prices of tokens in which the exchange may charge fees, by pairs such as `BNB/USDT`.
    * @param pairs those that fills have needed, for a connector that cannot know them in advance
@@ -312,6 +317,8 @@ export interface ExchangeFill extends ExchangeFee {
   /** Further fees, if the exchange charged in several assets. */
   readonly otherFees?: readonly ExchangeFee[];
   readonly isMaker: boolean;
+  /** The exchange made this trade by itself. See also `Connector.closingOf`. */
+  readonly byExchange?: ExchangeClosing | undefined;
   /** See `AccountListener.onFinality`. */
   readonly isProvisional?: true;
   /** The broker may cancel it later, by an opposite fill whose `bustOf` is this one's `clientOrderId`. */
@@ -339,6 +346,11 @@ export interface BalanceMovement {
   /** Positive if received. */
   readonly amount: string;
   readonly timeMs: number;
+}
+
+/** Its amount is negative, unless an insurance fund has covered a loss. */
+export interface LiquidationCharge extends BalanceMovement {
+  readonly symbol: string;
 }
 
 export interface FundingPayment {

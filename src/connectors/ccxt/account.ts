@@ -10,6 +10,7 @@ import type {
   ExchangeOrder,
   ExchangeOrderRequest,
   FundingPayment,
+  LiquidationCharge,
   OrderReference,
   PriceBand,
 } from "../connector.ts";
@@ -74,6 +75,8 @@ export class Account {
   /** Perpetuals can be traded only where these two exist: ccxt's balances and signs differ between exchanges. */
   position?(market: MarketInterface): Promise<{ readonly qty: string; readonly entryPrice: string }>;
   funding?(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]>;
+  /** See `Connector.liquidationCharges`. Its symbols are the exchange's ids. */
+  liquidationCharges?(sinceMs: number): Promise<LiquidationCharge[]>;
   band?(market: MarketInterface): Promise<PriceBand | undefined>;
   /** See `Connector.movements`. May return older ones too. */
   movements?(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]>;

@@ -13,6 +13,7 @@ import type {
   ExchangeOrderRequest,
   FundingPayment,
   InstrumentFilters,
+  LiquidationCharge,
   OrderReference,
   PriceBand,
 } from "../connector.ts";
@@ -44,6 +45,7 @@ export class CcxtConnector implements Connector {
   readonly arrivalMs: number;
   readonly armDeadMan?: (afterMs: number) => Promise<void>;
   readonly movements?: (sinceMs: number) => Promise<readonly BalanceMovement[]>;
+  readonly liquidationCharges?: (sinceMs: number) => Promise<readonly LiquidationCharge[]>;
   readonly #venue: CcxtVenue;
   readonly #keys: ExchangeKeys;
   readonly #client: Client;
@@ -67,6 +69,8 @@ export class CcxtConnector implements Connector {
         await this.#run("cancel", () => this.#client.cancelAllOrdersAfter(afterMs));
       };
     if (this.#account.movements !== undefined) this.movements = (sinceMs) => this.#movements(sinceMs);
+    if (this.#account.liquidationCharges !== undefined)
+      this.liquidationCharges = (sinceMs) => this.#liquidationCharges(sinceMs);
     checkCredentials(this.#client, keys);
   }
 
@@ -103,6 +107,13 @@ export class CcxtConnector implements Connector {
     const markets = this.#symbols.map((symbol) => this.#market(symbol));
     const rows = await this.#run("read", async () => (await this.#account.movements?.(markets, sinceMs)) ?? []);
     return rows.filter(({ timeMs, amount }) => timeMs >= sinceMs && amount !== "0").sort((a, b) => a.timeMs - b.timeMs);
+  }
+
+  async #liquidationCharges(sinceMs: number): Promise<readonly LiquidationCharge[]> {
+    const rows = await this.#run("read", async () => (await this.#account.liquidationCharges?.(sinceMs)) ?? []);
+    return this.#contracts.flatMap((symbol) =>
+      rows.filter((row) => row.symbol === this.#market(symbol).id).map((row) => ({ ...row, symbol })),
+    );
   }
 
   async listen(listener: AccountListener): Promise<void> {

@@ -192,6 +192,8 @@ export class ExchangeTerms {
   }
 
   fillOf(fill: ExchangeFill): VenueFill {
+    // Coins that the exchange sells for a debt need not be the agents'.
+    const byExchange = this.#filters.get(fill.symbol)?.isContract === true ? fill.byExchange : undefined;
     return {
       ...this.#common(fill),
       fillId: fill.fillId,
@@ -200,6 +202,7 @@ export class ExchangeTerms {
       liquidity: fill.isMaker ? "maker" : "taker",
       venueTimeNs: this.nsOf(fill.timeMs),
       ...(fill.clientOrderId?.startsWith(this.flattenPrefix) === true && { isFlatten: true }),
+      ...(byExchange && { byExchange }),
       ...(fill.isProvisional && { isProvisional: true }),
       ...(fill.isBustable && { isBustable: true }),
       ...(fill.bustOf !== undefined && { bustOf: this.deskId({ ...fill, clientOrderId: fill.bustOf }) }),

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
+import type { ExchangeClosing } from "../../../desk/model/venue-fill.ts";
 import type {
   AccountFacts,
   AccountListener,
@@ -8,9 +9,12 @@ import type {
   Connector,
   ExchangeFill,
   ExchangeHoldings,
+  ExchangeOrder,
   FundingPayment,
+  LiquidationCharge,
+  OrderReference,
 } from "../../connector.ts";
-import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, readReport } from "./answers.ts";
+import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
 import { BinanceConnector, PAGE_ROWS } from "./binance-connector.ts";
 import { NO_SUCH_ROUTE, RECV_WINDOW_MS } from "./rest.ts";
@@ -23,6 +27,9 @@ const KEEP_ALIVE_MS = 20 * 60_000;
 const HISTORY_MS = 89 * DAY_MS;
 /** The kinds of income that a desk books from fills and funding payments. */
 const OF_TRADING: ReadonlySet<string> = new Set(["REALIZED_PNL", "COMMISSION", "FUNDING_FEE"]);
+/** The symbol of a quarterly contract ends with its day of delivery. */
+const DATED_SYMBOL = /_\d{6}$/;
+const FORCED_ORDERS_MAX = 100;
 
 const balances = z.array(z.object({ accountAlias: z.string().default(""), asset: z.string(), balance: amountField }));
 const positions = z.array(z.object({ symbol: z.string(), positionAmt: amountField, entryPrice: amountField }));
@@ -110,6 +117,24 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     ]);
   }
 
+  /** An order that Binance has placed by itself may be in its list of forced orders only. */
+  override async order(reference: OrderReference): Promise<ExchangeOrder | undefined> {
+    const found = await super.order(reference);
+    const { symbol, orderId, clientOrderId } = reference;
+    if (found !== undefined || clientOrderId !== undefined) return found;
+    const query = { symbol, limit: FORCED_ORDERS_MAX };
+    const request = { path: "forceOrders", query, weight: 20, absentCodes: [NO_SUCH_ROUTE] };
+    const forced = await this.rest.send(request, orderAnswer.array().optional());
+    return forced?.find((order) => order.orderId === orderId);
+  }
+
+  closingOf({ symbol, clientOrderId }: { symbol: string; clientOrderId: string }): ExchangeClosing | undefined {
+    if (clientOrderId.startsWith("autoclose-")) return "liquidation";
+    if (clientOrderId.startsWith("adl_autoclose")) return "deleveraging";
+    if (clientOrderId.startsWith("settlement_autoclose-")) return DATED_SYMBOL.test(symbol) ? "expiry" : "delisting";
+    return undefined;
+  }
+
   async fills(symbol: string, of: Parameters<Connector["fills"]>[1]): Promise<readonly ExchangeFill[]> {
     const oldestMs = this.nowMs() - HISTORY_MS;
     if ("sinceMs" in of) return this.fillsFrom({ symbol }, { startTime: Math.max(of.sinceMs, oldestMs) });
@@ -132,6 +157,11 @@ export class UsdmConnector extends BinanceConnector implements Connector {
   async funding(sinceMs: number): Promise<readonly FundingPayment[]> {
     const rows = await this.#income(sinceMs, "FUNDING_FEE");
     return rows.map(({ symbol, income, time }) => ({ symbol, amount: income, timeMs: time }));
+  }
+
+  async liquidationCharges(sinceMs: number): Promise<readonly LiquidationCharge[]> {
+    const rows = await this.#income(sinceMs, "INSURANCE_CLEAR");
+    return rows.map(({ symbol, asset, income, time }) => ({ symbol, asset, amount: income, timeMs: time }));
   }
 
   async movements(sinceMs: number): Promise<readonly BalanceMovement[]> {

@@ -1,5 +1,6 @@
 import type { MarketInterface } from "ccxt";
 import { z } from "zod";
+import type { ExchangeClosing } from "../../../desk/model/venue-fill.ts";
 import type { OrderReference } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import type { FillQuery, FillRow, OrderRow, StopRequest } from "../account.ts";
@@ -13,7 +14,15 @@ const DAYS_MAX = 7;
 /** The kind of a spot stop that locks its coins. */
 const SPOT_STOP = { orderFilter: "tpslOrder" };
 /** Executions also list funding and settlements, each with the position's quantity. */
-export const TRADES = new Set(["Trade", "AdlTrade", "BustTrade", "BlockTrade"]);
+export const TRADES = new Set(["Trade", "AdlTrade", "BustTrade", "Delivery", "BlockTrade"]);
+/** By `execType`, or by the `createType` of what counts as a plain trade. Only perpetuals are traded, so none expires. */
+const CLOSINGS: Readonly<Partial<Record<string, ExchangeClosing>>> = {
+  BustTrade: "liquidation",
+  CreateByLiq: "liquidation",
+  AdlTrade: "deleveraging",
+  Delivery: "delisting",
+  CreateBySettle: "delisting",
+};
 const ENDS: Readonly<Partial<Record<string, OrderRow["status"]>>> = {
   Filled: "filled",
   Cancelled: "canceled",
@@ -141,6 +150,7 @@ export class BybitOrders extends Account {
     const { base, quote, spot } = this.client.safeMarket(row.symbol, undefined, undefined, this.venue.options.kind);
     // A spot fee is taken from the asset received, and a rebate is paid in the other one.
     const isInBase = spot === true && (row.side === "buy") !== row.execFee.startsWith("-");
+    const byExchange = CLOSINGS[row.execType] ?? CLOSINGS[row.createType];
     return {
       fillId: row.execId,
       orderId: row.orderId,
@@ -151,6 +161,7 @@ export class BybitOrders extends Account {
       fee: row.execFee,
       feeAsset: row.feeCurrency === "" ? (isInBase ? base : quote) : row.feeCurrency,
       isMaker: row.isMaker,
+      ...(byExchange && { byExchange }),
       timeMs: Number(row.execTime),
     };
   }
@@ -180,6 +191,7 @@ export const executionRow = z.object({
   symbol: z.string(),
   execId: z.string(),
   execType: z.string(),
+  createType: z.string().default(""),
   execPrice: amount,
   execQty: amount,
   execFee: amount,

@@ -1,6 +1,7 @@
 import type { MarketInterface } from "ccxt";
 import { z } from "zod";
 import { DAY_MS } from "../../../core/bar-interval.ts";
+import type { ExchangeClosing } from "../../../desk/model/venue-fill.ts";
 import type { OrderReference } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import type { FillQuery, FillRow, OrderRow, StopRequest } from "../account.ts";
@@ -18,6 +19,14 @@ const ORDERS_REMEMBERED = 10_000;
 const STOP = "algo-";
 const CONNECTORS_ID = /^[a-z\d]{1,18}$/;
 const AT_MARKET = "-1";
+/** The `subType` of a liquidation's fills and of their bills. */
+export const LIQUIDATION_TRADES = ["100", "101", "102", "103", "104", "105", "106", "107"];
+/** By `subType` in lists and by `category` on the stream. Only perpetuals are traded, so a delivery is a delisting. */
+const CLOSINGS: ReadonlyMap<string, ExchangeClosing> = new Map([
+  ...[...LIQUIDATION_TRADES, "partial_liquidation", "full_liquidation"].map((key) => [key, "liquidation"] as const),
+  ...["125", "126", "127", "128", "adl"].map((key) => [key, "deleveraging"] as const),
+  ...["112", "113", "delivery"].map((key) => [key, "delisting"] as const),
+]);
 
 type StopIds = Pick<OrderRow, "orderId" | "clientOrderId">;
 
@@ -245,6 +254,13 @@ export const orderRow = z
       : undefined,
   }));
 
+export function closingOf(row: {
+  readonly subType?: string | undefined;
+  readonly category?: string | undefined;
+}): ExchangeClosing | undefined {
+  return CLOSINGS.get(row.subType ?? row.category ?? "");
+}
+
 export const fillRow = z
   .object({
     ...ids,
@@ -254,6 +270,8 @@ export const fillRow = z
     fee: amount,
     feeCcy: z.string(),
     execType: z.string(),
+    subType: z.string().optional(),
+    category: z.string().optional(),
     fillTime: amount,
   })
   .transform((row): FillRow => ({
@@ -266,5 +284,6 @@ export const fillRow = z
     fee: negated(row.fee),
     feeAsset: row.feeCcy,
     isMaker: row.execType === "M",
+    ...(closingOf(row) && { byExchange: closingOf(row) }),
     timeMs: Number(row.fillTime),
   }));

@@ -7,6 +7,7 @@ import type {
   ExchangeHoldings,
   ExchangeOrderRequest,
   FundingPayment,
+  LiquidationCharge,
   PriceBand,
 } from "../../connector.ts";
 import type { AccountStream, FeeRates, KeyFacts, StreamSink } from "../account.ts";
@@ -14,10 +15,13 @@ import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { cannotTrade } from "../key-permissions.ts";
 import { leastQty } from "../listing.ts";
-import { fillRow, OkxOrders, orderRow } from "./okx-orders.ts";
+import { closingOf, fillRow, LIQUIDATION_TRADES, OkxOrders, orderRow } from "./okx-orders.ts";
 
-/** The bills of trades, liquidations, funding and deleveraging. */
-const OF_POSITION = new Set(["2", "5", "8", "9"]);
+/** The bills of trades, deliveries, liquidations, funding and deleveraging. */
+const OF_POSITION = new Set(["2", "3", "5", "8", "9"]);
+const LIQUIDATION_BILL = "5";
+/** The fills of an order that OKX has just made by itself are no older than this. */
+const CLOSING_MS = 10_000;
 const CANDLE_CONFIRM = 8;
 const EXPIRY_MS = 5_000;
 /** Timeouts, system errors, a duplicate id, and a failure that gives no code for the order. */
@@ -31,6 +35,7 @@ interface Frame {
     readonly instId: string;
     readonly instType: string;
     readonly tradeId?: string;
+    readonly category?: string;
     readonly seqId?: number;
     readonly prevSeqId?: number;
   }[];
@@ -135,8 +140,10 @@ export class OkxAccount extends OkxOrders {
           // Here `fee` is the sum over the order's fills.
           const { fillFee: fee, fillFeeCcy: feeCcy } = row as Params;
           const { row: order, parent } = orderRow.parse(row);
-          if ((row.tradeId ?? "") !== "")
-            sink.onFill(row.instId, { ...fillRow.parse({ ...row, fee, feeCcy }), ...parent });
+          const { tradeId = "" } = row;
+          // OKX's own orders have the trade id 0 here, and their fills a negative one in the lists.
+          if (closingOf(row) !== undefined && Number(tradeId) === 0) this.#reportClosings(row.instId, sink);
+          else if (tradeId !== "") sink.onFill(row.instId, { ...fillRow.parse({ ...row, fee, feeCcy }), ...parent });
           if (parent === undefined) sink.onOrder(row.instId, order);
           // The stop may have further children. If this fails, the next comparison finds its end.
           else if (order.status !== "open")
@@ -203,15 +210,36 @@ export class OkxAccount extends OkxOrders {
 
   override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
     return (await this.#bills(sinceMs, { instType: undefined }))
-      .filter(
-        ({ instId, instType, type }) =>
-          !(OF_POSITION.has(type) && instType !== "MARGIN" && markets.some(({ id }) => id === instId)),
-      )
+      .filter((bill) => {
+        const isOfMarkets = bill.instType !== "MARGIN" && markets.some(({ id }) => id === bill.instId);
+        return !isOfMarkets || !OF_POSITION.has(bill.type) || isLiquidationCharge(bill);
+      })
       .map(({ ccy, balChg, ts }) => ({
         asset: this.client.commonCurrencyCode(ccy),
         amount: balChg,
         timeMs: Number(ts),
       }));
+  }
+
+  override async liquidationCharges(sinceMs: number): Promise<LiquidationCharge[]> {
+    const bills = await this.#bills(sinceMs, { type: LIQUIDATION_BILL });
+    return bills.filter(isLiquidationCharge).map(({ instId, ccy, balChg, ts }) => ({
+      symbol: instId,
+      asset: this.client.commonCurrencyCode(ccy),
+      amount: balChg,
+      timeMs: Number(ts),
+    }));
+  }
+
+  /** If this fails or the list is late, the next comparison finds the fills. */
+  #reportClosings(instId: string, sink: StreamSink): void {
+    const params = { instId, begin: Math.floor(this.venue.nowMs()) - CLOSING_MS };
+    this.venue.transport
+      .run("query", () => this.pages("privateGetTradeFills", params, fillRow))
+      .then((fills) => {
+        for (const fill of fills.toReversed()) if (fill.byExchange !== undefined) sink.onFill(instId, fill);
+      })
+      .catch(() => undefined);
   }
 
   #bills(sinceMs: number, params: Params): Promise<z.output<typeof billRow>[]> {
@@ -225,7 +253,13 @@ const billRow = z.object({
   instId: z.string(),
   instType: z.string().optional(),
   type: z.string(),
+  subType: z.string().default(""),
   ccy: z.string(),
   balChg: amount,
   ts: amount,
 });
+
+/** A liquidation's bill that belongs to none of its fills. */
+function isLiquidationCharge({ type, subType }: z.output<typeof billRow>): boolean {
+  return type === LIQUIDATION_BILL && !LIQUIDATION_TRADES.includes(subType);
+}

@@ -1,0 +1,68 @@
+// The rows follow the exchanges' guides. None was recorded at a real exchange.
+import { expect, test } from "vitest";
+import type { ExchangeFill } from "../../src/connectors/connector.ts";
+import { connect, eventually, startVenue } from "./setup.ts";
+
+const symbol = "BTCUSDT";
+const instId = "BTC-USDT-SWAP";
+
+async function listenAt(exchange: "bybit-perp" | "okx-perp") {
+  const venue = await startVenue(exchange);
+  const connector = await connect(venue.spec);
+  const heard: ExchangeFill[] = [];
+  await connector.listen({ onOrder: () => undefined, onFill: (fill) => heard.push(fill), onLost: () => undefined });
+  const push = (frame: object): void => venue.subscribers.get("account")!.send(JSON.stringify(frame));
+  return { venue, connector, heard, push };
+}
+
+test.each([
+  { execType: "BustTrade", createType: "CreateByTakeOver_PassThrough", byExchange: "liquidation" },
+  { execType: "Trade", createType: "CreateByLiq", byExchange: "liquidation" },
+  { execType: "AdlTrade", createType: "CreateByAdl_PassThrough", byExchange: "deleveraging" },
+  { execType: "Delivery", createType: undefined, byExchange: "delisting" },
+  { execType: "Trade", createType: "CreateBySettle", byExchange: "delisting" },
+  { execType: "Trade", createType: "CreateByUser", byExchange: undefined },
+])("Bybit's $execType of $createType is $byExchange, on the stream and in the list", async (types) => {
+  const { venue, connector, heard, push } = await listenAt("bybit-perp");
+  const { execType, createType, byExchange } = types;
+  const ids = { category: "linear", symbol, orderId: "1", orderLinkId: "", execId: "2", execType, createType };
+  const trade = { side: "Sell", execPrice: "100", execQty: "0.07", execFee: "0.1", isMaker: false };
+  const row = { ...ids, ...trade, execTime: String(venue.nowMs) };
+  venue.answers.set("GET /v5/execution/list", { retCode: 0, result: { list: [row] } });
+  push({ topic: "execution", data: [row] });
+  await eventually(() => expect(heard.map((fill) => fill.byExchange)).toEqual([byExchange]));
+  expect(await connector.fills(symbol, { sinceMs: venue.nowMs - 60_000 })).toEqual(heard);
+});
+
+test.each([
+  { category: "full_liquidation", subType: "104", byExchange: "liquidation" },
+  { category: "partial_liquidation", subType: "100", byExchange: "liquidation" },
+  { category: "adl", subType: "125", byExchange: "deleveraging" },
+  { category: "delivery", subType: "112", byExchange: "delisting" },
+])("OKX's $category is one fill, though only the list has its id", async ({ category, subType, byExchange }) => {
+  const { venue, connector, heard, push } = await listenAt("okx-perp");
+  const ids = { instId, instType: "SWAP", ordId: "0", clOrdId: "", side: "sell" };
+  const trade = { ...ids, fillPx: "100", fillSz: "7", fee: "-0.1", feeCcy: "USDT", execType: "" };
+  const fill = { ...trade, fillTime: String(venue.nowMs) };
+  venue.answers.set("GET /api/v5/trade/fills", { code: "0", data: [{ ...fill, tradeId: "-55", subType }] });
+  const order = { px: "100", sz: "7", accFillSz: "7", state: "filled", fillFee: "-0.1", fillFeeCcy: "USDT" };
+  push({ arg: { channel: "orders" }, data: [{ ...fill, ...order, tradeId: "0", category }] });
+  await eventually(() => expect(heard).toHaveLength(1));
+  expect(heard).toMatchObject([{ fillId: "-55", qty: "0.07", byExchange }]);
+  expect(await connector.fills(symbol, { sinceMs: venue.nowMs - 60_000 })).toEqual(heard);
+});
+
+test("of OKX's bills for a liquidation, the one without a trade is its charge", async () => {
+  const { venue, connector } = await listenAt("okx-perp");
+  const timeMs = venue.nowMs;
+  const bill = { instId, instType: "SWAP", ccy: "USDT", ts: String(timeMs) };
+  const data = [
+    { ...bill, type: "5", subType: "104", balChg: "-300" },
+    { ...bill, type: "5", subType: "109", balChg: "-15" },
+    { ...bill, type: "3", subType: "112", balChg: "40" },
+  ];
+  venue.answers.set("GET /api/v5/account/bills", { code: "0", data });
+  const charge = { asset: "USDT", amount: "-15", timeMs };
+  expect(await connector.liquidationCharges!(timeMs)).toEqual([{ ...charge, symbol }]);
+  expect(await connector.movements!(timeMs)).toEqual([charge]);
+});
