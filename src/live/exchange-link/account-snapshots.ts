@@ -5,7 +5,7 @@ import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { fillKey } from "../../desk/portfolio/portfolio.ts";
-import type { ExchangeHoldings, ExchangeOrder } from "../../connectors/connector.ts";
+import type { BalanceMovement, ExchangeFill, ExchangeHoldings, ExchangeOrder } from "../../connectors/connector.ts";
 import { ConnectorError } from "../../connectors/connector.ts";
 import { decimalSum, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { ActiveSymbols } from "./active-symbols.ts";
@@ -117,11 +117,12 @@ export class AccountSnapshots {
     ]);
     if (this.#lastHoldings === undefined) this.#nameOthers(open);
     // The ledger is dear, and has no news while the holdings stay as they are.
-    const [listed, movements] = await Promise.all([
+    const [listed, ledger] = await Promise.all([
       this.#listFills(sinceNs),
-      isInDoubt ? this.#movements(Math.max(0, sinceNs - MOVEMENTS_LAG_NS)) : undefined,
+      isInDoubt ? this.#readLedger(Math.max(0, sinceNs - MOVEMENTS_LAG_NS)) : undefined,
       isInDoubt || !isDeepStrictEqual(before.holdings, this.#lastHoldings) ? funding.read() : undefined,
     ]);
+    const movements = ledger && this.#movementsOf(ledger);
     this.#lastHoldings = before.holdings;
     const after = await this.#look();
     this.#symbols.advance();
@@ -224,8 +225,12 @@ export class AccountSnapshots {
     const pages = await askEach(this.#symbols.withFills(sinceMs), (symbol) =>
       this.#patiently(() => connector.fills(symbol, { sinceMs })),
     );
+    const identified: ExchangeFill[] = [];
+    for (const fill of pages.flat()) identified.push(await this.#patiently(() => this.#fills.identify(fill)));
+    // The fills of one liquidation share its charge, so they are looked up together.
+    await this.#patiently(() => this.#fills.charges.addTo(identified));
     const fills: VenueFill[] = [];
-    for (const fill of pages.flat()) fills.push(await this.#patiently(() => this.#fills.fillOf(fill)));
+    for (const fill of identified) fills.push(await this.#patiently(() => this.#fills.fillOf(fill)));
     return fills.filter(
       (fill) =>
         fill.qtyLots > 0 &&
@@ -233,14 +238,23 @@ export class AccountSnapshots {
     );
   }
 
-  async #movements(sinceNs: Nanos): Promise<VenueAccount["movements"]> {
+  async #readLedger(sinceNs: Nanos): Promise<readonly BalanceMovement[] | undefined> {
     const { connector, terms, report } = this.#parts;
+    try {
+      return await connector.movements?.(terms.msOf(sinceNs));
+    } catch (error) {
+      report("transfers cannot be read", error);
+      return undefined;
+    }
+  }
+
+  /** Call it after the fills are listed: a liquidation's charge is a fee of theirs, and no movement. */
+  #movementsOf(ledger: readonly BalanceMovement[]): VenueAccount["movements"] {
+    const { terms } = this.#parts;
     const { assets } = terms.options.listing;
-    const rows = await connector
-      .movements?.(terms.msOf(sinceNs))
-      .catch((error: unknown) => report("transfers cannot be read", error));
-    return rows
-      ?.toSorted((a, b) => a.timeMs - b.timeMs)
+    return ledger
+      .filter((row) => !this.#fills.charges.isInFills(row))
+      .toSorted((a, b) => a.timeMs - b.timeMs)
       .flatMap(({ asset: code, amount, timeMs }) => {
         const asset = assets.indexOf(code);
         return asset < 0

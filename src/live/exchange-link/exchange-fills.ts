@@ -2,6 +2,7 @@ import type { Lots, Nanos } from "../../core/units.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { ExchangeFill, ExchangeOrder } from "../../connectors/connector.ts";
 import type { AccountParts } from "./line-parts.ts";
+import { LiquidationCharges } from "./liquidation-charges.ts";
 
 export const NO_FEE_PRICES = "the prices of fees cannot be read";
 /** How long a fill waits for the price of its fee. The position matters more. */
@@ -11,12 +12,15 @@ const ORDERS_REMEMBERED = 100_000;
 /** By then the exchange's lists show a fill. */
 const LISTED_MS = 60_000;
 
+type IdentifiedFill = ExchangeFill & { readonly clientOrderId: string };
+
 /** Finds the order and the fees of each fill, and tells the desk. */
 export class ExchangeFills {
   /** The exchange's ids of orders, by the desk's. */
   readonly orderIds = new Map<string, string>();
   /** By symbol: the time of the latest fill. */
   readonly lastMs = new Map<string, number>();
+  readonly charges: LiquidationCharges;
   readonly #parts: AccountParts;
   /** By pair: the first request for the price of a fee. */
   readonly #feePairs = new Map<string, Promise<unknown>>();
@@ -27,6 +31,7 @@ export class ExchangeFills {
 
   constructor(parts: AccountParts) {
     this.#parts = parts;
+    this.charges = new LiquidationCharges(parts);
   }
 
   async onFill(reported: ExchangeFill): Promise<void> {
@@ -34,8 +39,10 @@ export class ExchangeFills {
     const { symbol, clientOrderId } = reported;
     if (!terms.markets.has(symbol)) return;
     // Without a lookup the fill stays ahead of its order's report.
-    const needsLookup = clientOrderId === undefined || terms.unpricedPairsOf(reported).length > 0;
-    const fill = needsLookup ? await this.fillOf(reported) : this.#translate({ ...reported, clientOrderId });
+    const known = clientOrderId === undefined ? undefined : this.#marked({ ...reported, clientOrderId });
+    const needsLookup =
+      known === undefined || known.byExchange === "liquidation" || terms.unpricedPairsOf(known).length > 0;
+    const fill = needsLookup ? await this.fillOf(reported) : this.#translate(known);
     if (fill.qtyLots === 0) return;
     this.#forgetListed();
     this.#told.set(fill, performance.now());
@@ -58,9 +65,18 @@ export class ExchangeFills {
     return [...this.#told.keys()].filter(({ venueTimeNs }) => venueTimeNs >= sinceNs);
   }
 
-  /** Translates a fill, and looks up its order and the price of its fee if necessary. */
-  async fillOf(fill: ExchangeFill): Promise<VenueFill> {
-    const { connector, terms } = this.#parts;
+  /** Translates a fill. It looks up its order, a liquidation's charge and the price of its fee if necessary. */
+  async fillOf(reported: ExchangeFill): Promise<VenueFill> {
+    const identified = await this.identify(reported);
+    const [fill] = await this.charges.addTo([identified]);
+    const pairs = this.#parts.terms.unpricedPairsOf(fill);
+    if (pairs.length > 0) await Promise.all(pairs.map((pair) => this.#firstPriceOf(pair)));
+    return this.#translate(fill);
+  }
+
+  /** Finds out whose order a fill is of. */
+  async identify(fill: ExchangeFill): Promise<IdentifiedFill> {
+    const { connector } = this.#parts;
     const { symbol, orderId } = fill;
     const clientOrderId =
       fill.clientOrderId ??
@@ -69,9 +85,9 @@ export class ExchangeFills {
     // Passed on under another id, it could be booked twice. But the order of a liquidation may never be shown.
     if (clientOrderId === undefined && connector.nowMs() - fill.timeMs <= connector.arrivalMs)
       throw new Error(`fill ${fill.fillId} is of order ${orderId}, which the exchange does not show yet`);
-    const pairs = terms.unpricedPairsOf(fill);
-    if (pairs.length > 0) await Promise.all(pairs.map((pair) => this.#firstPriceOf(pair)));
-    return this.#translate({ ...fill, clientOrderId: clientOrderId ?? "" });
+    const identified = this.#marked({ ...fill, clientOrderId: clientOrderId ?? "" });
+    this.note(identified);
+    return identified;
   }
 
   note(order: Pick<ExchangeOrder, "symbol" | "orderId" | "clientOrderId">): void {
@@ -97,7 +113,12 @@ export class ExchangeFills {
     return asked;
   }
 
-  #translate(fill: ExchangeFill & { readonly clientOrderId: string }): VenueFill {
+  #marked(fill: IdentifiedFill): IdentifiedFill {
+    const byExchange = this.#parts.connector.closingOf?.(fill);
+    return byExchange === undefined ? fill : { ...fill, byExchange };
+  }
+
+  #translate(fill: IdentifiedFill): VenueFill {
     this.note(fill);
     this.lastMs.set(fill.symbol, Math.max(fill.timeMs, this.lastMs.get(fill.symbol) ?? 0));
     return this.#parts.terms.fillOf(fill);
