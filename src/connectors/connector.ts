@@ -199,6 +199,8 @@ export interface InstrumentFilters {
   readonly exemptsReduceOnly?: boolean | undefined;
   /** A linear contract; spot if left out. */
   readonly isContract?: boolean | undefined;
+  /** For a contract of ccxt: its id there and the size of one, by which its last fills are read once it is delisted. */
+  readonly listedAs?: { readonly id: string; readonly contractSize: number } | undefined;
   /** For a contract: the venue is not known to honor an order's `reduceOnly`. */
   readonly lacksReduceOnly?: boolean | undefined;
   /**

@@ -66,3 +66,45 @@ test("of OKX's bills for a liquidation, the one without a trade is its charge", 
   expect(await connector.liquidationCharges!(timeMs)).toEqual([{ ...charge, symbol }]);
   expect(await connector.movements!(timeMs)).toEqual([charge]);
 });
+
+test("Bybit's delivery is found by a process that starts after the contract has left the listing", async () => {
+  const { venue, connector } = await listenAt("bybit-perp");
+  const [listed] = await connector.filters!();
+  const lastListed = { ...listed, symbol: "SOLUSDT", base: "SOL", listedAs: { id: "SOLUSDT", contractSize: 1 } };
+  const instruments = [...venue.spec.instruments, { symbol: "SOLUSDT", base: "SOL", quote: "USDT", lastListed }];
+  const ids = { orderId: "1", orderLinkId: "", execId: "2", execType: "Delivery", execTime: String(venue.nowMs) };
+  const row = { ...ids, side: "Buy", execPrice: "150", execQty: "4", execFee: "0.3", isMaker: false };
+  const list = [symbol, "SOLUSDT"].map((each) => Object.assign({ symbol: each }, row));
+  venue.answers.set("GET /v5/execution/list", { retCode: 0, result: { list } });
+  const later = await connect({ ...venue.spec, instruments });
+  expect(await later.fills("SOLUSDT", { sinceMs: venue.nowMs - 60_000 })).toMatchObject([
+    { symbol: "SOLUSDT", qty: "4", fee: "0.3", feeAsset: "USDT", byExchange: "delisting" },
+  ]);
+  expect(listed.listedAs).toEqual({ id: symbol, contractSize: 1 });
+});
+
+test("OKX's delivery of a contract that has left the listing counts in the base asset", async () => {
+  const { venue, connector } = await listenAt("okx-perp");
+  const [listed] = await connector.filters!();
+  const listedAs = { id: "SOL-USDT-SWAP", contractSize: 0.1 };
+  const lastListed = { ...listed, symbol: "SOLUSDT", base: "SOL", listedAs };
+  const instruments = [...venue.spec.instruments, { symbol: "SOLUSDT", base: "SOL", quote: "USDT", lastListed }];
+  const ids = { ordId: "9", clOrdId: "", tradeId: "-1", subType: "113", execType: "", fillTime: String(venue.nowMs) };
+  const row = { ...ids, side: "buy", fillPx: "150", fillSz: "40", fee: "-0.3", feeCcy: "USDT" };
+  const data = [listedAs.id, instId].map((each) => Object.assign({ instId: each }, row));
+  venue.answers.set("GET /api/v5/trade/fills", { code: "0", data });
+  const later = await connect({ ...venue.spec, instruments });
+  expect(await later.fills("SOLUSDT", { sinceMs: venue.nowMs - 60_000 })).toMatchObject([
+    { symbol: "SOLUSDT", qty: "4", byExchange: "delisting" },
+  ]);
+  expect(listed.listedAs).toEqual({ id: instId, contractSize: 0.01 });
+});
+
+test("a refusal to tell a position means that there is none only once its contract has left the listing", async () => {
+  const { venue, connector } = await listenAt("okx-perp");
+  venue.answers.set("GET /api/v5/account/positions", { code: "51001", msg: "Instrument ID doesn't exist", data: [] });
+  await expect(connector.holdings()).rejects.toThrow("51001");
+  venue.answers.set("GET /api/v5/public/instruments", { code: "0", data: [] });
+  await connector.filters!();
+  expect((await connector.holdings()).positions).toEqual([{ symbol, qty: "0", entryPrice: "0" }]);
+});

@@ -23,7 +23,7 @@ import type { Account, FeeRates, FillQuery, FillRow, OrderRow } from "./account.
 import { baseQty, decimalOf, exchangeQty } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import { checkCredentials } from "./key-permissions.ts";
-import { filtersOf } from "./listing.ts";
+import { delistedContract, filtersOf, isDelisted } from "./listing.ts";
 import { refuseRounding, unsupported } from "./order-checks.ts";
 import type { RequestKind } from "./rate-bucket.ts";
 import { SocketSession } from "./socket-session.ts";
@@ -104,15 +104,15 @@ export class CcxtConnector implements Connector {
   }
 
   async #movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
-    const markets = this.#symbols.map((symbol) => this.#market(symbol));
+    const markets = this.#symbolsWithHistory.map((symbol) => this.#marketWithHistory(symbol));
     const rows = await this.#run("read", async () => (await this.#account.movements?.(markets, sinceMs)) ?? []);
     return rows.filter(({ timeMs, amount }) => timeMs >= sinceMs && amount !== "0").sort((a, b) => a.timeMs - b.timeMs);
   }
 
   async #liquidationCharges(sinceMs: number): Promise<readonly LiquidationCharge[]> {
     const rows = await this.#run("read", async () => (await this.#account.liquidationCharges?.(sinceMs)) ?? []);
-    return this.#contracts.flatMap((symbol) =>
-      rows.filter((row) => row.symbol === this.#market(symbol).id).map((row) => ({ ...row, symbol })),
+    return this.#symbolsWithHistory.flatMap((symbol) =>
+      rows.filter((row) => row.symbol === this.#marketWithHistory(symbol).id).map((row) => ({ ...row, symbol })),
     );
   }
 
@@ -207,7 +207,7 @@ export class CcxtConnector implements Connector {
 
   async fills(symbol: string, of: FillQuery): Promise<readonly ExchangeFill[]> {
     const kind = "orderId" in of ? "query" : "read";
-    const rows = await this.#run(kind, () => this.#account.fills(this.#market(symbol), of));
+    const rows = await this.#run(kind, () => this.#account.fills(this.#marketWithHistory(symbol), of));
     const wanted = rows.filter((row) => ("sinceMs" in of ? row.timeMs >= of.sinceMs : row.orderId === of.orderId));
     // Pages overlap if a fill comes while they are read.
     const distinct = new Map(wanted.map((row) => [`${row.orderId} ${row.fillId}`, this.#fillOf(symbol, row)]));
@@ -220,7 +220,7 @@ export class CcxtConnector implements Connector {
         this.#account.balances(),
         ...this.#contracts.map(async (symbol) => {
           const market = this.#market(symbol);
-          const position = await this.#account.position?.(market);
+          const position = await this.#position(market);
           return { symbol, qty: baseQty(market, position?.qty), entryPrice: decimalOf(position?.entryPrice) };
         }),
       ]);
@@ -231,8 +231,8 @@ export class CcxtConnector implements Connector {
   funding(sinceMs: number): Promise<readonly FundingPayment[]> {
     return this.#run("read", async () => {
       const payments: FundingPayment[] = [];
-      for (const symbol of this.#contracts)
-        for (const payment of (await this.#account.funding?.(this.#market(symbol), sinceMs)) ?? [])
+      for (const symbol of this.#venue.options.kind === "swap" ? this.#symbolsWithHistory : [])
+        for (const payment of (await this.#account.funding?.(this.#marketWithHistory(symbol), sinceMs)) ?? [])
           if (payment.timeMs >= sinceMs) payments.push({ ...payment, symbol });
       return payments;
     });
@@ -305,6 +305,17 @@ export class CcxtConnector implements Connector {
     onReady();
   }
 
+  /** A contract that the exchange both refuses and no longer lists has been settled. */
+  async #position(market: MarketInterface): Promise<{ readonly qty: string; readonly entryPrice: string } | undefined> {
+    try {
+      return await this.#run("read", async () => await this.#account.position?.(market));
+    } catch (error) {
+      const isRefused = error instanceof ConnectorError && error.outcome === "refused";
+      if (isRefused && isDelisted(market)) return { qty: "0", entryPrice: "0" };
+      throw error;
+    }
+  }
+
   #orderOf(symbol: string, row: OrderRow): ExchangeOrder {
     const market = this.#market(symbol);
     return { ...row, symbol, qty: baseQty(market, row.qty), filledQty: baseQty(market, row.filledQty) };
@@ -318,7 +329,7 @@ export class CcxtConnector implements Connector {
     return {
       ...row,
       symbol,
-      qty: baseQty(this.#market(symbol), row.qty),
+      qty: baseQty(this.#marketWithHistory(symbol), row.qty),
       ...named(row),
       ...(row.otherFees && { otherFees: row.otherFees.map(named) }),
     };
@@ -335,6 +346,19 @@ export class CcxtConnector implements Connector {
 
   #market(symbol: string): MarketInterface {
     return this.#venue.marketOf(this.#client, symbol);
+  }
+
+  /** Also the contracts that were delisted before this process began. The desk may have missed their delivery. */
+  get #symbolsWithHistory(): readonly string[] {
+    const listed = new Set(this.#symbols);
+    return this.#venue.options.spec.instruments
+      .filter(({ symbol, lastListed }) => listed.has(symbol) || lastListed?.listedAs !== undefined)
+      .map(({ symbol }) => symbol);
+  }
+
+  #marketWithHistory(symbol: string): MarketInterface {
+    const lastListed = this.#venue.lastListingIfGone(this.#client, symbol);
+    return (lastListed && delistedContract(lastListed)) ?? this.#market(symbol);
   }
 
   #run<T>(kind: RequestKind, act: () => Promise<T>): Promise<T> {

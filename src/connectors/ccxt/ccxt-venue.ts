@@ -2,7 +2,7 @@ import { createPrivateKey } from "node:crypto";
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
-import type { ExchangeKeys, ExchangeSpec } from "../connector.ts";
+import type { ExchangeKeys, ExchangeSpec, InstrumentFilters } from "../connector.ts";
 import type { Dialect, Params } from "./dialect.ts";
 import { Transport } from "./transport.ts";
 import { UNUSABLE_METHODS } from "./support.ts";
@@ -118,6 +118,12 @@ export class CcxtVenue {
   /** The spec's symbols, without those that were delisted before the markets were first read. */
   symbolsOf(client: Client): string[] {
     return this.options.spec.instruments.filter((each) => !this.#isGone(client, each)).map(({ symbol }) => symbol);
+  }
+
+  /** The last filters of a symbol that was delisted before the markets were first read. */
+  lastListingIfGone(client: Client, symbol: string): InstrumentFilters | undefined {
+    const given = this.options.spec.instruments.find((each) => each.symbol === symbol);
+    return given !== undefined && this.#isGone(client, given) ? given.lastListed : undefined;
   }
 
   #isGone({ markets }: Client, { lastListed }: ExchangeSpec["instruments"][number]): boolean {

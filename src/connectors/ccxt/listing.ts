@@ -1,5 +1,6 @@
 import type { MarketInterface } from "ccxt";
 import type { InstrumentFilters } from "../connector.ts";
+import { DELISTED } from "../delistings.ts";
 import { baseQty, decimalOf } from "./amounts.ts";
 import type { Dialect, Params } from "./dialect.ts";
 
@@ -10,7 +11,7 @@ export const TICK_SIZE = 4;
 
 /** A market's rules, with the exchange's usual fees. */
 export function filtersOf(symbol: string, market: MarketInterface, dialect: Dialect): InstrumentFilters {
-  const { base, quote, precision, limits, maker, taker } = market;
+  const { id = "", contractSize = 1, base, quote, precision, limits, maker, taker } = market;
   const { status, state } = (market.info ?? {}) as Params;
   const word = [status, state].find((each) => typeof each === "string") ?? "inactive";
   return {
@@ -25,13 +26,24 @@ export function filtersOf(symbol: string, market: MarketInterface, dialect: Dial
     maxPrice: decimalOf(limits.price?.max ?? 0),
     minNotional: decimalOf(limits.cost?.min ?? 0),
     maxNotional: decimalOf(limits.cost?.max ?? 0),
-    ...(market.contract === true && { isContract: true }),
+    ...(market.contract === true && { isContract: true, listedAs: { id, contractSize } }),
     ...(market.contract === true && dialect.hasReduceOnly !== true && { lacksReduceOnly: true }),
     ...(market.active === false && { haltedAs: word }),
     ...(maker !== undefined && taker !== undefined && { makerFee: decimalOf(maker), takerFee: decimalOf(taker) }),
     feesAssumedFrom: `ccxt's release of ${CCXT_RELEASE.date}`,
     ...dialect.filters?.(market),
   };
+}
+
+/** Whether a market has left the listing. The exchange may then refuse any request that names it. */
+export function isDelisted({ info }: MarketInterface): boolean {
+  return (info as Params | undefined)?.["status"] === DELISTED;
+}
+
+/** As much of a delisted contract as is needed to read its history; undefined if its last filters do not tell that. */
+export function delistedContract({ base, quote, listedAs }: InstrumentFilters): MarketInterface | undefined {
+  if (listedAs === undefined) return undefined;
+  return { ...listedAs, base, quote, spot: false, contract: true, info: { status: DELISTED } } as MarketInterface;
 }
 
 /** The tightest of the size limits for several order types, in the base asset; "0" if there is none. */

@@ -7,6 +7,7 @@ import type { FillQuery, FillRow, OrderRow, StopRequest } from "../account.ts";
 import { Account } from "../account.ts";
 import { amount, amountOrZero, side } from "../amounts.ts";
 import type { Params } from "../dialect.ts";
+import { isDelisted } from "../listing.ts";
 import { allPages, periodsOf } from "../pages.ts";
 
 /** The span of one request for a history. */
@@ -109,15 +110,18 @@ export class BybitOrders extends Account {
     return allPages((cursor) => this.page("privateGetV5OrderRealtime", { symbol: id, limit: 50, cursor }, orderRow));
   }
 
-  override async fills({ id }: MarketInterface, of: FillQuery): Promise<FillRow[]> {
+  override async fills(market: MarketInterface, of: FillQuery): Promise<FillRow[]> {
     const [orderId, sinceMs] = "orderId" in of ? [of.orderId, this.#oldStops.get(of.orderId)] : [undefined, of.sinceMs];
-    const rows = await this.history(
-      "privateGetV5ExecutionList",
-      { symbol: id, orderId, limit: 100 },
-      executionRow,
-      sinceMs,
-    );
-    return rows.filter(({ execType }) => TRADES.has(execType)).map((row) => this.fillOf(row));
+    const rows = await this.executions(market, { orderId }, sinceMs);
+    return rows.filter(({ execType }) => TRADES.has(execType)).map((row) => this.fillOf(row, market));
+  }
+
+  /** Those of a delisted market are picked from all. */
+  protected async executions(market: MarketInterface, params: Params, sinceMs?: number): Promise<Execution[]> {
+    const isGone = isDelisted(market);
+    const query = { symbol: isGone ? undefined : market.id, ...params, limit: 100 };
+    const rows = await this.history("privateGetV5ExecutionList", query, executionRow, sinceMs);
+    return isGone ? rows.filter(({ symbol }) => symbol === market.id) : rows;
   }
 
   protected get category(): string {
@@ -146,8 +150,9 @@ export class BybitOrders extends Account {
     return { rows: result.list, next: result.nextPageCursor ?? undefined };
   }
 
-  protected fillOf(row: Execution): FillRow {
-    const { base, quote, spot } = this.client.safeMarket(row.symbol, undefined, undefined, this.venue.options.kind);
+  protected fillOf(row: Execution, market?: MarketInterface): FillRow {
+    const { base, quote, spot } =
+      market ?? this.client.safeMarket(row.symbol, undefined, undefined, this.venue.options.kind);
     // A spot fee is taken from the asset received, and a rebate is paid in the other one.
     const isInBase = spot === true && (row.side === "buy") !== row.execFee.startsWith("-");
     const byExchange = CLOSINGS[row.execType] ?? CLOSINGS[row.createType];

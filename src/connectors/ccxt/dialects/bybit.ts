@@ -206,13 +206,8 @@ export class BybitAccount extends BybitOrders {
     return { qty: direction === "Sell" ? negated(size) : size, entryPrice: avgPrice };
   }
 
-  override async funding({ id }: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {
-    const rows = await this.history(
-      "privateGetV5ExecutionList",
-      { symbol: id, execType: "Funding", limit: 100 },
-      executionRow,
-      sinceMs,
-    );
+  override async funding(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {
+    const rows = await this.executions(market, { execType: "Funding" }, sinceMs);
     return rows.map(({ execFee, execTime }) => ({ amount: negated(execFee), timeMs: Number(execTime) }));
   }
 

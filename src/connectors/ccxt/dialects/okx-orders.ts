@@ -9,6 +9,7 @@ import { Account } from "../account.ts";
 import { amount, amountOrZero, negated, side } from "../amounts.ts";
 import type { Params } from "../dialect.ts";
 import { invoke } from "../dialect.ts";
+import { isDelisted } from "../listing.ts";
 import { MissingRoute } from "../outcome.ts";
 import { allPages } from "../pages.ts";
 
@@ -123,16 +124,17 @@ export class OkxOrders extends Account {
     }
     // The list of the last three days has the higher rate limit.
     const isRecent = "sinceMs" in of && this.venue.nowMs() - of.sinceMs < 2 * DAY_MS;
-    const params = { instId, ...("sinceMs" in of ? { begin: of.sinceMs - 1 } : { ordId: of.orderId }) };
-    for (const fill of await this.pages(
-      isRecent ? "privateGetTradeFills" : "privateGetTradeFillsHistory",
-      params,
-      fillRow,
-    )) {
+    const method = isRecent ? "privateGetTradeFills" : "privateGetTradeFillsHistory";
+    // The fills of a delisted market are picked from all.
+    const isGone = isDelisted(market);
+    const span = "sinceMs" in of ? { begin: of.sinceMs - 1 } : { ordId: of.orderId };
+    for (const row of await this.pages(method, { instId: isGone ? undefined : instId, ...span }, z.looseObject({}))) {
+      if (isGone && row["instId"] !== instId) continue;
+      const fill = fillRow.parse(row);
       const { orderId: ordId, clientOrderId = "" } = fill;
       // Only its order tells whether a fill belongs to a stop.
-      if (Number(ordId) > 0 && !CONNECTORS_ID.test(clientOrderId) && !this.#parents.has(ordId))
-        await this.#plain(instId, { ordId });
+      const mayBeOfStop = Number(ordId) > 0 && !CONNECTORS_ID.test(clientOrderId) && fill.byExchange === undefined;
+      if (mayBeOfStop && !this.#parents.has(ordId)) await this.#plain(instId, { ordId });
       fills.push({ ...fill, ...this.#parents.get(ordId) });
     }
     return fills;

@@ -14,7 +14,7 @@ import type { AccountStream, FeeRates, KeyFacts, StreamSink } from "../account.t
 import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { cannotTrade } from "../key-permissions.ts";
-import { leastQty } from "../listing.ts";
+import { isDelisted, leastQty } from "../listing.ts";
 import { closingOf, fillRow, LIQUIDATION_TRADES, OkxOrders, orderRow } from "./okx-orders.ts";
 
 /** The bills of trades, deliveries, liquidations, funding and deleveraging. */
@@ -202,9 +202,9 @@ export class OkxAccount extends OkxOrders {
     return { qty: held.at(0)?.pos ?? "0", entryPrice: held.at(0)?.avgPx ?? "0" };
   }
 
-  override async funding({ id }: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {
-    return (await this.#bills(sinceMs, { instId: id, type: "8" }))
-      .filter(({ instId }) => instId === id)
+  override async funding(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {
+    return (await this.#bills(sinceMs, { instId: isDelisted(market) ? undefined : market.id, type: "8" }))
+      .filter(({ instId }) => instId === market.id)
       .map(({ balChg, ts }) => ({ amount: balChg, timeMs: Number(ts) }));
   }
 
