@@ -123,6 +123,7 @@ export class Desk {
       ...dependencies,
       references: risk.references,
       members: () => this.agents.members,
+      met: (rule) => this.record.met(rule),
       write: (entry) => this.memory.write(entry),
     });
     this.signals = new DeskSignals({ ...options, nowNs, soon: (run) => void timers.after(0, run), feed: this.feed });

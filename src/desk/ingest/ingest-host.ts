@@ -1,3 +1,4 @@
+import type { ExplainedRule } from "../../core/changed-rules.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { MarketEvent } from "../model/market-event.ts";
@@ -35,4 +36,6 @@ export interface IngestHost {
   alarm(alarm: IngestAlarm): void;
   /** Whether new risk may be taken on the market's data; called when it changes. */
   onFeedState(market: number, isDegraded: boolean): void;
+  /** Called where a changed rule has made a difference. Left out where nothing is replayed. */
+  met?(rule: ExplainedRule): void;
 }

@@ -104,3 +104,55 @@ test("delays that were the desk's own can be forgotten at once", () => {
   quality.forgetDelays();
   expect(quality.judge(25e9, DEFAULT_INGEST_POLICY)).toBeUndefined();
 });
+
+/**
+ * Sends 20 messages a second. Those of a stall, given as its first second and its length, all arrive at its end.
+ * @returns the seconds at which the verdict changes: to degraded, to well, and so on
+ */
+function changesOf(
+  stalls: readonly (readonly [number, number])[],
+  isStraggler?: (message: number) => boolean,
+): number[] {
+  const quality = newQuality();
+  const changes: number[] = [];
+  let sent = 0;
+  const arrivalOf = (message: number): number => {
+    const [from, length] = stalls.find(([a, b]) => message >= 20 * a && message < 20 * (a + b)) ?? [message / 20, 0];
+    return from + length + 0.01;
+  };
+  for (let second = 1; second <= 240; second++) {
+    for (; arrivalOf(sent) <= second; sent++) {
+      const sentAt = sent / 20 - (isStraggler?.(sent) === true ? 2 : 0);
+      quality.onMessage(Math.round(sentAt * 1e9), Math.round(arrivalOf(sent) * 1e9));
+    }
+    const isDegraded = quality.judge(second * 1e9, DEFAULT_INGEST_POLICY) !== undefined;
+    if (isDegraded !== (changes.length % 2 === 1)) changes.push(second);
+  }
+  return changes;
+}
+
+test("a provider is well again about three seconds after a hiccup, also with a rare straggler", () => {
+  expect(changesOf([[20, 3]])).toEqual([24, 28]);
+  expect(changesOf([[20, 3]], (message) => message % 250 === 249)).toEqual([24, 28]);
+});
+
+test("a second hiccup costs longer, unless the first is forgotten", () => {
+  const first = [20, 3] as const;
+  expect(changesOf([first, [50, 3]])).toEqual([24, 28, 54, 69]);
+  expect(changesOf([first, [200, 3]])).toEqual([24, 28, 204, 208]);
+});
+
+test.each([
+  { every: 4, changes: [24] },
+  { every: 10, changes: [24, 28, 34] },
+  { every: 25, changes: [24, 28, 49, 64, 74] },
+])("a provider that is late every $every seconds soon stays degraded", ({ every, changes }) => {
+  expect(changesOf(Array.from({ length: 60 }, (_, stall) => [20 + every * stall, 3]))).toEqual(changes);
+});
+
+test("a provider that falls silent after late messages has not recovered", () => {
+  const quality = newQuality();
+  send(quality, { fromNs: 0, count: 100, delayNs: 1 });
+  send(quality, { fromNs: 10e9, count: 10, delayNs: 2e9 });
+  for (const nowNs of [13e9, 30e9]) expect(quality.judge(nowNs, DEFAULT_INGEST_POLICY)).toMatch(/^delays/);
+});

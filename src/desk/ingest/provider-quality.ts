@@ -1,6 +1,7 @@
 import { DurationHistogram } from "../../core/duration-histogram.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
+import { DelayRecovery } from "./delay-recovery.ts";
 import type { IngestPolicy } from "./ingest-policy.ts";
 
 /** Quality and clock offset are measured over the last one to two such windows. */
@@ -36,6 +37,10 @@ interface Window {
 /** Measures a provider's stream while it runs, so that it is seen to get worse before it fails. */
 export class ProviderQuality {
   readonly total: FeedCounts = noCounts();
+  /** Whether the last judgement has let a bad percentile pass, because the delays are over. */
+  hasRecoveredEarly = false;
+  /** While the percentile of delays is bad. */
+  #recovery: DelayRecovery | undefined;
   #current: Window = newWindow();
   #before: Window = newWindow();
   #windowEndsNs: Nanos = Infinity;
@@ -73,7 +78,9 @@ export class ProviderQuality {
     if (offsetNs === 0) return 0;
     if (offsetNs < current.offsetNsMin) current.offsetNsMin = offsetNs;
     const delayNs = offsetNs - Math.min(current.offsetNsMin, this.#before.offsetNsMin);
-    if (receiveNs >= this.#excusedUntilNs) current.delays.add(delayNs);
+    if (receiveNs < this.#excusedUntilNs) return delayNs;
+    current.delays.add(delayNs);
+    this.#recovery?.onDelay(delayNs, receiveNs);
     return delayNs;
   }
 
@@ -99,12 +106,22 @@ export class ProviderQuality {
       this.#current = newWindow();
       this.#windowEndsNs = nowNs + WINDOW_NS;
     }
+    this.hasRecoveredEarly = false;
     const messages = this.#sum("messages") + this.#sum("rejected");
     if (this.#sum("gaps") > policy.gapsMax) return `${this.#sum("gaps")} gaps`;
-    if (messages < MESSAGES_TO_JUDGE) return undefined;
+    if (messages < MESSAGES_TO_JUDGE) {
+      this.#recovery = undefined;
+      return undefined;
+    }
     if (this.#sum("rejected") > messages * policy.rejectShareMax) return `${this.#sum("rejected")} rejects`;
     const delayNs = this.#delays().percentile(0.99);
-    return delayNs > policy.delayNsMax ? `delays of ${Math.round(delayNs / 1e6)} ms` : undefined;
+    if (delayNs <= policy.delayNsMax) {
+      this.#recovery = undefined;
+      return undefined;
+    }
+    this.#recovery ??= new DelayRecovery(policy.delayNsMax);
+    this.hasRecoveredEarly = this.#recovery.hasRecovered;
+    return this.hasRecoveredEarly ? undefined : `delays of ${Math.round(delayNs / 1e6)} ms`;
   }
 
   report(nowNs: Nanos): ProviderReport {
