@@ -1,6 +1,7 @@
 import type { MarketInterface } from "ccxt";
 import { z } from "zod";
 import { DAY_MS } from "../../../core/bar-interval.ts";
+import type { ExchangeClosing } from "../../../desk/model/venue-fill.ts";
 import type { OrderReference } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import type { FillQuery, FillRow, OrderRow, StopRequest } from "../account.ts";
@@ -8,6 +9,7 @@ import { Account } from "../account.ts";
 import { amount, amountOrZero, negated, side } from "../amounts.ts";
 import type { Params } from "../dialect.ts";
 import { invoke } from "../dialect.ts";
+import { isDelisted } from "../listing.ts";
 import { MissingRoute } from "../outcome.ts";
 import { allPages } from "../pages.ts";
 
@@ -18,6 +20,14 @@ const ORDERS_REMEMBERED = 10_000;
 const STOP = "algo-";
 const CONNECTORS_ID = /^[a-z\d]{1,18}$/;
 const AT_MARKET = "-1";
+/** The `subType` of a liquidation's fills and of their bills. */
+export const LIQUIDATION_TRADES = ["100", "101", "102", "103", "104", "105", "106", "107"];
+/** By `subType` in lists and by `category` on the stream. Only perpetuals are traded, so a delivery is a delisting. */
+const CLOSINGS: ReadonlyMap<string, ExchangeClosing> = new Map([
+  ...[...LIQUIDATION_TRADES, "partial_liquidation", "full_liquidation"].map((key) => [key, "liquidation"] as const),
+  ...["125", "126", "127", "128", "adl"].map((key) => [key, "deleveraging"] as const),
+  ...["112", "113", "delivery"].map((key) => [key, "delisting"] as const),
+]);
 
 type StopIds = Pick<OrderRow, "orderId" | "clientOrderId">;
 
@@ -114,16 +124,17 @@ export class OkxOrders extends Account {
     }
     // The list of the last three days has the higher rate limit.
     const isRecent = "sinceMs" in of && this.venue.nowMs() - of.sinceMs < 2 * DAY_MS;
-    const params = { instId, ...("sinceMs" in of ? { begin: of.sinceMs - 1 } : { ordId: of.orderId }) };
-    for (const fill of await this.pages(
-      isRecent ? "privateGetTradeFills" : "privateGetTradeFillsHistory",
-      params,
-      fillRow,
-    )) {
+    const method = isRecent ? "privateGetTradeFills" : "privateGetTradeFillsHistory";
+    // The fills of a delisted market are picked from all.
+    const isGone = isDelisted(market);
+    const span = "sinceMs" in of ? { begin: of.sinceMs - 1 } : { ordId: of.orderId };
+    for (const row of await this.pages(method, { instId: isGone ? undefined : instId, ...span }, z.looseObject({}))) {
+      if (isGone && row["instId"] !== instId) continue;
+      const fill = fillRow.parse(row);
       const { orderId: ordId, clientOrderId = "" } = fill;
       // Only its order tells whether a fill belongs to a stop.
-      if (Number(ordId) > 0 && !CONNECTORS_ID.test(clientOrderId) && !this.#parents.has(ordId))
-        await this.#plain(instId, { ordId });
+      const mayBeOfStop = Number(ordId) > 0 && !CONNECTORS_ID.test(clientOrderId) && fill.byExchange === undefined;
+      if (mayBeOfStop && !this.#parents.has(ordId)) await this.#plain(instId, { ordId });
       fills.push({ ...fill, ...this.#parents.get(ordId) });
     }
     return fills;
@@ -245,6 +256,13 @@ export const orderRow = z
       : undefined,
   }));
 
+export function closingOf(row: {
+  readonly subType?: string | undefined;
+  readonly category?: string | undefined;
+}): ExchangeClosing | undefined {
+  return CLOSINGS.get(row.subType ?? row.category ?? "");
+}
+
 export const fillRow = z
   .object({
     ...ids,
@@ -254,6 +272,8 @@ export const fillRow = z
     fee: amount,
     feeCcy: z.string(),
     execType: z.string(),
+    subType: z.string().optional(),
+    category: z.string().optional(),
     fillTime: amount,
   })
   .transform((row): FillRow => ({
@@ -266,5 +286,6 @@ export const fillRow = z
     fee: negated(row.fee),
     feeAsset: row.feeCcy,
     isMaker: row.execType === "M",
+    ...(closingOf(row) && { byExchange: closingOf(row) }),
     timeMs: Number(row.fillTime),
   }));
