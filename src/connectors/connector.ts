@@ -216,6 +216,8 @@ export interface InstrumentFilters {
   readonly hours?: Pick<InstrumentDescription, "calendar" | "timeZone" | "dayEnds" | "breakFrom"> | undefined;
   /** The stops that can rest there; none if left out. */
   readonly stops?: "alone" | "withTarget" | undefined;
+  /** How many of them the account may have in the market. Without it, a desk learns that from a refusal. */
+  readonly stopsMax?: number | undefined;
   /** Whether `submit` takes `supersedes`. */
   readonly replacesStops?: boolean | undefined;
   /** Whether `submit` takes `carries`. */

@@ -1,4 +1,5 @@
 // The desk of `live FILE` at the model exchange, in simulated time, with a strategy that makes the calls it is given.
+import { defineAgent } from "../../src/agents/define-agent.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { buildScenario } from "../../src/cli/trade/strategy-scenario.ts";
 import type { RunningAgent, OrderEvent } from "../../src/agents/port.ts";
@@ -37,6 +38,8 @@ export class OrderRig extends UnattendedDesk {
   declare readonly account: PickyAccount;
   /** What `onOrder` has heard, such as "1 accepted" or "1 rejected minNotional". */
   readonly heard: string[] = [];
+  /** What `onFill` has heard, such as "1 buy 0.5" or "stop sell 0.5". */
+  readonly fills: string[] = [];
   /** `agent.orders` at the last close, such as "1: 0.6 of 1 at 2990". */
   known: string[] = [];
   #next: Call | undefined;
@@ -46,10 +49,11 @@ export class OrderRig extends UnattendedDesk {
       kind,
       scenario: liveScenario(),
       agent: onBarsOf(
-        ({ markets }) => ({
+        defineAgent(({ markets }) => ({
           onBars: (agent) => this.#onClose(agent, markets[0]),
           onOrder: (_, event) => this.#hear(event),
-        }),
+          onFill: (_, { orderId, side, qty, exit }) => void this.fills.push(`${exit ?? orderId} ${side} ${qty}`),
+        })),
         { interval: "5s" },
       ),
       serve: (question) => ({ rows: this.#candles(question as CandleQuestion) }),
@@ -139,5 +143,5 @@ function liveScenario(): Scenario {
   const file = { path: AGENT_FILE, name: "s", symbols: ["ETHUSDT"], layers: undefined, parameters: {}, warnings: [] };
   const strategy = { ...file, isPortfolio: true, intervalMs: BAR_MS, lacksInterval: false, watched: [] };
   const market = { date: DATE, start: "00:00", venues: [venue] };
-  return buildScenario(strategy, { cash: 20_000 }, { quote: "USDT", market }).scenario;
+  return buildScenario(strategy, { cash: 20_000 }, { quote: "USDT", market, desk: {} }).scenario;
 }

@@ -22,6 +22,7 @@ const REFUSALS = new Set([
 
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/insufficient/i, "insufficientFunds"],
+  [/MAX_NUM_\w*ORDER|too many (?:open|stop) orders|orders limit exceeded|order count exceeds/i, "tooManyOrders"],
   [/ImmediatelyFillable|post.?only/i, "postOnlyWouldTrade"],
   [/NotFillable/, "fokNotFillable"],
   [/notional|order value|cost minimum/i, "minNotional"],

@@ -1,5 +1,5 @@
 import type { Lots } from "../../core/units.ts";
-import { activeLeg, claimOf, isTakeProfit, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
+import { activeLeg, claimOf, isPartOf, isTakeProfit, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../model/right-of-way.ts";
@@ -75,10 +75,10 @@ export function clearWay(
  * Neither locked coins nor reduce-only prevent that, so this cancels the copy. @returns whether it is known to be gone
  */
 export function recallCopies(stop: ContingentOrder, book: ContingentBook, { path }: ContingentOrdersHost): boolean {
-  const { agent, market, number } = stop;
+  const { agent, market } = stop;
   const copies = path.execution.orders
     .stopsOf(agent, market)
-    .filter(({ plan }) => plan.part?.number === number || plan.stop?.triggerTicks === activeLeg(stop).triggerTicks);
+    .filter(({ plan }) => isPartOf(plan.part, stop) || plan.stop?.triggerTicks === activeLeg(stop).triggerTicks);
   if (copies.length === 0) return true;
   const closingLots = [...book.exitsOf(agent, market)].filter(isTriggered).reduce((sum, { lots }) => sum + lots, 0);
   if (closingLots >= heldLots(stop, path)) return true;

@@ -1,7 +1,15 @@
 import type { Lots, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
-import { activeLeg, copyOf, isTriggered, restingLeg, restingStopOf, standsFor } from "../model/contingent-order.ts";
-import type { ContingentOrder } from "../model/contingent-order.ts";
+import {
+  activeLeg,
+  copyOf,
+  isTriggered,
+  restingLeg,
+  restingStopOf,
+  standsFor,
+  sharesOfMerged,
+} from "../model/contingent-order.ts";
+import type { ContingentOrder, MergedExit } from "../model/contingent-order.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import type { RestingStop } from "../model/venue-port.ts";
@@ -107,9 +115,20 @@ export class ContingentBook {
 
   /** Takes the fill of a part off its order. A slice's lots are its plan's to count. */
   onFilled(plan: OrderPlan, qtyLots: Lots): void {
+    if (plan.part?.merged !== undefined) return this.#takeOffMerged(plan.part.merged, qtyLots);
     const whole = plan.part && this.#orders.get(plan.part.number);
     if (plan.stop !== undefined) this.#takeOffAlike(plan, plan.stop, qtyLots - (whole?.lots ?? 0));
     if (whole !== undefined && whole.slice === undefined) whole.lots = Math.max(0, whole.lots - qtyLots);
+  }
+
+  #takeOffMerged(merged: readonly MergedExit[], qtyLots: Lots): void {
+    const members = merged.flatMap(({ number }) => this.#orders.get(number) ?? []);
+    const shares = sharesOfMerged(
+      qtyLots,
+      members.map(({ lots }) => lots),
+    );
+    for (const [place, member] of members.entries())
+      if (member.slice === undefined) member.lots = Math.max(0, member.lots - shares[place]);
   }
 
   /** One stop at an exchange stands for all exits with its prices. */

@@ -1,7 +1,7 @@
 import type { Lots } from "../../core/units.ts";
 import { TimeInForce, isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import { activeLeg, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
+import { activeLeg, isPartOf, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { partialSaleLots } from "../model/dust.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
@@ -19,13 +19,13 @@ export function partTerms(
   lots: Lots,
   { exits, portfolio, risk, execution }: OrderPath,
 ): IntentTerms | undefined {
-  const { agent, market, isExit, legs, number } = order;
+  const { agent, market, isExit, legs } = order;
   const { side, limitTicks } = legs[leg];
   // An order at a stale price is worse than the stop that it would displace.
   const { bidTicks, askTicks } = risk.desk.references[market];
   if (
     bidTicks + askTicks === 0 &&
-    execution.orders.stopsOf(agent, market).some(({ plan }) => plan.part?.number === number)
+    execution.orders.stopsOf(agent, market).some(({ plan }) => isPartOf(plan.part, order))
   )
     return undefined;
   const worstTicks = limitTicks ?? (isExit ? exits.attempt({ agent, market, side }) : undefined);

@@ -181,6 +181,7 @@ export class DeskPlans {
     const { agent, market, part, stop, timeInForce } = order;
     if (part === undefined) return order;
     if (stop === undefined) return { ...order, slices: [part.number], isTarget: !isImmediate(timeInForce) };
+    if (part.merged !== undefined) return { slices: part.merged.map(({ number }) => number) };
     // One stop at an exchange stands for all slices with its prices.
     const alike = [...this.#book.exitsOf(agent, market)].filter((exit) => standsFor(stop, restingStopOf(exit)));
     return { slices: [part.number, ...alike.map(({ number }) => number)], isTarget: !isStopFill(order, priceTicks) };

@@ -1,4 +1,4 @@
-import type { Lots } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import { nearestOf } from "../model/exit-prices.ts";
 import type { ExitPrices } from "../model/exit-prices.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
@@ -16,7 +16,9 @@ export interface Protection {
   /** The lots that have a stop, and those whose stop is known to rest at the venue. */
   readonly stopLots: Lots;
   readonly restingLots: Lots;
-  /** Why the two differ. */
+  /** The stops that rest, nearest first. */
+  readonly resting: readonly { readonly triggerTicks: Ticks; readonly lots: Lots }[];
+  /** Why the two amounts differ. */
   readonly problem: string | undefined;
 }
 
@@ -30,13 +32,16 @@ export function protectionOf(contingent: ContingentOrders, { risk, execution }: 
       if (lots === 0) continue;
       const exits = exitsOf(contingent, { agent, market, lots }).map(pricesOf);
       const { stopLots } = nearestOf(exits, lots);
-      const resting = execution.orders
+      const stops = execution.orders
         .stopsOf(agent, market)
         .filter(({ isAcknowledged, isUnwanted }) => isAcknowledged && !isUnwanted);
-      const restingLots = Math.min(stopLots, openLotsOf(resting));
+      const restingLots = Math.min(stopLots, openLotsOf(stops));
       const isCovered = stopLots - restingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
       const problem = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
-      found.push({ agent, market, lots, exits, stopLots, restingLots, problem });
+      const resting = stops
+        .map((stop) => ({ triggerTicks: stop.plan.stop?.triggerTicks ?? 0, lots: openLotsOf([stop]) }))
+        .toSorted((a, b) => Math.sign(lots) * (b.triggerTicks - a.triggerTicks));
+      found.push({ agent, market, lots, exits, stopLots, restingLots, resting, problem });
     }
   }
   return found;

@@ -17,8 +17,9 @@ import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isAtTarget, waitsUnderHalt } from "./clear-way.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
+import { mergedStops } from "./merged-stops.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
-import { serves } from "./wanted-stop.ts";
+import { membersOf, serves } from "./wanted-stop.ts";
 import type { WantedStop } from "./wanted-stop.ts";
 
 /** The pause after a stop was refused, or canceled by someone else. It doubles each time. */
@@ -38,6 +39,8 @@ interface Guarded {
   refusal: string | undefined;
   /** The exchange has refused a stop with its target, so the stop goes alone. */
   goesAlone: boolean;
+  /** How many stops the exchange took for it when it refused one more. */
+  stopsMax: number;
 }
 
 /**
@@ -127,6 +130,8 @@ export class RestingStops {
     if (this.isJumped(holder)) return JUMPED;
     if (exits.some(isTriggered)) return "it has been triggered, and the desk is closing the position";
     if (refusal !== undefined) return refusal;
+    if (this.#wanted(holder, side).length > this.#shareOfStops(holder))
+      return "the exchange takes no more stops, and stop-limits cannot be merged";
     if (exits.every((exit) => restingStopOf(exit) === undefined)) return "the exchange has no such order";
     if (lotsForStops(this.#host.path.execution, this.#desk, holder, side) < exposure.closable(agent, market, side))
       return "other orders of the agent hold the lots";
@@ -147,6 +152,12 @@ export class RestingStops {
     if (isUnwanted || filledLots > 0 || successorOf(order, others) !== undefined) return;
     const guarded = this.#guardedOf(plan);
     guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
+    if (reason === "tooManyOrders" && others.length > 0) {
+      // The exchange has not told its cap, or other people's stops take up a part of it.
+      this.#host.met?.("merged-stops");
+      guarded.stopsMax = others.length;
+      return;
+    }
     const isTargetsFault = status === "rejected" && plan.stop?.targetTicks !== undefined && !PASSING.has(reason);
     if (isTargetsFault) guarded.goesAlone = true;
     else
@@ -220,7 +231,12 @@ export class RestingStops {
       // The next review comes once it is known whether the old stop rests.
       if (fits) return;
     }
-    const keepsSpare = (!isConfirmed && (isShared || (fits && !mayPlace))) || (fits && this.#awaitsRoom(holder, side));
+    const room = this.#roomForStops(holder);
+    // At the cap, the outdated stop must go before its successor can come.
+    const overlaps = isShared && room >= missing.length;
+    const keepsSpare =
+      (!isConfirmed && (overlaps || (fits && !mayPlace) || (isShared && !mayPlace))) ||
+      (fits && this.#awaitsRoom(holder, side));
     for (const { plan } of spare) if (!keepsSpare || plan.side !== side) path.execution.cancel(plan.number);
     if (isConfirmed && nowNs - guarded.placedNs > PAUSE_NS_MAX) guarded.failures = 0;
     if (isConfirmed) guarded.refusal = undefined;
@@ -228,7 +244,31 @@ export class RestingStops {
     const isClear = isShared
       ? resting.every(({ isAcknowledged }) => isAcknowledged)
       : resting.every(({ isUnwanted }) => !isUnwanted);
-    if (mayPlace && isClear) for (const wanted of missing) this.#place(guarded, wanted);
+    if (room < missing.length) this.#host.met?.("merged-stops");
+    if (mayPlace && isClear) for (const wanted of missing.slice(0, room)) this.#place(guarded, wanted);
+  }
+
+  /** How many more stops the exchange takes for a position now. Those that are being canceled still count. */
+  #roomForStops({ agent, market }: Holder): number {
+    const { orders } = this.#host.path.execution;
+    const { stopsMax = Infinity } = this.#desk.rules[market] ?? {};
+    const ownMax = this.#guarded[market].get(agent)?.stopsMax ?? Infinity;
+    const inMarket = [...orders.stops].filter(({ plan }) => plan.market === market);
+    return Math.max(0, Math.min(stopsMax - inMarket.length, ownMax - orders.stopsOf(agent, market).length));
+  }
+
+  /** A position's share of the market's cap. Stops that entries carry come off first, and each position gets as many. */
+  #shareOfStops({ agent, market }: Holder): number {
+    const { orders } = this.#host.path.execution;
+    const { stopsMax } = this.#desk.rules[market] ?? {};
+    const ownMax = this.#guarded[market].get(agent)?.stopsMax ?? Infinity;
+    if (stopsMax === undefined) return ownMax;
+    const carried = [...orders.stops].filter(
+      (stop) => stop.plan.market === market && orders.carrierOf(stop) !== undefined,
+    );
+    const holders = this.#desk.roster.agents.filter((_, other) => this.stopLots({ agent: other, market }) > 0);
+    const share = Math.floor((stopsMax - carried.length) / Math.max(1, holders.length));
+    return Math.min(ownMax, Math.max(1, share));
   }
 
   /** A position's stops, except those that are superseded or wait for their entry. It sees to it that those end. */
@@ -248,13 +288,14 @@ export class RestingStops {
     return current;
   }
 
-  #place(guarded: Guarded, { exit, stop, lots }: WantedStop, supersedes?: string): void {
+  #place(guarded: Guarded, wanted: WantedStop, supersedes?: string): void {
+    const { exit, stop, lots } = wanted;
     const { agent, market, legs } = exit;
     const label = exit.slice === undefined ? exit.label : undefined;
-    const part = partOf(
-      exit,
-      legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined),
-    );
+    const leg = legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined);
+    const merged = membersOf(wanted);
+    const part = { ...partOf(exit, leg), ...(merged && { merged }) };
+    if (merged !== undefined) this.#host.met?.("merged-stops");
     guarded.placedNs = this.#host.nowNs;
     this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label, supersedes });
   }
@@ -270,7 +311,8 @@ export class RestingStops {
       if (prices === undefined || exit.legs[0].side !== side || exit.lots === 0) continue;
       const stop = hasTarget ? prices : { ...prices, targetTicks: undefined };
       const key = `${stop.triggerTicks} ${stop.limitTicks} ${stop.targetTicks}`;
-      const wanted = byPrices.get(key) ?? { exit, stop, lots: 0 };
+      const wanted = byPrices.get(key) ?? { exit, exits: [], stop, lots: 0 };
+      wanted.exits.push(exit);
       wanted.lots += exit.lots;
       byPrices.set(key, wanted);
     }
@@ -286,7 +328,12 @@ export class RestingStops {
     // Where the lots do not suffice for all, the stop that the price meets first gets them. One that it has met has its own order.
     const distanceOf = ({ exit, stop }: WantedStop): number =>
       isTriggered(exit) ? PRICE_TICKS_MAX : reachAt(side, stop.triggerTicks);
-    const all = [...byPrices.values()].toSorted((a, b) => distanceOf(a) - distanceOf(b));
+    const nearestFirst = [...byPrices.values()].toSorted(
+      (a, b) => reachAt(side, a.stop.triggerTicks) - reachAt(side, b.stop.triggerTicks),
+    );
+    const stopsMax = this.#shareOfStops(holder);
+    const fitting = byPrices.size > stopsMax ? mergedStops(nearestFirst, stopsMax) : [...byPrices.values()];
+    const all = fitting.toSorted((a, b) => distanceOf(a) - distanceOf(b));
     // What is too little for one stop goes with the next.
     let oddLots = 0;
     for (const wanted of all) {
@@ -327,6 +374,7 @@ export class RestingStops {
       failures: 0,
       refusal: undefined,
       goesAlone: false,
+      stopsMax: Infinity,
     };
     this.#guarded[market].set(agent, guarded);
     return guarded;

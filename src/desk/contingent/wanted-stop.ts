@@ -1,7 +1,7 @@
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
 import { isTriggered, standsFor } from "../model/contingent-order.ts";
-import type { ContingentOrder } from "../model/contingent-order.ts";
+import type { ContingentOrder, MergedExit } from "../model/contingent-order.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { RestingStop } from "../model/venue-port.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
@@ -10,18 +10,23 @@ import { openLotsOf } from "../order-path/yielding-orders.ts";
 const GROW_NS = NS_PER_SECOND;
 const TRAIL_NS = 5 * NS_PER_SECOND;
 
-/** One stop for all of a position's exits that have the same prices. */
+/** One stop for all of a position's exits that have the same prices, or that are merged. */
 export interface WantedStop {
+  /** The exit whose prices it has, and all that it stands for, that one first. */
   readonly exit: ContingentOrder;
+  readonly exits: ContingentOrder[];
+  readonly isMerged?: true;
   readonly stop: RestingStop;
   lots: Lots;
 }
 
 /** Whether a resting stop will do for now, so long after the last one was placed. */
-export function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nanos): boolean {
+export function serves(order: OrderRecord, wanted: WantedStop, ageNs: Nanos): boolean {
+  const { exit, stop, lots } = wanted;
   const { stop: resting, part } = order.plan;
   const restingLots = openLotsOf([order]);
   if (resting === undefined || restingLots > lots) return false;
+  if (!hasSameMembers(part?.merged, membersOf(wanted))) return false;
   const isOwn = part?.number === exit.number;
   if (isTriggered(exit)) return isOwn || standsFor(resting, stop);
   // The first fill of a list's target ends its stop.
@@ -32,4 +37,17 @@ export function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, age
   const trails = exit.slice?.hasTrailed ?? exit.legs.some(({ trailTicks }) => trailTicks !== undefined);
   const mayLag = isOwn && trails && ageNs < TRAIL_NS;
   return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || mayLag);
+}
+
+/** What the journal keeps of a merged stop's exits; undefined for any other stop. */
+export function membersOf({ exits, isMerged }: WantedStop): MergedExit[] | undefined {
+  return (
+    isMerged &&
+    exits.map(({ number, slice, label }) => ({ number, orderId: slice === undefined ? (label?.orderId ?? 0) : 0 }))
+  );
+}
+
+function hasSameMembers(ones: readonly MergedExit[] = [], others: readonly MergedExit[] = []): boolean {
+  const numbers = new Set(ones.map(({ number }) => number));
+  return ones.length === others.length && others.every(({ number }) => numbers.has(number));
 }

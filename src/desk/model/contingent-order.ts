@@ -16,6 +16,14 @@ export interface PartOf {
   /** Why it closes a slice, if it fills as a stop or as a take-profit. */
   readonly stopReason?: ExitReason | undefined;
   readonly targetReason?: ExitReason | undefined;
+  /** For a stop that rests for exits with different prices: all of them, in the order in which they take its fills. */
+  readonly merged?: readonly MergedExit[] | undefined;
+}
+
+export interface MergedExit {
+  readonly number: number;
+  /** Its agent's id of it; 0 for a slice of a position's plan. */
+  readonly orderId: number;
 }
 
 /** What a position's plan says of one of its slices. */
@@ -145,4 +153,19 @@ export function standsFor(resting: RestingStop, exit: RestingStop | undefined): 
     resting.limitTicks === exit.limitTicks &&
     (resting.targetTicks ?? exit.targetTicks) === exit.targetTicks
   );
+}
+
+/** Whether an order was sent for an exit, alone or merged with others. */
+export function isPartOf(part: PartOf | undefined, { number }: { readonly number: number }): boolean {
+  return part?.number === number || part?.merged?.some((member) => member.number === number) === true;
+}
+
+/** Divides the fill of a merged stop among its exits, given what each has left. The last one takes any excess. */
+export function sharesOfMerged(qtyLots: Lots, leftLots: readonly Lots[]): Lots[] {
+  let restLots = qtyLots;
+  return leftLots.map((lots, place) => {
+    const shareLots = place === leftLots.length - 1 ? restLots : Math.min(restLots, Math.max(0, lots));
+    restLots -= shareLots;
+    return shareLots;
+  });
 }

@@ -12,6 +12,8 @@ export interface MarketRules {
   readonly lacksReduceOnly?: boolean | undefined;
   /** Whether a stop can rest there, and whether it can share its coins with a target. */
   readonly stops: "none" | "alone" | "withTarget";
+  /** How many of them the account may have in the market, if that is known. */
+  readonly stopsMax?: number | undefined;
   /** Whether an order may have `supersedes`. */
   readonly replacesStops?: boolean | undefined;
   /** Whether a purchase may have `carries`. */

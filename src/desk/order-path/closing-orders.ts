@@ -1,6 +1,7 @@
 import type { Lots } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
+import { isPartOf } from "../model/contingent-order.ts";
 import type { Exits } from "../model/exits.ts";
 import type { Intent } from "../model/intent.ts";
 import { hasReduceOnly } from "../model/market-rules.ts";
@@ -83,7 +84,11 @@ export function yieldingStops(plan: OrderPlan, { orders }: Execution, desk: Risk
     givesWay(RESTING_STOP, closerOf(plan))
   ) {
     const isFirst = (stop: OrderRecord): number =>
-      Number(stop.isUnwanted || stop.plan.part?.number === plan.part?.number);
+      Number(
+        stop.isUnwanted ||
+          stop.plan.part?.number === plan.part?.number ||
+          (plan.part !== undefined && isPartOf(stop.plan.part, plan.part)),
+      );
     const kept = stops.filter((stop) => stop.plan.side === side).toSorted((a, b) => isFirst(a) - isFirst(b));
     while (openLotsOf(kept) > desk.exposure.reducible(agent, market, side)) yielding.push(...kept.splice(-1));
   }

@@ -23,6 +23,8 @@ export interface HoldingStatus {
   readonly isPaper?: boolean;
   /** How much of it has a stop that rests at the exchange. */
   readonly restingQty: string;
+  /** The stops that rest there, nearest first. Merged ones have other prices than `stopPrices`. */
+  readonly restingStops?: readonly { readonly price: string; readonly qty: string }[];
   /** Why a stop that was asked for does not. */
   readonly problem: string | null;
 }
@@ -46,7 +48,7 @@ export interface DifferenceStatus {
 
 export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[] {
   return protectionOf(desk.agents.contingent, desk.path).map(
-    ({ agent, market, lots, exits, stopLots, restingLots, problem }) => {
+    ({ agent, market, lots, exits, stopLots, restingLots, resting, problem }) => {
       const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
       const { tick, lot } = listed.instrument;
       const prices = (field: "stopTicks" | "profitTicks"): string[] =>
@@ -65,6 +67,10 @@ export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[
         loneTargetPrices: prices("profitTicks").filter((price) => !tied.includes(price)),
         isPaper,
         restingQty: formatOnGrid(restingLots, lot),
+        restingStops: resting.map((stop) => ({
+          price: formatOnGrid(stop.triggerTicks, tick),
+          qty: formatOnGrid(stop.lots, lot),
+        })),
         problem: problem ?? null,
       };
     },
@@ -145,9 +151,19 @@ function positionText(holding: HoldingStatus): string {
   const held = `${agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
   if (stopPrices.length === 0) return `${held}, with no stop`;
   const stop = `stop ${stopPrices.join(" and ")}${holding.stopQty === undefined ? "" : `, for only ${holding.stopQty},`}`;
-  const rests = `rests ${holding.isPaper === true ? "in the paper account" : "at the exchange"}${Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : ""}`;
+  const place = holding.isPaper === true ? "in the paper account" : "at the exchange";
+  const part = Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : "";
+  const rests = `rests ${place}${part}${otherPricesText(holding)}`;
   if (problem === null) return `${held}; its ${stop} ${rests}`;
   return `${held}; its ${stop} ${Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is"} UNPROTECTED while the desk is away: ${problem}`;
+}
+
+/** The stops that really rest, unless they have just the prices that were asked for. */
+function otherPricesText({ stopPrices, restingStops = [] }: HoldingStatus): string {
+  const prices = new Set(restingStops.map(({ price }) => price));
+  const isAsAsked = prices.size === stopPrices.length && stopPrices.every((price) => prices.has(price));
+  if (isAsAsked || prices.size === 0) return "";
+  return `, as ${restingStops.map(({ qty, price }) => `${qty} at ${price}`).join(" and ")}`;
 }
 
 export function differenceText({ venue, of, desk, exchange }: DifferenceStatus): string {

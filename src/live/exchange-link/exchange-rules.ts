@@ -18,6 +18,7 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
     kind: filters.isContract === true ? "contract" : "spot",
     ...(filters.lacksReduceOnly === true && { lacksReduceOnly: true }),
     stops: filters.stops ?? "none",
+    ...(filters.stopsMax !== undefined && { stopsMax: filters.stopsMax }),
     ...(filters.replacesStops === true && { replacesStops: true }),
     ...(filters.carriesStops === true && { carriesStops: true }),
     ...(filters.haltedAs !== undefined && { haltedAs: printable(filters.haltedAs) }),

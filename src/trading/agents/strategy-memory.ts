@@ -1,6 +1,7 @@
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Market } from "../../agents/market.ts";
 import { lotsOf, marketSavedAs, priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { sharesOfMerged } from "../../desk/model/contingent-order.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { Transfer } from "../../desk/model/entries/ensemble-entry.ts";
@@ -12,6 +13,8 @@ import type {
   SavedTrades,
 } from "../../desk/model/entries/saved-strategy.ts";
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
+import type { OrderPlan } from "../../desk/model/order-record.ts";
+import { splitFill } from "../../desk/model/split-fill.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
@@ -56,8 +59,14 @@ export class StrategyMemory implements DurableStage {
   /** All that an order has filled, with the fills that its strategy has yet to hear of. */
   filledLotsOf(agent: string, order: SavedOrder): Lots {
     const market = marketSavedAs(order, this.#options.markets);
+    const seenLots = market === undefined ? 0 : lotsOf(market, Number(order.terms["filledQty"] ?? 0));
+    return seenLots + this.#unseenLots(agent, order);
+  }
+
+  #unseenLots(agent: string, order: SavedOrder): Lots {
+    const market = marketSavedAs(order, this.#options.markets);
     if (market === undefined) return 0;
-    let lots = lotsOf(market, Number(order.terms["filledQty"] ?? 0));
+    let lots = 0;
     for (const { orderId, exit, qty } of this.#kept.get(agent)?.fills ?? [])
       if (orderId === order.id && exit === undefined) lots += lotsOf(market, qty);
     return lots;
@@ -139,21 +148,42 @@ export class StrategyMemory implements DurableStage {
     const { fills, trades, orders } = (plan && this.#kept.get(roster.agents[plan.agent])) ?? {};
     if (plan === undefined || fills === undefined || (plan.label ?? plan.part) === undefined) return;
     const market: Market = markets[fill.market];
-    const orderId = plan.label?.orderId ?? 0;
-    fills.push({
-      venue: market.venue,
-      symbol: market.symbol,
-      orderId,
-      tradeId: String(Number(fill.fillId)),
-      side: SIDE_NAMES[fill.side],
-      price: priceOf(market, fill.priceTicks),
-      qty: qtyOf(market, fill.qtyLots),
-      fee: plainFeeOf(fill, listing),
-      liquidity: fill.liquidity,
-      exit: exitReasonOf(fill, plan, orders?.has(orderId)),
-      ...(trades && { atNs: fill.venueTimeNs, heldQty: this.#heldQty(plan.agent, fill.market) }),
-    });
+    for (const [orderId, share] of this.#sharesOf(fill, plan))
+      fills.push({
+        venue: market.venue,
+        symbol: market.symbol,
+        orderId,
+        tradeId: String(Number(fill.fillId)),
+        side: SIDE_NAMES[fill.side],
+        price: priceOf(market, fill.priceTicks),
+        qty: qtyOf(market, share.qtyLots),
+        fee: plainFeeOf(share, listing),
+        liquidity: fill.liquidity,
+        exit: exitReasonOf(fill, plan, orders?.has(orderId)),
+        ...(trades && { atNs: fill.venueTimeNs, heldQty: this.#heldQty(plan.agent, fill.market) }),
+      });
     if (fills.length > FILLS_MAX) fills.shift();
+  }
+
+  /** A fill by the ids of the orders that it is for. Only a merged stop has several. */
+  *#sharesOf(
+    fill: VenueFill,
+    { agent, market, label, part }: OrderPlan,
+  ): Generator<[orderId: number, share: VenueFill]> {
+    if (label === undefined || part?.merged === undefined) return yield [label?.orderId ?? 0, fill];
+    const name = this.#options.roster.agents[agent];
+    const leftLots = part.merged.map(({ orderId }) => {
+      const order = this.orderOf(name, orderId);
+      const leavesLots = lotsOf(this.#options.markets[market], Number(order?.terms["leavesQty"] ?? 0));
+      return order === undefined ? 0 : leavesLots - this.#unseenLots(name, order);
+    });
+    let rest = fill;
+    for (const [place, shareLots] of sharesOfMerged(fill.qtyLots, leftLots).entries()) {
+      if (shareLots === 0) continue;
+      const split = splitFill(rest, shareLots);
+      rest = split.rest;
+      yield [part.merged[place].orderId, split.part];
+    }
   }
 
   /** A restarted desk books a liquidation before its strategies listen, so it is kept like any fill that they have missed. */

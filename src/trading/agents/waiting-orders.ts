@@ -2,13 +2,14 @@ import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { OrderEvent } from "../../agents/port.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
-import { copyOf, isTriggered, isWaitingLimit } from "../../desk/model/contingent-order.ts";
-import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
+import { copyOf, isTriggered, isWaitingLimit, sharesOfMerged } from "../../desk/model/contingent-order.ts";
+import type { ContingentOrder, MergedExit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
+import { splitFill } from "../../desk/model/split-fill.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
@@ -31,6 +32,8 @@ const KEPT_STOPS_MAX = 100;
 /** An order that waits, as its agent knows it. */
 interface WaitingOrder extends AgentOrder {
   readonly wantedLots: number;
+  /** What its agent has been told is left of it, once it has had a fill. */
+  toldLots?: number;
   /** Whether it stands for the exits of an entry order. */
   readonly isBracket: boolean;
 }
@@ -212,7 +215,13 @@ export class WaitingOrders implements DeskObserver {
       if (claimed === undefined) continue;
       const { orderId, filledLots } = claimed;
       if (filledLots > 0) this.#dependencies.record.met("lasting-fills");
-      this.#agentOrders.add(number, { agent, orderId, wantedLots: filledLots + lots, isBracket: false });
+      this.#agentOrders.add(number, {
+        agent,
+        orderId,
+        wantedLots: filledLots + lots,
+        toldLots: lots,
+        isBracket: false,
+      });
     }
   }
 
@@ -270,12 +279,31 @@ export class WaitingOrders implements DeskObserver {
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
     const part = order?.plan.part;
     if (order === undefined || part === undefined || outcome.kind !== "booked") return;
+    if (part.merged !== undefined && order.plan.label !== undefined)
+      return this.#reportMerged(fill, order.plan.agent, part.merged);
     const leavesLots = this.#find(part.number)?.lots ?? 0;
     const agentOrder = this.#agentOrders.agentOrderOf(part.number);
+    if (agentOrder !== undefined) agentOrder.toldLots = leavesLots;
     const orderId = agentOrder?.orderId ?? 0;
     if (agentOrder !== undefined && order.plan.exits !== undefined)
       this.#agentOrders.alias(order.plan.number, { ...agentOrder, isBracket: true });
     this.#reports.fill(fill, { agent: order.plan.agent, orderId, leavesLots });
+  }
+
+  /** One stop at the exchange has filled for several of an agent's stop orders. */
+  #reportMerged(fill: VenueFill, agent: number, merged: readonly MergedExit[]): void {
+    const members = merged.map(({ number }) => this.#agentOrders.agentOrderOf(number));
+    const leftLots = members.map((member) => member?.toldLots ?? member?.wantedLots ?? 0);
+    let rest = fill;
+    for (const [place, shareLots] of sharesOfMerged(fill.qtyLots, leftLots).entries()) {
+      if (shareLots === 0) continue;
+      const split = splitFill(rest, shareLots);
+      rest = split.rest;
+      const member = members[place];
+      const leavesLots = Math.max(0, leftLots[place] - shareLots);
+      if (member !== undefined) member.toldLots = leavesLots;
+      this.#reports.fill(split.part, { agent, orderId: member?.orderId ?? 0, leavesLots });
+    }
   }
 
   onFinal({ plan }: OrderRecord): void {
@@ -296,6 +324,7 @@ export class WaitingOrders implements DeskObserver {
         strategies.pathOf(agent) === path ? intents.intend(agent, market, terms) : DISABLED,
       write,
       after: (delayNs, run) => timers.after(delayNs, run),
+      met: (rule) => this.#dependencies.record.met(rule),
       followTrades: (market) => this.#dependencies.feed.follow(market, "trades"),
       onTriggered: (order) => {
         if (order.isExit) this.onStopped(order);

@@ -24,7 +24,7 @@ export interface Listing {
   readonly band: { readonly down: number; readonly up: number } | undefined;
   readonly hasMarketStops: boolean;
   /** Apart from `filters`, which an account on paper shares. */
-  readonly requests: Pick<InstrumentFilters, "replacesStops" | "carriesStops">;
+  readonly requests: Pick<InstrumentFilters, "stopsMax" | "replacesStops" | "carriesStops">;
 }
 
 /** Reads those of the symbols that Binance lists, and gives the budget the present rate limits. */
@@ -77,9 +77,12 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
   const up = field("PERCENT_PRICE_BY_SIDE", "bidMultiplierUp") ?? field("PERCENT_PRICE", "multiplierUp");
   // A stop becomes a market order, which has a bound of its own.
   const maxQtys = [field("LOT_SIZE", "maxQty"), field("MARKET_LOT_SIZE", "maxQty")].filter((qty) => Number(qty) > 0);
+  const cap = row.filters.find(({ filterType }) => filterType === "MAX_NUM_ALGO_ORDERS");
+  const stopsMax = Number(cap?.[market === "spot" ? "maxNumAlgoOrders" : "limit"]);
   return {
     hasMarketStops,
     requests: {
+      ...(stopsMax > 0 && { stopsMax }),
       replacesStops: row.cancelReplaceAllowed,
       carriesStops: row.otoAllowed && row.opoAllowed && (hasMarketStops || hasLimitStops),
     },

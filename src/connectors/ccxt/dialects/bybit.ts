@@ -69,6 +69,7 @@ export const BYBIT: Dialect = {
     [/"retCode":\s*110017\b/, "reduceOnlyWouldIncrease"],
     [/"retCode":\s*110023\b/, "onlyReducing"],
     [/"retCode":\s*(?:110094|170140)\b/, "minNotional"],
+    [/"retCode":\s*(?:110009|110020)\b/, "tooManyOrders"],
   ],
   filters(market) {
     const { lotSizeFilter: sizes = {} } = market.info as { lotSizeFilter?: Params };
@@ -80,7 +81,7 @@ export const BYBIT: Dialect = {
     return {
       stops: "alone",
       maxQty: leastQty(market, limits),
-      ...(market.contract === true && { exemptsReduceOnly: true }),
+      ...(market.contract === true && { exemptsReduceOnly: true, stopsMax: 10 }),
     };
   },
   banMs: ({ status, text }) => (status === 403 && /too frequent/i.test(text) ? 600_000 : undefined),
