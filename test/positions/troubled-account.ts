@@ -1,5 +1,7 @@
 import { NS_PER_MILLISECOND } from "../../src/core/units.ts";
 import type { Lots, Nanos, Ticks } from "../../src/core/units.ts";
+import type { OutgoingOrder } from "../../src/desk/model/venue-port.ts";
+import { TimeInForce } from "../../src/model/order-flags.ts";
 import { Side } from "../../src/model/side.ts";
 import type { ModelOrder } from "../../src/testing/desk/model-account.ts";
 import { ModelAccount } from "../../src/testing/desk/model-account.ts";
@@ -8,6 +10,17 @@ const RELEASE_LAG_NS = 800 * NS_PER_MILLISECOND;
 const TRADE_LAG_NS = 1_000 * NS_PER_MILLISECOND;
 
 type Terms = Parameters<ModelAccount["place"]>[0];
+type Request = Parameters<ModelAccount["serve"]>[0];
+type Answer = Parameters<ModelAccount["serve"]>[1];
+
+/** An order that has reached the exchange. */
+export interface Arrival {
+  readonly order: OutgoingOrder;
+  readonly atNs: Nanos;
+  /** Whether its price reached the other side of the book. */
+  readonly crosses: boolean;
+  readonly refusal: string | undefined;
+}
 
 /** An account at an exchange that can limit requests, free coins late, and run out of quotes. */
 export class TroubledAccount extends ModelAccount {
@@ -15,6 +28,7 @@ export class TroubledAccount extends ModelAccount {
   releasesLate = false;
   /** What orders at the market can still take. */
   bookLots: Lots = Infinity;
+  readonly arrivals: Arrival[] = [];
   protected readonly nowNs: () => Nanos;
   readonly #locks: { readonly lots: Lots; readonly untilNs: Nanos }[] = [];
 
@@ -31,11 +45,8 @@ export class TroubledAccount extends ModelAccount {
     );
   }
 
-  override serve(...[request, answer]: Parameters<ModelAccount["serve"]>): void {
-    if (request.kind === "submit" && this.isRateLimited) {
-      const refusal = { reason: "rateLimited", isRetryable: true, isOrdinary: true };
-      return answer({ kind: "rejected", clientOrderId: request.order.clientOrderId, refusal });
-    }
+  override serve(request: Request, answer: Answer): void {
+    if (request.kind === "submit") return this.#submit(request, answer);
     const freeBefore = this.freeLots;
     super.serve(request, answer);
     if (request.kind === "cancel" && this.releasesLate)
@@ -45,9 +56,8 @@ export class TroubledAccount extends ModelAccount {
   override place(terms: Terms): string | undefined {
     if (this.rules.haltedAs !== undefined) return "marketClosed";
     const sign = terms.side === Side.buy ? 1 : -1;
-    const touchTicks = this.bidTicks + (sign > 0 ? this.spreadTicks : 0);
-    if (terms.rests || this.bookLots === Infinity || sign * (terms.limitTicks - touchTicks) < 0)
-      return super.place(terms);
+    const touchTicks = this.#touchTicks(terms.side);
+    if (terms.rests || this.bookLots === Infinity || !this.#crosses(terms)) return super.place(terms);
     // The order is placed a tick short of the book, and then given what the book has.
     const refusal = super.place({ ...terms, rests: true, limitTicks: touchTicks - sign });
     if (refusal !== undefined) return refusal;
@@ -56,6 +66,44 @@ export class TroubledAccount extends ModelAccount {
     this.bookLots -= order.filledLots;
     this.cancel(order, "iocRemainder");
     return undefined;
+  }
+
+  /** As at the connectors, an order is GTC, IOC or FOK, and shows its whole size. */
+  protected supports({ timeInForce, handling }: OutgoingOrder): boolean {
+    const hasEnd = timeInForce === TimeInForce.DAY || timeInForce === TimeInForce.GTD;
+    return !hasEnd && handling?.displayLots === undefined && handling?.isHidden !== true;
+  }
+
+  #submit(request: Extract<Request, { kind: "submit" }>, answer: Answer): void {
+    const { order } = request;
+    const crosses = this.#crosses(order);
+    let refusal = this.#refusalAtDoor(order);
+    if (refusal === undefined)
+      super.serve(request, (message) => {
+        if (message.kind === "rejected") refusal = message.refusal.reason;
+        answer(message);
+      });
+    else
+      answer({
+        kind: "rejected",
+        clientOrderId: order.clientOrderId,
+        refusal: { reason: refusal, isRetryable: refusal === "rateLimited", isOrdinary: true },
+      });
+    this.arrivals.push({ order, atNs: this.nowNs(), crosses, refusal });
+  }
+
+  #refusalAtDoor(order: OutgoingOrder): string | undefined {
+    if (order.stop === undefined && !this.supports(order)) return "invalidFlags";
+    if (this.isRateLimited) return "rateLimited";
+    return order.timeInForce === TimeInForce.FOK && order.qtyLots > this.bookLots ? "fokNotFillable" : undefined;
+  }
+
+  #crosses({ side, limitTicks }: Pick<Terms, "side" | "limitTicks">): boolean {
+    return side === Side.buy ? limitTicks >= this.#touchTicks(side) : limitTicks <= this.#touchTicks(side);
+  }
+
+  #touchTicks(side: Side): Ticks {
+    return this.bidTicks + (side === Side.buy ? this.spreadTicks : 0);
   }
 }
 
@@ -78,5 +126,10 @@ export class BrokerAccount extends TroubledAccount {
     const refusal = super.place({ ...terms, reducesAccount: undefined });
     if (this.fills.length > fillsBefore) super.move(this.bidTicks);
     return refusal;
+  }
+
+  /** It also takes DAY orders, so that one venue shows what the desk does with them. */
+  protected override supports(order: OutgoingOrder): boolean {
+    return order.timeInForce === TimeInForce.DAY || super.supports(order);
   }
 }

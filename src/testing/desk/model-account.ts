@@ -13,6 +13,7 @@ export interface ModelOrder extends Pick<
   "clientOrderId" | "side" | "limitTicks" | "stop" | "reducesAccount" | "supersedes" | "carries"
 > {
   readonly rests: boolean;
+  readonly postOnly?: boolean;
   qtyLots: Lots;
   /** For a carried stop, until this entry has wholly filled. Meanwhile `qtyLots` are the coins that are locked for it. */
   awaits?: ModelOrder | undefined;
@@ -20,10 +21,23 @@ export interface ModelOrder extends Pick<
   isOpen: boolean;
 }
 
+/** The most open orders in one market, and the most stops among them. */
+export interface OrderCaps {
+  readonly ordersMax: number;
+  readonly stopsMax: number;
+}
+
+/** Those of Binance spot (`MAX_NUM_ORDERS`, `MAX_NUM_ALGO_ORDERS`) and of Bybit's contracts. */
+export const ORDER_CAPS: Readonly<Record<MarketRules["kind"], OrderCaps>> = {
+  spot: { ordersMax: 200, stopsMax: 5 },
+  contract: { ordersMax: 500, stopsMax: 10 },
+};
+
 /**
  * One account in one market of an exchange, in simulated time and in the desk's numbers. It shares no code with the desk,
  * and refuses what Binance refuses: locked coins, small orders, a wrong lot, a stop that would trigger at once, a
- * reduce-only order with nothing to reduce. The fee of a spot purchase is taken in the coin.
+ * reduce-only order with nothing to reduce, a post-only order that would trade, an order beyond its caps.
+ * The fee of a spot purchase is taken in the coin.
  */
 export class ModelAccount {
   readonly orders = new Map<string, ModelOrder>();
@@ -74,7 +88,9 @@ export class ModelAccount {
     answer: (event: LineMessage) => void,
   ): void {
     if (request.kind === "submit") {
-      const reason = this.place({ ...request.order, rests: request.order.timeInForce === TimeInForce.GTC });
+      const { timeInForce } = request.order;
+      const rests = timeInForce === TimeInForce.GTC || timeInForce === TimeInForce.DAY;
+      const reason = this.place({ ...request.order, rests });
       if (reason !== undefined)
         answer({
           kind: "rejected",
@@ -194,10 +210,22 @@ export class ModelAccount {
       return "minNotional";
     if (isReduceOnly && this.#closable(side) === 0) return "reduceOnlyWouldIncrease";
     if (kind === "spot" && side === Side.sell && qtyLots > this.freeLots) return "insufficientFunds";
+    if (this.#exceedsCaps(order)) return "tooManyOrders";
+    if (order.postOnly === true && this.#takes(side, order.limitTicks)) return "postOnlyWouldTrade";
     if (stop === undefined) return undefined;
     if (stop.targetTicks !== undefined && (stops !== "withTarget" || this.#takes(side, stop.targetTicks)))
       return "invalidPrice";
     return stops === "none" || this.#triggers(order) ? "invalidPrice" : undefined;
+  }
+
+  /** A carried stop counts from the start, and a stop's target is an order of its own. */
+  #exceedsCaps(order: ModelOrder): boolean {
+    const { ordersMax, stopsMax } = ORDER_CAPS[this.rules.kind];
+    const open = [...this.orders.values(), order].filter(({ isOpen }) => isOpen);
+    const carried = order.carries === undefined ? 0 : 1;
+    const stops = open.filter(({ stop }) => stop !== undefined);
+    const targets = stops.filter(({ stop }) => stop?.targetTicks !== undefined);
+    return stops.length + carried > stopsMax || open.length + targets.length + carried > ordersMax;
   }
 
   fillPart(order: ModelOrder, lots: Lots): void {

@@ -50,6 +50,8 @@ export class UnattendedDesk {
   readonly faults = {
     delayMs: 20,
     listLagMs: 0,
+    /** How old quotes are when they arrive. */
+    feedLagMs: 0,
     isStreamDown: false,
     isFeedLost: false,
     isUnreachable: false,
@@ -184,7 +186,8 @@ export class UnattendedDesk {
     const isEmpty = this.faults.isFeedLost || this.accounts[market].rules.haltedAs !== undefined;
     const prices = isEmpty ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks };
     const lots = isEmpty ? 0 : 1e6;
-    const head = { market, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
+    const eventNs = this.nowNs - this.faults.feedLagMs * NS_PER_MILLISECOND;
+    const head = { market, sequence: 0, eventNs, receiveNs: this.nowNs };
     this.#tell({
       kind: "marketData",
       event: { kind: "quote", ...head, ...prices, bidLots: lots, askLots: lots },
