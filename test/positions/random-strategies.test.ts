@@ -2,7 +2,7 @@
 import { randomInt } from "node:crypto";
 import { expect, test } from "vitest";
 import { extent } from "../../src/testing/extent.ts";
-import { failureText, shrink, trySeed, trySharedSeed } from "./trial.ts";
+import { failureText, shrink, tryCase, trySeed, trySharedSeed } from "./trial.ts";
 
 // The soak draws that variable, and names it in the command that repeats a failure.
 const FIRST_SEED = extent({ suite: 1, soak: Number(process.env["TRADESWARM_PROPERTY_SEED"] ?? randomInt(1e9)) });
@@ -29,7 +29,9 @@ test("what a random strategy asks for comes true, and what it is told is true", 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const outcome = await trySeed(seed);
     if (outcome.violation !== undefined)
-      throw new Error(`${failureText(await shrink(outcome))}\nTo repeat: npx node test/positions/search.ts ${seed}`);
+      throw new Error(
+        `${failureText(await shrink(outcome, tryCase))}\nTo repeat: npx node test/positions/search.ts ${seed}`,
+      );
     for (const reason of outcome.reasons) reasons.add(reason);
     unjudged += outcome.unjudged;
   }
@@ -46,7 +48,7 @@ test("two random strategies share an account with its owner, and trade again aft
     const outcome = await trySharedSeed(seed);
     if (outcome.violation !== undefined)
       throw new Error(
-        `${failureText(await shrink(outcome))}\nTo repeat: npx node test/positions/search.ts ${seed} --shared`,
+        `${failureText(await shrink(outcome, tryCase))}\nTo repeat: npx node test/positions/search.ts ${seed} --shared`,
       );
     probes += outcome.probes;
     unjudged += outcome.unjudged;

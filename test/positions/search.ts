@@ -1,33 +1,56 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
+// Each seed draws one strategy for the judge of positions and one for the judge of orders, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
-import { failureText, shrink, trySeed, trySharedSeed } from "./trial.ts";
+import { tryOrderCase, tryOrderSeed } from "./orders/order-trial.ts";
+import type { Failure } from "./trial.ts";
+import { failureText, shrink, tryCase, trySeed, trySharedSeed } from "./trial.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    positions: { type: "boolean", default: false },
+    orders: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     examples: { type: "string", default: "1" },
   },
 });
 const [first = 1, count = 1] = positionals.map(Number);
+const picksPositions = values.positions || values.basic || values.shared;
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
 let unjudged = 0;
+let orders = 0;
 
 for (let seed = first; seed < first + count; seed++) {
-  const outcome = await (values.shared ? trySharedSeed : trySeed)(seed, { isBasic: values.basic });
-  trades += outcome.reasons.length;
-  unjudged += outcome.unjudged;
-  if (outcome.violation === undefined) continue;
-  const seeds = [...(seedsByRule.get(outcome.violation.rule) ?? []), seed];
-  seedsByRule.set(outcome.violation.rule, seeds);
-  if (seeds.length <= Number(values.examples)) print(`seed ${seed}: ${failureText(await shrink(outcome))}\n`);
+  if (picksPositions || !values.orders) {
+    const outcome = await (values.shared ? trySharedSeed : trySeed)(seed, { isBasic: values.basic });
+    trades += outcome.reasons.length;
+    unjudged += outcome.unjudged;
+    await report(seed, outcome, tryCase);
+  }
+  if (values.orders || !picksPositions) {
+    const outcome = await tryOrderSeed(seed);
+    orders += outcome.ledger.lives.size;
+    await report(seed, outcome, tryOrderCase);
+  }
 }
 for (const [rule, seeds] of seedsByRule)
   print(`"${rule}" is broken by ${seeds.length}: ${seeds.slice(0, 20).join(" ")}`);
-print(`${count} seeds, ${trades} trades, ${unjudged} steps not judged, ${seedsByRule.size} rules broken`);
+const judged = `${trades} trades, ${unjudged} steps not judged, ${orders} orders followed`;
+print(`${count} seeds, ${judged}, ${seedsByRule.size} rules broken`);
 process.exitCode = seedsByRule.size === 0 ? 0 : 1;
+
+async function report<Played extends { readonly steps: readonly object[] }>(
+  seed: number,
+  outcome: Failure<Played>,
+  tryAgain: (played: Played) => Promise<Failure<Played>>,
+): Promise<void> {
+  if (outcome.violation === undefined) return;
+  const seeds = [...(seedsByRule.get(outcome.violation.rule) ?? []), seed];
+  seedsByRule.set(outcome.violation.rule, seeds);
+  if (seeds.length <= Number(values.examples)) print(`seed ${seed}: ${failureText(await shrink(outcome, tryAgain))}\n`);
+}

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { AgentFactory } from "../../src/agents/port.ts";
 import type { CandleQuestion } from "../../src/agents/strategy/candle-service.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { buildScenario } from "../../src/cli/trade/strategy-scenario.ts";
@@ -28,6 +29,8 @@ export const BAR_MS = 5_000;
 const THIN_LOTS = 700;
 
 interface DeskOptions extends Pick<UnattendedOptions, "kind" | "openAccount"> {
+  /** Takes the puppet's place. */
+  readonly strategy?: AgentFactory;
   readonly name: string;
   readonly symbols: string[];
   /** Lets time pass for all desks. */
@@ -41,19 +44,23 @@ export class SimulatedDesk extends UnattendedDesk {
   readonly turns: (readonly Call[])[] = [];
   readonly views: StrategyView[] = [];
   readonly said: string[] = [];
-  readonly #alerts: string[] = [];
+  /** The names of the alerts that were raised, since the first start. */
+  readonly raised: string[] = [];
   readonly #folder = new DeskFolder(mkdtempSync(join(tmpdir(), "positions-")));
   readonly #pass: DeskOptions["pass"];
   #assets: readonly { readonly code: string; readonly decimals: number }[] = [];
   #isHaltLatched = false;
 
-  constructor({ name, symbols, pass, ...exchange }: DeskOptions) {
+  constructor({ name, symbols, pass, strategy, ...exchange }: DeskOptions) {
     super({
       ...exchange,
       scenario: liveScenario(name, symbols),
-      agent: onBarsOf(puppet({ onRefusal: (text) => this.said.push(text), callsAt: (view) => this.#callsAt(view) }), {
-        interval: "5s",
-      }),
+      agent: onBarsOf(
+        strategy ?? puppet({ onRefusal: (text) => this.said.push(text), callsAt: (view) => this.#callsAt(view) }),
+        {
+          interval: "5s",
+        },
+      ),
       serve: (question) => ({ rows: this.#candles(question as CandleQuestion) }),
     });
     this.symbols = symbols;
@@ -90,8 +97,13 @@ export class SimulatedDesk extends UnattendedDesk {
 
   /** What the watcher does to a desk that hangs: it ends the process, latches a halt, and cancels all but stops. */
   haltByWatcher(): void {
-    this.crash();
     this.#isHaltLatched = true;
+    this.interrupt();
+  }
+
+  /** Ends the desk, and cancels all of its orders but stops, as Ctrl-C does. */
+  interrupt(): void {
+    this.crash();
     for (const account of this.accounts)
       for (const order of account.open) if (order.stop === undefined && !isForeign(order)) account.cancel(order);
   }
@@ -119,7 +131,7 @@ export class SimulatedDesk extends UnattendedDesk {
       view: this.views[this.views.length - 1],
       markets,
       chat: [...this.said],
-      alerts: [...this.#alerts],
+      alerts: [...this.raised],
       firing: this.alerts,
     };
   }
@@ -182,7 +194,7 @@ export class SimulatedDesk extends UnattendedDesk {
       tell: (_, { text }) => log(text),
       send: (_, { to, state, alert }) => {
         if (state !== "firing" || to.kind !== "log") return;
-        this.#alerts.push(alert.kind.name);
+        this.raised.push(alert.kind.name);
         log(`${alert.kind.name}: ${alert.detail}`);
       },
     };

@@ -19,28 +19,35 @@ const EXCHANGES: readonly Omit<Case, "steps">[] = [
 ];
 /** Fields without which a step is still one. */
 const OPTIONAL = new Set(
-  "linksOrders lagsQuotes trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax ETHUSDT BNBUSDT".split(
+  "linksOrders lagsQuotes trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax lasts postOnly selfTradePrevention reduceOnly at ETHUSDT BNBUSDT".split(
     " ",
   ),
 );
 
-export interface Outcome {
+/** What it takes to shrink and to print a case of any kind. */
+export interface Failure<Played extends { readonly steps: readonly object[] }> {
   /** Up to the step that failed. */
-  readonly played: Case;
+  readonly played: Played;
   readonly violation: Violation | undefined;
+  /** By desk: chat messages, alerts and refusals. */
+  readonly said: readonly string[][];
+}
+
+export interface Outcome extends Failure<Case> {
   /** Steps that the judge did not allow, or could not judge. */
   readonly unjudged: number;
   /** Why each trade was made. */
   readonly reasons: readonly string[];
   readonly probes: number;
-  /** By desk: chat messages, alerts and refusals. */
-  readonly said: readonly string[][];
+}
+
+export function exchangeOf(seed: number): Omit<Case, "steps"> {
+  return { ...EXCHANGES[seed % EXCHANGES.length], lagsQuotes: seed % 3 === 0 };
 }
 
 export function trySeed(seed: number, vocabulary: Vocabulary = {}): Promise<Outcome> {
   const random = new RandomSteps(seed, vocabulary);
-  const exchange = { ...EXCHANGES[seed % EXCHANGES.length], lagsQuotes: seed % 3 === 0 };
-  return trial(exchange, STEPS, (_, { judge }) => random.next(judge.positions));
+  return trial(exchangeOf(seed), STEPS, (_, { judge }) => random.next(judge.positions));
 }
 
 /** Two desks and an owner on one spot account. In the end both strategies must be able to trade. */
@@ -62,16 +69,23 @@ export function tryCase({ steps, ...exchange }: Case): Promise<Outcome> {
 }
 
 /** Leaves out steps, calls and fields for as long as the same rule is broken. */
-export async function shrink(failure: Outcome): Promise<Outcome> {
+export async function shrink<Played extends { readonly steps: readonly object[] }>(
+  failure: Failure<Played>,
+  tryAgain: (played: Played) => Promise<Failure<Played>>,
+): Promise<Failure<Played>> {
   for (const candidate of smaller(failure.played)) {
-    const outcome = await tryCase(candidate as Case);
-    if (outcome.violation?.rule === failure.violation?.rule) return shrink(outcome);
+    const outcome = await tryAgain(candidate as Played);
+    if (outcome.violation?.rule === failure.violation?.rule) return shrink(outcome, tryAgain);
   }
   return failure;
 }
 
 /** The broken rule, and the case as it is written in a test. */
-export function failureText({ played: { steps, ...exchange }, violation, said }: Outcome): string {
+export function failureText({
+  played: { steps, ...exchange },
+  violation,
+  said,
+}: Failure<{ steps: readonly object[] }>): string {
   const text = (value: object): string => inspect(value, { depth: null, breakLength: Infinity, compact: true });
   return [
     violation?.message,
@@ -119,7 +133,7 @@ async function trial(
   };
 }
 
-async function violationOf(run: () => Promise<void> | void): Promise<Violation | undefined> {
+export async function violationOf(run: () => Promise<void> | void): Promise<Violation | undefined> {
   try {
     await run();
   } catch (error) {
@@ -132,7 +146,7 @@ async function violationOf(run: () => Promise<void> | void): Promise<Violation |
 /** Copies of a value that each lack one part. */
 function* smaller(value: unknown, field = ""): Generator {
   if (Array.isArray(value)) {
-    if ((field === "steps" || field === "calls") && value.length > 1)
+    if ((field === "steps" || field === "acts" || field === "calls") && value.length > 1)
       for (let count = value.length >> 1; count > 0; count >>= 1)
         for (let index = 0; index < value.length; index += count) yield value.toSpliced(index, count);
     for (const [index, item] of value.entries()) for (const less of smaller(item)) yield value.with(index, less);

@@ -1,0 +1,132 @@
+// An order ends when it must, and only for a cause that the judge can see.
+import { demand } from "../judge/evidence.ts";
+import type { OrderLife } from "./order-life.ts";
+import { leastLotsAt, ticksIn } from "./order-steps.ts";
+import type { Review } from "./review.ts";
+import { crosses } from "./review.ts";
+
+/** An expiry counts from the close, which the strategy hears of a moment later. */
+const CLOSE_LAG_MS = 5_000;
+/** A late purchase is tried for so long after its decision. */
+export const LATE_MS = 60_000;
+
+export function checkEnds(review: Review): void {
+  for (const life of review.ledger.spell.lives) {
+    const hasEndedBefore = life.end !== undefined && life.end.atMs < review.ledger.spell.before.atMs;
+    if (life.end === undefined) checkMayWork(life, review);
+    else if (!hasEndedBefore && life.kind === "limit") checkEndOfLimit(life, review);
+    else if (!hasEndedBefore && life.kind === "triggered") checkEndOfTriggered(life, review);
+  }
+}
+
+function checkMayWork(life: OrderLife, review: Review): void {
+  const { facts, kind } = life;
+  const { records, ledger } = review;
+  demand(!life.isCanceled, "a cancel comes true", facts);
+  demand(records.nowMs < expiresMsOf(life), "an expiry comes true", facts);
+  demand(kind === "limit" || kind === "triggered", "an order that cannot rest ends", facts);
+  demand(life.isAccepted || kind === "limit", "a working order has been accepted", facts);
+  const isEntry = kind === "limit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life);
+  const isHalted = records.haltsMs.some((atMs) => atMs > life.calledMs && atMs >= ledger.spell.before.atMs);
+  demand(!isEntry || !isHalted, "a person's halt ends an entry", facts);
+  if (life.order.orderType !== "stopLimit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life))
+    demand(!isTriggeredAt(life, review.bidTicks), "a stop order triggers at its price", facts);
+}
+
+function checkEndOfLimit(life: OrderLife, review: Review): void {
+  const { end, facts } = life;
+  if (end?.status === "filled") {
+    const isWhole = life.recent.some(({ totalLots }) => life.filledLots >= totalLots);
+    return demand(isWhole || mayBeCut(life, review) || hasTinyRest(life), "an order fills its total", facts);
+  }
+  if (isEndedOnPurpose(life, review) || isRefusedForItsTerms(life, review) || givesWay(life, review)) return;
+  const mayBeGivenUp = isLate(life, review) || hasTinyRest(life) || review.ledger.spell.isNearLimit;
+  demand(mayBeGivenUp, "a limit order is not lost", facts);
+  // An order that is turned down at once, or whose rest is below the minimum, has not been waiting.
+  if (isLate(life, review) && end?.status === "expired")
+    demand(review.hasAlert("orderGivenUp"), "giving up is an alert", facts);
+}
+
+function checkEndOfTriggered(life: OrderLife, review: Review): void {
+  const { order, facts } = life;
+  const { ledger, bids, step } = review;
+  const isPlain = (order.oco ?? order.trail ?? order.trailTicks) === undefined;
+  if (!isPlain || bids.some((bid) => isTriggeredAt(life, bid))) return;
+  demand(life.filledLots === life.settled.filledLots || order.orderType === "stopLimit", "a stop waits", facts);
+  const mayClose = ledger.onlyCloses(life) || ledger.spell.opposing.has(life);
+  const mayHaveTriggered = order.orderType === "stopLimit" || step.trouble !== undefined;
+  const hasCause = isEndedOnPurpose(life, review) || mayClose || mayHaveTriggered || ledger.spell.isNearLimit;
+  demand(hasCause, "a stop order is not lost", facts);
+}
+
+function isEndedOnPurpose(life: OrderLife, review: Review): boolean {
+  const isReplacedAway = life.changes.some(({ totalLots }) => totalLots <= life.filledLots);
+  const hasExpired = life.end?.status === "expired" && life.end.atMs >= expiresMsOf(life) - CLOSE_LAG_MS;
+  // A stop cancels the rest of its entry.
+  const isStoppedOut = life.filledLots > 0 && review.ledger.spell.exits.some(({ side }) => side !== life.side);
+  return life.isCanceled || isReplacedAway || hasExpired || isStoppedOut || review.isHalted;
+}
+
+function isRefusedForItsTerms(life: OrderLife, review: Review): boolean {
+  const [{ totalLots, priceTicks = 0 }] = life.versions;
+  const reason = life.end?.reason;
+  if (reason === "minNotional" && !life.isAccepted && totalLots < leastLotsAt(priceTicks)) return true;
+  if (reason === "postOnlyWouldTrade") return life.order.postOnly !== undefined && review.hasCrossed(life);
+  return reason === "selfCross" && meetsOwnOrder(life, review);
+}
+
+/** Whether the order's price reaches a limit or a take-profit of the strategy's own. */
+export function meetsOwnOrder(life: OrderLife, { ledger }: Review): boolean {
+  const others = [...ledger.spell.lives].filter(({ side }) => side !== life.side);
+  const limits = others.flatMap(({ recent }) => recent.flatMap(({ priceTicks }) => priceTicks ?? []));
+  const targets = ledger.parcels.all?.flatMap(({ profitTicks }) => profitTicks ?? []);
+  if (targets === undefined && ledger.parcels.targetLots > 0 && !ledger.spell.opposing.has(life)) return true;
+  return life.recent.some(({ priceTicks = NaN }) =>
+    [...limits, ...(targets ?? [])].some((ticks) => life.sign * (priceTicks - ticks) >= 0),
+  );
+}
+
+/** An order against the position may end if a stop has closed that, or if others have taken its lots. */
+function givesWay(life: OrderLife, review: Review): boolean {
+  const { ledger } = review;
+  const { spell } = ledger;
+  const onlyCloses = ledger.onlyCloses(life);
+  if (!onlyCloses && !spell.opposing.has(life)) return false;
+  if (spell.exits.some(({ side }) => side === life.side) || (onlyCloses && spell.hasBeenFlat)) return true;
+  if (!spell.crowded.has(life)) return false;
+  // An order at the exchange cannot be made smaller, so it is canceled for one that ranks higher.
+  const hasRested = review.sentFor(life).some(({ refusal }) => refusal === undefined);
+  const hasRival = [...spell.lives].some(
+    (other) => other !== life && other.side === life.side && (onlyCloses || review.hasCrossed(other)),
+  );
+  const hasRoom = (spell.roomAtEnd.get(life) ?? 0) > 2 * leastLotsAt(review.bidTicks);
+  return onlyCloses ? !hasRoom || (hasRested && hasRival) : hasRival;
+}
+
+/** Whether the order is an entry that would trade at once, and has waited beyond its bounds. */
+function isLate(life: OrderLife, review: Review): boolean {
+  const waitedMs = (life.end?.atMs ?? 0) - life.calledMs;
+  const isEntry = !review.ledger.onlyCloses(life);
+  return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - CLOSE_LAG_MS;
+}
+
+/** Whether too little is left of a partly filled order to be placed again. */
+function hasTinyRest({ recent, filledLots }: OrderLife): boolean {
+  return (
+    filledLots > 0 && recent.some(({ totalLots, priceTicks = 0 }) => totalLots - filledLots < leastLotsAt(priceTicks))
+  );
+}
+
+/** Whether the position or a limit may have left room for only a part of the order. */
+export function mayBeCut(life: OrderLife, { ledger }: Review): boolean {
+  return ledger.onlyCloses(life) ? ledger.spell.crowded.has(life) : ledger.spell.isNearLimit;
+}
+
+function isTriggeredAt({ order, sign }: OrderLife, bidTicks: number): boolean {
+  const triggerTicks = ticksIn(order.triggerPrice, order.triggerTicks);
+  return triggerTicks !== undefined && !crosses(sign, triggerTicks, bidTicks);
+}
+
+function expiresMsOf({ order: { expireAfter }, calledMs }: OrderLife): number {
+  return expireAfter === undefined ? Infinity : calledMs + 1_000 * Number.parseInt(expireAfter, 10);
+}
