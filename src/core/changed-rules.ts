@@ -217,7 +217,7 @@ export const CHANGED_RULES = {
   ),
   "checked-replaces": explained(
     3,
-    "a desk checks a replace before it cancels the order, and says why one cannot apply",
+    "a desk checks a replace before it cancels the order, and says why a cancel or a replace cannot apply",
   ),
   "resting-orders": explained(
     3,

@@ -135,3 +135,8 @@ describe("a replace that cannot apply says why", () => {
     expect([rig.rests, rig.heard.at(-1)]).toEqual([[], "1 requestRejected unknownOrder"]);
   });
 });
+
+test("the cancel of an entry that has filled is refused, and leaves its stop", () => {
+  const rig = new OrderRig().call(long).call((agent, eth) => agent.cancel(eth, 1));
+  expect([rig.rests, rig.heard]).toEqual([["stop 0.999 at 2940"], ["1 accepted", "1 requestRejected unknownOrder"]]);
+});

@@ -133,7 +133,8 @@ export class DormantOrders {
 
   /** The desk knows nothing of an order that waits here. Its cancel or its replace is still to be carried out. */
   #onRequestRejected(own: OwnOrder, event: OrderEvent): OrderEvent | undefined {
-    if (event.reason !== "unknownOrder" || !this.ids.has(own.id) || this.scene === undefined) return event;
+    const isOpen = this.ids.has(own.id) && (own.isUnwanted === true || own.change !== undefined);
+    if (event.reason !== "unknownOrder" || !isOpen || this.scene === undefined) return event;
     this.#host.port.met("checked-replaces");
     return undefined;
   }

@@ -311,7 +311,7 @@ export class RestingStops {
       if (prices === undefined || exit.legs[0].side !== side || exit.lots === 0) continue;
       const stop = hasTarget ? prices : { ...prices, targetTicks: undefined };
       const key = `${stop.triggerTicks} ${stop.limitTicks} ${stop.targetTicks}`;
-      const wanted = byPrices.get(key) ?? { exit, exits: [], stop, lots: 0 };
+      const wanted: WantedStop = byPrices.get(key) ?? { exit, exits: [], stop, lots: 0 };
       wanted.exits.push(exit);
       wanted.lots += exit.lots;
       byPrices.set(key, wanted);

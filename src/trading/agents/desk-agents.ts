@@ -225,7 +225,9 @@ export class DeskAgents {
     const isWaiting = this.#waiting.cancel(agent, orderId);
     const isDirect = this.#direct.cancel(agent, orderId);
     const isLarge = this.#large.cancel(agent, orderId);
-    if (!isWaiting && !isDirect && !isLarge) this.#reports.refused({ agent, market }, orderId);
+    if (isWaiting || isDirect || isLarge) return;
+    if (this.#waiting.hasExitsOf(agent, orderId)) this.#dependencies.record.met("checked-replaces");
+    this.#reports.refused({ agent, market }, orderId);
   }
 
   #replace(agent: number, market: number, orderId: number, change: OrderTerms): void {

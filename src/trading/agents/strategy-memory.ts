@@ -169,7 +169,7 @@ export class StrategyMemory implements DurableStage {
   *#sharesOf(
     fill: VenueFill,
     { agent, market, label, part }: OrderPlan,
-  ): Generator<[orderId: number, share: VenueFill]> {
+  ): Generator<[orderId: number, share: VenueFill], void, undefined> {
     if (label === undefined || part?.merged === undefined) return yield [label?.orderId ?? 0, fill];
     const name = this.#options.roster.agents[agent];
     const leftLots = part.merged.map(({ orderId }) => {

@@ -235,11 +235,17 @@ export class WaitingOrders implements DeskObserver {
     return order !== undefined && this.#agentOrders.agentOrderOf(order)?.isBracket === false;
   }
 
+  /** Whether the id is that of an entry whose exits still work. */
+  hasExitsOf(agent: number, orderId: number): boolean {
+    return this.#agentOrders.orderOf(agent, orderId) !== undefined && !this.has(agent, orderId);
+  }
+
   /** @returns whether there was such an order */
   cancel(agent: number, orderId: number): boolean {
     const order = this.#agentOrders.orderOf(agent, orderId);
+    const isWaiting = this.has(agent, orderId);
     if (order !== undefined) this.#cancel(order);
-    return order !== undefined;
+    return isWaiting;
   }
 
   cancelAll(agent: number, market: number): void {
