@@ -1,5 +1,5 @@
+// The rules for a strategy's limit order while it is kept from the book, as far as they depend on its market and its position.
 import type { Lots } from "../../core/units.ts";
-import type { AgentHost } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { OrderEvent } from "../port.ts";
 import {
@@ -13,17 +13,12 @@ import {
   newDelay,
 } from "./delays.ts";
 import { stopBeyond } from "./exit-checks.ts";
+import { OWED_MS_MIN } from "./goals.ts";
+import { type DeskScene, awaitsEntry, closableLots, facesMarketOrder } from "./order-scene.ts";
 import { ticksOf } from "./plain-numbers.ts";
-import { directionOf, wantedLots, wantedTicks } from "./position-orders.ts";
-import { type StrategyStore, unixMsOf } from "./strategy-port.ts";
-import type { OwnOrder, WorkingOrders } from "./working-orders.ts";
-
-/** What the answers of this file depend on. None of them changes an order. */
-export interface DeskScene {
-  readonly host: AgentHost;
-  readonly store: StrategyStore;
-  readonly working: WorkingOrders;
-}
+import { directionOf, isPaused, isResting, wantedLots, wantedTicks } from "./position-orders.ts";
+import { unixMsOf } from "./strategy-port.ts";
+import type { OwnOrder } from "./working-orders.ts";
 
 /** Denials for what an order holds that is being canceled or replaced. */
 const FOR_WHAT_IS_HELD: ReadonlySet<string> = new Set([
@@ -46,6 +41,18 @@ export function delayOf(
   return newDelay({ sinceMs, untilMs, priceTicks: meantTicks(scene, own), closesOnly });
 }
 
+/** @param closeMs the last close that the strategy has handled. The desk may have run until the next one. */
+export function delayAtRestart(
+  scene: DeskScene,
+  own: OwnOrder,
+  closeMs: number | undefined,
+  intervalMs: number,
+): Delay | undefined {
+  if (!isResting(own) || !isPaused(own)) return undefined;
+  const sinceMs = closeMs ?? unixMsOf(scene.host);
+  return own.delay ?? delayOf(scene, own, { sinceMs, untilMs: sinceMs + intervalMs + OWED_MS_MIN, mayShrink: false });
+}
+
 /** The price at which an order is meant to trade: its limit, or the market's price if that is better. */
 export function meantTicks({ host }: DeskScene, own: OwnOrder): number {
   const limitTicks = wantedTicks(own);
@@ -63,9 +70,8 @@ export function afterRefusal(scene: DeskScene, own: OwnOrder, delay: Delay, reas
   return lacksCash ? undefined : afterUnclear(delay, reason, nowMs);
 }
 
-/** Whether a new order finds its market's queue full. One that has rested, or that closes a position, always has room. */
+/** Whether a new order finds its market's queue full. Entries and orders that only close have a queue each. */
 export function isFlood({ working }: DeskScene, own: OwnOrder, delay: Delay): boolean {
-  if (own.delay !== undefined || own.isAccepted !== false) return false;
   const isAlike = (other: OwnOrder): boolean => other.delay?.closesOnly === delay.closesOnly;
   return working.in(own.market).filter(isAlike).length >= DELAYED_ORDERS_MAX;
 }
@@ -120,12 +126,11 @@ export function takes({ store }: DeskScene, own: OwnOrder): boolean {
 export class RetryPace {
   readonly #room = new Map<Market, number>();
 
-  /** @param isWaiting whether an order is with the strategy, and not on its way */
-  constructor(orders: Iterable<OwnOrder>, nowMs: number, isWaiting: (own: OwnOrder) => boolean) {
+  constructor(orders: Iterable<OwnOrder>, nowMs: number) {
     for (const own of orders) {
       const { market, delay } = own;
       if (delay === undefined || !isPaced(delay)) continue;
-      if (!isWaiting(own)) this.#spend(market);
+      if (!isPaused(own)) this.#spend(market);
       else if (nowMs < delay.dueMs && isOfTheMoment(delay.reason)) this.#room.set(market, 0);
     }
   }
@@ -155,10 +160,7 @@ function passes(scene: DeskScene, own: OwnOrder, reason: string): boolean {
   if (!FOR_WHAT_IS_HELD.has(reason)) return false;
   if (reason === "reducingOnly" && order.reduceOnly !== true) return true;
   if ((reason === "freeBalance" || reason === "budget") && !store.canValue(market)) return true;
-  // Until a market order is done, the desk keeps opposite limit orders away from its worst price.
-  const isOpposite = (other: OwnOrder): boolean =>
-    other.order.orderType === "market" && other.order.side !== order.side;
-  if (reason === "selfCross" && working.in(market).some(isOpposite)) return true;
+  if (reason === "selfCross" && facesMarketOrder(scene, own)) return true;
   if (isSpotSale(scene, own) && awaitsEntry(scene, own)) return true;
   const atDesk = store.workingIds();
   const isLeaving = ({ id, isUnwanted, change }: OwnOrder): boolean =>
@@ -171,19 +173,8 @@ function isLateEntry(scene: DeskScene, own: OwnOrder, { closesOnly }: Delay): bo
   return !closesOnly && (wantedLots(own) === 0 || wantedLots(own) > closableLots(scene, own));
 }
 
-/** Whether an earlier market order, which is still being tried, is to bring the position that this one closes. */
-export function awaitsEntry({ working }: Pick<DeskScene, "working">, { id, market, order }: OwnOrder): boolean {
-  const isEntry = (other: OwnOrder): boolean =>
-    other.id < id && other.order.side !== order.side && other.goal !== undefined && other.isUnwanted !== true;
-  return working.in(market).some(isEntry);
-}
-
 function isSpotSale({ host }: DeskScene, { market, order }: OwnOrder): boolean {
   return order.side === "sell" && host.port.canShort?.(market) === false;
-}
-
-export function closableLots({ host }: Pick<DeskScene, "host">, own: OwnOrder): Lots {
-  return -directionOf(own) * host.position(own.market);
 }
 
 /** The lots of the position that the strategy's earlier limit and market orders leave to this one. */

@@ -18,7 +18,7 @@ export class OrderAlarms {
 
   /** Sets the timers that are missing. */
   set(store: StrategyStore, nowMs: number): void {
-    const { dueMs } = this.#orders.held;
+    const dueMs = this.#orders.heldDueMs;
     if (dueMs < this.#heldDueMs) {
       this.#heldDueMs = dueMs;
       store.after(Math.max(0, dueMs - nowMs), () => {

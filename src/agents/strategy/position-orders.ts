@@ -1,5 +1,6 @@
 import type { Lots, Ticks } from "../../core/units.ts";
 import type { NewOrder, SizedOrder } from "../new-order.ts";
+import type { StrategyPort } from "./strategy-port.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
 /** Sizes that go by the price or the equity differ by less than this from one close to the next. */
@@ -13,8 +14,16 @@ export function isAtMarket({ order, isUnwanted }: OwnOrder): boolean {
 }
 
 /** Whether it waits for the next close. */
-export function isHeld({ heldSinceMs, isUnwanted }: OwnOrder): boolean {
-  return heldSinceMs !== undefined && isUnwanted !== true;
+export function isHeld({ phase }: OwnOrder): boolean {
+  return phase.kind === "awaitingClose";
+}
+
+export function isUnsent({ phase }: OwnOrder): boolean {
+  return phase.kind === "unsent";
+}
+
+export function isPaused({ phase }: OwnOrder): boolean {
+  return phase.kind === "paused";
 }
 
 export function directionOf({ order }: OwnOrder): 1 | -1 {
@@ -68,6 +77,29 @@ export function isResting(own: OwnOrder): boolean {
 /** Whether it reduces a position at the market, and is repeated until it has. */
 export function isWorkedSale({ goal, order, isUnwanted }: OwnOrder): boolean {
   return goal !== undefined && order.reduceOnly === true && isUnwanted !== true;
+}
+
+/**
+ * A market order of `buy` or `sell` that only reduces is a partial close. One that adds is cut to the cash.
+ * @param lots the position that the earlier market orders will leave
+ */
+export function termsOfTrade(
+  own: OwnOrder,
+  lots: Lots,
+  port: Pick<StrategyPort, "canShort">,
+): Pick<OwnOrder, "isFitted" | "order"> {
+  const { market, order, leavesLots } = own;
+  const closableLots = -directionOf(own) * lots;
+  const cannotReverse = closableLots > 0 && port.canShort?.(market) === false;
+  const isFitted = closableLots <= 0 && order.reduceOnly !== true;
+  const onlyReduces = order.exits === undefined && (leavesLots <= closableLots || cannotReverse);
+  return { isFitted, order: onlyReduces ? { ...order, reduceOnly: true } : order };
+}
+
+/** Whether a `close` of this position takes the place of a market order. */
+export function yieldsToClose(own: OwnOrder, heldLots: Lots): boolean {
+  const isBeingTried = isPaused(own) || (own.goal !== undefined && own.order.reduceOnly !== true && !isUnsent(own));
+  return own.source === "target" || directionOf(own) * heldLots > 0 || isBeingTried;
 }
 
 export function isStopOrder({ order }: OwnOrder): boolean {

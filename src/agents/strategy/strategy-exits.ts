@@ -6,13 +6,12 @@ import type { AgentHost } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { STOP_BEYOND_MAX, doubtsAbout, isOutside, stopBeyond, targetBehind } from "./exit-checks.ts";
 import { ticksOf } from "./plain-numbers.ts";
-import { directionOf, isAtMarket, isHeld, isStopOrder, lotsAfter, passesFlat } from "./position-orders.ts";
+import { directionOf, isAtMarket, isHeld, isStopOrder, isUnsent, lotsAfter, passesFlat } from "./position-orders.ts";
 import type { OwnOrder, WorkingOrders } from "./working-orders.ts";
 
 interface Orders {
   readonly working: WorkingOrders;
-  readonly unsent: ReadonlySet<OwnOrder>;
-  note(own: OwnOrder, fields: Partial<OwnOrder>): void;
+  giveExits(own: OwnOrder, exits: Exits): void;
   command(run: () => void): void;
 }
 
@@ -45,8 +44,7 @@ export class StrategyExits {
     if (isForHeld && !this.#fitsPosition(market, change, bestPrice)) return false;
     if (!isForHeld && entries.length === 0 && candidates.length > 0)
       this.#host.port.notice(`the exits of ${market.symbol} were not set: they are on the wrong side of its entries`);
-    for (const own of entries)
-      this.#orders.note(own, { newExits: changedExits(own.newExits ?? own.order.exits ?? {}, change) });
+    for (const own of entries) this.#orders.giveExits(own, changedExits(own.newExits ?? own.order.exits ?? {}, change));
     if (isForHeld || !entries.every((own) => this.#willCarry(own))) this.update(market, isForHeld ? change : {});
     return isForHeld || entries.length > 0;
   }
@@ -123,7 +121,7 @@ export class StrategyExits {
   }
 
   #willCarry(own: OwnOrder): boolean {
-    return (this.#orders.unsent.has(own) || isHeld(own)) && canCarry(own);
+    return (isUnsent(own) || isHeld(own)) && canCarry(own);
   }
 }
 

@@ -4,6 +4,8 @@ import type { Market } from "../market.ts";
 import type { Fill, NewOrder, OrderEvent, SizedOrder } from "../port.ts";
 import type { Delay } from "./delays.ts";
 import type { Goal } from "./goals.ts";
+import { type Phase, UNSENT } from "./order-phase.ts";
+import type { OrderSource } from "./order-source.ts";
 import { priceOf, qtyOf } from "./plain-numbers.ts";
 import type { PlainFill, WorkingOrder } from "./strategy-calls.ts";
 
@@ -38,9 +40,6 @@ export function requestRejected({ id, market, order }: OwnOrder, reason: string)
   return { market, status: "requestRejected", orderId: id, side: order.side, reason, ...nothing };
 }
 
-/** The call that has made an order, unless that is `submit`. `buy` and `sell` make a trade, and a partial close a share. */
-export type OrderSource = "target" | "close" | "share" | "trade";
-
 export interface OwnOrder {
   readonly id: number;
   readonly market: Market;
@@ -48,7 +47,7 @@ export interface OwnOrder {
   filledLots: Lots;
   leavesLots: Lots;
   /** The remaining fields are kept for strategies only. */
-  isTarget?: boolean;
+  phase: Phase;
   source?: OrderSource | undefined;
   /** Whether it is cut to the free cash, like a target's purchase. */
   isFitted?: boolean;
@@ -57,22 +56,21 @@ export interface OwnOrder {
   newExits?: Exits | undefined;
   /** Whether it was sent behind a close, and so belongs to the next position. */
   isForNext?: boolean;
-  /** Whether the desk has taken it away, for an exit or a restart, and it is on its way back. */
-  isDisplaced?: boolean;
+  /** Whether it has been paused as displaced, or by a restart, and has not been accepted again. */
+  wasDisplaced?: boolean;
   /** For a limit order on a desk, while it is kept from the book. */
   delay?: Delay | undefined;
   /** On a desk: false until the strategy has heard that it was accepted. Release 0.2.0 did not save it. */
-  isAccepted?: boolean;
+  isAccepted?: boolean | undefined;
   /** When it is next sent back. */
   dueMs?: number;
   /** Whether a `close` or a `target` has counted on its cancel, so that a late fill of it must be undone. */
   isOverruled?: boolean;
-  /** Whether it waits until the earlier market orders in its market are done. */
-  isBehind?: boolean;
+  /** Whether it has been paused behind an order. In any later pause it waits for earlier market orders too. */
+  wasBehind?: boolean;
   /** The Unix time at which its `expireAfter` ends. */
   expiresMs?: number;
-  /** For an order for the next close: when it began to wait, until it leaves, and from then on the end of its bar. */
-  heldSinceMs?: number | undefined;
+  /** For an order for the next close: the end of its bar, once it has left. */
   forCloseMs?: number;
   /** The last close before it was decided on. */
   decidedMs?: number | undefined;
@@ -89,7 +87,8 @@ export class WorkingOrders {
   readonly #byMarket = new Map<Market, OwnOrder[]>();
 
   add(id: number, market: Market, order: NewOrder | SizedOrder): OwnOrder {
-    const own = { id, market, order: { ...order }, filledLots: 0, leavesLots: "qtyLots" in order ? order.qtyLots : 0 };
+    const leavesLots = "qtyLots" in order ? order.qtyLots : 0;
+    const own = { id, market, order: { ...order }, filledLots: 0, leavesLots, phase: UNSENT };
     this.keep(own);
     return own;
   }
