@@ -226,7 +226,7 @@ export const CHANGED_RULES = {
   "merged-stops": explained(3, "stops are merged into as many as the exchange takes"),
 
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
-  "least-gain": explained(3, "a take-profit lies at least one tick beyond the entry"),
+  "least-gain": explained(3, "a take-profit or stop-loss in per cent lies at least one tick from the entry"),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

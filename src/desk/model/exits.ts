@@ -90,7 +90,7 @@ export function stopOf(entrySide: Side, entryTicks: Ticks, exits: Exits): Ticks 
 
 /** The stop-loss before any trail. */
 export function fixedStopOf(direction: Direction, entryTicks: number, exits: Exits): Ticks | undefined {
-  return exits.lossShare === undefined ? exits.stopTicks : priceAtGain(direction, entryTicks, 0 - exits.lossShare);
+  return exits.lossShare === undefined ? exits.stopTicks : exitAtGain(direction, entryTicks, 0 - exits.lossShare);
 }
 
 /** Where a trail puts the stop while this is the best price. */
@@ -107,6 +107,15 @@ export function trailedStop(
 export function priceAtGain(direction: Direction, entryTicks: number, gain: number, feeRate = 0): Ticks {
   const factor = ((1 + direction * gain) * (1 + direction * feeRate)) / (1 - direction * feeRate);
   return keptPositive(Math.round(entryTicks + Math.abs(entryTicks) * (factor - 1)), entryTicks);
+}
+
+/** As `priceAtGain`, but a gain or loss that would round to the entry's tick lies one tick beyond that. */
+export function exitAtGain(direction: Direction, entryTicks: number, gain: number, feeRate = 0): Ticks {
+  const ticks = priceAtGain(direction, entryTicks, gain, feeRate);
+  // After fees, a sale at the entry price is a loss already.
+  const isLossByFees = gain < 0 && feeRate > 0;
+  if (ticks !== Math.round(entryTicks) || isLossByFees) return ticks;
+  return keptPositive(ticks + direction * Math.sign(gain), entryTicks);
 }
 
 /** The reverse of `priceAtGain`. */

@@ -1,6 +1,6 @@
 import { roundDown } from "../../core/nearly-whole.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import { areEqualExits, changedExits, fixedStopOf, isTrailing, priceAtGain, trailedStop } from "./exits.ts";
+import { areEqualExits, changedExits, exitAtGain, fixedStopOf, isTrailing, priceAtGain, trailedStop } from "./exits.ts";
 import type { Direction, ExitChange, Exits, PartialTarget } from "./exits.ts";
 import type { ExitReason } from "./order-label.ts";
 
@@ -73,7 +73,7 @@ export function targetLevelOf(slice: Slice, direction: Direction, ageMs: number)
   const partial = exits.partials?.at(targetsDone);
   const gain = partial?.gain ?? exits.gains?.findLast((step) => step.ageMs <= ageMs)?.gain;
   const ticks =
-    gain === undefined ? (partial ?? exits).profitTicks : priceAtGain(direction, entryTicks, gain, exits.feeRate);
+    gain === undefined ? (partial ?? exits).profitTicks : exitAtGain(direction, entryTicks, gain, exits.feeRate);
   if (ticks === undefined) return undefined;
   if (partial === undefined) return { ticks, lots: slice.lots, reason: "takeProfit" };
   return { ticks, lots: Math.min(slice.lots, lotsLeftOfTarget(slice)), reason: `target${targetsDone + 1}` };
