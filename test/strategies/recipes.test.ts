@@ -67,8 +67,6 @@ const CASES: [string[], number[], string][] = [
   [["Trading at the close 2"], [102, 104], "1: buy 10 at 100, 1: sell 10 at 102"],
   [["Short selling"], [100, 103], "1: sell 100 at 100, 2: stop 100 at 102"],
   [times(7, "Previous candles"), [103, 101, 102, 104, 105, 106], "5: buy 10 at 104"],
-  // The first bar closes at 10:00.
-  [times(33, "Trading hours"), times(32, 100), "23: buy 10 at 100, 31: sell 10 at 100"],
   [["Logging and plotting"], [100], "1: buy 10 at 100"],
   [["Stop and stop-limit entries"], [104, 106, 100], "2: buy 10 at 105, 3: stop 10 at 102.9"],
   [[OCO], [106, 90], "1: buy 10 at 105"],
@@ -99,6 +97,8 @@ const PORTFOLIO_CASES: [string[], string][] = [
 const FILE_CASES: [string, number[], string][] = [
   ["ATR stop", [...times(7, [98, 100]).flat(), 100, 90], "15: buy 250 at 100, 16: sell 250 at 96"],
   ["Multiple timeframes", [...times(99, 100), 101, 99, 99], "101: buy 10 at 101, 102: sell 10 at 99"],
+  // The bars begin at 04:00 in New York.
+  ["Trading hours", times(20, 100), "6: buy 10 at 100, 11: sell 10 at 100"],
   ["Reacting to fills", [100, 102], "1: buy 10 at 100, 2: sell 10 at 101"],
   ["State", times(40, 100), "1: buy 10 at 100, 15: buy 10 at 100, 39: buy 10 at 100"],
 ];
@@ -124,6 +124,12 @@ test.each(CASES)("%j trades as the page says (%#)", (names, closes, expected) =>
   }));
   runBacktest({ agent: onBarsOf(create, { interval: "1h" }), bars: hoursOf(closes), ...TERMS });
   expect(fills.join(", ")).toBe(expected);
+});
+
+test("the trading hours move with daylight saving time, which begins ten days later", async () => {
+  const fills = await fillsOfFile(codeOf("Trading hours"), times(11 * 24, 100));
+  const entryHours = fills.filter((fill) => fill.includes("buy")).map((fill) => Number.parseInt(fill, 10) % 24);
+  expect(entryHours).toEqual([...times(10, 6), 5]);
 });
 
 test.each(PORTFOLIO_CASES)("%j trades a portfolio as the page says", (names, expected) => {
