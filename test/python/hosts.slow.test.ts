@@ -121,6 +121,19 @@ test("sizes and exits give the same trades and holdings on a desk", () => {
   expect([theirs.trades, outcomeOf(theirs)]).toEqual([ours.trades, outcomeOf(ours)]);
 });
 
+test("buy and sell wait for a trigger_price, and are sized from it", () => {
+  const body = ` def on_bars(self, bars):
+  step = self.state["step"] = self.state.get("step", 0) + 1
+  if step == 1:
+   self.buy("A", value=1000, trigger_price=100)
+   self.sell("B", value=1000, trigger_price=50, price=48)`;
+  const prices = { closes: { A: [90, 95, 101, 101], B: [55, 52, 49.5, 49.5] }, past: 0 };
+  const path = strategy("triggered", body);
+  const { fills } = inBacktest(pythonAgent(path).create, prices, PATIENT);
+  expect(fills.map(({ side, qty, price }) => `${side} ${qty} at ${price}`)).toEqual(["buy 10 at 100", "sell 20 at 50"]);
+  expect(onDesk(path, { kind: "contract" }, prices).rig.runTo().trades).toEqual([["2: buy 10"], ["2: sell 20"]]);
+});
+
 test("a position that begins during a slow handler does not get the age of the one before", () => {
   const body = ` def on_bar(self, bar):
   step = self.state["step"] = self.state.get("step", 0) + 1

@@ -21,6 +21,7 @@ const OPTIONS = fields<TradeOptions>(
     equity: CONVERTED,
     risk: CONVERTED,
     price: CONVERTED,
+    triggerPrice: CONVERTED,
     exits: CONVERTED,
     expireAfter: CONVERTED,
     at: TIMING,
@@ -43,12 +44,17 @@ export function checkedTrade(agent: HostedAgent, market: Market, side: SideName,
   if (stray !== undefined)
     throw new TypeError(`${place}.${stray}: expected it inside exits, as exits: { ${stray}: … }`);
   check(place, OPTIONS, options);
-  const { qty, price, exits, expireAfter, reduceOnly, tag, at } = options;
+  const { qty, price, triggerPrice, exits, expireAfter, reduceOnly, tag, at } = options;
+  if (at !== undefined && triggerPrice !== undefined)
+    throw new TypeError(`${place}.triggerPrice: an order with at: "close" has no triggerPrice`);
   const order: Unsized = {
     side,
-    orderType: price === undefined ? "market" : "limit",
+    orderType: orderTypeOf(options),
     tag,
     ...(price !== undefined && { priceTicks: stepsOf(place, "price", price, market.instrument) }),
+    ...(triggerPrice !== undefined && {
+      triggerTicks: stepsOf(place, "triggerPrice", triggerPrice, market.instrument),
+    }),
     ...(exits !== undefined && { exits: checkedExits(exits, { place: `${place}.exits`, agent, market }) }),
     ...(expireAfter !== undefined && { expireAfter }),
     ...(reduceOnly === true && { reduceOnly }),
@@ -62,10 +68,16 @@ export function checkedTrade(agent: HostedAgent, market: Market, side: SideName,
   return { ...order, qtyLots };
 }
 
-/** Sizes go by the order's limit, or else by the last close, so that they are the same in every mode. */
+function orderTypeOf({ price, triggerPrice }: TradeOptions): NonNullable<NewOrder["orderType"]> {
+  if (triggerPrice === undefined) return price === undefined ? "market" : "limit";
+  return price === undefined ? "stop" : "stopLimit";
+}
+
+/** Sizes go by the order's trigger, its limit, or else by the last close, so that they are the same in every mode. */
 function qtyFor(agent: HostedAgent, market: Market, order: Unsized, { value, equity, risk }: TradeOptions): number {
   const place = `${order.side}: order`;
-  const price = order.priceTicks === undefined ? agent.lastPrice(market) : priceOf(market, order.priceTicks);
+  const ownTicks = order.triggerTicks ?? order.priceTicks;
+  const price = ownTicks === undefined ? agent.lastPrice(market) : priceOf(market, ownTicks);
   const share =
     value === undefined ? fractionOf(`${place}.${risk === undefined ? "equity" : "risk"}`, risk ?? equity) : 0;
   const money = value ?? share * Math.max(0, agent.equity);

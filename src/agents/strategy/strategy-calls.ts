@@ -55,6 +55,8 @@ export interface TradeOptions {
   /** This share of the equity is lost at the stop in `exits`, before fees. */
   readonly risk?: Percent;
   readonly price?: Amount;
+  /** Makes it a stop order, which waits until the market reaches this price. With `price` it is a stop-limit. Sizes count from here. */
+  readonly triggerPrice?: Amount;
   /** Without them, a strategy's addition gets the position's. `{}` keeps it apart, with no exits. */
   readonly exits?: PlainExits;
   readonly expireAfter?: Duration;

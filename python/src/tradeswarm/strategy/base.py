@@ -135,6 +135,7 @@ class Strategy:
         equity: str | None = None,
         risk: str | None = None,
         price: Amount | None = None,
+        trigger_price: Amount | None = None,
         exits: Exits | None = None,
         tag: str | None = None,
         expire_after: str | None = None,
@@ -144,11 +145,13 @@ class Strategy:
         """Buy at the market, or with `price` as a limit, and return the order's id.
 
         Give one size: `qty`, `value` in money, `equity="25%"` to invest, or `risk="1%"` of equity to lose at the stop.
+        With `trigger_price` it is a stop order, or with both prices a stop-limit, and sizes count from the trigger.
         With `at="close"` it waits for the next close, as do `sell`, `close`, `target` and a market order of `submit`.
         """
         size = fields(qty=qty, value=value, equity=equity, risk=risk)
-        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
-        return int(self._engine_link.command("buy", symbol_of(market), size | terms))
+        prices = fields(price=price, trigger_price=trigger_price)
+        terms = fields(exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
+        return int(self._engine_link.command("buy", symbol_of(market), size | prices | terms))
 
     def sell(
         self,
@@ -159,6 +162,7 @@ class Strategy:
         equity: str | None = None,
         risk: str | None = None,
         price: Amount | None = None,
+        trigger_price: Amount | None = None,
         exits: Exits | None = None,
         tag: str | None = None,
         expire_after: str | None = None,
@@ -167,8 +171,9 @@ class Strategy:
     ) -> int:
         """Sell, with the options of `buy`. Beyond the position it goes short, unless it is `reduce_only`."""
         size = fields(qty=qty, value=value, equity=equity, risk=risk)
-        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
-        return int(self._engine_link.command("sell", symbol_of(market), size | terms))
+        prices = fields(price=price, trigger_price=trigger_price)
+        terms = fields(exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
+        return int(self._engine_link.command("sell", symbol_of(market), size | prices | terms))
 
     def submit(
         self,
