@@ -29,6 +29,8 @@ export class TroubledAccount extends ModelAccount {
   /** What orders at the market can still take. */
   bookLots: Lots = Infinity;
   readonly arrivals: Arrival[] = [];
+/** By id: when an order was canceled. */
+readonly canceledNs = new Map<string, Nanos>();
   protected readonly nowNs: () => Nanos;
   readonly #locks: { readonly lots: Lots; readonly untilNs: Nanos }[] = [];
 
@@ -66,6 +68,11 @@ export class TroubledAccount extends ModelAccount {
     this.bookLots -= order.filledLots;
     this.cancel(order, "iocRemainder");
     return undefined;
+  }
+
+  override cancel(order: ModelOrder, reason?: string): void {
+    if (order.isOpen) this.canceledNs.set(order.clientOrderId, this.nowNs());
+    super.cancel(order, reason);
   }
 
   /** As at the connectors, an order is GTC, IOC or FOK, and shows its whole size. */

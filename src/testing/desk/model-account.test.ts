@@ -7,7 +7,7 @@ const BID = { side: Side.buy, qtyLots: 100, limitTicks: 290_000, rests: true };
 const STOP = { ...BID, side: Side.sell, stop: { triggerTicks: 290_000 } };
 
 /** Places orders until one is refused. */
-function fillUp(account: ModelAccount, terms: typeof BID): { placed: number; refusal: string } {
+function fillUp(account: ModelAccount, terms: typeof BID | typeof STOP): { placed: number; refusal: string } {
   for (let placed = 0; ; placed++) {
     const refusal = account.place({ ...terms, clientOrderId: `~${placed}` });
     if (refusal !== undefined) return { placed, refusal };

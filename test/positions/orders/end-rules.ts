@@ -105,9 +105,10 @@ function givesWay(life: OrderLife, review: Review): boolean {
 
 /** Whether the order is an entry that would trade at once, and has waited beyond its bounds. */
 function isLate(life: OrderLife, review: Review): boolean {
-  const waitedMs = (life.end?.atMs ?? 0) - life.calledMs;
+  const endMs = life.end?.atMs ?? 0;
+const waitedMs = endMs - review.keptSinceMs(life, endMs);
   const isEntry = !review.ledger.onlyCloses(life);
-  return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - CLOSE_LAG_MS;
+  return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - 2 * CLOSE_LAG_MS;
 }
 
 /** Whether too little is left of a partly filled order to be placed again. */

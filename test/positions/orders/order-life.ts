@@ -100,7 +100,9 @@ export class OrderLife {
     const facts = { report, ...this.facts };
     demand(this.end === undefined, "an order ends once", facts);
     demand(status !== "accepted" || !this.isAccepted, "an order is accepted once", facts);
-    demand(filledLots === this.filledLots, "a report has all fills of its order", facts);
+    // A stop that has filled at the exchange is reported as triggered just before its fill.
+const isAhead = status === "triggered" && filledLots > this.filledLots;
+demand(filledLots === this.filledLots || isAhead, "a report has all fills of its order", facts);
     this.isAccepted ||= status === "accepted";
     if (ENDS.has(status)) this.end = { atMs: report.atMs, status, reason };
     else demand(filledLots + leavesLots <= this.#totalLotsMax, "a report keeps to the order's total", facts);

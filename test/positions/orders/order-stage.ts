@@ -93,7 +93,8 @@ export class OrderStage {
       carriesStop: order.carries !== undefined,
       refusal,
       filledLots: placed?.filledLots ?? 0,
-      restingLots: rests ? placed.qtyLots - placed.filledLots : 0,
+      canceledMs: (this.#account.canceledNs.get(order.clientOrderId) ?? 0) / 1e6,
+restingLots: rests ? placed.qtyLots - placed.filledLots : 0,
     };
   }
 

@@ -68,7 +68,9 @@ export interface SentOrder {
   readonly carriesStop: boolean;
   readonly refusal: string | undefined;
   readonly filledLots: number;
-  /** 0 once it has ended. */
+  /** 0 unless it was canceled. */
+readonly canceledMs: number;
+/** 0 once it has ended. */
   readonly restingLots: number;
 }
 

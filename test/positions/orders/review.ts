@@ -53,6 +53,12 @@ export class Review {
     );
   }
 
+  /** When an order was called for, or last left the book. Its bounds as a late entry count from then. */
+  keptSinceMs(life: OrderLife, nowMs: number): number {
+    const cancels = this.sentFor(life).map(({ canceledMs }) => (canceledMs <= nowMs ? canceledMs : 0));
+    return Math.max(life.calledMs, ...cancels);
+  }
+
   /** Whether one of an order's recent prices has reached the other side of the book in this step. */
   hasCrossed(life: OrderLife): boolean {
     return life.recent.some(({ priceTicks }) => this.bids.some((bid) => crosses(life.sign, priceTicks, bid)));
