@@ -29,8 +29,8 @@ export class TroubledAccount extends ModelAccount {
   /** What orders at the market can still take. */
   bookLots: Lots = Infinity;
   readonly arrivals: Arrival[] = [];
-/** By id: when an order was canceled. */
-readonly canceledNs = new Map<string, Nanos>();
+  /** By id: when an order was canceled. */
+  readonly canceledNs = new Map<string, Nanos>();
   protected readonly nowNs: () => Nanos;
   readonly #locks: { readonly lots: Lots; readonly untilNs: Nanos }[] = [];
 
@@ -114,12 +114,15 @@ readonly canceledNs = new Map<string, Nanos>();
   }
 }
 
-/** As over FIX: nothing is reduce-only, and only a trade triggers a stop. Others trade a second after the quotes move. */
+/**
+ * As over FIX: nothing is reduce-only, the cap on stops is not told, and only a trade triggers a stop. Others trade a second
+ * after the quotes move.
+ */
 export class BrokerAccount extends TroubledAccount {
   #tradeNs: Nanos = 0;
 
   constructor(...[rules, listed, host]: ConstructorParameters<typeof ModelAccount>) {
-    super({ ...rules, notionalUnitsMin: 0, lacksReduceOnly: true }, listed, host);
+    super({ ...rules, notionalUnitsMin: 0, lacksReduceOnly: true, stopsMax: undefined }, listed, host);
   }
 
   override move(bidTicks: Ticks): void {

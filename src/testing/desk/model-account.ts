@@ -61,7 +61,7 @@ export class ModelAccount {
     listed: Listed,
     host: { nowNs: () => Nanos; report: (event: VenueOrderEvent) => void },
   ) {
-    this.rules = rules;
+    this.rules = { stopsMax: ORDER_CAPS[rules.kind].stopsMax, ...rules };
     this.#listed = listed;
     this.#host = host;
   }
