@@ -101,7 +101,8 @@ export function failureText({
   ].join("\n");
 }
 
-async function trial(
+/** @param stepAt gives each step once the one before it has settled */
+export async function trial(
   exchange: Omit<Case, "steps">,
   count: number,
   stepAt: (index: number, player: Player) => Step,

@@ -26,14 +26,15 @@ export interface OrderOutcome extends Failure<OrderCase> {
 
 export function tryOrderSeed(seed: number): Promise<OrderOutcome> {
   const random = new RandomOrders(seed);
-  return trial(exchangeOf(seed), STEPS, (_, ledger) => random.next(ledger));
+  return tryOrders(exchangeOf(seed), STEPS, (_, ledger) => random.next(ledger));
 }
 
 export function tryOrderCase({ steps, ...exchange }: OrderCase): Promise<OrderOutcome> {
-  return trial(exchange, steps.length, (index) => steps[index]);
+  return tryOrders(exchange, steps.length, (index) => steps[index]);
 }
 
-async function trial(
+/** @param stepAt gives each step once the one before it has settled */
+export async function tryOrders(
   exchange: Omit<OrderCase, "steps">,
   count: number,
   stepAt: (index: number, ledger: Ledger) => OrderStep,

@@ -22,6 +22,7 @@ const ALGORITHMS = [
 ];
 const SIZES = [
   { kind: "fixedFraction", fraction: 0.002 },
+  { kind: "volatilityTarget", dailyVolatility: 0.0002 },
   { kind: "kelly", winProbability: 0.55, payoff: 1, fractionMax: 0.002 },
 ];
 const SELF_TRADE_RULES = ["none", "cancelTaker", "cancelMaker", "cancelBoth", "decrement"];
@@ -150,7 +151,7 @@ export class RandomCalls {
       ["close", { ...timed, ...(dice.chance(0.5) && { share: 0.5 }) }],
       ["target", this.#sign * dice.between(0.03, 0.15), { ...timed, ...tolerance, late }],
       ["setExits", this.#fixedExits(this.#sign, this.#bidTicks)],
-      ["setExits", dice.pick([{ trailTicks: 4_000 }, { stopLoss: "2%" }, { stopPrice: null }])],
+      ["setExits", dice.pick([{ trailTicks: 4_000 }, { stopLoss: "2%" }, { stopPrice: null }, { holdMax: "2m" }])],
     ]);
   }
 
