@@ -1,4 +1,5 @@
 import type { OutgoingOrder } from "../../../src/desk/model/venue-port.ts";
+import { holdingsOf } from "../../../src/live/desk/holdings-status.ts";
 import { Side, SIDE_NAMES } from "../../../src/model/side.ts";
 import { demand } from "../judge/evidence.ts";
 import { FIRST_PRICES, SYMBOLS } from "../judge/steps.ts";
@@ -8,7 +9,7 @@ import type { Arrival } from "../troubled-account.ts";
 import { BrokerAccount, TroubledAccount } from "../troubled-account.ts";
 import { diarist } from "./diarist.ts";
 import type { Act, OrderCall, OrderCase, OrderStep, OrderTrouble } from "./order-steps.ts";
-import { SYMBOL, ticksOf } from "./order-steps.ts";
+import { lotsOf, SYMBOL, ticksOf } from "./order-steps.ts";
 import type { DiaryEntry, Records, SentOrder } from "./records.ts";
 
 const FEED_LAG_MS = 3_000;
@@ -73,8 +74,11 @@ export class OrderStage {
     for (const { side, qtyLots } of fills) traded[SIDE_NAMES[side]] += qtyLots;
     const sent = arrivals.flatMap((arrival) => [arrival, ...carriedBy(arrival)]).map((each) => this.#recordOf(each));
     const { raised, alerts: firing } = this.desk;
+    const statedStops = holdingsOf(this.desk.desk)
+      .flatMap(({ restingStops = [] }) => restingStops)
+      .map(({ price, qty }) => ({ priceTicks: ticksOf(Number(price)), lots: lotsOf(Number(qty)) }));
     const history = { diary: this.diary, bids: this.#bids, haltsMs: this.#haltsMs };
-    return { nowMs: this.nowMs, ...history, sent, traded, raised, firing };
+    return { nowMs: this.nowMs, ...history, sent, traded, statedStops, raised, firing };
   }
 
   get #account(): TroubledAccount {
@@ -94,7 +98,7 @@ export class OrderStage {
       refusal,
       filledLots: placed?.filledLots ?? 0,
       canceledMs: (this.#account.canceledNs.get(order.clientOrderId) ?? 0) / 1e6,
-restingLots: rests ? placed.qtyLots - placed.filledLots : 0,
+      restingLots: rests ? placed.qtyLots - placed.filledLots : 0,
     };
   }
 

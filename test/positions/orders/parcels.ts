@@ -16,6 +16,8 @@ const FIXED_EXITS: ReadonlySet<string> = new Set(["stopPrice", "stopTicks", "pro
 export class Parcels {
   /** Undefined from the first lots without a stop at a price of their own, until the position ends. */
   all: Parcel[] | undefined = [];
+  /** Those that have left since the position began. */
+  gone: Parcel[] = [];
   #sign = 0;
   /** The orders whose exits `setExits` may have changed. */
   readonly #changed = new Set<OrderLife>();
@@ -60,6 +62,7 @@ export class Parcels {
   }
 
   settle(heldLots: number, bids: readonly number[]): void {
+    this.gone.push(...(this.all?.filter((parcel) => this.#leavesAt(parcel, bids[bids.length - 1])) ?? []));
     this.all = this.after(bids);
     if (heldLots === 0) this.#begin(0);
   }
@@ -67,6 +70,7 @@ export class Parcels {
   #begin(sign: number): void {
     this.#sign = sign;
     this.all = [];
+    this.gone = [];
     this.#mayHaveTargets = false;
   }
 

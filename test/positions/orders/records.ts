@@ -69,8 +69,8 @@ export interface SentOrder {
   readonly refusal: string | undefined;
   readonly filledLots: number;
   /** 0 unless it was canceled. */
-readonly canceledMs: number;
-/** 0 once it has ended. */
+  readonly canceledMs: number;
+  /** 0 once it has ended. */
   readonly restingLots: number;
 }
 
@@ -82,6 +82,8 @@ export interface Records {
   readonly traded: Readonly<Record<Side, number>>;
   /** Each bid that the market has had, oldest first. The ask is a tick above it. */
   readonly bids: readonly { readonly atMs: number; readonly ticks: number }[];
+  /** The resting stops, as `status` gives them. */
+  readonly statedStops: readonly { readonly priceTicks: number; readonly lots: number }[];
   /** When a person has halted or flattened. */
   readonly haltsMs: readonly number[];
   /** The names of the alerts that were raised since the first start, and of those that are not over yet. */

@@ -24,6 +24,7 @@ export function checkStops(review: Review): void {
   demand(restingLots <= Math.abs(heldLots), "no stop outlives its lots", facts);
   const slackLots = slackOf(parcels, review);
   demand(restingLots >= stopLots - reservedLots(review) - slackLots, "stops rest for all lots", facts);
+  checkStatus(review);
   if (parcels === undefined || hasOwnStops(review)) return;
 
   const lots = Math.abs(heldLots);
@@ -48,12 +49,24 @@ export function checkStops(review: Review): void {
   }
 }
 
+function checkStatus({ records: { statedStops }, resting }: Review): void {
+  const stops = resting.flatMap(({ isStop, priceTicks, restingLots }) =>
+    isStop ? { priceTicks, lots: restingLots } : [],
+  );
+  for (const { priceTicks } of [...stops, ...statedStops]) {
+    const lotsThere = (all: typeof statedStops): number =>
+      sumOf(all, (stop) => (stop.priceTicks === priceTicks ? stop.lots : 0));
+    demand(lotsThere(stops) === lotsThere(statedStops), "status has the stops that rest", { stops, statedStops });
+  }
+}
+
 /** Each fee in the coin is rounded, and lots below the exchange's minimum can neither be sold nor have a stop of their own. */
 function slackOf(parcels: readonly Parcel[] | undefined, { ledger, bidTicks }: Review): number {
   if (ledger.venue === "contracts") return 0;
   const tinyLots = 1.1 * leastLotsAt(bidTicks);
   if (parcels === undefined) return 2 * tinyLots;
-  return 2 + sumOf(parcels, ({ leastLots, mostLots }) => 1 + (leastLots < tinyLots ? Math.min(tinyLots, mostLots) : 0));
+  const ever = [...(ledger.parcels.all ?? []), ...ledger.parcels.gone];
+  return 2 + sumOf(ever, ({ leastLots, mostLots }) => 1 + (leastLots < tinyLots ? Math.min(tinyLots, mostLots) : 0));
 }
 
 /** A limit order that reverses the position, has exits or is post-only may keep its lots from the stop, if an alert says so. */
@@ -73,7 +86,9 @@ function reservedLots(review: Review): number {
   const targetLots =
     ledger.parcels.all === undefined ? sumOf(resting, (sent) => (sent.isStop ? 0 : sent.restingLots)) : 0;
   const hasBareLots = ledger.close.stopLots < Math.abs(ledger.close.heldLots);
-  return keptLots + (hasBareLots ? targetLots : 0);
+  const lots = keptLots + (hasBareLots ? targetLots : 0);
+  // What they leave may be below the exchange's minimum.
+  return lots === 0 ? 0 : lots + 1.1 * leastLotsAt(review.bidTicks);
 }
 
 function hasOwnStops({ ledger }: Review): boolean {
