@@ -42,9 +42,8 @@ function checkEndOfLimit(life: OrderLife, review: Review): void {
   if (isEndedOnPurpose(life, review) || isRefusedForItsTerms(life, review) || givesWay(life, review)) return;
   const mayBeGivenUp = isLate(life, review) || hasTinyRest(life) || review.ledger.spell.isNearLimit;
   demand(mayBeGivenUp, "a limit order is not lost", facts);
-  // An order that is turned down at once, or whose rest is below the minimum, has not been waiting.
-  if (isLate(life, review) && end?.status === "expired")
-    demand(review.hasAlert("orderGivenUp"), "giving up is an alert", facts);
+  // A loss limit that cancels a resting order has an alert of its own.
+  if (end?.status !== "canceled") demand(review.hasAlert("orderGivenUp"), "giving up is an alert", facts);
 }
 
 function checkEndOfTriggered(life: OrderLife, review: Review): void {

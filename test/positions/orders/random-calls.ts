@@ -9,6 +9,8 @@ type Untagged = Omit<WideOrder, "tag">;
 
 /** Worth about 3 USDT, which is below the exchange's minimum. */
 const TINY_LOTS = 10;
+/** Worth more than the budget. */
+const HUGE_LOTS = 40_000;
 /** Limits are multiples of this, and a little off whole prices. Quotes, stops and take-profits never are. */
 const LIMIT_STEP_TICKS = 4;
 const DURATION_NS = 15e9;
@@ -53,10 +55,10 @@ export class RandomCalls {
     this.#sign = this.#isSpot ? 1 : Math.sign(close.heldLots) || (working.at(0)?.sign ?? this.#dice.pick([1, -1]));
   }
 
-  /** Several entries at once. On a contract, those without stops may be on both sides. */
+  /** Several entries at once, up to more than the desk sends in a second. On a contract, those without stops may be on both sides. */
   grid(): OrderCall[] {
     const dice = this.#dice;
-    const count = dice.pick([2, 3, 4, 8, 8, 13, 20, 36]);
+    const count = dice.pick([2, 3, 4, 8, 8, 13, 13, 20, 36, 60]);
     const hasStops = this.#isLadder || dice.chance(0.25);
     const hasTwoSides = !hasStops && !this.#isSpot && dice.chance(0.4);
     const flags = this.#restingFlags();
@@ -72,7 +74,8 @@ export class RandomCalls {
   limitEntry(): OrderCall {
     const dice = this.#dice;
     const priceTicks = this.#limit(this.#sign);
-    const terms = this.#terms(dice.chance(0.04) ? TINY_LOTS : this.#entryLots(), priceTicks);
+    const lots = dice.chance(0.08) ? dice.pick([TINY_LOTS, HUGE_LOTS]) : this.#entryLots();
+const terms = this.#terms(lots, priceTicks);
     return this.#call(this.#sign, { ...terms, ...this.#restingFlags(), ...this.#exits(priceTicks) });
   }
 
