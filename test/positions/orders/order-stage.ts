@@ -49,7 +49,10 @@ export class OrderStage {
   play({ acts, trouble, lasts }: OrderStep, pricesOf: (tag: string) => readonly number[]): void {
     if (typeof trouble === "string") this.#begin(trouble);
     for (const act of acts) this.#act(act, pricesOf);
-    if (typeof trouble === "object") this.#crash(trouble.crashAfterMs);
+    if (typeof trouble === "object") {
+this.pass(trouble.crashAfterMs);
+this.#restart("kill");
+}
     if (typeof trouble !== "string") return;
     this.pass(lasts === true ? LASTING_MS : TROUBLE_MS);
     this.#end(trouble);
@@ -108,7 +111,8 @@ export class OrderStage {
     if ("waitMs" in act) return this.pass(act.waitMs);
     if (!this.desk.isRunning) return undefined;
     if ("operator" in act) return this.#operate(act.operator);
-    this.#turns.push(act.calls);
+    if ("restart" in act) return this.#restart(act.restart);
+this.#turns.push(act.calls);
     return this.nextClose();
   }
 
@@ -133,9 +137,10 @@ export class OrderStage {
     this.desk.kill("release").run(1);
   }
 
-  #crash(afterMs: number): void {
-    this.pass(afterMs);
-    this.desk.crash().run(1).start();
+  #restart(way: "kill" | "ctrlC"): void {
+    if (way === "kill") this.desk.crash();
+    else this.desk.interrupt();
+    this.desk.run(1).start();
   }
 
   #begin(trouble: Extract<OrderTrouble, string>): void {

@@ -24,7 +24,9 @@ export type Act =
   /** The market touches a limit order, and fills this share of what is left of it. */
   | { readonly touch: string; readonly share: number }
   | { readonly operator: "halt" | "flatten" }
-  | { readonly waitMs: number };
+  /** Amid another trouble. `kill` leaves the orders at the exchange. */
+| { readonly restart: "kill" | "ctrlC" }
+| { readonly waitMs: number };
 
 /**
  * A `lostFeed` has no quotes, a `lateFeed` has old ones, and an `otherSuspended` market has no bars. A desk that is `away` was

@@ -60,6 +60,8 @@ export class RandomOrders {
     const acts = [first];
     if (dice.chance(0.35)) acts.push(this.#event());
     if (dice.chance(0.3)) acts.push({ calls: [this.#amendmentAfter(first)] });
+    if (dice.chance(0.25))
+      acts.push({ waitMs: dice.pick([100, 400, 2_000]) }, { restart: dice.pick(["kill", "ctrlC"] as const) });
     return { acts, trouble: dice.pick(TROUBLES), ...lasts };
   }
 

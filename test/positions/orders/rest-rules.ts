@@ -87,7 +87,7 @@ demand(refusals.length <= requests.length || mayExpire, "a request is refused on
   const hasEndedBefore = end !== undefined && end.atMs < change.atMs;
   const mustRefuse = hasEndedBefore || (end === undefined && isBelowMinimum(change, life, review));
   // A crash takes with it the request for an order that no longer exists.
-  const mayBeLost = hasEndedBefore && typeof review.step.trouble === "object";
+  const mayBeLost = hasEndedBefore && review.hasCrashed;
   if (mustRefuse) return demand(refusals.length > 0 || mayBeLost, "a replace that cannot apply is refused", facts);
 
   const { spell } = review.ledger;

@@ -36,6 +36,10 @@ export class Review {
     return isUntroubled && acts.length === 1 && "calls" in acts[0] && !this.ledger.spell.isNearLimit;
   }
 
+  get hasCrashed(): boolean {
+    return typeof this.step.trouble === "object" || this.step.acts.some((act) => "restart" in act);
+  }
+
   get resting(): SentOrder[] {
     return this.records.sent.filter(({ restingLots }) => restingLots > 0);
   }
