@@ -42,9 +42,8 @@ function checkEndOfLimit(life: OrderLife, review: Review): void {
   if (isEndedOnPurpose(life, review) || isRefusedForItsTerms(life, review) || givesWay(life, review)) return;
   const mayBeGivenUp = isLate(life, review) || hasTinyRest(life) || review.ledger.spell.isNearLimit;
   demand(mayBeGivenUp, "a limit order is not lost", facts);
-  // An order that is turned down at once, or whose rest is below the minimum, has not been waiting.
-  if (isLate(life, review) && end?.status === "expired")
-    demand(review.hasAlert("orderGivenUp"), "giving up is an alert", facts);
+  // A loss limit that cancels a resting order has an alert of its own.
+  if (end?.status !== "canceled") demand(review.hasAlert("orderGivenUp"), "giving up is an alert", facts);
 }
 
 function checkEndOfTriggered(life: OrderLife, review: Review): void {
@@ -105,9 +104,10 @@ function givesWay(life: OrderLife, review: Review): boolean {
 
 /** Whether the order is an entry that would trade at once, and has waited beyond its bounds. */
 function isLate(life: OrderLife, review: Review): boolean {
-  const waitedMs = (life.end?.atMs ?? 0) - life.calledMs;
+  const endMs = life.end?.atMs ?? 0;
+const waitedMs = endMs - review.keptSinceMs(life, endMs);
   const isEntry = !review.ledger.onlyCloses(life);
-  return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - CLOSE_LAG_MS;
+  return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - 2 * CLOSE_LAG_MS;
 }
 
 /** Whether too little is left of a partly filled order to be placed again. */

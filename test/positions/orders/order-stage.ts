@@ -1,4 +1,5 @@
 import type { OutgoingOrder } from "../../../src/desk/model/venue-port.ts";
+import { holdingsOf } from "../../../src/live/desk/holdings-status.ts";
 import { Side, SIDE_NAMES } from "../../../src/model/side.ts";
 import { demand } from "../judge/evidence.ts";
 import { FIRST_PRICES, SYMBOLS } from "../judge/steps.ts";
@@ -8,7 +9,7 @@ import type { Arrival } from "../troubled-account.ts";
 import { BrokerAccount, TroubledAccount } from "../troubled-account.ts";
 import { diarist } from "./diarist.ts";
 import type { Act, OrderCall, OrderCase, OrderStep, OrderTrouble } from "./order-steps.ts";
-import { SYMBOL, ticksOf } from "./order-steps.ts";
+import { lotsOf, SYMBOL, ticksOf } from "./order-steps.ts";
 import type { DiaryEntry, Records, SentOrder } from "./records.ts";
 
 const FEED_LAG_MS = 3_000;
@@ -48,7 +49,10 @@ export class OrderStage {
   play({ acts, trouble, lasts }: OrderStep, pricesOf: (tag: string) => readonly number[]): void {
     if (typeof trouble === "string") this.#begin(trouble);
     for (const act of acts) this.#act(act, pricesOf);
-    if (typeof trouble === "object") this.#crash(trouble.crashAfterMs);
+    if (typeof trouble === "object") {
+this.pass(trouble.crashAfterMs);
+this.#restart("kill");
+}
     if (typeof trouble !== "string") return;
     this.pass(lasts === true ? LASTING_MS : TROUBLE_MS);
     this.#end(trouble);
@@ -73,8 +77,11 @@ export class OrderStage {
     for (const { side, qtyLots } of fills) traded[SIDE_NAMES[side]] += qtyLots;
     const sent = arrivals.flatMap((arrival) => [arrival, ...carriedBy(arrival)]).map((each) => this.#recordOf(each));
     const { raised, alerts: firing } = this.desk;
+    const statedStops = holdingsOf(this.desk.desk)
+      .flatMap(({ restingStops = [] }) => restingStops)
+      .map(({ price, qty }) => ({ priceTicks: ticksOf(Number(price)), lots: lotsOf(Number(qty)) }));
     const history = { diary: this.diary, bids: this.#bids, haltsMs: this.#haltsMs };
-    return { nowMs: this.nowMs, ...history, sent, traded, raised, firing };
+    return { nowMs: this.nowMs, ...history, sent, traded, statedStops, raised, firing };
   }
 
   get #account(): TroubledAccount {
@@ -93,6 +100,7 @@ export class OrderStage {
       carriesStop: order.carries !== undefined,
       refusal,
       filledLots: placed?.filledLots ?? 0,
+      canceledMs: (this.#account.canceledNs.get(order.clientOrderId) ?? 0) / 1e6,
       restingLots: rests ? placed.qtyLots - placed.filledLots : 0,
     };
   }
@@ -103,7 +111,8 @@ export class OrderStage {
     if ("waitMs" in act) return this.pass(act.waitMs);
     if (!this.desk.isRunning) return undefined;
     if ("operator" in act) return this.#operate(act.operator);
-    this.#turns.push(act.calls);
+    if ("restart" in act) return this.#restart(act.restart);
+this.#turns.push(act.calls);
     return this.nextClose();
   }
 
@@ -128,9 +137,10 @@ export class OrderStage {
     this.desk.kill("release").run(1);
   }
 
-  #crash(afterMs: number): void {
-    this.pass(afterMs);
-    this.desk.crash().run(1).start();
+  #restart(way: "kill" | "ctrlC"): void {
+    if (way === "kill") this.desk.crash();
+    else this.desk.interrupt();
+    this.desk.run(1).start();
   }
 
   #begin(trouble: Extract<OrderTrouble, string>): void {

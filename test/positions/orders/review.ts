@@ -36,6 +36,10 @@ export class Review {
     return isUntroubled && acts.length === 1 && "calls" in acts[0] && !this.ledger.spell.isNearLimit;
   }
 
+  get hasCrashed(): boolean {
+    return typeof this.step.trouble === "object" || this.step.acts.some((act) => "restart" in act);
+  }
+
   get resting(): SentOrder[] {
     return this.records.sent.filter(({ restingLots }) => restingLots > 0);
   }
@@ -51,6 +55,12 @@ export class Review {
     return this.records.sent.filter(
       (sent) => !sent.isStop && sent.side === life.side && life.hadPrice(sent.priceTicks),
     );
+  }
+
+  /** When an order was called for, or last left the book. Its bounds as a late entry count from then. */
+  keptSinceMs(life: OrderLife, nowMs: number): number {
+    const cancels = this.sentFor(life).map(({ canceledMs }) => (canceledMs <= nowMs ? canceledMs : 0));
+    return Math.max(life.calledMs, ...cancels);
   }
 
   /** Whether one of an order's recent prices has reached the other side of the book in this step. */
