@@ -24,6 +24,12 @@ export class Closings {
     if (closing !== undefined) this.#known.set(own, closing);
     return closing;
   }
+
+  firstSendMs(orders: Iterable<OwnOrder>): number {
+    let sendMs = Infinity;
+    for (const own of orders) sendMs = Math.min(sendMs, this.of(own)?.sendMs ?? Infinity);
+    return sendMs;
+  }
 }
 
 /** Fits a held order to the position as it is by its close. @returns undefined if it has nothing left to do */

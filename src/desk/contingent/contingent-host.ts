@@ -1,5 +1,4 @@
 import type { Nanos } from "../../core/units.ts";
-import type { ExplainedRule } from "../../core/changed-rules.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { IntentTerms } from "../model/intent.ts";
@@ -21,6 +20,4 @@ export interface ContingentOrdersHost {
   onTriggered?(order: ContingentOrder): void;
   /** Nothing of it trades any more; `reason` is why the risk stage denied it, `canceledByOwner`, `expired` or `none`. */
   onEnded?(order: ContingentOrder, reason: string): void;
-  /** Called where a changed rule has made a difference. */
-  met?(rule: ExplainedRule): void;
 }

@@ -174,7 +174,25 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       this.#trigger(filled, part.leg);
       clearWay(filled, this.#book, this.plans, this.#host);
     }
+    if (order.plan.stop !== undefined && part !== undefined) this.#takeBackOvertaken(part);
     this.#exitsMayChange(order.plan.agent, fill.market);
+  }
+
+  /**
+   * A stop's copy at the exchange has filled while the desk's own order for the same lots waited to leave. If the position has
+   * other lots, nothing else would keep that order from selling them.
+   */
+  #takeBackOvertaken(copy: PartOf): void {
+    const { execution, risk } = this.#host.path;
+    for (const { number } of copy.merged ?? [copy]) {
+      const leftLots = this.#book.find(number)?.lots ?? 0;
+      for (const { plan, status } of this.#parts.of(number)) {
+        const fitsPosition = plan.qtyLots <= risk.desk.exposure.closable(plan.agent, plan.market, plan.side);
+        if (status !== "initialized" || plan.qtyLots <= leftLots || !fitsPosition) continue;
+        this.#host.path.met("lasting-fills");
+        execution.cancel(plan.number);
+      }
+    }
   }
 
   onInternalFill({ market }: VenueFill, agent: number): void {

@@ -154,7 +154,7 @@ export class RestingStops {
     guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
     if (reason === "tooManyOrders" && others.length > 0) {
       // The exchange has not told its cap, or other people's stops take up a part of it.
-      this.#host.met?.("merged-stops");
+      this.#host.path.met("merged-stops");
       guarded.stopsMax = others.length;
       return;
     }
@@ -244,7 +244,7 @@ export class RestingStops {
     const isClear = isShared
       ? resting.every(({ isAcknowledged }) => isAcknowledged)
       : resting.every(({ isUnwanted }) => !isUnwanted);
-    if (room < missing.length) this.#host.met?.("merged-stops");
+    if (room < missing.length) this.#host.path.met("merged-stops");
     if (mayPlace && isClear) for (const wanted of missing.slice(0, room)) this.#place(guarded, wanted);
   }
 
@@ -295,7 +295,7 @@ export class RestingStops {
     const leg = legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined);
     const merged = membersOf(wanted);
     const part = { ...partOf(exit, leg), ...(merged && { merged }) };
-    if (merged !== undefined) this.#host.met?.("merged-stops");
+    if (merged !== undefined) this.#host.path.met("merged-stops");
     guarded.placedNs = this.#host.nowNs;
     this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label, supersedes });
   }

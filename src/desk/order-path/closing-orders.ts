@@ -5,7 +5,7 @@ import { isPartOf } from "../model/contingent-order.ts";
 import type { Exits } from "../model/exits.ts";
 import type { Intent } from "../model/intent.ts";
 import { hasReduceOnly } from "../model/market-rules.ts";
-import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import { type OrderPlan, type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import { RESTING_STOP, closerOf, givesWay, mayRest } from "../model/right-of-way.ts";
 import { isTaking } from "../risk/exit-price.ts";
 import { sellsOwnCoinsOnly } from "../risk/risk-desk.ts";
@@ -96,21 +96,43 @@ export function yieldingStops(plan: OrderPlan, { orders }: Execution, desk: Risk
 }
 
 /** Whether an order has lost its room while it waited: the orders that yielded to it were filled instead. */
-export function wouldOpen(plan: OrderPlan, { orders }: Execution, desk: RiskDesk): boolean {
+export function wouldOpen(plan: OrderPlan, execution: Execution, desk: RiskDesk): boolean {
+  return (plan.reduceOnly || plan.reducesAccount === true) && excessLots(plan, execution, desk) > 0;
+}
+
+/** How far the orders and stops of a closing order's side would go beyond the position. */
+function excessLots(plan: OrderPlan, { orders }: Execution, desk: RiskDesk): Lots {
   const { agent, market, side } = plan;
-  if (!plan.reduceOnly && plan.reducesAccount !== true) return false;
   const stops = isSoleHolder(desk, plan) ? [] : orders.stopsOf(agent, market).filter((stop) => stop.plan.side === side);
   // A ladder's later rungs may turn the position around. They would not have ended an order that had left at once, either.
   const isRung = desk.rules[market] !== undefined && mayRest(plan);
   const laterRungs = isRung ? orders.working.filter((other) => opensAfter(other.plan, plan)) : [];
-  return desk.exposure.worst(agent, market, side) - openLotsOf(laterRungs) + openLotsOf(stops) > 0;
+  return desk.exposure.worst(agent, market, side) - openLotsOf(laterRungs) + openLotsOf(stops);
+}
+
+/**
+ * Whether a limit order lacks room only if later ones count that still wait to leave. Those wait for further stops to be
+ * canceled, and are asked themselves when that is done.
+ */
+export function fitsBeforeLaterRungs(plan: OrderPlan, execution: Execution, desk: RiskDesk): boolean {
+  if (!isRestingOfStrategy(plan) || desk.rules[plan.market] === undefined) return false;
+  const isLater = ({ plan: other, status }: OrderRecord): boolean =>
+    status === "initialized" &&
+    isSameSide(other, plan) &&
+    other.number > plan.number &&
+    mayRest(other) &&
+    !opensAfter(other, plan);
+  return excessLots(plan, execution, desk) <= openLotsOf(execution.orders.working.filter(isLater));
+}
+
+function isSameSide(one: OrderPlan, other: OrderPlan): boolean {
+  return one.agent === other.agent && one.market === other.market && one.side === other.side;
 }
 
 /** Whether a limit order was placed after another one of the same side, and is free to open a position. */
 function opensAfter(plan: OrderPlan, earlier: OrderPlan): boolean {
-  const isSameSide = plan.agent === earlier.agent && plan.market === earlier.market && plan.side === earlier.side;
   const mayOpen = !plan.reduceOnly && plan.reducesAccount !== true;
-  return isSameSide && plan.number > earlier.number && mayRest(plan) && mayOpen;
+  return isSameSide(plan, earlier) && plan.number > earlier.number && mayRest(plan) && mayOpen;
 }
 
 function sharesLots(plan: OrderPlan): boolean {

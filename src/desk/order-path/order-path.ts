@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
+import type { ExplainedRule } from "../../core/changed-rules.ts";
 import type { TimerHandle } from "../../kernel/actor.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { ExecutionHost } from "../execution/execution-host.ts";
@@ -25,7 +26,14 @@ import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
 import { carriedStopOf } from "./carried-stops.ts";
-import { asClosing, displace, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
+import {
+  asClosing,
+  displace,
+  fitsBeforeLaterRungs,
+  takeBackClosers,
+  wouldOpen,
+  yieldingStops,
+} from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
 import { planOf, stopPlanOf } from "./order-plan.ts";
@@ -74,6 +82,8 @@ export class OrderPath {
   readonly memory: DurableStage;
   /** Whether stops rest at the exchanges, so that entries may carry theirs. */
   restsStops = false;
+  /** Called where a changed rule has made a difference. */
+  met: (rule: ExplainedRule) => void = () => undefined;
   readonly #options: OrderPathOptions;
   readonly #books: Bookkeeping;
 
@@ -295,7 +305,12 @@ export class OrderPath {
     takeBackClosers(this.execution, this.risk.desk, { agent: reverted.subAccount, market: reverted.fill.market });
   }
 
-  readonly #wouldOpen = ({ plan }: OrderRecord): boolean => wouldOpen(plan, this.execution, this.risk.desk);
+  readonly #wouldOpen = ({ plan }: OrderRecord): boolean => {
+    if (!wouldOpen(plan, this.execution, this.risk.desk)) return false;
+    const fits = fitsBeforeLaterRungs(plan, this.execution, this.risk.desk);
+    if (fits) this.met("resting-orders");
+    return !fits;
+  };
 
   #executionHost({ host, observers }: OrderPathOptions): ExecutionHost {
     return {

@@ -23,6 +23,7 @@ interface BarAgentsHost extends Omit<PurchaseHost, "roomOf"> {
   readonly members: readonly (HostedAgent | undefined)[];
   readonly questions: DeskQuestions;
   readonly supervisor: AgentSupervisor | undefined;
+  restate(agent: number, orderId: number): void;
 }
 
 /** What a desk does for its agents on bars. */
@@ -95,6 +96,7 @@ export class BarAgents {
       memory: this.memory,
       ownData: this.ownData,
       inLife,
+      restate: (orderId) => reports.serve(() => this.#host.restate(agent, orderId)),
       witness: () => (made.onBars === undefined ? undefined : this.witness),
     });
     if (made.onBars !== undefined) this.#ports.set(agent, port);

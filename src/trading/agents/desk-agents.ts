@@ -66,6 +66,7 @@ export class DeskAgents {
   constructor(dependencies: DeskAgentsDependencies) {
     this.#dependencies = dependencies;
     this.members = dependencies.options.roster.agents.map(() => undefined);
+    dependencies.path.met = (rule) => dependencies.record.met(rule);
     this.#groups = new AgentGroups(dependencies.timers);
     const { topics } = dependencies.options;
     this.notes = new DeskNotes({ ...dependencies, topics, members: this.members, guards: this.#guards });
@@ -87,8 +88,12 @@ export class DeskAgents {
     this.#supervisor = this.#createSupervisor();
     this.#questions = new DeskQuestions(dependencies.context);
     const parts = { members: this.members, questions: this.#questions, supervisor: this.#supervisor, reports };
-    this.onBars = new BarAgents(dependencies, { ...parts, send: this.#submit.bind(this) });
-    this.#room = new RoomForStops(dependencies, this.contingent, this.#direct);
+    this.onBars = new BarAgents(dependencies, {
+      ...parts,
+      send: this.#submit.bind(this),
+      restate: this.#restate.bind(this),
+    });
+    this.#room = new RoomForStops(dependencies, this.#waiting, this.#direct);
     dependencies.observers.addActing(this.#room);
     this.durable = [
       this.contingent,
@@ -237,6 +242,11 @@ export class DeskAgents {
       return this.#direct.replace(agent, market, orderId, change);
     this.#dependencies.record.met("checked-replaces");
     this.#reports.refused({ agent, market }, orderId, "invalidFlags");
+  }
+
+  #restate(agent: number, orderId: number): void {
+    this.#waiting.restate(agent, orderId);
+    this.#direct.restate(agent, orderId);
   }
 
   #cancelAll(agent: number, market: number): void {

@@ -51,6 +51,7 @@ export interface PortParts {
   readonly bars: DeskBars;
   readonly ownData: DeskOwnData;
   readonly memory: StrategyMemory;
+  readonly restate: (orderId: number) => void;
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
 }
@@ -238,6 +239,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   workingIds(): ReadonlySet<number> {
     return this.ids;
+  }
+
+  restate(orderId: number): void {
+    this.met("lasting-fills");
+    this.#parts.restate(orderId);
   }
 
   mayTrade(market: Market, purpose: "exit" | "other"): boolean {

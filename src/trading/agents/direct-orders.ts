@@ -195,6 +195,14 @@ export class DirectOrders implements DeskObserver {
     return reason;
   }
 
+  /** Reports an order as accepted again, unless that is still to come. */
+  restate(agent: number, orderId: number): void {
+    const number = this.#agentOrders.orderOf(agent, orderId);
+    const order =
+      number === undefined ? undefined : this.#dependencies.strategies.pathWith(number).execution.orders.find(number);
+    if (order?.isAcknowledged === true) this.onAccepted(order);
+  }
+
   onAccepted(order: OrderRecord): void {
     const { plan, filledLots } = order;
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);

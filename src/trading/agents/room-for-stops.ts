@@ -1,7 +1,7 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
 import type { Lots } from "../../core/units.ts";
 import type { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
-import { type ContingentOrder, isTakeProfit } from "../../desk/model/contingent-order.ts";
+import { type ContingentOrder, isTakeProfit, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
@@ -15,6 +15,7 @@ import { TimeInForce } from "../../model/order-flags.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DirectOrders } from "./direct-orders.ts";
+import type { WaitingOrders } from "./waiting-orders.ts";
 
 /**
  * Where an exchange lets only one order have a position's lots, the stop gets them. A strategy's limit orders that reduce the
@@ -24,12 +25,14 @@ export class RoomForStops implements DeskObserver {
   readonly #dependencies: DeskAgentsDependencies;
   readonly #path: OrderPath;
   readonly #contingent: ContingentOrders;
+  readonly #waiting: WaitingOrders;
   readonly #direct: DirectOrders;
 
-  constructor(dependencies: DeskAgentsDependencies, contingent: ContingentOrders, direct: DirectOrders) {
+  constructor(dependencies: DeskAgentsDependencies, waiting: WaitingOrders, direct: DirectOrders) {
     this.#dependencies = dependencies;
     this.#path = dependencies.path;
-    this.#contingent = contingent;
+    this.#waiting = waiting;
+    this.#contingent = waiting.contingent;
     this.#direct = direct;
   }
 
@@ -77,6 +80,7 @@ export class RoomForStops implements DeskObserver {
     }
     // One that no longer fits the position, or has no stop to yield to, goes back to its strategy as a plain order.
     for (const order of this.#contingent.all) {
+      if (order.mayOpen === false && isWaitingLimit(order)) this.#waiting.shrinkLimit(order);
       if (order.mayOpen !== true) continue;
       const closableLots = this.#path.risk.desk.exposure.closable(order.agent, order.market, order.legs[0].side);
       if (order.lots > closableLots || this.#contingent.stops.stopLots(order) === 0)

@@ -1,6 +1,8 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { OrderEvent } from "../../agents/port.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
+import { heldLots } from "../../desk/contingent/contingent-parts.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
 import { copyOf, isTriggered, isWaitingLimit, sharesOfMerged } from "../../desk/model/contingent-order.ts";
 import type { ContingentOrder, MergedExit } from "../../desk/model/contingent-order.ts";
@@ -139,23 +141,51 @@ export class WaitingOrders implements DeskObserver {
     const old = this.contingent.find(this.#agentOrders.orderOf(agent, orderId) ?? 0);
     const known = old && this.#agentOrders.agentOrderOf(old.number);
     if (old === undefined || known === undefined || !isWaitingLimit(old)) return false;
-    const filledLots = known.wantedLots - old.lots;
-    const terms = { ...old, side: old.legs[0].side, limitTicks: priceTicks, reduceOnly: old.mayOpen !== true };
-    const order = { orderId, leavesLots: qtyLots - filledLots, filledLots };
     const { path, record } = this.#dependencies;
-    const isTooSmall = order.leavesLots > 0 && order.leavesLots < leastLotsAt(path.risk.desk, old.market, priceTicks);
-    if (isTooSmall) record.met("checked-replaces");
+    const wantedLots = qtyLots - (known.wantedLots - old.lots);
+    const roomLots = old.mayOpen === true ? Infinity : Math.max(1, heldLots(old, path));
+    const isTooSmall = wantedLots > 0 && wantedLots < leastLotsAt(path.risk.desk, old.market, priceTicks);
+    if (isTooSmall || wantedLots > roomLots) record.met("checked-replaces");
     if (priceTicks < 1 || qtyLots < 1) this.#reports.refused(old, orderId, "invalidIntent");
     else if (isTooSmall) this.#reports.refused(old, orderId, "minNotional");
     else if (this.contingent.sentLots(old.number) > 0) this.#reports.refused(old, orderId, "tooLate");
-    else if (order.leavesLots <= 0) this.contingent.cancel(old.number);
-    else {
-      this.#agentOrders.delete(old.number);
-      this.contingent.cancel(old.number);
-      this.keepLimit(terms, order);
-      this.#reports.order(terms, { status: "replaced", qtyLots, ...order }, "lostPriority");
-    }
+    else if (wantedLots <= 0) this.contingent.cancel(old.number);
+    else this.#changeLimit(old, known, { priceTicks, leavesLots: Math.min(wantedLots, roomLots) });
     return true;
+  }
+
+  /** Cuts a waiting limit order that may only close to what is left of its position. */
+  shrinkLimit(order: ContingentOrder): void {
+    const { path, record } = this.#dependencies;
+    const known = this.#agentOrders.agentOrderOf(order.number);
+    const leavesLots = heldLots(order, path);
+    const fits = leavesLots <= 0 || order.lots <= leavesLots;
+    if (known === undefined || fits || this.contingent.sentLots(order.number) > 0) return;
+    record.met("resting-orders");
+    this.#changeLimit(order, known, { priceTicks: order.legs[0].limitTicks, leavesLots });
+  }
+
+  #changeLimit(
+    old: ContingentOrder,
+    known: WaitingOrder,
+    wanted: { priceTicks: Ticks | undefined; leavesLots: Lots },
+  ): void {
+    const terms = { ...old, side: old.legs[0].side, limitTicks: wanted.priceTicks, reduceOnly: old.mayOpen !== true };
+    const order = { orderId: known.orderId, leavesLots: wanted.leavesLots, filledLots: known.wantedLots - old.lots };
+    this.#agentOrders.delete(old.number);
+    this.contingent.cancel(old.number);
+    this.keepLimit(terms, order);
+    this.#reports.order(
+      terms,
+      { status: "replaced", qtyLots: order.filledLots + order.leavesLots, ...order },
+      "lostPriority",
+    );
+  }
+
+  /** Reports an order as accepted again. */
+  restate(agent: number, orderId: number): void {
+    const order = this.has(agent, orderId) ? this.#find(this.#agentOrders.orderOf(agent, orderId) ?? 0) : undefined;
+    if (order !== undefined) this.#report(order, "accepted");
   }
 
   /** Whether a stop that is not marked reduce-only can only be meant to close a position at a real exchange. */
@@ -330,7 +360,6 @@ export class WaitingOrders implements DeskObserver {
         strategies.pathOf(agent) === path ? intents.intend(agent, market, terms) : DISABLED,
       write,
       after: (delayNs, run) => timers.after(delayNs, run),
-      met: (rule) => this.#dependencies.record.met(rule),
       followTrades: (market) => this.#dependencies.feed.follow(market, "trades"),
       onTriggered: (order) => {
         if (order.isExit) this.onStopped(order);
