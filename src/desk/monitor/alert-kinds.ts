@@ -15,7 +15,7 @@ const table = {
   exitBlocked: ["critical", "A stop, a flatten or a reduce-only order cannot close a position."],
   stopNotResting: ["warning", "A position's stop does not rest at the exchange, so it holds only while the desk runs."],
   lotsWithoutStop: ["warning", "A position's stop covers only a part of it."],
-  orderGivenUp: ["warning", "A strategy's entry or target was not carried out in full, and is not tried again."],
+  orderGivenUp: ["warning", "A strategy's order was not carried out in full, and is not tried again."],
   accountChanged: ["warning", "A trade by hand, a withdrawal or the exchange has closed lots of an agent."],
   balanceMoved: ["notice", "Others have changed a balance of a shared account. The desk has booked it, and trades on."],
   budgetUncovered: ["warning", "A shared account has less money than the desk's budget counts on."],
