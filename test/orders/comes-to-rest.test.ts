@@ -231,3 +231,28 @@ test("the rest of an entry is not placed again once its stop has sold the part t
   rig.restart(() => rig.price(2940).price(3000));
   expect([rig.holds, rig.rests, rig.known]).toEqual([0, [], []]);
 });
+
+describe("a reversal is not cut for good by an outage that lets only its closing part through", () => {
+  function reversedAt(price: number): OrderRig {
+    const rig = new OrderRig("contract").call((agent, eth) => agent.sell(eth, { qty: 1 }));
+    return rig.stream("down").call((agent, eth) => agent.buy(eth, { qty: 1.5, price }));
+  }
+
+  test("it waits whole while its price is not there", () => {
+    expect(reversedAt(2950).stream("up").run(15).rests).toEqual(["1.5 at 2950"]);
+  });
+
+  test("it closes at once if it can, and opens afterwards", () => {
+    const rig = reversedAt(3005).run(15);
+    expect([rig.holds, rig.known]).toEqual([0, ["2: 1 of 1.5 at 3005"]]);
+    expect([rig.stream("up").run(15).holds, rig.known]).toEqual([0.5, []]);
+  });
+});
+
+test("a bid that waits for the account in an outage does not outlast a person's halt", () => {
+  const rig = setFeed(new OrderRig(), "lost");
+  rig.faults.losesAnswers = true;
+  setFeed(rig, "back").call(bid).kill("halt").run(1).kill("release");
+  rig.faults.losesAnswers = false;
+  expect([rig.run(90).rests, rig.heard]).toEqual([[], ["1 canceled"]]);
+});

@@ -160,7 +160,8 @@ function passes(scene: DeskScene, own: OwnOrder, reason: string): boolean {
   if (!FOR_WHAT_IS_HELD.has(reason)) return false;
   if (reason === "reducingOnly" && order.reduceOnly !== true) return true;
   if ((reason === "freeBalance" || reason === "budget") && !store.canValue(market)) return true;
-  if (reason === "selfCross" && facesMarketOrder(scene, own)) return true;
+  const isStopInTheWay = store.isStopping(market, order.side === "buy" ? "sell" : "buy");
+  if (reason === "selfCross" && (isStopInTheWay || facesMarketOrder(scene, own))) return true;
   if (isSpotSale(scene, own) && awaitsEntry(scene, own)) return true;
   const atDesk = store.workingIds();
   const isLeaving = ({ id, isUnwanted, change }: OwnOrder): boolean =>

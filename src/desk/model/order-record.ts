@@ -85,7 +85,9 @@ export interface OrderRecord {
 }
 
 /** Whether it is a strategy's own limit order for the book. The strategy places it again if the desk has had to take it away. */
-export function isRestingOfStrategy(plan: OrderPlan): boolean {
+export function isRestingOfStrategy(
+  plan: Parameters<typeof mayRest>[0] & Pick<OrderPlan, "label" | "part" | "parent">,
+): boolean {
   return plan.label?.joins !== undefined && mayRest(plan) && (plan.part ?? plan.parent) === undefined;
 }
 

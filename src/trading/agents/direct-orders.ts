@@ -35,6 +35,8 @@ interface DirectOrder extends AgentOrder {
   change: OrderTerms | undefined;
   /** The change that this order carries out, until it is accepted. */
   carriedChange?: OrderTerms | undefined;
+  /** What a block that passes has cut off a strategy's reversal. It is handed back once the closing part has filled. */
+  owed?: { readonly lots: Lots; readonly reason: string } | undefined;
   /** Whether it is being canceled to make room for that. */
   isMakingRoom: boolean;
   /** Whether it is being canceled to wait at the desk. */
@@ -210,11 +212,12 @@ export class DirectOrders implements DeskObserver {
     const { orderId, filledBeforeLots = 0 } = agentOrder;
     const isSuccessor = agentOrder.carriedChange !== undefined;
     agentOrder.carriedChange = undefined;
+    const qtyLots = plan.qtyLots + (agentOrder.owed?.lots ?? 0);
     const reported = {
       status: isSuccessor ? "replaced" : "accepted",
       orderId,
-      qtyLots: plan.qtyLots + filledBeforeLots,
-      leavesLots: plan.qtyLots - filledLots,
+      qtyLots: qtyLots + filledBeforeLots,
+      leavesLots: qtyLots - filledLots,
       filledLots: filledLots + filledBeforeLots,
       ...pendingOf(agentOrder),
     } as const;
@@ -232,6 +235,7 @@ export class DirectOrders implements DeskObserver {
       this.#reports.refused(plan, orderId, reason, pendingOf(agentOrder));
       return;
     }
+    agentOrder.owed = undefined;
     const reported = {
       status: "replaced",
       orderId,
@@ -257,7 +261,7 @@ export class DirectOrders implements DeskObserver {
     // A fill beyond the order's quantity has overtaken the answer to a replace.
     const isReplaced = allLots > plan.qtyLots;
     if (isReplaced) this.#dependencies.record.met("overtaken-replace");
-    const leavesLots = (isReplaced ? fillableLots(order) : plan.qtyLots) - allLots;
+    const leavesLots = (isReplaced ? fillableLots(order) : plan.qtyLots) - allLots + (agentOrder.owed?.lots ?? 0);
     this.#reports.fill(fill, { agent: plan.agent, orderId: agentOrder.orderId, leavesLots });
   }
 
@@ -273,7 +277,11 @@ export class DirectOrders implements DeskObserver {
       if (change !== undefined) this.#waiting.replaceLimit(plan.agent, orderId, change);
       return;
     }
-    if (status !== "filled") {
+    if (status === "filled" && agentOrder.owed !== undefined) {
+      const { lots: qtyLots, reason } = agentOrder.owed;
+      const rest = { status: "canceled", orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
+      this.#reports.order(plan, { ...rest, ...pendingOf(agentOrder) }, reason);
+    } else if (status !== "filled") {
       if (this.#sendRemainder(order, agentOrder) || this.#priceAnew(order, agentOrder)) return;
       const reason = isMakingRoom
         ? this.#sendAgain(plan.market, agentOrder, allFilledLots)
@@ -398,14 +406,29 @@ export class DirectOrders implements DeskObserver {
     })?.reason;
   }
 
+  /** The block, if there is one that passes, which lets only the closing part of a strategy's limit order through. */
+  #passingCut(agent: number, market: number, terms: OrderRequest): string | undefined {
+    if (!isRestingOfStrategy(terms) || terms.reduceOnly === true) return undefined;
+    const { intents, record } = this.#dependencies;
+    const { lots, rule } = intents.preview(agent, market, terms, terms.signal);
+    if (lots === 0 || rule === undefined || !isOfTheMoment(rule)) return undefined;
+    record.met("resting-orders");
+    return rule;
+  }
+
   /** @returns why it was denied; undefined where it is on its way */
   #send(market: number, agentOrder: DirectOrder): { reason: string; clampedBy?: string | undefined } | undefined {
     const { agent, terms } = agentOrder;
     // Refuse the entry if its exits could not be placed.
     if (terms.exits !== undefined && this.#waiting.isFullFor(agent)) return { reason: "tooManyWorking" };
+    const block = this.#passingCut(agent, market, terms);
+    const { desk } = this.#dependencies.strategies.pathOf(agent).risk;
+    // Until its price is there, nothing is lost if the whole order waits.
+    if (block !== undefined && !isTaking({ ...terms, market }, desk)) return { reason: block };
     const outcome = this.#dependencies.intents.intend(agent, market, terms, terms.signal);
     if (outcome.kind === "denied") return outcome;
     const { number, qtyLots } = outcome.order.plan;
+    agentOrder.owed = block === undefined ? undefined : { lots: terms.qtyLots - qtyLots, reason: block };
     this.#agentOrders.add(number, agentOrder);
     if (terms.exits !== undefined) this.#waiting.expectExits(number, agentOrder, qtyLots);
     return undefined;

@@ -3,6 +3,7 @@ import { SALE_UNFINISHED } from "../../agents/strategy/goals.ts";
 import { cutToFit } from "../../agents/strategy/targets.ts";
 import type { Lots, Units } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { unitsForOrder, unitsTiedForLot } from "../../desk/risk/given.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
@@ -156,7 +157,17 @@ export class HeldPurchases {
       if (exposure.closable(agent, market, request.side) > 0) return false;
       isInDoubt ||= rules[market] !== undefined && isReconciling[listing.markets[market].venue];
     }
-    return isInDoubt;
+    return isInDoubt && !this.#meetsKill();
+  }
+
+  /** A purchase that a person's halt covers must be denied while that lasts, or `resume` would let it through. */
+  #meetsKill(): boolean {
+    const kills = this.#desk.kill.engaged.filter(endsPurchases);
+    const isCovered = ({ agent, market }: Held): boolean =>
+      kills.some(({ scope }) => this.#riskOf(agent).scopes.of(market, agent).includes(scope));
+    const isMet = [...this.#held.values()].flat().some(isCovered);
+    if (isMet) this.#desk.record.met("resting-orders");
+    return isMet;
   }
 
   #release(): void {
