@@ -91,7 +91,9 @@ function givesWay(life: OrderLife, review: Review): boolean {
   const { spell } = ledger;
   const onlyCloses = ledger.onlyCloses(life);
   if (!onlyCloses && !spell.opposing.has(life)) return false;
-  if (spell.exits.some(({ side }) => side === life.side) || (onlyCloses && spell.hasBeenFlat)) return true;
+  const ownStops = [...spell.lives].filter(({ triggeredMs }) => triggeredMs >= spell.before.atMs);
+  const isStopped = [...spell.exits, ...ownStops].some(({ side }) => side === life.side);
+  if (isStopped || (onlyCloses && spell.hasBeenFlat)) return true;
   if (!spell.crowded.has(life)) return false;
   // An order at the exchange cannot be made smaller, so it is canceled for one that ranks higher.
   const hasRested = review.sentFor(life).some(({ refusal }) => refusal === undefined);
@@ -105,7 +107,7 @@ function givesWay(life: OrderLife, review: Review): boolean {
 /** Whether the order is an entry that would trade at once, and has waited beyond its bounds. */
 function isLate(life: OrderLife, review: Review): boolean {
   const endMs = life.end?.atMs ?? 0;
-const waitedMs = endMs - review.keptSinceMs(life, endMs);
+  const waitedMs = endMs - review.keptSinceMs(life, endMs);
   const isEntry = !review.ledger.onlyCloses(life);
   return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - 2 * CLOSE_LAG_MS;
 }

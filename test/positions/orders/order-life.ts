@@ -38,6 +38,8 @@ export class OrderLife {
   filledLots = 0;
   isAccepted = false;
   isCanceled = false;
+  /** When its trigger was reached. */
+  triggeredMs = -Infinity;
   /** The status is `filled` if no report has ended it. */
   end: Pick<ReportEntry, "atMs" | "status" | "reason"> | undefined;
   /** The versions under which it may still fill. */
@@ -101,9 +103,10 @@ export class OrderLife {
     demand(this.end === undefined, "an order ends once", facts);
     demand(status !== "accepted" || !this.isAccepted, "an order is accepted once", facts);
     // A stop that has filled at the exchange is reported as triggered just before its fill.
-const isAhead = status === "triggered" && filledLots > this.filledLots;
-demand(filledLots === this.filledLots || isAhead, "a report has all fills of its order", facts);
+    const isAhead = status === "triggered" && filledLots > this.filledLots;
+    demand(filledLots === this.filledLots || isAhead, "a report has all fills of its order", facts);
     this.isAccepted ||= status === "accepted";
+    if (status === "triggered") this.triggeredMs = report.atMs;
     if (ENDS.has(status)) this.end = { atMs: report.atMs, status, reason };
     else demand(filledLots + leavesLots <= this.#totalLotsMax, "a report keeps to the order's total", facts);
     if (status !== "replaced") return;

@@ -50,9 +50,9 @@ export class OrderStage {
     if (typeof trouble === "string") this.#begin(trouble);
     for (const act of acts) this.#act(act, pricesOf);
     if (typeof trouble === "object") {
-this.pass(trouble.crashAfterMs);
-this.#restart("kill");
-}
+      this.pass(trouble.crashAfterMs);
+      this.#restart("kill");
+    }
     if (typeof trouble !== "string") return;
     this.pass(lasts === true ? LASTING_MS : TROUBLE_MS);
     this.#end(trouble);
@@ -112,7 +112,7 @@ this.#restart("kill");
     if (!this.desk.isRunning) return undefined;
     if ("operator" in act) return this.#operate(act.operator);
     if ("restart" in act) return this.#restart(act.restart);
-this.#turns.push(act.calls);
+    this.#turns.push(act.calls);
     return this.nextClose();
   }
 

@@ -25,8 +25,8 @@ export type Act =
   | { readonly touch: string; readonly share: number }
   | { readonly operator: "halt" | "flatten" }
   /** Amid another trouble. `kill` leaves the orders at the exchange. */
-| { readonly restart: "kill" | "ctrlC" }
-| { readonly waitMs: number };
+  | { readonly restart: "kill" | "ctrlC" }
+  | { readonly waitMs: number };
 
 /**
  * A `lostFeed` has no quotes, a `lateFeed` has old ones, and an `otherSuspended` market has no bars. A desk that is `away` was

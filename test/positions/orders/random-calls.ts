@@ -75,7 +75,7 @@ export class RandomCalls {
     const dice = this.#dice;
     const priceTicks = this.#limit(this.#sign);
     const lots = dice.chance(0.08) ? dice.pick([TINY_LOTS, HUGE_LOTS]) : this.#entryLots();
-const terms = this.#terms(lots, priceTicks);
+    const terms = this.#terms(lots, priceTicks);
     return this.#call(this.#sign, { ...terms, ...this.#restingFlags(), ...this.#exits(priceTicks) });
   }
 

@@ -65,7 +65,7 @@ function checkSent(life: OrderLife, review: Review): void {
   for (const { atMs, refusal, crosses: takes } of sent) {
     if (atMs < ledger.spell.before.atMs || refusal !== undefined || !takes) continue;
     const replacesMs = life.versions.map((version) => (version.atMs <= atMs ? version.atMs : 0));
-const decidedMs = Math.max(review.keptSinceMs(life, atMs), ...replacesMs);
+    const decidedMs = Math.max(review.keptSinceMs(life, atMs), ...replacesMs);
     const racesMove = records.bids.some((bid) => bid.atMs <= atMs && bid.atMs > atMs - LAG_MS);
     demand(atMs <= decidedMs + LATE_MS + LAG_MS || racesMove, "a late entry does not trade at once", facts);
   }
@@ -79,9 +79,9 @@ function checkRefusesReplace(life: OrderLife, review: Review): void {
 
 function checkReplace(life: OrderLife, review: Review): void {
   const { changes, refusals, end, facts } = life;
-const requests = review.ledger.spell.calls.filter(({ id, call }) => id === life.id || call[0] === "cancelAll");
-const mayExpire = life.order.expireAfter !== undefined;
-demand(refusals.length <= requests.length || mayExpire, "a request is refused once", facts);
+  const requests = review.ledger.spell.calls.filter(({ id, call }) => id === life.id || call[0] === "cancelAll");
+  const mayExpire = life.order.expireAfter !== undefined;
+  demand(refusals.length <= requests.length || mayExpire, "a request is refused once", facts);
   if (changes.length !== 1 || life.isCanceled) return;
   const [change] = changes;
   const hasEndedBefore = end !== undefined && end.atMs < change.atMs;

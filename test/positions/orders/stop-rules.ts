@@ -1,6 +1,7 @@
 // Stops rest for all lots, and each lot leaves at its own stop.
 import { demand } from "../judge/evidence.ts";
 import type { Venue } from "../judge/steps.ts";
+import { FEE_RATE } from "../judge/steps.ts";
 import { leastLotsAt } from "./order-steps.ts";
 import type { Parcel } from "./parcels.ts";
 import type { Review } from "./review.ts";
@@ -23,7 +24,9 @@ export function checkStops(review: Review): void {
   };
   demand(restingLots <= Math.abs(heldLots), "no stop outlives its lots", facts);
   const slackLots = slackOf(parcels, review);
-  demand(restingLots >= stopLots - reservedLots(review) - slackLots, "stops rest for all lots", facts);
+  // A stop-limit whose limit the price has jumped over is an ordinary limit order from then on.
+  const firedLots = sumOf(ledger.working, (life) => (life.triggeredMs > 0 ? life.leavesLots : 0));
+  demand(restingLots >= stopLots - firedLots - reservedLots(review) - slackLots, "stops rest for all lots", facts);
   checkStatus(review);
   if (parcels === undefined || hasOwnStops(review)) return;
 
@@ -60,13 +63,21 @@ function checkStatus({ records: { statedStops }, resting }: Review): void {
   }
 }
 
-/** Each fee in the coin is rounded, and lots below the exchange's minimum can neither be sold nor have a stop of their own. */
+/**
+ * A fee in the coin comes off the position, and the judge does not say off which entry's lots. Lots below the exchange's minimum
+ * can neither be sold nor have a stop of their own.
+ */
 function slackOf(parcels: readonly Parcel[] | undefined, { ledger, bidTicks }: Review): number {
   if (ledger.venue === "contracts") return 0;
   const tinyLots = 1.1 * leastLotsAt(bidTicks);
   if (parcels === undefined) return 2 * tinyLots;
   const ever = [...(ledger.parcels.all ?? []), ...ledger.parcels.gone];
-  return 2 + sumOf(ever, ({ leastLots, mostLots }) => 1 + (leastLots < tinyLots ? Math.min(tinyLots, mostLots) : 0));
+  const feeLots = ledger.venue === "spot" ? FEE_RATE * sumOf(ever, ({ mostLots }) => mostLots) : 0;
+  return (
+    2 +
+    feeLots +
+    sumOf(ever, ({ leastLots, mostLots }) => 1 + (leastLots < tinyLots ? Math.min(tinyLots, mostLots) : 0))
+  );
 }
 
 /** A limit order that reverses the position, has exits or is post-only may keep its lots from the stop, if an alert says so. */
