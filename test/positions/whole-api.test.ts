@@ -70,7 +70,7 @@ async function drawOrderSteps(seed: number): Promise<void> {
 }
 
 function isNews(calls: Calls): boolean {
-  return calls.some((call) => usedParts(call).some((part) => declared.has(part) && !used.has(part)));
+  return calls.some((call) => [...usedParts(call)].some((part) => declared.has(part) && !used.has(part)));
 }
 
 function note(calls: Calls): void {

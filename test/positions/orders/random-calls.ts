@@ -29,7 +29,15 @@ const SIZES = [
 ];
 const SELF_TRADE_RULES = ["none", "cancelTaker", "cancelMaker", "cancelBoth", "decrement"];
 /** What `buy` and `sell` take, of the fields that are drawn here. */
-const PLAIN_FIELDS: ReadonlySet<string> = new Set(["qty", "price", "exits", "expireAfter", "reduceOnly", "at"]);
+const PLAIN_FIELDS: ReadonlySet<string> = new Set([
+  "qty",
+  "price",
+  "triggerPrice",
+  "exits",
+  "expireAfter",
+  "reduceOnly",
+  "at",
+]);
 
 /** Draws single calls, in all the forms that a strategy can give them. */
 export class RandomCalls {
