@@ -29,7 +29,15 @@ const SIZES = [
 ];
 const SELF_TRADE_RULES = ["none", "cancelTaker", "cancelMaker", "cancelBoth", "decrement"];
 /** What `buy` and `sell` take, of the fields that are drawn here. */
-const PLAIN_FIELDS: ReadonlySet<string> = new Set(["qty", "price", "exits", "expireAfter", "reduceOnly", "at"]);
+const PLAIN_FIELDS: ReadonlySet<string> = new Set([
+  "qty",
+  "price",
+  "triggerPrice",
+  "exits",
+  "expireAfter",
+  "reduceOnly",
+  "at",
+]);
 
 /** Draws single calls, in all the forms that a strategy can give them. */
 export class RandomCalls {
@@ -75,7 +83,7 @@ export class RandomCalls {
     const dice = this.#dice;
     const priceTicks = this.#limit(this.#sign);
     const lots = dice.chance(0.08) ? dice.pick([TINY_LOTS, HUGE_LOTS]) : this.#entryLots();
-const terms = this.#terms(lots, priceTicks);
+    const terms = this.#terms(lots, priceTicks);
     return this.#call(this.#sign, { ...terms, ...this.#restingFlags(), ...this.#exits(priceTicks) });
   }
 
