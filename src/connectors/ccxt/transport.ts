@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { addAbortListener } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Exchange as Client } from "ccxt";
 import { UserError } from "../../core/errors.ts";
@@ -29,6 +30,13 @@ interface Operation {
   requests: number;
 }
 
+/** A request's wish for room in a limit, which it gives up at `untilMs`. */
+interface Claim {
+  readonly kind: RequestKind;
+  readonly costMs: number;
+  readonly untilMs: number;
+}
+
 interface Attempt {
   isSent: boolean;
   isOrder: boolean;
@@ -45,6 +53,8 @@ export class Transport {
   readonly #nowMs: () => number;
   readonly #maySend: MaySend;
   readonly #buckets = new Map<string, RateLimit>();
+  /** For each limit, settles when all reads that have come so far have left or given up. */
+  readonly #readsAhead = new Map<RateLimit, Promise<void>>();
   /** ccxt catches its own errors by class, so they are replaced only when they leave it. */
   readonly #failures = new WeakMap<Error, { readonly error: ConnectorError; readonly isOrder: boolean }>();
   #bannedUntilMs = 0;
@@ -113,19 +123,33 @@ export class Transport {
 
   /**
    * An order never waits for room. Nor does a cancel, which the caller repeats, unless that would lose its progress.
+   * Reads wait in turn, because small ones would take each bit of room before a heavy one fits. No other kind joins
+   * their line.
    * @returns when the bucket took the request
    */
-  async #admit(bucket: RateLimit, costMs: number, signal: AbortSignal): Promise<number> {
+  #admit(bucket: RateLimit, costMs: number, signal: AbortSignal): Promise<number> {
     const operation = operations.getStore() ?? { kind: "read" as const, requests: 0 };
     const { kind } = operation;
     const mayWait = kind === "read" || kind === "query" || (kind === "cancel" && operation.requests++ > 0);
-    const untilMs = performance.now() + Math.max(TIMEOUT_MS, bucket.windowMs);
+    const untilMs = performance.now() + (mayWait ? Math.max(TIMEOUT_MS, bucket.windowMs) : 0);
+    const take = (): Promise<number> => this.#takeRoom(bucket, { kind, costMs, untilMs }, signal);
+    // During a ban a read fails at once.
+    if (kind !== "read" || performance.now() < this.#bannedUntilMs) return take();
+    // Those ahead give up sooner than this read would, so the line needs no timer of its own.
+    const ahead = this.#readsAhead.get(bucket) ?? Promise.resolve();
+    const taken = unlessAborted(ahead, signal).then(take);
+    const ended = Promise.allSettled([ahead, taken]).then(() => undefined);
+    this.#readsAhead.set(bucket, ended);
+    return taken;
+  }
+
+  async #takeRoom(bucket: RateLimit, { kind, costMs, untilMs }: Claim, signal: AbortSignal): Promise<number> {
     for (;;) {
       const nowMs = performance.now();
       const isBanned = nowMs < this.#bannedUntilMs;
       const retryAfterMs = Math.ceil(isBanned ? this.#bannedUntilMs - nowMs : bucket.take(kind, costMs, nowMs));
       if (retryAfterMs === 0) return nowMs;
-      if (isBanned || !mayWait || nowMs + retryAfterMs > untilMs)
+      if (isBanned || nowMs + retryAfterMs > untilMs)
         throw new ConnectorError("limited", "the exchange's rate limit is reached", { retryAfterMs });
       await sleep(retryAfterMs, undefined, { signal: AbortSignal.any([signal]) });
     }
@@ -181,4 +205,11 @@ export class Transport {
     else this.#bannedUntilMs = Math.max(this.#bannedUntilMs, performance.now() + banMs);
     return new ConnectorError(outcome, messageOf(error), { retryAfterMs: banMs ?? BACK_OFF_MS });
   }
+}
+
+async function unlessAborted(awaited: Promise<void>, signal: AbortSignal): Promise<void> {
+  const aborted = Promise.withResolvers<never>();
+  // A signal of its own, because Node warns when one has more than ten listeners.
+  const listener = addAbortListener(AbortSignal.any([signal]), () => aborted.reject(signal.reason));
+  await Promise.race([awaited, aborted.promise]).finally(() => listener[Symbol.dispose]());
 }
