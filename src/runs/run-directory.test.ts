@@ -51,6 +51,8 @@ test("a run is opened by its folder, its journal, or latest, and knows its own p
 
 test("what is no run is refused", () => {
   expect(() => RunDirectory.open(join(root, "none"))).toThrow(UserError);
+  for (const path of [join(root, "none"), join(root, "none", "journal.tsj")])
+    expect(() => RunDirectory.open(path)).toThrow(`${path} is no run: the folder ${join(root, "none")} does not exist`);
   expect(() => RunDirectory.open(root)).toThrow(`${root} is no run: there is no journal.tsj in ${root}`);
 });
 

@@ -57,6 +57,7 @@ export class RunDirectory {
    */
   static open(path: string): RunDirectory {
     const folder = resolve(path.endsWith(".tsj") ? dirname(path) : path);
+    if (!existsSync(folder)) throw new UserError(`${path} is no run: the folder ${folder} does not exist`);
     if (!existsSync(join(folder, "journal.tsj"))) {
       refuseContest(path);
       const kind = kindOf(folder);
