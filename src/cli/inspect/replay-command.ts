@@ -28,12 +28,16 @@ export interface ReplayCommandOptions {
   readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly runs: string;
+  /** Always refused. */
+  readonly rules?: string | true | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
 
 /** `tradeswarm replay <run>`, for a run of any kind. @returns the exit code */
 export async function replayCommand(path: string, options: ReplayCommandOptions): Promise<number> {
+  if (options.rules !== undefined)
+    throw new UserError("a replay takes its rules from the stored run, so it has no --rules: leave that out");
   const run = runMeantBy(path);
   const kind = kindOf(run);
   if (kind === undefined) return replayJournal(path, options);
