@@ -50,7 +50,8 @@ export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["r
   };
 }
 
-async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {
+/** Each call loads the agent anew, so that no state of its module passes from one run to the next. */
+export async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {
   if (!/^\.(?:[cm]?[jt]s|py)$/.test(extname(file)))
     throw new UserError(`expected an agent's .ts, .js or .py file, found ${file}`);
   const timers = timersPending();

@@ -1,14 +1,17 @@
 import { CHANGED_RULES, type KeptRule, type RuleName } from "../core/changed-rules.ts";
 import { UserError } from "../core/errors.ts";
-import { optionalRulesOff, type Rules, TODAYS_RULES, without } from "../core/rules.ts";
+import { optionalRulesOff, type Rules, rulesOf, TODAYS_RULES, without } from "../core/rules.ts";
 import { performanceOf } from "../runs/performance/performance.ts";
-import { loadInputs } from "./backtest-inputs.ts";
+import { type BacktestInputs, loadCode, loadInputs } from "./backtest-inputs.ts";
 import type { BacktestManifest } from "./backtest-manifest.ts";
 import { resultHash } from "./order-tape.ts";
 import type { reloadInputs } from "./reload-inputs.ts";
 import { runBacktest } from "./run-backtest.ts";
 
 type Reloaded = Awaited<ReturnType<typeof reloadInputs>>;
+
+/** The optional rules that no reader of data asks for. Any other, also a new one, has the data read again. */
+export const RULES_BESIDE_READING: readonly KeptRule[] = ["strategy-layer", "series", "fair-start"];
 
 /** What becomes of an older backtest by today's rules. */
 export interface Today {
@@ -17,6 +20,12 @@ export interface Today {
   readonly refusal?: string;
   /** The rules that change its fills or its equity. */
   readonly met: readonly RuleName[];
+}
+
+interface Rerun {
+  readonly manifest: BacktestManifest;
+  readonly old: Reloaded;
+  readonly inputsBy: (rules: Rules) => Promise<BacktestInputs>;
 }
 
 interface Outcome extends Today {
@@ -31,24 +40,41 @@ interface Outcome extends Today {
 export async function rerunToday(manifest: BacktestManifest, old: Reloaded): Promise<Today | undefined> {
   const missing = optionalRulesOff(manifest.settings.rules);
   if (missing.length === 0) return undefined;
-  const today = await outcomeBy(TODAYS_RULES, manifest, old);
+  const rerun = { manifest, old, inputsBy: sharingData(old) };
+  const today = await outcomeBy(TODAYS_RULES, rerun);
   if (today.result === manifest.result) return undefined;
 
   const met: RuleName[] = [];
   let resultBefore = manifest.result;
   for (const [at, name] of missing.entries()) {
     const stillOff = missing.slice(at + 1);
-    const outcome = stillOff.length === 0 ? today : await outcomeBy(without(TODAYS_RULES, stillOff), manifest, old);
+    const outcome = stillOff.length === 0 ? today : await outcomeBy(without(TODAYS_RULES, stillOff), rerun);
     if (outcome.result !== resultBefore) met.push(...partsOrWhole(name, outcome.met));
     resultBefore = outcome.result;
   }
   return { ...today, met };
 }
 
-async function outcomeBy(rules: Rules, { settings, period }: BacktestManifest, old: Reloaded): Promise<Outcome> {
+/** Reads the data once for each way of reading it, of which the stored run has brought the first. */
+function sharingData(old: Reloaded): Rerun["inputsBy"] {
+  const readingOf = (rules: Rules): string =>
+    optionalRulesOff(rules)
+      .filter((name) => !RULES_BESIDE_READING.includes(name))
+      .join();
+  const loaded = new Map<string, Promise<BacktestInputs>>([[readingOf(rulesOf(old.sources)), Promise.resolve(old)]]);
+  return async (rules) => {
+    const known = loaded.get(readingOf(rules));
+    if (known !== undefined) return { ...(await known), ...(await loadCode(old.sources.agent)) };
+    const inputs = loadInputs({ ...old.sources, rules });
+    loaded.set(readingOf(rules), inputs);
+    return inputs;
+  };
+}
+
+async function outcomeBy(rules: Rules, { manifest: { settings, period }, old, inputsBy }: Rerun): Promise<Outcome> {
   const met: RuleName[] = [];
   try {
-    const inputs = await loadInputs({ ...old.sources, rules });
+    const inputs = await inputsBy(rules);
     if (inputs.others.length !== old.others.length) met.push("separate-symbols");
     const record = runBacktest({
       ...settings,
