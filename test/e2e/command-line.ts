@@ -32,15 +32,26 @@ export interface Started {
   type(line: string): void;
 }
 
+interface WorkplaceOptions {
+  /** The program that `start` runs, by default the checkout's. */
+  readonly launcher?: string;
+  /** For a test that runs beside others: the file's workplace, which holds the new one and clears it with itself. */
+  readonly within?: Workplace;
+}
+
 /** A folder of its own in which commands run, removed after the tests of the file. */
 export class Workplace {
-  readonly path = mkdtempSync(join(tmpdir(), "tradeswarm-e2e-"));
-  readonly #children: ChildProcess[] = [];
+  readonly path: string;
+  /** Variables that only the commands of this place get. */
+  readonly env: NodeJS.ProcessEnv = {};
+  readonly #children: ChildProcess[];
   readonly #launcher: string;
 
-  /** @param options `launcher`: the program that `start` runs, by default the checkout's */
-  constructor({ launcher = LAUNCHER }: { readonly launcher?: string } = {}) {
+  constructor({ launcher = LAUNCHER, within }: WorkplaceOptions = {}) {
+    this.path = mkdtempSync(within?.file("test-") ?? join(tmpdir(), "tradeswarm-e2e-"));
+    this.#children = within === undefined ? [] : within.#children;
     this.#launcher = launcher;
+    if (within !== undefined) return;
     afterAll(async () => {
       // A test that fails in the middle leaves behind what would run on for ever.
       for (const child of this.#children) child.kill("SIGKILL");
@@ -63,7 +74,7 @@ export class Workplace {
   start(...args: readonly string[]): Started {
     const child = spawn(process.execPath, [this.#launcher, ...args], {
       cwd: this.path,
-      env: plainEnvironment(),
+      env: { ...plainEnvironment(), ...this.env },
       stdio: ["pipe", "pipe", "pipe"],
     });
     this.#children.push(child);
@@ -93,7 +104,7 @@ export class Workplace {
 
   /** Runs the command to its end, in a process that has run others. */
   async run(...args: readonly string[]): Promise<Output> {
-    return withoutProgress(await program.run({ args, cwd: this.path, env: plainEnvironment() }));
+    return withoutProgress(await program.run({ args, cwd: this.path, env: { ...plainEnvironment(), ...this.env } }));
   }
 
   /** Runs the command with `--json`; it must end well, with one JSON value on stdout. */

@@ -1,12 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
 import { type Started, Workplace } from "./command-line.ts";
 
 const LIVE = "live --confirm=holds --no-dashboard";
-const place = new Workplace();
+const places = new Workplace();
 const STEP = `export const bars = { interval: "1s", warmUp: 3 };
 function step(agent, market) {
   const { qty } = agent.holding(market);
@@ -19,30 +20,33 @@ const FILES = {
   onBars: `${STEP}\nexport default ({ markets }) => ({ onFill, onBars: (agent) => markets.forEach((each) => step(agent, each)) });`,
 };
 
-let exchange: TestExchange;
-let folder: DeskFolder;
-let desks = 0;
-beforeEach(async () => {
-  exchange = await TestExchange.start({ limits: 20 });
-  folder = new DeskFolder(place.file(`desk${++desks}`));
+keepTestsApart();
+
+/** An exchange, and the commands for a desk that trades there. */
+async function setUp() {
+  const exchange = await TestExchange.start({ limits: 20 });
+  onTestFinished(() => exchange.close());
+  const place = new Workplace({ within: places });
+  const folder = new DeskFolder(place.file("desk"));
   const { apiKey, secret } = exchange.account("trader", { holds: ONLY_USDT });
-  vi.stubEnv("BINANCE_API_KEY", apiKey);
-  vi.stubEnv("BINANCE_API_SECRET", secret);
-  return () => exchange.close();
-});
+  Object.assign(place.env, { BINANCE_API_KEY: apiKey, BINANCE_API_SECRET: secret });
 
-function start(command: string, symbols = ["BTCUSDT", "ETHUSDT"]): Started {
-  const line = `${command} holds.mjs --exchange binance --address ${exchange.url} --cash 50000 --symbol ${symbols.join(" --symbol ")}`;
-  const started = place.start(...line.split(" "), "--desk", folder.path);
-  onTestFinished(() => void started.child.kill("SIGINT"));
-  return started;
-}
+  function start(command: string, symbols = ["BTCUSDT", "ETHUSDT"]): Started {
+    const line = `${command} holds.mjs --exchange binance --address ${exchange.url} --cash 50000 --symbol ${symbols.join(" --symbol ")}`;
+    const started = place.start(...line.split(" "), "--desk", folder.path);
+    onTestFinished(() => void started.child.kill("SIGINT"));
+    return started;
+  }
 
-async function holding(command: string, handler: keyof typeof FILES): Promise<Started> {
-  place.write("holds.mjs", FILES[handler]);
-  const started = start(command);
-  await started.finds(/BTCUSDT is held.*BTCUSDT is held.*ETHUSDT is held/s);
-  return started;
+  async function holding(command: string, handler: keyof typeof FILES): Promise<Started> {
+    place.write("holds.mjs", FILES[handler]);
+    const started = start(command);
+    await started.finds(/BTCUSDT is held.*BTCUSDT is held.*ETHUSDT is held/s);
+    return started;
+  }
+
+  const operate = (line: string) => place.run(...line.split(" "), "--desk", folder.path);
+  return { exchange, folder, start, holding, operate };
 }
 
 async function end(started: Started): Promise<string> {
@@ -50,15 +54,29 @@ async function end(started: Started): Promise<string> {
   return (await started.ended).stderr;
 }
 
-const operate = (line: string) => place.run(...line.split(" "), "--desk", folder.path);
 const TRADES_ON = /BTCUSDT does not trade(?:.*?ETHUSDT is filled){3}/s;
 
-test.each([
+// These wait longest, so they begin first.
+test.concurrent.each([
+  ["after some bars", /BTCUSDT trades again(?:.*?BTCUSDT is held){3}/s],
+  ["at once", /BTCUSDT trades again/],
+])("a symbol that is listed again has its stop back when the desk ends %s", async (_, seen) => {
+  const { exchange, holding } = await setUp();
+  const started = await holding(LIVE, "onBar");
+  exchange.inject("delisting symbol=BTCUSDT");
+  await started.finds(TRADES_ON);
+  exchange.inject("reopening symbol=BTCUSDT");
+  await started.finds(seen);
+  expect(await end(started)).toMatch(/BTCUSDT at BINANCE.* rests at the exchange/);
+});
+
+test.concurrent.each([
   ["delisting", "runs", LIVE, "onBar"],
   ["delisting", "is down", LIVE, "onBars"],
   ["delisting", "is down", "paper", "onBar"],
   ["suspension", "is down", LIVE, "onBar"],
 ] as const)("a %s while the desk %s leaves the rest to trade: %s, %s", async (fault, state, command, handler) => {
+  const { exchange, start, holding, operate } = await setUp();
   const first = await holding(command, handler);
   if (state === "is down") await end(first);
   exchange.inject(`${fault} symbol=BTCUSDT`);
@@ -77,7 +95,8 @@ test.each([
   await end(third);
 });
 
-test("in a folder without filters, a flatten closes the rest, and only the desk's own symbols count as delisted", async () => {
+test.concurrent("in a folder without filters, a flatten closes the rest, and only the desk's own symbols count as delisted", async () => {
+  const { exchange, folder, start, holding, operate } = await setUp();
   await end(await holding(LIVE, "onBar"));
   const file = folder.file("venues.json");
   const contact: unknown = JSON.parse(readFileSync(file, "utf8"));
@@ -94,16 +113,4 @@ test("in a folder without filters, a flatten closes the rest, and only the desk'
   const again = start(LIVE);
   await again.finds(/BTCUSDT does not trade: delisted.*trades, epoch/s);
   await end(again);
-});
-
-test.each([
-  ["after some bars", /BTCUSDT trades again(?:.*?BTCUSDT is held){3}/s],
-  ["at once", /BTCUSDT trades again/],
-])("a symbol that is listed again has its stop back when the desk ends %s", async (_, seen) => {
-  const started = await holding(LIVE, "onBar");
-  exchange.inject("delisting symbol=BTCUSDT");
-  await started.finds(TRADES_ON);
-  exchange.inject("reopening symbol=BTCUSDT");
-  await started.finds(seen);
-  expect(await end(started)).toMatch(/BTCUSDT at BINANCE.* rests at the exchange/);
 });

@@ -1,17 +1,17 @@
 // Real processes at the local exchange, while this test writes their own data.
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, rmSync } from "node:fs";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { type Started, Workplace } from "./command-line.ts";
 
 vi.setConfig({ testTimeout: 150_000 });
-const place = new Workplace();
+keepTestsApart();
+const places = new Workplace();
 // Both hold a position until the time that the mood names.
-place.write(
-  "mood.ts",
-  `export const bars = { interval: "1s", warmUp: 100 };
+const MOOD_TS = `export const bars = { interval: "1s", warmUp: 100 };
 export default ({ market, indicators }) => {
   const mood = indicators.column("mood", { staleAfter: "5s" });
   return {
@@ -24,11 +24,8 @@ export default ({ market, indicators }) => {
     },
     onFill: (agent, { side }) => console.error("filled", side),
   };
-};`,
-);
-place.write(
-  "mood.py",
-  `from tradeswarm import Bars, Exits, Strategy
+};`;
+const MOOD_PY = `from tradeswarm import Bars, Exits, Strategy
 
 class Mood(Strategy):
     bars = Bars(interval="1s", warm_up=100)
@@ -48,17 +45,23 @@ class Mood(Strategy):
 
     def on_fill(self, fill):
         print("filled", fill.side)
-`,
-);
+`;
 const HISTORY = "time,mood\n2024-01-01T10:00Z,7\n";
 const FOR_EVER = 9e12;
 
+function placeWithStrategies(): Workplace {
+  const place = new Workplace({ within: places });
+  place.write("mood.ts", MOOD_TS);
+  place.write("mood.py", MOOD_PY);
+  return place;
+}
+
 /** The row is dated a minute back, so only its arrival keeps it out of the past. */
-function append(value: number | string): void {
+function append(place: Workplace, value: number | string): void {
   appendFileSync(place.file("mood.csv"), `${new Date(Date.now() - 60_000).toISOString()},${value}\n`);
 }
 
-function start(line: string): Started {
+function start(place: Workplace, line: string): Started {
   const started = place.start(...line.split(" "));
   onTestFinished(async () => void (await end(started)));
   return started;
@@ -69,7 +72,7 @@ async function end({ child, ended }: Started): Promise<string> {
   return (await ended).stderr;
 }
 
-async function statusOf(desk: string): Promise<DeskStatus> {
+async function statusOf(place: Workplace, desk: string): Promise<DeskStatus> {
   return JSON.parse((await place.run("status", "--desk", desk, "--json")).stdout) as DeskStatus;
 }
 
@@ -80,20 +83,21 @@ function expectOnePast(log: string): void {
   expect(new Set(sights).size).toBe(closes.size);
 }
 
-test.each([
+test.concurrent.each([
   ["paper mood.ts --port 0", "ts", "runs/latest"],
   ["live mood.py --exchange local --cash 500 --confirm=mood --no-dashboard", "py", "py/results"],
 ])("%s buys on an appended row, and sells after a restart without the file", async (command, desk, results) => {
+  const place = placeWithStrategies();
   const line = `${command} --desk ${desk} --extra-data mood.csv --extra-delay 1s`;
   place.write("mood.csv", HISTORY);
-  const first = start(line);
+  const first = start(place, line);
   await first.waitForLog("mood.csv: A row counts from its time, plus a delay of 1s");
   await first.waitForLog("ownDataStale");
   await first.waitForLog("sees 7");
   const untilMs = Date.now() + 40_000;
-  append(untilMs);
+  append(place, untilMs);
   await first.waitForLog("filled buy");
-  append("oops");
+  append(place, "oops");
   await first.finds(/ownDataBroken.*mood.csv: line 4/);
   expect((await place.run("status", "--desk", desk)).stdout).toMatch(
     new RegExp(`mood of BTCUSDT +${untilMs}, \\d+s old`),
@@ -101,7 +105,7 @@ test.each([
   const before = await end(first);
   rmSync(place.file("mood.csv"));
 
-  const second = start(line);
+  const second = start(place, line);
   await second.finds(/ownDataBroken.*there is no file/);
   await second.waitForLog("filled sell");
   expectOnePast(before + (await end(second)));
@@ -109,22 +113,23 @@ test.each([
   expect(JSON.parse(parity.stdout)).toMatchObject({ differences: 0, candles: [{ difference: null }] });
 });
 
-test("a standby has the past of a killed leader, outlives its reader, and flattens while the file is broken", async () => {
+test.concurrent("a standby has the past of a killed leader, outlives its reader, and flattens while the file is broken", async () => {
+  const place = placeWithStrategies();
   const exchange = await TestExchange.start({ limits: 20 });
   onTestFinished(() => exchange.close());
   const { apiKey, secret } = exchange.account();
-  vi.stubEnv("BINANCE_API_KEY", apiKey).stubEnv("BINANCE_API_SECRET", secret);
+  Object.assign(place.env, { BINANCE_API_KEY: apiKey, BINANCE_API_SECRET: secret });
   place.write("mood.csv", HISTORY);
   const print = `live mood.ts --exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500 --extra-data mood.csv --print-scenario`;
   const scenario = (await place.run(...print.split(" "))).stdout;
   place.write("pair.mjs", readFileSync(place.file("mood.ts"), "utf8").replace("warmUp: 100", "warmUp: 10"));
   place.write("pair.yaml", scenario.replace("mood.ts", "pair.mjs"));
   const line = `live pair.yaml ${/--confirm=\w+/.exec(scenario)?.[0]} --desk pair --no-dashboard --no-supervise`;
-  const leader = start(line);
+  const leader = start(place, line);
   await leader.waitForLog("sees 7");
-  const standby = start(`${line} --standby`);
+  const standby = start(place, `${line} --standby`);
   await standby.waitForLog("follows");
-  append(FOR_EVER);
+  append(place, FOR_EVER);
   await leader.waitForLog("filled buy");
   leader.child.kill("SIGKILL");
   place.write(
@@ -138,14 +143,16 @@ test("a standby has the past of a killed leader, outlives its reader, and flatte
   const processes = execFileSync("ps", ["-A", "-ww", "-o", "pid=,ppid=,args="], { encoding: "utf8" });
   const reader = new RegExp(`^ *(\\d+) +${standby.child.pid} .*follower-main`, "m").exec(processes);
   process.kill(Number(reader?.[1]), "SIGKILL");
-  append(FOR_EVER + 2);
+  append(place, FOR_EVER + 2);
   await standby.waitForLog(`sees ${FOR_EVER + 2}`);
 
   place.write("mood.csv", "<html>\n");
   await standby.finds(/ownDataBroken.*expected a header/);
   await place.run("kill", "--grade", "flatten", "--desk", "pair");
   await standby.waitForLog("now flat; reason: flatten");
-  expect((await statusOf("pair")).ownData).toMatchObject([{ name: "mood", symbol: "ETHUSDT", value: FOR_EVER + 2 }]);
+  expect((await statusOf(place, "pair")).ownData).toMatchObject([
+    { name: "mood", symbol: "ETHUSDT", value: FOR_EVER + 2 },
+  ]);
   expectOnePast((await end(leader)) + (await end(standby)));
 });
 
@@ -157,6 +164,7 @@ test.each([
   ["live mood.ts --exchange local --cash 500 --confirm=mood", "", /no column "mood".*--extra-data/],
   ["run mood.ts", "", /no column "mood".*--extra-data/],
 ])("a first start is refused: %s with %j", async (line, text, message) => {
+  const place = placeWithStrategies();
   place.write("odd.csv", text);
   const { code, stderr } = await place.run(...line.split(" "));
   expect(stderr).toMatch(message);
@@ -166,6 +174,7 @@ test.each([
 test.each(["mood.ts", "mood.py"])(
   "a simulated run of %s goes by the rule, and replays without the file",
   async (file) => {
+    const place = placeWithStrategies();
     place.write(
       "mood.csv",
       `${HISTORY}2024-01-02T00:00:10Z,${FOR_EVER}\n2024-01-02T00:00:20Z,0\n2024-01-02T09:00Z,0\n`,
@@ -178,6 +187,7 @@ test.each(["mood.ts", "mood.py"])(
 );
 
 test("an AI trader in a scenario sees its column, from a path beside the scenario", async () => {
+  const place = new Workplace({ within: places });
   place.write("ai/mood.csv", "date,mood\n2024-01-01,0.4321\n");
   const scenario = (column: string): string =>
     place.write(

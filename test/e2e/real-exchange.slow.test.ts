@@ -5,14 +5,15 @@ import { appendFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFi
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { KillLatch } from "../../src/live/desk/kill-latch.ts";
 import { Gateway } from "../../src/exchange/gateway.ts";
 import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { connectedScenario, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
 import { extent } from "../../src/testing/extent.ts";
-import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
+import { ONLY_USDT, TestExchange, type TestExchangeOptions } from "../../src/testing/test-exchange.ts";
 import { suspendDesk } from "./suspend-desk.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -40,66 +41,111 @@ const HOLDER = `export default ({ market }) => ({
   },
 });`;
 
-let exchange: TestExchange;
-let folder: string;
-let product: keyof typeof PRODUCTS;
-let commands: { child: ChildProcess; output: string; exit: Promise<number> }[];
+interface Command {
+  readonly child: ChildProcess;
+  output: string;
+  readonly exit: Promise<number>;
+}
 
-beforeEach(async () => {
-  exchange = await TestExchange.start({ limits: 20, holds: ONLY_USDT });
-  folder = mkdtempSync(join(tmpdir(), "real-exchange-"));
-  commands = [];
-  product = "spot";
+keepTestsApart();
+
+/** An exchange, a folder with a scenario that trades there, and the commands that run in it. */
+async function setUp(options: TestExchangeOptions = { holds: ONLY_USDT }) {
+  const exchange = await TestExchange.start({ limits: 20, ...options });
+  const folder = mkdtempSync(join(tmpdir(), "real-exchange-"));
+  const commands: Command[] = [];
+  let product: keyof typeof PRODUCTS = "spot";
   writeFileSync(join(folder, "desk.yaml"), connectedScenario({ exchange: "binance", product: "spot" }, exchange.url));
   writeFileSync(join(folder, "agent.ts"), AGENT);
-});
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state === "fail")
+      process.stderr.write(commands.map(({ output }) => output.slice(0, 1_500)).join("\n--\n"));
+    for (const { child } of commands) child.kill("SIGKILL");
+    await Promise.all(commands.map(({ exit }) => exit));
+    await exchange.close();
+    rmSync(folder, { recursive: true, maxRetries: 5 });
+  });
 
-afterEach(async ({ task }) => {
-  if (task.result?.state === "fail")
-    process.stderr.write(commands.map(({ output }) => output.slice(0, 1_500)).join("\n--\n"));
-  for (const { child } of commands) child.kill("SIGKILL");
-  await Promise.all(commands.map(({ exit }) => exit));
-  await exchange.close();
-  rmSync(folder, { recursive: true, maxRetries: 5 });
-});
+  const deskFolder = (): DeskFolder => new DeskFolder(join(folder, "desks/alpha"));
 
-const deskFolder = (): DeskFolder => new DeskFolder(join(folder, "desks/alpha"));
+  function start(line: string, input = ""): Command {
+    const env = { PATH: process.env["PATH"], TRADESWARM_KEY_FILE: "keys", TRADESWARM_PASSPHRASE: "canary passphrase" };
+    const child = spawn(process.execPath, [join(ROOT, "bin/tradeswarm.js"), ...line.split(" ")], { cwd: folder, env });
+    const command = { child, output: "", exit: once(child, "close").then(([code]) => code as number) };
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (data: Buffer) => (command.output += data.toString()));
+    child.stdin.end(input);
+    commands.push(command);
+    return command;
+  }
 
-function start(line: string, input = "") {
-  const env = { PATH: process.env["PATH"], TRADESWARM_KEY_FILE: "keys", TRADESWARM_PASSPHRASE: "canary passphrase" };
-  const child = spawn(process.execPath, [join(ROOT, "bin/tradeswarm.js"), ...line.split(" ")], { cwd: folder, env });
-  const command = { child, output: "", exit: once(child, "close").then(([code]) => code as number) };
-  for (const stream of [child.stdout, child.stderr])
-    stream.on("data", (data: Buffer) => (command.output += data.toString()));
-  child.stdin.end(input);
-  commands.push(command);
-  return command;
+  async function run(line: string, exitCode = 0, input = ""): Promise<string> {
+    const command = start(line, input);
+    expect(await command.exit).toBe(exitCode);
+    return command.output;
+  }
+
+  /** In plain text, since each opening of the encrypted store takes a second. */
+  function writeKeys(): void {
+    const { apiKey, secret } = exchange.account();
+    writeFileSync(join(folder, "keys"), `LOCAL_API_KEY=${apiKey}\nLOCAL_API_SECRET=${secret}\n`, { mode: 0o600 });
+  }
+
+  function read(path: string): Promise<{ id: number; orderId: number }[]> {
+    return exchange.account().call(`GET ${PRODUCTS[product].api}/${path}`, { symbol: "ETHUSDT" });
+  }
+
+  async function whenTrading(): Promise<void> {
+    const { fills } = PRODUCTS[product];
+    const { length } = await read(fills);
+    await eventually(async () => expect((await read(fills)).length).toBeGreaterThan(length + 1));
+    await eventually(async () => expect(await read("openOrders")).not.toEqual([]));
+  }
+
+  async function startOnUsdm(): Promise<Command> {
+    product = "usdm";
+    writeFileSync(join(folder, "desk.yaml"), connectedScenario({ exchange: "binance-usdm", product }, exchange.url));
+    writeFileSync(join(folder, "agent.ts"), AGENT.replace("101", "11").replace("2000", "5000"));
+    writeKeys();
+    const desk = start(LIVE);
+    await eventually(() => expect(desk.output).toContain("epoch 1"));
+    await whenTrading();
+    return desk;
+  }
+
+  async function tradeOnPaper(args: string): Promise<void> {
+    const paper = start(`paper ${args} --port 0`);
+    await eventually(() =>
+      expect(readFileSync(join(folder, "runs/latest/desks/alpha/fills.ndjson"), "utf8")).toContain("fillId"),
+    );
+    paper.child.kill("SIGINT");
+    await paper.exit;
+    await run("replay runs/latest");
+  }
+
+  return {
+    exchange,
+    folder,
+    deskFolder,
+    commands,
+    start,
+    run,
+    writeKeys,
+    read,
+    whenTrading,
+    startOnUsdm,
+    tradeOnPaper,
+  };
 }
 
-async function run(line: string, exitCode = 0, input = ""): Promise<string> {
-  const command = start(line, input);
-  expect(await command.exit).toBe(exitCode);
-  return command.output;
+async function dashboardOf(desk: Command): Promise<DashboardClient> {
+  const address = /http:\S+token=\w+/;
+  await eventually(() => expect(desk.output).toMatch(address));
+  return new DashboardClient(address.exec(desk.output)![0]);
 }
 
-/** In plain text, since each opening of the encrypted store takes a second. */
-function writeKeys(): void {
-  const { apiKey, secret } = exchange.account();
-  writeFileSync(join(folder, "keys"), `LOCAL_API_KEY=${apiKey}\nLOCAL_API_SECRET=${secret}\n`, { mode: 0o600 });
-}
-
-function read(path: string): Promise<{ id: number; orderId: number }[]> {
-  return exchange.account().call(`GET ${PRODUCTS[product].api}/${path}`, { symbol: "ETHUSDT" });
-}
-
-async function whenTrading(): Promise<void> {
-  const { fills } = PRODUCTS[product];
-  const { length } = await read(fills);
-  await eventually(async () => expect((await read(fills)).length).toBeGreaterThan(length + 1));
-  await eventually(async () => expect(await read("openOrders")).not.toEqual([]));
-}
-
-test("a standby takes over, kill stops it, every fill is booked once, and no key is written anywhere", async () => {
+test.concurrent("a standby takes over, kill stops it, every fill is booked once, and no key is written anywhere", async () => {
+  const { exchange, folder, commands, start, run, read, whenTrading } = await setUp();
   expect(await run(LIVE, 2)).toContain("LOCAL_API_KEY is not set");
   await run("keys set LOCAL_API_KEY", 0, exchange.account().apiKey);
   await run("keys set LOCAL_API_SECRET", 0, exchange.account().secret);
@@ -146,9 +192,10 @@ test("a standby takes over, kill stops it, every fill is booked once, and no key
   ]);
 });
 
-test.each(["watch", "kill", "kill --scenario desk.yaml"])(
+test.concurrent.each(["watch", "kill", "kill --scenario desk.yaml"])(
   "%s cancels for a desk that hangs, which sends nothing when it wakes",
   async (line) => {
+    const { deskFolder, start, writeKeys, read, whenTrading } = await setUp();
     writeKeys();
     const desk = start(LIVE);
     await whenTrading();
@@ -163,49 +210,10 @@ test.each(["watch", "kill", "kill --scenario desk.yaml"])(
   },
 );
 
-async function startOnUsdm(): Promise<ReturnType<typeof start>> {
-  product = "usdm";
-  writeFileSync(join(folder, "desk.yaml"), connectedScenario({ exchange: "binance-usdm", product }, exchange.url));
-  writeFileSync(join(folder, "agent.ts"), AGENT.replace("101", "11").replace("2000", "5000"));
-  writeKeys();
-  const desk = start(LIVE);
-  await eventually(() => expect(desk.output).toContain("epoch 1"));
-  await whenTrading();
-  return desk;
-}
-
-test("on USD-M the dead-man switch cancels for a killed desk, whose successor books every fill once", async () => {
-  const answers = vi.spyOn(Gateway.prototype, "answer");
-  const desk = await startOnUsdm();
-  const armed = () => answers.mock.calls.findLast(([{ values }]) => "countdownTime" in values)?.[0].values;
-  await eventually(() => expect(armed()).toMatchObject({ symbol: "ETHUSDT", countdownTime: "60000" }));
-  desk.child.kill("SIGKILL");
-  await desk.exit;
-  const [{ orderId }] = await read("openOrders");
-  // Only the soak waits for the whole minute.
-  if (extent({ suite: true, soak: false }))
-    await exchange.account().call("POST /fapi/v1/countdownCancelAll", { symbol: "ETHUSDT", countdownTime: 1_000 });
-  await eventually(async () => expect(await read("openOrders")).toEqual([]));
-  expect(await read("allOrders")).toContainEqual(expect.objectContaining({ orderId, status: "CANCELED" }));
-  const successor = start(LIVE);
-  await eventually(() => expect(successor.output).toContain("epoch 2"));
-  await whenTrading();
-  await run("kill");
-  successor.child.kill("SIGINT");
-  await successor.exit;
-  const booked = readFileSync(join(folder, "results/fills.ndjson"), "utf8").match(/(?<="fillId":")\d+/g) ?? [];
-  expect(booked.map(Number).toSorted((a, b) => a - b)).toEqual((await read("userTrades")).map(({ id }) => id));
-});
-
-async function dashboardOf(desk: ReturnType<typeof start>): Promise<DashboardClient> {
-  const address = /http:\S+token=\w+/;
-  await eventually(() => expect(desk.output).toMatch(address));
-  return new DashboardClient(address.exec(desk.output)![0]);
-}
-
-test.each(["runs", "hangs"])(
+test.concurrent.each(["runs", "hangs"])(
   "the dashboard says LIVE, and its kill switch cancels for a desk that %s",
   async (state) => {
+    const { exchange, deskFolder, read, startOnUsdm } = await setUp();
     const desk = await startOnUsdm();
     const client = await dashboardOf(desk);
     expect((await client.until(({ now }) => now.desks[0].orders.length > 0)).run.mode).toBe("LIVE");
@@ -217,7 +225,8 @@ test.each(["runs", "hangs"])(
   },
 );
 
-test("the dashboard tells how its kill ended, although the desk has woken up and left meanwhile", async () => {
+test.concurrent("the dashboard tells how its kill ended, although the desk has woken up and left meanwhile", async () => {
+  const { exchange, deskFolder, read, startOnUsdm } = await setUp();
   const desk = await startOnUsdm();
   const client = await dashboardOf(desk);
   await suspendDesk(desk.child, deskFolder());
@@ -230,7 +239,8 @@ test("the dashboard tells how its kill ended, although the desk has woken up and
   expect(await read("openOrders")).toEqual([]);
 });
 
-test("a desk cancels its orders when its duration is over", async () => {
+test.concurrent("a desk cancels its orders when its duration is over", async () => {
+  const { folder, run, writeKeys, read } = await setUp();
   writeKeys();
   writeFileSync(
     join(folder, "desk.yaml"),
@@ -241,11 +251,8 @@ test("a desk cancels its orders when its duration is over", async () => {
   expect(await read("openOrders")).toEqual([]);
 });
 
-test("a desk and its standby start over when the tick gets finer, and the stop stays where it is", async () => {
-  const { url } = exchange;
-  await exchange.close();
-  exchange = await TestExchange.start({ market: "empty", limits: 20 });
-  writeFileSync(join(folder, "desk.yaml"), readFileSync(join(folder, "desk.yaml"), "utf8").replace(url, exchange.url));
+test.concurrent("a desk and its standby start over when the tick gets finer, and the stop stays where it is", async () => {
+  const { exchange, folder, start, writeKeys, read } = await setUp({ market: "empty" });
   const place = (account: string, side: string, price: string): Promise<unknown> =>
     exchange
       .account(account)
@@ -270,27 +277,20 @@ test("a desk and its standby start over when the tick gets finer, and the stop s
   expect(await read("openOrders")).toEqual(stops);
 });
 
-test("an AI trader without its model's key is refused", async () => {
+test.concurrent("an AI trader without its model's key is refused", async () => {
+  const { folder, run } = await setUp();
   appendFileSync(join(folder, "desk.yaml"), "population: [{ kind: aiTrader, name: model, desk: alpha }]\n");
   expect(await run(LIVE, 2)).toContain("would trade in a real market without its model");
 });
 
-async function tradeOnPaper(args: string): Promise<void> {
-  const paper = start(`paper ${args} --port 0`);
-  await eventually(() =>
-    expect(readFileSync(join(folder, "runs/latest/desks/alpha/fills.ndjson"), "utf8")).toContain("fillId"),
-  );
-  paper.child.kill("SIGINT");
-  await paper.exit;
-  await run("replay runs/latest");
-}
-
-test("a simulated market follows the exchange's data without a key, and sends it no order", async () => {
+test.concurrent("a simulated market follows the exchange's data without a key, and sends it no order", async () => {
+  const { read, tradeOnPaper } = await setUp();
   await tradeOnPaper("desk.yaml --simulated");
   expect(await read("allOrders")).toEqual([]);
 });
 
-test("a paper account needs only a symbol, and lasts through a kill and a finer lot until --fresh", async () => {
+test.concurrent("a paper account needs only a symbol, and lasts through a kill and a finer lot until --fresh", async () => {
+  const { exchange, folder, start, run, read } = await setUp();
   const scenario = readFileSync(join(folder, "desk.yaml"), "utf8");
   writeFileSync(join(folder, "desk.yaml"), scenario.replace("duration: 1h", "").replace(/, base:.*\}/, " }"));
   writeFileSync(join(folder, "agent.ts"), HOLDER);
@@ -319,7 +319,8 @@ test("a paper account needs only a symbol, and lasts through a kill and a finer 
   expect(await read("allOrders")).toEqual([]);
 });
 
-test("each recorded file can be read alone, and backtest and paper take them", async () => {
+test.concurrent("each recorded file can be read alone, and backtest and paper take them", async () => {
+  const { exchange, folder, start, run, tradeOnPaper } = await setUp();
   expect(await run(`record binance NOSUCH --address ${exchange.url}`, 2)).toContain("Invalid symbol");
   const recorder = start(`record binance BTCUSDT ETHUSDT --rotate 10s --address ${exchange.url}`);
   const files = (): string[] =>
@@ -344,4 +345,29 @@ test("each recorded file can be read alone, and backtest and paper take them", a
   const scenario = readFileSync(join(folder, "desk.yaml"), "utf8").replaceAll(/ {4}(exchange|address|keys):.*\n/g, "");
   writeFileSync(join(folder, "recorded.yaml"), `${scenario}recorded: { symbol: ETHUSDT }\n`);
   await tradeOnPaper(`recorded.yaml --data ${whole[1]}`);
+});
+
+// In turn, because it spies on all exchanges of this process.
+test("on USD-M the dead-man switch cancels for a killed desk, whose successor books every fill once", async () => {
+  const { exchange, folder, start, run, read, whenTrading, startOnUsdm } = await setUp();
+  const answers = vi.spyOn(Gateway.prototype, "answer");
+  const desk = await startOnUsdm();
+  const armed = () => answers.mock.calls.findLast(([{ values }]) => "countdownTime" in values)?.[0].values;
+  await eventually(() => expect(armed()).toMatchObject({ symbol: "ETHUSDT", countdownTime: "60000" }));
+  desk.child.kill("SIGKILL");
+  await desk.exit;
+  const [{ orderId }] = await read("openOrders");
+  // Only the soak waits for the whole minute.
+  if (extent({ suite: true, soak: false }))
+    await exchange.account().call("POST /fapi/v1/countdownCancelAll", { symbol: "ETHUSDT", countdownTime: 1_000 });
+  await eventually(async () => expect(await read("openOrders")).toEqual([]));
+  expect(await read("allOrders")).toContainEqual(expect.objectContaining({ orderId, status: "CANCELED" }));
+  const successor = start(LIVE);
+  await eventually(() => expect(successor.output).toContain("epoch 2"));
+  await whenTrading();
+  await run("kill");
+  successor.child.kill("SIGINT");
+  await successor.exit;
+  const booked = readFileSync(join(folder, "results/fills.ndjson"), "utf8").match(/(?<="fillId":")\d+/g) ?? [];
+  expect(booked.map(Number).toSorted((a, b) => a - b)).toEqual((await read("userTrades")).map(({ id }) => id));
 });

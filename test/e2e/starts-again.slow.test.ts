@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
-import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { isAlive, readHeartbeat } from "../../src/live/desk/heartbeat.ts";
@@ -9,47 +9,61 @@ import { KillLatch } from "../../src/live/desk/kill-latch.ts";
 import { Gateway } from "../../src/exchange/gateway.ts";
 import { ChatServer } from "../../src/testing/chat-server.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { type Started, Workplace } from "./command-line.ts";
 
-const place = new Workplace();
-place.write(
-  "bids.mjs",
-  `export const bars = { interval: "1s" };
+const places = new Workplace();
+const BIDS = `export const bars = { interval: "1s" };
 export default ({ market }) => ({
   onBar(agent, { close }) {
     if (agent.orders.length > 0) agent.cancelAll(market);
     agent.submit(market, { side: "buy", qty: "0.01", price: Math.round(close * 0.97) });
   },
   onOrder: (agent, { status }) => console.error("bid " + status),
-});`,
-);
+});`;
 
-let exchange: TestExchange;
-let chats: ChatServer;
-let folder: DeskFolder;
-let desks = 0;
-beforeEach(async () => {
-  exchange = await TestExchange.start({ limits: 20 });
-  chats = await ChatServer.open();
-  folder = new DeskFolder(place.file(`desk${++desks}`));
+keepTestsApart();
+
+/** An exchange, a chat, and the commands for a desk that uses both. */
+async function setUp() {
+  const exchange = await TestExchange.start({ limits: 20 });
+  onTestFinished(() => exchange.close());
+  const chats = await ChatServer.open();
+  onTestFinished(() => chats.close());
+  const place = new Workplace({ within: places });
+  place.write("bids.mjs", BIDS);
+  const folder = new DeskFolder(place.file("desk"));
   const { apiKey, secret } = exchange.account();
-  for (const [name, value] of Object.entries({ ...chats.env, BINANCE_API_KEY: apiKey, BINANCE_API_SECRET: secret }))
-    vi.stubEnv(name, value);
-  return () => Promise.all([exchange.close(), chats.close()]);
-});
+  Object.assign(place.env, chats.env, { BINANCE_API_KEY: apiKey, BINANCE_API_SECRET: secret });
 
-function start(command = "live --confirm=bids --no-dashboard"): Started {
-  const line = `${command} bids.mjs --exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500 --notify slack`;
-  const started = place.start(...line.split(" "), "--desk", folder.path);
-  onTestFinished(() => signalAll(started, "SIGKILL"));
-  return started;
-}
+  function start(command = "live --confirm=bids --no-dashboard"): Started {
+    const line = `${command} bids.mjs --exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500 --notify slack`;
+    const started = place.start(...line.split(" "), "--desk", folder.path);
+    onTestFinished(() => signalAll(started, "SIGKILL"));
+    return started;
+  }
 
-async function trading(command?: string): Promise<Started> {
-  const started = start(command);
-  await started.waitForLog("bid accepted");
-  return started;
+  async function trading(command?: string): Promise<Started> {
+    const started = start(command);
+    await started.waitForLog("bid accepted");
+    return started;
+  }
+
+  async function reboot(started: Started): Promise<void> {
+    signalAll(started, "SIGKILL");
+    await started.ended;
+    writeFileSync(
+      folder.file("heartbeat.json"),
+      JSON.stringify({ ...readHeartbeat(folder), started: "1@another boot" }),
+    );
+    using journal = new DatabaseSync(folder.journal, { timeout: 60_000 });
+    journal.exec("UPDATE leader SET started = '1@another boot'");
+  }
+
+  const told = (text: string): number => chats.texts.slack.join("\n").split(text).length - 1;
+  const status = (): Promise<Record<string, unknown>> => place.json("status", "--desk", folder.path);
+  return { exchange, chats, place, folder, start, trading, reboot, told, status };
 }
 
 /** Signals a command with all that it has started, as a power cut or a paused container does. */
@@ -63,18 +77,8 @@ function signalAll({ child }: Started, signal: NodeJS.Signals): void {
   for (const pid of signal === "SIGCONT" ? family : family.toReversed()) if (isAlive(pid)) process.kill(pid, signal);
 }
 
-async function reboot(started: Started): Promise<void> {
-  signalAll(started, "SIGKILL");
-  await started.ended;
-  writeFileSync(folder.file("heartbeat.json"), JSON.stringify({ ...readHeartbeat(folder), started: "1@another boot" }));
-  using journal = new DatabaseSync(folder.journal, { timeout: 60_000 });
-  journal.exec("UPDATE leader SET started = '1@another boot'");
-}
-
-const told = (text: string): number => chats.texts.slack.join("\n").split(text).length - 1;
-const status = (): Promise<Record<string, unknown>> => place.json("status", "--desk", folder.path);
-
-test("a desk that runs keeps its folder, and of two starts after a reboot one trades", async () => {
+test.concurrent("a desk that runs keeps its folder, and of two starts after a reboot one trades", async () => {
+  const { place, folder, start, trading, reboot } = await setUp();
   const first = await trading();
   expect((await start().ended).stderr).toContain("end it first");
   expect((await place.run("reset-peak", "--desk", folder.path)).stdout).toMatch(
@@ -87,9 +91,10 @@ test("a desk that runs keeps its folder, and of two starts after a reboot one tr
   await both[1 - loser].waitForLog("bid accepted");
 });
 
-test.each([undefined, "paper --fresh"])(
+test.concurrent.each([undefined, "paper --fresh"])(
   "a paused command wakes up to leave its successor alone: %s",
   async (command) => {
+    const { folder, trading, status } = await setUp();
     const old = await trading(command);
     signalAll(old, "SIGSTOP");
     await trading(command);
@@ -105,20 +110,8 @@ test.each([undefined, "paper --fresh"])(
   },
 );
 
-test("a desk that has lost its folder asks nothing of the account, even if its successor is dead", async () => {
-  const old = await trading();
-  signalAll(old, "SIGSTOP");
-  await reboot(await trading());
-  const answers = vi.spyOn(Gateway.prototype, "answer");
-  onTestFinished(() => answers.mockRestore());
-  const wokenMs = Date.now();
-  old.child.kill("SIGINT");
-  signalAll(old, "SIGCONT");
-  await old.ended;
-  expect(answers.mock.calls.filter(([{ values }]) => Number(values["timestamp"]) > wokenMs)).toEqual([]);
-});
-
-test.each(["crash", "reboot"])("after a %s it waits out a maintenance, and says so", async (cause) => {
+test.concurrent.each(["crash", "reboot"])("after a %s it waits out a maintenance, and says so", async (cause) => {
+  const { exchange, place, folder, start, trading, reboot, told } = await setUp();
   let started = await trading();
   exchange.inject("maintenance for=1h");
   if (cause === "crash") process.kill(Number(readHeartbeat(folder)?.pid), "SIGKILL");
@@ -130,7 +123,8 @@ test.each(["crash", "reboot"])("after a %s it waits out a maintenance, and says 
   await eventually(() => expect([told("waits for its exchange"), told("its exchange is back")]).toEqual([1, 1]));
 });
 
-test("a first start does not wait, Ctrl-C ends a wait, and the chat hears of a wrong key", async () => {
+test.concurrent("a first start does not wait, Ctrl-C ends a wait, and the chat hears of a wrong key", async () => {
+  const { exchange, chats, place, start, trading, reboot } = await setUp();
   exchange.inject("maintenance for=1h");
   expect((await start().ended).stderr).toContain("503");
   exchange.inject("maintenance for=0s");
@@ -141,7 +135,22 @@ test("a first start does not wait, Ctrl-C ends a wait, and the chat hears of a w
   waiting.child.kill("SIGINT");
   expect((await waiting.ended).code).toBe(130);
   exchange.inject("maintenance for=0s");
-  vi.stubEnv("BINANCE_API_SECRET", "mistyped");
+  place.env["BINANCE_API_SECRET"] = "mistyped";
   expect((await start().ended).code).toBe(2);
   expect(chats.texts.slack.join()).toMatch(/is not started again.*Signature/);
+});
+
+// In turn, because it spies on all exchanges of this process.
+test("a desk that has lost its folder asks nothing of the account, even if its successor is dead", async () => {
+  const { trading, reboot } = await setUp();
+  const old = await trading();
+  signalAll(old, "SIGSTOP");
+  await reboot(await trading());
+  const answers = vi.spyOn(Gateway.prototype, "answer");
+  onTestFinished(() => answers.mockRestore());
+  const wokenMs = Date.now();
+  old.child.kill("SIGINT");
+  signalAll(old, "SIGCONT");
+  await old.ended;
+  expect(answers.mock.calls.filter(([{ values }]) => Number(values["timestamp"]) > wokenMs)).toEqual([]);
 });
