@@ -2,18 +2,18 @@ import { once } from "node:events";
 import { appendFileSync, cpSync, globSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 
 import { scenarioText } from "../../src/testing/scenario-text.ts";
+import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { ROOT, type Started, Workplace } from "../e2e/command-line.ts";
 import { describeWithPrograms } from "../programs.ts";
 import { PASSWORD, RealRedis, REDIS, startIn, until } from "./servers.ts";
 
-const [home, away, signals, checkout] = [new Workplace(), new Workplace(), new Workplace(), new Workplace()];
-const otherVersion = new Workplace({ launcher: checkout.file("bin/tradeswarm.js") });
+const places = new Workplace();
 
 /** It logs each start, and stops on day 4 for as long as the file `gate` exists. */
-const AGENT = `import { appendFileSync, existsSync } from "node:fs";
+const agentText = (signals: Workplace): string => `import { appendFileSync, existsSync } from "node:fs";
 import { qty } from "../lib/qty.ts";
 let bars = 0;
 export default ({ market, parameters: { day = 1 } }) => ({
@@ -30,57 +30,18 @@ export default ({ market, parameters: { day = 1 } }) => ({
 const SWEEP = "sweep agents/a.ts --data days.csv --vary day=1..8 --walk-forward 100:100 --timeout 10m --json";
 const BACKTEST = "backtest agents/a.ts --data days.csv --json";
 
+type Act = (redis: RealRedis) => unknown;
+
 describeWithPrograms(REDIS, "work on a real Redis", () => {
-  let redis: RealRedis;
+  keepTestsApart();
   let localSweep: unknown;
-  const worker = (place = away): Started => startIn(place, `worker --queue ${redis.url} --workers 1`);
-  const submit = (line: string): Started => startIn(home, `${line} --queue ${redis.url}`);
-  const starts = (): string => readFileSync(signals.file("starts"), "utf8");
-  const openGate = (): void => rmSync(signals.file("gate"), { force: true });
-
-  function writeFiles(): void {
-    home.write("agents/a.ts", AGENT);
-    home.write(
-      "lib/qty.ts",
-      `import most from "./most.cjs";\nexport const qty = (agent): string => String(agent.random("qty").integer(1, most));`,
-    );
-    home.write("lib/most.cjs", `module.exports = require("./table").most;`);
-    home.write("lib/table.json", `{ "most": 20 }`);
-    home.write("days.csv", `${readFileSync(join(ROOT, "examples/synthetic-1d.csv"), "utf8")}a damaged line\n`);
-  }
-
-  async function local(line: string): Promise<unknown> {
-    const result = await resultOf({ ended: home.run(...line.split(" ")) });
-    rmSync(home.file("runs"), { recursive: true });
-    return result;
-  }
-
-  async function sweepUpToGate(): Promise<{ first: Started; sweep: Started }> {
-    signals.write("gate", "");
-    const [first, sweep] = [worker(), submit(SWEEP)];
-    await until(() => starts().includes("4"));
-    return { first, sweep };
-  }
 
   beforeAll(async () => {
-    writeFiles();
-    localSweep = await local(SWEEP);
-  });
-
-  beforeEach(async () => {
-    vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "12s");
-    writeFiles();
-    signals.write("starts", "");
-    rmSync(home.file("runs"), { recursive: true, force: true });
-    redis = await new RealRedis().start();
-  });
-
-  afterEach(async () => {
-    openGate();
-    await redis.close();
+    localSweep = await openHome().local(SWEEP);
   });
 
   test("a worker gets the user's own data, with its delay", async () => {
+    const { home, local, worker, submit } = await setUp();
     const days = Array.from({ length: 28 }, (_, day) => day + 1);
     home.write(
       "scored.csv",
@@ -108,6 +69,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     "sweep agents/a.ts --data days.csv --vary day=1..2 --luck 3 --json",
     "stress agents/a.ts --data days.csv --histories 3 --json",
   ])("a worker makes the same other histories: %s", async (line) => {
+    const { local, worker, submit } = await setUp();
     const expected = (await local(line)) as object;
     worker();
     const submitted = submit(line);
@@ -116,6 +78,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("two workers run each job once for two submitters, and no password is printed or stored", async () => {
+    const { home, worker, submit, starts } = await setUp();
     const workers = [worker(), worker()];
     for (const sweep of [submit(SWEEP), submit(`${SWEEP} --runs runs/second`)])
       expect(await resultOf(sweep)).toEqual(localSweep);
@@ -130,6 +93,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("a backtest runs without the submitter's files, equals a local one, and replays", async () => {
+    const { home, writeFiles, local, worker, submit } = await setUp();
     const line = `${BACKTEST} --compare`;
     const expected = await local(line);
     const backtest = submit(line);
@@ -147,6 +111,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("a study takes its scenario and agents along, and equals a local one", async () => {
+    const { home, local, worker, submit } = await setUp();
     cpSync(join(ROOT, "examples/touch-maker.ts"), home.file("agents/maker.ts"));
     home.write("worlds/s.yaml", scenarioText({ duration: "1h", agents: ["{ file: ../agents/maker.ts, name: own }"] }));
     const line = "study stylised-facts worlds/s.yaml --seeds 2 --set impact=0 --json";
@@ -158,7 +123,9 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     expect(await resultOf(study)).toEqual(expected);
   });
 
-  test("another worker takes over the job of a killed one", async () => {
+  // The next cases wait for outages and lost locks. The others compute, and would starve them.
+  test.concurrent("another worker takes over the job of a killed one", async () => {
+    const { worker, starts, openGate, sweepUpToGate } = await setUp();
     const { first, sweep } = await sweepUpToGate();
     first.child.kill("SIGKILL");
     await until(() => first.child.signalCode);
@@ -168,7 +135,8 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     expect(starts().slice(0, 9).split("").sort().join("")).toBe("123445678");
   });
 
-  test("a killed submitter resumes from the queue alone", async () => {
+  test.concurrent("a killed submitter resumes from the queue alone", async () => {
+    const { home, submit, starts, openGate, sweepUpToGate } = await setUp();
     const { sweep } = await sweepUpToGate();
     sweep.child.kill("SIGKILL");
     await sweep.ended;
@@ -180,7 +148,8 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     expect((await again.ended).stderr).toMatch(/[78] already done/);
   });
 
-  test("an interrupt withdraws waiting jobs, and a stopped worker finishes its own", async () => {
+  test.concurrent("an interrupt withdraws waiting jobs, and a stopped worker finishes its own", async () => {
+    const { redis, starts, openGate, sweepUpToGate } = await setUp();
     const { first, sweep } = await sweepUpToGate();
     sweep.child.kill("SIGINT");
     expect((await sweep.ended).code).toBe(130);
@@ -193,32 +162,39 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     expect(starts()).toBe("81234");
   });
 
-  test.each<[string, string, () => unknown, () => unknown]>([
-    ["killed and restarted empty", "is unreachable", () => redis.kill(), () => redis.start()],
+  test.concurrent.each<[string, string, Act, Act]>([
+    ["killed and restarted empty", "is unreachable", (redis) => redis.kill(), (redis) => redis.start()],
     [
       "killed and restarted from a snapshot",
       "is unreachable",
-      () => redis.call("save").then(() => redis.kill()),
-      () => redis.start(),
+      (redis) => redis.call("save").then(() => redis.kill()),
+      (redis) => redis.start(),
     ],
     [
       "cut off, then slow",
       "does not answer",
-      () => (redis.line.isSilent = true),
-      () => Object.assign(redis.line, { isSilent: false, pauseMs: 100 }),
+      (redis) => (redis.line.isSilent = true),
+      (redis) => Object.assign(redis.line, { isSilent: false, pauseMs: 100 }),
     ],
-    ["full", "is full", () => redis.call("config set maxmemory 1"), () => redis.call("config set maxmemory 0")],
+    [
+      "full",
+      "is full",
+      (redis) => redis.call("config set maxmemory 1"),
+      (redis) => redis.call("config set maxmemory 0"),
+    ],
   ])("a sweep survives a Redis that is %s", async (_name, warning, fail, recover) => {
+    const { redis, openGate, sweepUpToGate } = await setUp();
     const { first, sweep } = await sweepUpToGate();
-    await fail();
+    await fail(redis);
     openGate();
     await Promise.all([sweep.waitForLog(warning), first.waitForLog(warning)]);
-    await recover();
+    await recover(redis);
     expect(await resultOf(sweep)).toEqual(localSweep);
   });
 
-  test("a submitter gives up on a Redis that stays away, and a worker can still be stopped", async () => {
-    vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "6s");
+  test.concurrent("a submitter gives up on a Redis that stays away, and a worker can still be stopped", async () => {
+    const { redis, home, away, sweepUpToGate } = await setUp();
+    for (const { env } of [home, away]) env["TRADESWARM_OUTAGE_TIMEOUT"] = "6s";
     const { first, sweep } = await sweepUpToGate();
     await redis.kill();
     await expectEnd(sweep, 1, /is unreachable .*gave up after 6 s/);
@@ -227,19 +203,22 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("a worker of another version gets no job, and both sides say so", async () => {
+    const { home, worker, submit, starts } = await setUp();
+    const checkout = new Workplace({ within: places });
     for (const name of ["bin", "src", "package.json"])
       cpSync(join(ROOT, name), checkout.file(name), { recursive: true });
     symlinkSync(join(ROOT, "node_modules"), checkout.file("node_modules"));
     appendFileSync(checkout.file("src/backtest/bar-loop.ts"), "// edited\n");
-    const other = worker(otherVersion);
+    const other = worker(patientPlace({ launcher: checkout.file("bin/tradeswarm.js") }));
     await other.waitForLog("takes jobs");
-    vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "3s");
+    home.env["TRADESWARM_OUTAGE_TIMEOUT"] = "3s";
     await expectEnd(submit(BACKTEST), 1, /expected version .*, found .*has no worker of version/s);
     await other.waitForLog("another version");
     expect(starts()).toBe("");
   });
 
   test("an agent that throws or crashes fails its command, and not the worker", async () => {
+    const { worker, submit } = await setUp();
     worker();
     await expectEnd(submit(`${BACKTEST} --set day=crash`), 1, /failed 3 times.*SIGKILL/);
     await expectEnd(submit(`${BACKTEST} --set day=throw`), 2, /failed in onBar.*\(agents\/a\.ts:\d/s);
@@ -250,8 +229,9 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("a worker that lacks a package leaves the jobs to one that has it", async () => {
+    const { home, signals, worker, submit } = await setUp();
     for (const place of [home, signals]) place.write("node_modules/extra/index.js", "");
-    home.write("agents/a.ts", `import "extra";\n${AGENT}`);
+    home.write("agents/a.ts", `import "extra";\n${agentText(signals)}`);
     await Promise.all([worker(), worker(signals)].map((each) => each.waitForLog("takes jobs")));
     const sweep = submit(SWEEP);
     expect(await resultOf(sweep)).toEqual(localSweep);
@@ -259,6 +239,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("a server of another protocol is an error", async () => {
+    const { away } = await setUp();
     await using server = createServer((socket) =>
       socket.on("error", () => undefined).once("data", () => socket.write("HTTP/1.1 400 Bad Request\r\n\r\n")),
     ).listen(0, "127.0.0.1");
@@ -268,11 +249,69 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
   });
 
   test("a wrong password or database is an error at once", async () => {
+    const { redis, home, away } = await setUp();
     await expectEnd(startIn(away, `worker --queue ${redis.url.replace("@", "x@")}`), 2, /refused the login/);
-    vi.stubEnv("TRADESWARM_QUEUE_PASSWORD", PASSWORD);
+    home.env["TRADESWARM_QUEUE_PASSWORD"] = PASSWORD;
     await expectEnd(startIn(home, `${BACKTEST} --queue ${redis.url.replace(`:${PASSWORD}@`, "")}/99`), 2, /DB index/);
   });
 });
+
+/** A submitter's folder with an agent and its data, and the folder through which that agent signals. */
+function openHome() {
+  const [home, signals] = [patientPlace(), patientPlace()];
+
+  function writeFiles(): void {
+    home.write("agents/a.ts", agentText(signals));
+    home.write(
+      "lib/qty.ts",
+      `import most from "./most.cjs";\nexport const qty = (agent): string => String(agent.random("qty").integer(1, most));`,
+    );
+    home.write("lib/most.cjs", `module.exports = require("./table").most;`);
+    home.write("lib/table.json", `{ "most": 20 }`);
+    home.write("days.csv", `${readFileSync(join(ROOT, "examples/synthetic-1d.csv"), "utf8")}a damaged line\n`);
+  }
+
+  async function local(line: string): Promise<unknown> {
+    const result = await resultOf({ ended: home.run(...line.split(" ")) });
+    rmSync(home.file("runs"), { recursive: true });
+    return result;
+  }
+
+  writeFiles();
+  signals.write("starts", "");
+  return { home, signals, writeFiles, local };
+}
+
+/** A Redis, a submitter's folder and a worker's, for the length of a test. */
+async function setUp() {
+  const { home, signals, writeFiles, local } = openHome();
+  const away = patientPlace();
+  const redis = await new RealRedis().start();
+  const worker = (place = away): Started => startIn(place, `worker --queue ${redis.url} --workers 1`);
+  const submit = (line: string): Started => startIn(home, `${line} --queue ${redis.url}`);
+  const starts = (): string => readFileSync(signals.file("starts"), "utf8");
+  const openGate = (): void => rmSync(signals.file("gate"), { force: true });
+  onTestFinished(async () => {
+    openGate();
+    await redis.close();
+  });
+
+  async function sweepUpToGate(): Promise<{ first: Started; sweep: Started }> {
+    signals.write("gate", "");
+    const [first, sweep] = [worker(), submit(SWEEP)];
+    await until(() => starts().includes("4"));
+    return { first, sweep };
+  }
+
+  return { redis, home, away, signals, writeFiles, local, worker, submit, starts, openGate, sweepUpToGate };
+}
+
+/** Its commands bear an outage of 12 s. */
+function patientPlace(options: { readonly launcher?: string } = {}): Workplace {
+  const place = new Workplace({ ...options, within: places });
+  place.env["TRADESWARM_OUTAGE_TIMEOUT"] = "12s";
+  return place;
+}
 
 async function resultOf({ ended }: Pick<Started, "ended">): Promise<unknown> {
   const { code, stdout, stderr } = await ended;

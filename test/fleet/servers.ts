@@ -6,9 +6,10 @@ import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { S3 } from "@aws-sdk/client-s3";
-import { onTestFinished, vi } from "vitest";
+import { vi } from "vitest";
 
 import { CuttableLine } from "../../src/testing/cuttable-line.ts";
+import { onTestFinished } from "../../src/testing/side-by-side.ts";
 import type { Started, Workplace } from "../e2e/command-line.ts";
 import { freePort } from "../ops/running-prometheus.ts";
 
