@@ -152,6 +152,13 @@ describe("a late entry that would trade at once", () => {
     expect([rig.account.fills, rig.heard]).toEqual([[], ["1 expired"]]);
   });
 
+  test("counts its time from the decision, however late its refusal is known", () => {
+    const rig = new OrderRig();
+    rig.faults.isUnreachable = true;
+    rig.call(bid).price(2980).run(300).faults.isUnreachable = false;
+    expect([rig.run(90).holds, rig.heard]).toEqual([0, ["1 expired"]]);
+  });
+
   test("has the same bounds after a restart", () => {
     const rig = new OrderRig().call(bid);
     rig.restart(() => rig.price(2980).run(300));

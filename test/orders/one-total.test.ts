@@ -140,3 +140,9 @@ test("the cancel of an entry that has filled is refused, and leaves its stop", (
   const rig = new OrderRig().call(long).call((agent, eth) => agent.cancel(eth, 1));
   expect([rig.rests, rig.heard]).toEqual([["stop 0.999 at 2940"], ["1 accepted", "1 requestRejected unknownOrder"]]);
 });
+
+test("a replace that moves an entry beyond its own stop gets a note", () => {
+  const rig = new OrderRig().call((agent, eth) => agent.buy(eth, { qty: 1, price: 2990, exits: { stopPrice: 2950 } }));
+  expect([...rig.call(replace(1, 1, 2960)).desk.record.notices.keys()].join()).not.toContain("beyond its own stop");
+  expect([...rig.call(replace(1, 1, 2940)).desk.record.notices.keys()].join()).toContain("beyond its own stop");
+});

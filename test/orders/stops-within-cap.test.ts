@@ -74,7 +74,7 @@ describe.each([
     const [holding] = holdingsOf(rig.desk);
     const resting = holding.restingStops?.map(({ qty, price }) => `stop ${Number(qty)} at ${Number(price)}`);
     expect([holding.stopPrices.length, resting?.toSorted()]).toEqual([RUNGS, stopsOf(rig).toSorted()]);
-    expect(holdingText(holding)).toMatch(new RegExp(`rests at the exchange, as .* at ${at(340)}.00$`));
+    expect(holdingText(holding)).toMatch(new RegExp(`rests at the exchange, but as .* at ${at(340)}.00$`));
   });
 });
 

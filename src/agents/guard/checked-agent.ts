@@ -28,7 +28,7 @@ import { orderInSteps, termsInSteps } from "./decimal-amounts.ts";
 import type { Gate } from "./gate.ts";
 import { marketOf } from "./market-of.ts";
 import { ownSignal } from "./own-event.ts";
-import { check, oneOf } from "./shape.ts";
+import { check, oneOf, isObject } from "./shape.ts";
 
 type Self = ConnectedAgent;
 
@@ -84,6 +84,10 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
         if (isWarmingUp(agent)) return;
         check("replace: orderId", INT32, orderId);
         const change = termsInSteps("replace: change", given, known.instrument);
+        if (isObject(change) && (change.priceTicks === undefined || change.qtyLots === undefined))
+          throw new TypeError(
+            "replace: change: expected both a price and the new total, as in { price: 99.5, qty: 2 }",
+          );
         check("replace: change", known.instrument.isExternal === true ? EXTERNAL_CHANGE : CHANGE, change);
         agent.replace(known, orderId, { priceTicks: change.priceTicks, qtyLots: change.qtyLots });
       }),

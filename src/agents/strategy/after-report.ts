@@ -1,6 +1,6 @@
 // What a host's report means for a strategy's order: whether it goes on, waits or has ended, and what the strategy hears.
 import type { OrderEvent } from "../port.ts";
-import { afterRefusal, delayOf, isFlood, takes } from "./delayed-orders.ts";
+import { afterRefusal, delayOf, isFlood, latestAfter, takes } from "./delayed-orders.ts";
 import { DELAYED_ORDERS_MAX, isOfTheMoment, isRefusal } from "./delays.ts";
 import { type Goal, SALE_UNFINISHED, afterFailure, isPassing, newGoal } from "./goals.ts";
 import type { PauseCause } from "./order-phase.ts";
@@ -167,7 +167,11 @@ function afterLeavingBook(scene: DeskScene, own: OwnOrder, event: OrderEvent): O
 
   if (!isDisplaced) scene.host.port.met("resting-orders");
   const bounds = { sinceMs: unixMsOf(scene.host), untilMs: scene.bounds(own.market).untilMs };
-  const before = own.delay ?? delayOf(scene, own, { ...bounds, mayShrink: !isDisplaced });
+  // A refusal may become known long after the decision, as when an outage ends.
+  const untilMs = isDisplaced
+    ? bounds.untilMs
+    : Math.min(bounds.untilMs, latestAfter(scene, own.decidedMs ?? Infinity));
+  const before = own.delay ?? delayOf(scene, own, { ...bounds, untilMs, mayShrink: !isDisplaced });
   const delay = isDisplaced ? before : afterRefusal(scene, own, before, reason);
   const wasNew = own.isAccepted === false && own.delay === undefined;
   if (delay === undefined && own.change !== undefined && !wasNew) {

@@ -41,16 +41,16 @@ export function delayOf(
   return newDelay({ sinceMs, untilMs, priceTicks: meantTicks(scene, own), closesOnly });
 }
 
-/** @param closeMs the last close that the strategy has handled. The desk may have run until the next one. */
-export function delayAtRestart(
-  scene: DeskScene,
-  own: OwnOrder,
-  closeMs: number | undefined,
-  intervalMs: number,
-): Delay | undefined {
+/** The bound in time for what happened after a close. That may have been as late as the next close. */
+export function latestAfter({ intervalMs }: DeskScene, closeMs: number): number {
+  return closeMs + intervalMs + OWED_MS_MIN;
+}
+
+/** @param closeMs the last close that the strategy has handled */
+export function delayAtRestart(scene: DeskScene, own: OwnOrder, closeMs: number | undefined): Delay | undefined {
   if (!isResting(own) || !isPaused(own)) return undefined;
   const sinceMs = closeMs ?? unixMsOf(scene.host);
-  return own.delay ?? delayOf(scene, own, { sinceMs, untilMs: sinceMs + intervalMs + OWED_MS_MIN, mayShrink: false });
+  return own.delay ?? delayOf(scene, own, { sinceMs, untilMs: latestAfter(scene, sinceMs), mayShrink: false });
 }
 
 /** The price at which an order is meant to trade: its limit, or the market's price if that is better. */

@@ -14,6 +14,7 @@ export const BLOCKED_MS = 3_000;
 export interface Scene {
   readonly host: AgentHost;
   readonly working: WorkingOrders;
+  readonly intervalMs: number;
   /** Undefined in a backtest. */
   readonly store: StrategyStore | undefined;
   /** The price and the time that bound a late purchase, if it is decided on now. */

@@ -19,6 +19,8 @@ export interface HostedFill extends Fill, Pick<PlainFill, "fee" | "exit" | "tag"
 export interface HostedOrderEvent extends OrderEvent {
   /** Another replace of the order that is not answered yet. */
   readonly pendingChange?: OwnOrder["change"];
+  /** The strategy's layer has refused the call itself. */
+  readonly isOfLayer?: true;
 }
 
 /** That field is not for the strategy's own code. */
@@ -28,10 +30,14 @@ export function withoutHeldLots(fill: HostedFill): HostedFill {
   return rest;
 }
 
-export function withoutPendingChange(event: HostedOrderEvent): OrderEvent {
-  if (!("pendingChange" in event)) return event;
-  const { pendingChange: _, ...rest } = event;
+export function withoutHostFields(event: HostedOrderEvent): OrderEvent {
+  if (!("pendingChange" in event) && !("isOfLayer" in event)) return event;
+  const { pendingChange: _change, isOfLayer: _layer, ...rest } = event;
   return rest;
+}
+
+export function withTag<Report>({ order }: OwnOrder, report: Report): Report {
+  return order.tag === undefined ? report : { ...report, tag: order.tag };
 }
 
 /** The answer to a cancel or a replace that is refused. The order goes on. */
@@ -126,7 +132,7 @@ export class WorkingOrders {
       own.leavesLots = report.leavesLots;
       if (own.leavesLots === 0) this.drop(own);
     }
-    return own.order.tag === undefined ? report : { ...report, tag: own.order.tag };
+    return withTag(own, report);
   }
 
   list(): WorkingOrder[] {

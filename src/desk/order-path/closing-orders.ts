@@ -96,43 +96,32 @@ export function yieldingStops(plan: OrderPlan, { orders }: Execution, desk: Risk
 }
 
 /** Whether an order has lost its room while it waited: the orders that yielded to it were filled instead. */
-export function wouldOpen(plan: OrderPlan, execution: Execution, desk: RiskDesk): boolean {
-  return (plan.reduceOnly || plan.reducesAccount === true) && excessLots(plan, execution, desk) > 0;
-}
-
-/** How far the orders and stops of a closing order's side would go beyond the position. */
-function excessLots(plan: OrderPlan, { orders }: Execution, desk: RiskDesk): Lots {
+export function wouldOpen(plan: OrderPlan, { orders }: Execution, desk: RiskDesk): boolean {
   const { agent, market, side } = plan;
+  if (!plan.reduceOnly && plan.reducesAccount !== true) return false;
   const stops = isSoleHolder(desk, plan) ? [] : orders.stopsOf(agent, market).filter((stop) => stop.plan.side === side);
   // A ladder's later rungs may turn the position around. They would not have ended an order that had left at once, either.
   const isRung = desk.rules[market] !== undefined && mayRest(plan);
   const laterRungs = isRung ? orders.working.filter((other) => opensAfter(other.plan, plan)) : [];
-  return desk.exposure.worst(agent, market, side) - openLotsOf(laterRungs) + openLotsOf(stops);
+  return desk.exposure.worst(agent, market, side) - openLotsOf(laterRungs) + openLotsOf(stops) > 0;
 }
 
 /**
- * Whether a limit order lacks room only if later ones count that still wait to leave. Those wait for further stops to be
- * canceled, and are asked themselves when that is done.
+ * Whether a strategy's limit order that has lost its room is to be placed again. Stops that have come or stayed meanwhile
+ * take only its room, and an order that can only close shrinks. Any other would open a position that was not meant.
  */
-export function fitsBeforeLaterRungs(plan: OrderPlan, execution: Execution, desk: RiskDesk): boolean {
-  if (!isRestingOfStrategy(plan) || desk.rules[plan.market] === undefined) return false;
-  const isLater = ({ plan: other, status }: OrderRecord): boolean =>
-    status === "initialized" &&
-    isSameSide(other, plan) &&
-    other.number > plan.number &&
-    mayRest(other) &&
-    !opensAfter(other, plan);
-  return excessLots(plan, execution, desk) <= openLotsOf(execution.orders.working.filter(isLater));
-}
-
-function isSameSide(one: OrderPlan, other: OrderPlan): boolean {
-  return one.agent === other.agent && one.market === other.market && one.side === other.side;
+export function stillCloses(order: OrderRecord, desk: RiskDesk): boolean {
+  const { agent, market, side, reduceOnly } = order.plan;
+  const closableLots = desk.exposure.closable(agent, market, side);
+  const shrinks = reduceOnly || sellsOwnCoinsOnly(desk, market);
+  return isRestingOfStrategy(order.plan) && (shrinks ? closableLots > 0 : openLotsOf([order]) <= closableLots);
 }
 
 /** Whether a limit order was placed after another one of the same side, and is free to open a position. */
 function opensAfter(plan: OrderPlan, earlier: OrderPlan): boolean {
+  const isSameSide = plan.agent === earlier.agent && plan.market === earlier.market && plan.side === earlier.side;
   const mayOpen = !plan.reduceOnly && plan.reducesAccount !== true;
-  return isSameSide(plan, earlier) && plan.number > earlier.number && mayRest(plan) && mayOpen;
+  return isSameSide && plan.number > earlier.number && mayRest(plan) && mayOpen;
 }
 
 function sharesLots(plan: OrderPlan): boolean {

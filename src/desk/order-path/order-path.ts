@@ -26,14 +26,7 @@ import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
 import { carriedStopOf } from "./carried-stops.ts";
-import {
-  asClosing,
-  displace,
-  fitsBeforeLaterRungs,
-  takeBackClosers,
-  wouldOpen,
-  yieldingStops,
-} from "./closing-orders.ts";
+import { asClosing, displace, stillCloses, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
 import { planOf, stopPlanOf } from "./order-plan.ts";
@@ -305,11 +298,14 @@ export class OrderPath {
     takeBackClosers(this.execution, this.risk.desk, { agent: reverted.subAccount, market: reverted.fill.market });
   }
 
-  readonly #wouldOpen = ({ plan }: OrderRecord): boolean => {
-    if (!wouldOpen(plan, this.execution, this.risk.desk)) return false;
-    const fits = fitsBeforeLaterRungs(plan, this.execution, this.risk.desk);
-    if (fits) this.met("resting-orders");
-    return !fits;
+  /** Whether an order that has waited for others must not leave. One that its strategy is to place again is marked. */
+  readonly #mustCancel = (order: OrderRecord): boolean => {
+    if (!wouldOpen(order.plan, this.execution, this.risk.desk)) return false;
+    if (stillCloses(order, this.risk.desk)) {
+      this.met("resting-orders");
+      order.isDisplaced = true;
+    }
+    return true;
   };
 
   #executionHost({ host, observers }: OrderPathOptions): ExecutionHost {
@@ -331,7 +327,7 @@ export class OrderPath {
         observers.onReplaced(order, outcome, reason);
       },
       onSettled: (order) => {
-        this.execution.releaseHeld(this.#wouldOpen);
+        this.execution.releaseHeld(this.#mustCancel);
         observers.onSettled(order);
       },
       onFinal: (order) => {
@@ -339,7 +335,7 @@ export class OrderPath {
         this.inner.onFinal(order);
         this.exits.onFinal(order);
         observers.onFinal(order);
-        this.execution.releaseHeld(this.#wouldOpen);
+        this.execution.releaseHeld(this.#mustCancel);
       },
       alarm: (alarm) => observers.onAlarm(alarm),
     };

@@ -163,7 +163,7 @@ function otherPricesText({ stopPrices, restingStops = [] }: HoldingStatus): stri
   const prices = new Set(restingStops.map(({ price }) => price));
   const isAsAsked = prices.size === stopPrices.length && stopPrices.every((price) => prices.has(price));
   if (isAsAsked || prices.size === 0) return "";
-  return `, as ${restingStops.map(({ qty, price }) => `${qty} at ${price}`).join(" and ")}`;
+  return `, but as ${restingStops.map(({ qty, price }) => `${qty} at ${price}`).join(" and ")}`;
 }
 
 export function differenceText({ venue, of, desk, exchange }: DifferenceStatus): string {

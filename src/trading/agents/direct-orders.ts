@@ -1,7 +1,7 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import { isOfTheMoment } from "../../agents/strategy/delays.ts";
 import type { HostedOrderEvent } from "../../agents/strategy/working-orders.ts";
-import type { Lots } from "../../core/units.ts";
+import { type Lots, type Nanos, NS_PER_SECOND } from "../../core/units.ts";
 import { fillableLots } from "../../desk/execution/replace.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { Claim } from "../../desk/model/order-label.ts";
@@ -22,6 +22,8 @@ import { AgentOrders } from "./agent-orders.ts";
 
 /** The desk's quotes may lag behind the venue's answers, so one more attempt is not always enough. */
 const CLOSING_RESENDS_MAX = 5;
+/** If a cancel takes longer, the strategy gets the successor back, and keeps it to the bounds of a late order. */
+const SUCCESSOR_NS_MAX = 5 * NS_PER_SECOND;
 
 /** An agent's order as it knows it: over all orders of the desk that it has been, where it was replaced. */
 interface DirectOrder extends AgentOrder {
@@ -33,6 +35,8 @@ interface DirectOrder extends AgentOrder {
   readonly filledBeforeLots: Lots | undefined;
   /** A change deferred until the order's state is known. */
   change: OrderTerms | undefined;
+  /** When it was asked for. */
+  changeNs?: Nanos;
   /** The change that this order carries out, until it is accepted. */
   carriedChange?: OrderTerms | undefined;
   /** What a block that passes has cut off a strategy's reversal. It is handed back once the closing part has filled. */
@@ -169,6 +173,7 @@ export class DirectOrders implements DeskObserver {
       return;
     }
     agentOrder.change = change;
+    agentOrder.changeNs = this.#dependencies.nowNs();
     // An order that is on its way to wait elsewhere takes the change along.
     if (record.isUnwanted && !agentOrder.isMakingRoom) this.#dependencies.record.met("checked-replaces");
     else this.#change(record, agentOrder);
@@ -299,17 +304,25 @@ export class DirectOrders implements DeskObserver {
         filledLots: allFilledLots,
         ...pendingOf(agentOrder),
       } as const;
-      this.#reports.order(asItRests(order), reported, this.#comesBack(order) ? "flattening" : reason);
+      this.#reports.order(asItRests(order), reported, this.#reasonToComeBack(order) ?? reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
     if (wasToChange && (status === "filled" || !isMakingRoom)) this.#reports.refused(plan, orderId);
   }
 
-  /** Whether an order was only taken away: by the desk, or by the exchange while the desk was cut off. */
-  #comesBack({ plan, status, reason, isDisplaced, isUnwanted, sentNs = -Infinity }: OrderRecord): boolean {
+  /** Set if an order was only taken away: by the desk, or by the exchange while the desk was cut off. */
+  #reasonToComeBack({
+    plan,
+    status,
+    reason,
+    isDisplaced,
+    isUnwanted,
+    sentNs = -Infinity,
+  }: OrderRecord): string | undefined {
     const { path, record, nowNs } = this.#dependencies;
-    if (!isRestingOfStrategy(plan)) return isDisplaced;
+    const displaced = isDisplaced ? "flattening" : undefined;
+    if (!isRestingOfStrategy(plan)) return displaced;
     const { health, listing, scopes, trading } = path.risk.desk;
     const isByExchange = status === "canceled" && !isUnwanted;
     const wasCutOff =
@@ -317,7 +330,7 @@ export class DirectOrders implements DeskObserver {
       (reason === "canceledOnDisconnect" || health[listing.markets[plan.market].venue].wasCutOff(sentNs, nowNs()));
     const isHalted = scopes.of(plan.market, plan.agent).some(({ number }) => trading[number] !== "active");
     if (wasCutOff || (isDisplaced && isHalted && !this.#dependencies.kill.isShuttingDown)) record.met("resting-orders");
-    return isDisplaced || wasCutOff;
+    return wasCutOff ? "notConnected" : displaced;
   }
 
   /**
@@ -390,6 +403,11 @@ export class DirectOrders implements DeskObserver {
     if (change === undefined) return "none";
     const qtyLots = change.qtyLots - filledLots;
     if (qtyLots <= 0) return "replacedAway";
+    const { nowNs, record } = this.#dependencies;
+    if (isRestingOfStrategy(terms) && nowNs() - (agentOrder.changeNs ?? Infinity) > SUCCESSOR_NS_MAX) {
+      record.met("resting-orders");
+      return "tooLate";
+    }
     const changed = {
       ...terms,
       limitTicks: change.priceTicks,
