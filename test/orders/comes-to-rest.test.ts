@@ -263,3 +263,9 @@ test("a bid that waits for the account in an outage does not outlast a person's 
   rig.faults.losesAnswers = false;
   expect([rig.run(90).rests, rig.heard]).toEqual([[], ["1 canceled"]]);
 });
+
+test("two limit orders that trade at once, and reverse a position only together, both fill in full", () => {
+  const rig = new OrderRig("contract").call((agent, eth) => agent.sell(eth, { qty: 1 }));
+  rig.call((agent, eth) => [3010, 3005].map((price) => agent.buy(eth, { qty: 0.75, price })));
+  expect(rig.holds).toBe(0.5);
+});

@@ -11,6 +11,7 @@ import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { closesAtMarket, exitTicks, isTaking, maySendRemainder } from "../../desk/risk/exit-price.ts";
 import { ordersInTheWay } from "../../desk/risk/in-the-way.ts";
+import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
@@ -427,9 +428,14 @@ export class DirectOrders implements DeskObserver {
   /** The block, if there is one that passes, which lets only the closing part of a strategy's limit order through. */
   #passingCut(agent: number, market: number, terms: OrderRequest): string | undefined {
     if (!isRestingOfStrategy(terms) || terms.reduceOnly === true) return undefined;
-    const { intents, record } = this.#dependencies;
+    const { intents, record, strategies } = this.#dependencies;
+    const { desk } = strategies.pathOf(agent).risk;
     const { lots, rule } = intents.preview(agent, market, terms, terms.signal);
-    if (lots === 0 || rule === undefined || !isOfTheMoment(rule)) return undefined;
+    if (lots === 0 || rule === undefined) return undefined;
+    // Beside another order that is closing the position, one that trades at once may be taken for a mere close.
+    const isTakenForClose =
+      rule === "reducingOnly" && isTaking({ ...terms, market }, desk) && !sellsOwnCoinsOnly(desk, market);
+    if (!isTakenForClose && !isOfTheMoment(rule)) return undefined;
     record.met("resting-orders");
     return rule;
   }
