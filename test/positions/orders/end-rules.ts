@@ -30,8 +30,9 @@ function checkMayWork(life: OrderLife, review: Review): void {
   demand(life.isAccepted || kind !== "triggered", "a working order has been accepted", facts);
   const isEntry = kind === "limit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life);
   const isHalted = records.haltsMs.some((atMs) => atMs > life.calledMs && atMs >= ledger.spell.before.atMs);
-  demand(!isEntry || !isHalted, "a person's halt ends an entry", facts);
-  if (life.order.orderType !== "stopLimit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life))
+  // An order whose cancel a crash has cut short counts as canceled while the desk was away, and comes back.
+  demand(!isEntry || !isHalted || review.hasCrashed, "a person's halt ends an entry", facts);
+  if (!life.isStopLimit && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life))
     demand(!isTriggeredAt(life, review.bidTicks), "a stop order triggers at its price", facts);
 }
 
@@ -53,9 +54,9 @@ function checkEndOfTriggered(life: OrderLife, review: Review): void {
   const { ledger, bids, step } = review;
   const isPlain = (order.oco ?? order.trail ?? order.trailTicks) === undefined;
   if (!isPlain || bids.some((bid) => isTriggeredAt(life, bid))) return;
-  demand(life.filledLots === life.settled.filledLots || order.orderType === "stopLimit", "a stop waits", facts);
+  demand(life.filledLots === life.settled.filledLots || life.isStopLimit, "a stop waits", facts);
   const mayClose = ledger.onlyCloses(life) || ledger.spell.opposing.has(life);
-  const mayHaveTriggered = order.orderType === "stopLimit" || step.trouble !== undefined;
+  const mayHaveTriggered = life.isStopLimit || step.trouble !== undefined;
   const hasCause = isEndedOnPurpose(life, review) || mayClose || mayHaveTriggered || ledger.spell.isNearLimit;
   demand(hasCause, "a stop order is not lost", facts);
 }

@@ -126,7 +126,9 @@ export class Ledger {
 
     const lotsBefore = this.#heldLots;
     this.#heldLots += signOf(side) * (isSpot && side === "buy" ? (1 - FEE_RATE) * lots : lots);
-    if (isSpot && side === "sell" && this.#heldLots < leastLotsAt(priceTicks)) this.#heldLots = 0;
+    // What is too little to sell is dust, unless it is on offer already.
+    const isDust = isSpot && side === "sell" && this.#heldLots < leastLotsAt(priceTicks);
+    if (isDust && (life === undefined || fill.leavesLots === 0)) this.#heldLots = 0;
     this.spell.hasBeenFlat ||= lotsBefore !== 0 && lotsBefore * this.#heldLots <= 0;
     this.parcels.onFill(life, { lotsBefore, lotsAfter: this.#heldLots });
   }

@@ -60,6 +60,11 @@ export class OrderLife {
     return signOf(this.side);
   }
 
+  get isStopLimit(): boolean {
+    const { triggerPrice, triggerTicks } = this.order;
+    return (triggerPrice ?? triggerTicks) !== undefined && this.versions[0].priceTicks !== undefined;
+  }
+
   get calledMs(): number {
     return this.versions[0].atMs;
   }

@@ -32,7 +32,7 @@ export class Review {
   /** Whether the step is one close's calls, with nothing in their way. */
   get isQuiet(): boolean {
     const { acts, trouble } = this.step;
-    const isUntroubled = trouble === undefined || trouble === "otherSuspended";
+    const isUntroubled = (trouble === undefined || trouble === "otherSuspended") && !this.hasAlert("orderUnknown");
     return isUntroubled && acts.length === 1 && "calls" in acts[0] && !this.ledger.spell.isNearLimit;
   }
 
