@@ -123,8 +123,11 @@ function hasTinyRest({ recent, filledLots }: OrderLife): boolean {
 }
 
 /** Whether the position or a limit may have left room for only a part of the order. */
-export function mayBeCut(life: OrderLife, { ledger }: Review): boolean {
-  return ledger.onlyCloses(life) ? ledger.spell.crowded.has(life) : ledger.spell.isNearLimit;
+export function mayBeCut(life: OrderLife, { ledger, step }: Review): boolean {
+  const { closers, crowded, isNearLimit } = ledger.spell;
+  if (ledger.onlyCloses(life)) return crowded.has(life);
+  // A plain order that was only to close shrinks too, but only while trouble keeps it waiting.
+  return isNearLimit || (step.trouble !== undefined && closers.has(life) && crowded.has(life));
 }
 
 function isTriggeredAt({ order, sign }: OrderLife, bidTicks: number): boolean {

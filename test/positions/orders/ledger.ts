@@ -8,6 +8,7 @@ import { leastLotsAt, lotsIn, signOf, ticksIn } from "./order-steps.ts";
 import { Parcels } from "./parcels.ts";
 import type { CallEntry, CloseEntry, DiaryEntry, FillEntry } from "./records.ts";
 import type { Review } from "./review.ts";
+import { sumOf } from "./review.ts";
 
 /** Beyond these, the default limits of `live FILE` may turn an entry down. */
 const BUDGET_SHARE = 0.85;
@@ -18,6 +19,8 @@ export class Spell {
   /** The orders that stood against the position, and those among them for which it had too few lots. */
   readonly opposing = new Set<OrderLife>();
   readonly crowded = new Set<OrderLife>();
+  /** The orders that the position had room for when they were called, beside all earlier ones. */
+  readonly closers = new Set<OrderLife>();
   /** For each order that has ended: the lots of the position that no other order or target was to close by then. */
   readonly roomAtEnd = new Map<OrderLife, number>();
   readonly calls: CallEntry[] = [];
@@ -152,6 +155,8 @@ export class Ledger {
 
   #add(id: number, order: Partial<WideOrder> & { side: Side }, atMs: number): OrderLife {
     const life = new OrderLife(id, order, kindOf(order, this.venue), atMs);
+    const earlierLots = sumOf(this.working, (other) => (other.side === life.side ? other.leavesLots : 0));
+    if (earlierLots + life.leavesLots <= -life.sign * this.#heldLots) this.spell.closers.add(life);
     this.lives.set(id, life);
     this.spell.lives.add(life);
     return life;
