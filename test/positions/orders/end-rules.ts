@@ -24,12 +24,15 @@ function checkMayWork(life: OrderLife, review: Review): void {
   const { records, ledger } = review;
   demand(!life.isCanceled, "a cancel comes true", facts);
   demand(records.nowMs < expiresMsOf(life), "an expiry comes true", facts);
-  demand(kind === "limit" || kind === "triggered", "an order that cannot rest ends", facts);
-  demand(life.isAccepted || kind === "limit", "a working order has been accepted", facts);
+  const isRoutedLimit = life.order.route !== undefined && life.settled.priceTicks !== undefined;
+  demand(kind === "limit" || kind === "triggered" || isRoutedLimit, "an order that cannot rest ends", facts);
+  // An order that is sent in parts is never reported as accepted.
+  demand(life.isAccepted || kind !== "triggered", "a working order has been accepted", facts);
   const isEntry = kind === "limit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life);
   const isHalted = records.haltsMs.some((atMs) => atMs > life.calledMs && atMs >= ledger.spell.before.atMs);
-  demand(!isEntry || !isHalted, "a person's halt ends an entry", facts);
-  if (life.order.orderType !== "stopLimit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life))
+  // An order whose cancel a crash has cut short counts as canceled while the desk was away, and comes back.
+  demand(!isEntry || !isHalted || review.hasCrashed, "a person's halt ends an entry", facts);
+  if (!life.isStopLimit && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life))
     demand(!isTriggeredAt(life, review.bidTicks), "a stop order triggers at its price", facts);
 }
 
@@ -51,9 +54,9 @@ function checkEndOfTriggered(life: OrderLife, review: Review): void {
   const { ledger, bids, step } = review;
   const isPlain = (order.oco ?? order.trail ?? order.trailTicks) === undefined;
   if (!isPlain || bids.some((bid) => isTriggeredAt(life, bid))) return;
-  demand(life.filledLots === life.settled.filledLots || order.orderType === "stopLimit", "a stop waits", facts);
+  demand(life.filledLots === life.settled.filledLots || life.isStopLimit, "a stop waits", facts);
   const mayClose = ledger.onlyCloses(life) || ledger.spell.opposing.has(life);
-  const mayHaveTriggered = order.orderType === "stopLimit" || step.trouble !== undefined;
+  const mayHaveTriggered = life.isStopLimit || step.trouble !== undefined;
   const hasCause = isEndedOnPurpose(life, review) || mayClose || mayHaveTriggered || ledger.spell.isNearLimit;
   demand(hasCause, "a stop order is not lost", facts);
 }
@@ -120,8 +123,11 @@ function hasTinyRest({ recent, filledLots }: OrderLife): boolean {
 }
 
 /** Whether the position or a limit may have left room for only a part of the order. */
-export function mayBeCut(life: OrderLife, { ledger }: Review): boolean {
-  return ledger.onlyCloses(life) ? ledger.spell.crowded.has(life) : ledger.spell.isNearLimit;
+export function mayBeCut(life: OrderLife, { ledger, step }: Review): boolean {
+  const { closers, crowded, isNearLimit } = ledger.spell;
+  if (ledger.onlyCloses(life)) return crowded.has(life);
+  // A plain order that was only to close shrinks too, but only while trouble keeps it waiting.
+  return isNearLimit || (step.trouble !== undefined && closers.has(life) && crowded.has(life));
 }
 
 function isTriggeredAt({ order, sign }: OrderLife, bidTicks: number): boolean {
