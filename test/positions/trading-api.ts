@@ -11,7 +11,7 @@ import { assert } from "../../src/core/assert.ts";
 
 const PORT = fileURLToPath(new URL("../../src/agents/port.ts", import.meta.url));
 /** It exists only for the compiler, which then reads no more than the types need. */
-const CONFIG = fileURLToPath(new URL("tsconfig.api.json", import.meta.url));
+const CONFIG = fileURLToPath(new URL("./tsconfig.api.json", import.meta.url));
 const COMPILER_OPTIONS = { strict: true, module: "nodenext", lib: ["es2024"], types: [], noEmit: true };
 
 /** All parts of the agent that a strategy's handlers get. @param isOpaque whether to leave out what lies within a part */
