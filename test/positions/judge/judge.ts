@@ -92,12 +92,16 @@ export class Judge {
         .some(({ side }) => side === "buy")
     )
       isLikeBacktest = false;
+    let hasLostRoom = false;
     for (const [symbol, position] of Object.entries(positions)) {
       const working = view.orders.filter((order) => order.symbol === symbol);
       assume(nextDeadlineMs(position) > view.closeMs, "no deadline falls into a step");
       if (leavesStops(step)) checkStopsStay(this.#before.markets[symbol], markets[symbol]);
       position.tape.demandAllClaimed();
-      if (settleDoubts(position, working) === "changed" || position.tape.hasShortfall) isLikeBacktest = false;
+      const hasChanged = settleDoubts(position, working) === "changed";
+      if (hasChanged || position.tape.hasShortfall) isLikeBacktest = false;
+      // Without trouble, an order is in doubt only if others may have taken its lots. That is a lasting cause.
+      hasLostRoom ||= hasChanged && "calls" in step && step.trouble === undefined;
       if (isEnteredLate(position, step)) isLikeBacktest = false;
       checkOrders(position, working);
       checkExchange(position, markets[symbol].open, evidence.alerts);
@@ -113,7 +117,7 @@ export class Judge {
     const lasting = this.#before.firing?.filter((alert) => evidence.firing?.includes(alert) === true) ?? [];
     for (const alert of dueAlerts)
       demand([...raised, ...lasting].includes(alert), "an alert says why not", { alert, raised });
-    if (!("blockedUntil" in step))
+    if (!("blockedUntil" in step) && !hasLostRoom)
       demand(!raised.includes("orderGivenUp"), "nothing is given up without a lasting cause", { raised });
     return { step, evidence, positions, isLikeBacktest };
   }

@@ -110,7 +110,8 @@ function givesWay(life: OrderLife, review: Review): boolean {
 /** Whether the order is an entry that would trade at once, and has waited beyond its bounds. */
 function isLate(life: OrderLife, review: Review): boolean {
   const endMs = life.end?.atMs ?? 0;
-  const waitedMs = endMs - review.keptSinceMs(life, endMs);
+  // A replace waits from its call, although the old order rests until its cancel gets through.
+  const waitedMs = endMs - Math.min(review.keptSinceMs(life, endMs), life.changes.at(-1)?.atMs ?? Infinity);
   const isEntry = !review.ledger.onlyCloses(life);
   return isEntry && life.end?.status === "expired" && review.hasCrossed(life) && waitedMs >= LATE_MS - 2 * CLOSE_LAG_MS;
 }
