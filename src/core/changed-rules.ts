@@ -224,7 +224,10 @@ export const CHANGED_RULES = {
     "a strategy's limit order that meets a passing refusal is placed when that is possible",
   ),
   "merged-stops": explained(3, "stops are merged into as many as the exchange takes"),
-
+  "stops-once": explained(
+    3,
+    "a stop that fills at the exchange does not also sell the lots that entries have just added",
+  ),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
   "least-gain": explained(3, "a take-profit or stop-loss in per cent lies at least one tick from the entry"),
 } as const satisfies Record<string, ChangedRule>;

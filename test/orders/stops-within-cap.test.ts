@@ -104,3 +104,13 @@ describe("stop orders of a strategy's own", () => {
     expect(rig.fills.toSorted()).toEqual(["1 buy 0.8", ...[2, 3, 4, 5, 6, 7, 8].map((id) => `${id} sell 0.1`)]);
   });
 });
+
+test("a stop that fills in an outage, together with a further entry, leaves that entry's lots", () => {
+  const rig = new OrderRig("contract").call((agent, eth) => {
+    agent.buy(eth, { qty: 1, exits: { stopPrice: 2970 } });
+    agent.buy(eth, { qty: 1, price: 2980, exits: { stopPrice: 2900 } });
+  });
+  rig.faults.losesAnswers = true;
+  rig.price(2960).faults.losesAnswers = false;
+  expect([rig.run(60).holds, rig.rests]).toEqual([1, ["stop 1 at 2900"]]);
+});

@@ -6,7 +6,7 @@ import { failureText, shrink, tryCase, trySeed, trySharedSeed } from "./trial.ts
 
 // The soak draws that variable, and names it in the command that repeats a failure.
 const FIRST_SEED = extent({ suite: 1, soak: Number(process.env["TRADESWARM_PROPERTY_SEED"] ?? randomInt(1e9)) });
-const SEEDS = extent({ quick: 4, suite: 60, soak: 2_000 });
+const SEEDS = extent({ quick: 6, suite: 80, soak: 2_000 });
 const SHARED_SEEDS = extent({ quick: 2, suite: 25, soak: 500 });
 const REASONS = [
   "submit",

@@ -110,11 +110,14 @@ function afterAcceptance(
   return { told: isChanged ? { ...event, status: "replaced", reason: "lostPriority" } : undefined, changes };
 }
 
-function afterAcceptedAttempt({ order }: OwnOrder, goal: Goal, event: OrderEvent): Outcome<OrderEvent> {
+function afterAcceptedAttempt(own: OwnOrder, goal: Goal, event: OrderEvent): Outcome<OrderEvent> {
   // Further attempts must not get around a limit that has cut a purchase.
-  const isCutForGood = order.reduceOnly !== true && !goal.awaitsSale;
+  const isCutForGood = own.order.reduceOnly !== true && !goal.awaitsSale;
   const leavesLots = isCutForGood ? Math.min(goal.leavesLots, event.leavesLots) : goal.leavesLots;
-  return { told: goal.isAccepted ? undefined : event, changes: { goal: { ...goal, leavesLots, isAccepted: true } } };
+  return {
+    told: goal.isAccepted ? undefined : withAllFills(own, event),
+    changes: { goal: { ...goal, leavesLots, isAccepted: true } },
+  };
 }
 
 /**

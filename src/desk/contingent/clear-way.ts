@@ -1,4 +1,5 @@
 import type { Lots } from "../../core/units.ts";
+import { oppositeOf } from "../../model/side.ts";
 import { activeLeg, claimOf, isPartOf, isTakeProfit, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { OrderPlan } from "../model/order-record.ts";
@@ -81,7 +82,11 @@ export function recallCopies(stop: ContingentOrder, book: ContingentBook, { path
     .filter(({ plan }) => isPartOf(plan.part, stop) || plan.stop?.triggerTicks === activeLeg(stop).triggerTicks);
   if (copies.length === 0) return true;
   const closingLots = [...book.exitsOf(agent, market)].filter(isTriggered).reduce((sum, { lots }) => sum + lots, 0);
-  if (closingLots >= heldLots(stop, path)) return true;
+  const closesAll = closingLots >= heldLots(stop, path);
+  // Entries may have filled unseen, as in an outage. The stop is then for a part after all.
+  const mayHaveGrown = path.risk.desk.exposure.working(agent, market, oppositeOf(activeLeg(stop).side)) > 0;
+  if (closesAll && !mayHaveGrown) return true;
+  if (closesAll) path.met("stops-once");
   for (const { plan } of copies) path.execution.cancel(plan.number);
   return false;
 }

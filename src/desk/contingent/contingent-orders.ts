@@ -189,7 +189,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       for (const { plan, status } of this.#parts.of(number)) {
         const fitsPosition = plan.qtyLots <= risk.desk.exposure.closable(plan.agent, plan.market, plan.side);
         if (status !== "initialized" || plan.qtyLots <= leftLots || !fitsPosition) continue;
-        this.#host.path.met("lasting-fills");
+        this.#host.path.met("stops-once");
         execution.cancel(plan.number);
       }
     }
