@@ -28,5 +28,5 @@ export function missedFillOf(
 function leavesAfter(own: OwnOrder, qtyLots: Lots): Lots {
   const wantedLeft = Math.max(0, wantedLots(own) - qtyLots);
   const oldLeft = own.leavesLots - qtyLots;
-  return own.change !== undefined && wantedLeft > 0 && oldLeft > 0 ? oldLeft : wantedLeft;
+  return own.change !== undefined && oldLeft > 0 ? oldLeft : wantedLeft;
 }

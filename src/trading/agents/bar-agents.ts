@@ -23,7 +23,7 @@ interface BarAgentsHost extends Omit<PurchaseHost, "roomOf"> {
   readonly members: readonly (HostedAgent | undefined)[];
   readonly questions: DeskQuestions;
   readonly supervisor: AgentSupervisor | undefined;
-  restate(agent: number, orderId: number): void;
+  restate(agent: number, orderId: number, knownLots: number | undefined): void;
 }
 
 /** What a desk does for its agents on bars. */
@@ -96,7 +96,7 @@ export class BarAgents {
       memory: this.memory,
       ownData: this.ownData,
       inLife,
-      restate: (orderId) => reports.serve(() => this.#host.restate(agent, orderId)),
+      restate: (orderId, knownLots) => reports.serve(() => this.#host.restate(agent, orderId, knownLots)),
       witness: () => (made.onBars === undefined ? undefined : this.witness),
     });
     if (made.onBars !== undefined) this.#ports.set(agent, port);

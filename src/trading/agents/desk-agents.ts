@@ -244,9 +244,9 @@ export class DeskAgents {
     this.#reports.refused({ agent, market }, orderId, "invalidFlags");
   }
 
-  #restate(agent: number, orderId: number): void {
-    this.#waiting.restate(agent, orderId);
-    this.#direct.restate(agent, orderId);
+  #restate(agent: number, orderId: number, knownLots: number | undefined): void {
+    this.#waiting.restate(agent, orderId, knownLots);
+    this.#direct.restate(agent, orderId, knownLots);
   }
 
   #cancelAll(agent: number, market: number): void {

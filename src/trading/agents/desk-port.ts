@@ -51,7 +51,7 @@ export interface PortParts {
   readonly bars: DeskBars;
   readonly ownData: DeskOwnData;
   readonly memory: StrategyMemory;
-  readonly restate: (orderId: number) => void;
+  readonly restate: StrategyStore["restate"];
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
 }
@@ -241,9 +241,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
     return this.ids;
   }
 
-  restate(orderId: number): void {
-    this.met("lasting-fills");
-    this.#parts.restate(orderId);
+  restate(orderId: number, knownLots: number | undefined): void {
+    this.#parts.restate(orderId, knownLots);
   }
 
   mayTrade(market: Market, purpose: "exit" | "other"): boolean {

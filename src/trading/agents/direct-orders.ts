@@ -203,12 +203,16 @@ export class DirectOrders implements DeskObserver {
     return reason;
   }
 
-  /** Reports an order as accepted again, unless that is still to come. */
-  restate(agent: number, orderId: number): void {
+  /** Reports an order as accepted again, unless that is still to come, or its agent knows its total. */
+  restate(agent: number, orderId: number, knownLots: Lots | undefined): void {
+    const { strategies, record } = this.#dependencies;
     const number = this.#agentOrders.orderOf(agent, orderId);
-    const order =
-      number === undefined ? undefined : this.#dependencies.strategies.pathWith(number).execution.orders.find(number);
-    if (order?.isAcknowledged === true) this.onAccepted(order);
+    if (number === undefined) return;
+    const order = strategies.pathWith(number).execution.orders.find(number);
+    const { filledBeforeLots = 0 } = this.#agentOrders.agentOrderOf(number) ?? {};
+    if (order?.isAcknowledged !== true || filledBeforeLots + order.plan.qtyLots === knownLots) return;
+    record.met("lasting-fills");
+    this.onAccepted(order);
   }
 
   onAccepted(order: OrderRecord): void {

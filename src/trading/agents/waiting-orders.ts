@@ -182,10 +182,13 @@ export class WaitingOrders implements DeskObserver {
     );
   }
 
-  /** Reports an order as accepted again. */
-  restate(agent: number, orderId: number): void {
-    const order = this.has(agent, orderId) ? this.#find(this.#agentOrders.orderOf(agent, orderId) ?? 0) : undefined;
-    if (order !== undefined) this.#report(order, "accepted");
+  /** Reports an order as accepted again, unless its agent knows its total. */
+  restate(agent: number, orderId: number, knownLots: Lots | undefined): void {
+    const order = this.#find(this.#agentOrders.orderOf(agent, orderId) ?? 0);
+    const known = order && this.#agentOrders.agentOrderOf(order.number);
+    if (order === undefined || known?.isBracket !== false || known.wantedLots === knownLots) return;
+    this.#dependencies.record.met("lasting-fills");
+    this.#report(order, "accepted");
   }
 
   /** Whether a stop that is not marked reduce-only can only be meant to close a position at a real exchange. */
