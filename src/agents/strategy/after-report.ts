@@ -175,7 +175,9 @@ function afterLeavingBook(scene: DeskScene, own: OwnOrder, event: OrderEvent): O
     ? bounds.untilMs
     : Math.min(bounds.untilMs, latestAfter(scene, own.decidedMs ?? Infinity));
   const before = own.delay ?? delayOf(scene, own, { ...bounds, untilMs, mayShrink: !isDisplaced });
-  const delay = isDisplaced ? before : afterRefusal(scene, own, before, reason);
+  // A block that passes may have cut the order to its closing part, and so below the minimum.
+  const cause = event.clampedBy !== undefined && isOfTheMoment(event.clampedBy) ? event.clampedBy : reason;
+  const delay = isDisplaced ? before : afterRefusal(scene, own, before, cause);
   const wasNew = own.isAccepted === false && own.delay === undefined;
   if (delay === undefined && own.change !== undefined && !wasNew) {
     // Only the replace is refused. The old terms go back into the book.

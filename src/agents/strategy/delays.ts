@@ -37,6 +37,8 @@ const OF_THE_MOMENT: ReadonlySet<string> = new Set(
 const UNCLEAR: ReadonlyMap<string, readonly number[]> = new Map([
   // An exchange may free the funds of a canceled order late.
   ["insufficientFunds", [250, 500, 1_000, 1_000, 1_000, 3_000, 3_000]],
+  // The order in its way may have been a stop's, which was done before the refusal was heard.
+  ["selfCross", [250, 500]],
   // Five of these in a row would take the exchange out of the route.
   ["refusedByExchange", [1_500, 6_000, 24_000]],
 ]);
