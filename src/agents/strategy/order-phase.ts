@@ -18,7 +18,8 @@ export type Phase =
   | { readonly kind: "awaitingClose"; readonly sinceMs: number }
   /** Until the host reports its end. So an order of unknown fate is never sent again. */
   | { readonly kind: "atHost" }
-  | { readonly kind: "paused"; readonly why: PauseCause }
+  /** `heldSinceMs` is that of an order that was canceled while it waited for a close. The journal keeps it until the end. */
+  | { readonly kind: "paused"; readonly why: PauseCause; readonly heldSinceMs?: number | undefined }
   | { readonly kind: "ended" };
 
 export const UNSENT: Phase = { kind: "unsent" };

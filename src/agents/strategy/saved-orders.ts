@@ -44,7 +44,7 @@ export function restoredOrder(
   own.wasDisplaced = !isAtHost && own.order.orderType !== "market" && !isStopOrder(own);
   if (heldSinceMs !== undefined && own.isUnwanted !== true)
     return { own, phase: { kind: "awaitingClose", sinceMs: heldSinceMs } };
-  return { own, phase: isAtHost ? AT_HOST : { kind: "paused", why: "restart" } };
+  return { own, phase: isAtHost ? AT_HOST : { kind: "paused", why: "restart", heldSinceMs } };
 }
 
 function termsOf({ id: _id, market: _market, phase, wasBehind, wasDisplaced, ...own }: OwnOrder): SavedTerms {
@@ -55,8 +55,13 @@ function termsOf({ id: _id, market: _market, phase, wasBehind, wasDisplaced, ...
     isTarget: own.source === "target",
     isBehind: wasBehind,
     isDisplaced: own.delay === undefined ? wasDisplaced : true,
-    heldSinceMs: phase.kind === "awaitingClose" ? phase.sinceMs : undefined,
+    heldSinceMs: heldSinceMsOf(phase),
   };
+}
+
+function heldSinceMsOf(phase: Phase): number | undefined {
+  if (phase.kind === "awaitingClose") return phase.sinceMs;
+  return phase.kind === "paused" ? phase.heldSinceMs : undefined;
 }
 
 function inMarket(market: Market, terms: object): OrderChanges["exits"][number] {
