@@ -84,7 +84,8 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
         if (isWarmingUp(agent)) return;
         check("replace: orderId", INT32, orderId);
         const change = termsInSteps("replace: change", given, known.instrument);
-        if (isObject(change) && (change.priceTicks === undefined || change.qtyLots === undefined))
+        const keys = isObject(change) ? Object.keys(change).join() : "";
+        if (keys === "priceTicks" || keys === "qtyLots")
           throw new TypeError(
             "replace: change: expected both a price and the new total, as in { price: 99.5, qty: 2 }",
           );
