@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots, Units } from "../../core/units.ts";
+import { sharesOfMerged } from "./contingent-order.ts";
 import type { VenueFee, VenueFill } from "./venue-fill.ts";
 
 /**
@@ -12,6 +13,19 @@ export function splitFill(fill: VenueFill, lots: Lots): { readonly part: VenueFi
   const part = { ...withFees(fill, shareOf), qtyLots: lots };
   const rest = { ...withFees(fill, (units) => units - shareOf(units)), qtyLots: fill.qtyLots - lots };
   return { part, rest };
+}
+
+/** Splits the fill of a merged stop, given what each of its exits has left. @returns the parts, by the exits' places */
+export function splitMergedFill(fill: VenueFill, leftLots: readonly Lots[]): Map<number, VenueFill> {
+  const parts = new Map<number, VenueFill>();
+  let unshared = fill;
+  for (const [place, lots] of sharesOfMerged(fill.qtyLots, leftLots).entries()) {
+    if (lots === 0) continue;
+    const { part, rest } = splitFill(unshared, lots);
+    parts.set(place, part);
+    unshared = rest;
+  }
+  return parts;
 }
 
 function withFees(fill: VenueFill, change: (units: Units) => Units): VenueFill {

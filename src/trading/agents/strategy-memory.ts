@@ -1,7 +1,6 @@
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Market } from "../../agents/market.ts";
 import { lotsOf, marketSavedAs, priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
-import { sharesOfMerged } from "../../desk/model/contingent-order.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { Transfer } from "../../desk/model/entries/ensemble-entry.ts";
@@ -14,7 +13,7 @@ import type {
 } from "../../desk/model/entries/saved-strategy.ts";
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
-import { splitFill } from "../../desk/model/split-fill.ts";
+import { splitMergedFill } from "../../desk/model/split-fill.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
@@ -177,12 +176,8 @@ export class StrategyMemory implements DurableStage {
       const leavesLots = lotsOf(this.#options.markets[market], Number(order?.terms["leavesQty"] ?? 0));
       return order === undefined ? 0 : leavesLots - this.#unseenLots(name, order);
     });
-    let rest = fill;
-    for (const [place, shareLots] of sharesOfMerged(fill.qtyLots, leftLots).entries()) {
-      if (shareLots === 0) continue;
-      const split = splitFill(rest, shareLots);
-      rest = split.rest;
-      yield [part.merged[place].orderId, split.part];
+    for (const [place, share] of splitMergedFill(fill, leftLots)) {
+      yield [part.merged[place].orderId, share];
     }
   }
 

@@ -4,14 +4,14 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
 import { heldLots } from "../../desk/contingent/contingent-parts.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
-import { copyOf, isTriggered, isWaitingLimit, sharesOfMerged } from "../../desk/model/contingent-order.ts";
+import { copyOf, isTriggered, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { ContingentOrder, MergedExit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
-import { splitFill } from "../../desk/model/split-fill.ts";
+import { splitMergedFill } from "../../desk/model/split-fill.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
@@ -333,15 +333,11 @@ export class WaitingOrders implements DeskObserver {
   #reportMerged(fill: VenueFill, agent: number, merged: readonly MergedExit[]): void {
     const members = merged.map(({ number }) => this.#agentOrders.agentOrderOf(number));
     const leftLots = members.map((member) => member?.toldLots ?? member?.wantedLots ?? 0);
-    let rest = fill;
-    for (const [place, shareLots] of sharesOfMerged(fill.qtyLots, leftLots).entries()) {
-      if (shareLots === 0) continue;
-      const split = splitFill(rest, shareLots);
-      rest = split.rest;
+    for (const [place, share] of splitMergedFill(fill, leftLots)) {
       const member = members[place];
-      const leavesLots = Math.max(0, leftLots[place] - shareLots);
+      const leavesLots = Math.max(0, leftLots[place] - share.qtyLots);
       if (member !== undefined) member.toldLots = leavesLots;
-      this.#reports.fill(split.part, { agent, orderId: member?.orderId ?? 0, leavesLots });
+      this.#reports.fill(share, { agent, orderId: member?.orderId ?? 0, leavesLots });
     }
   }
 
