@@ -12,6 +12,7 @@ import type { BacktestSources } from "./backtest-inputs.ts";
 import type { Checkpoint } from "./order-tape.ts";
 import { type BacktestSettings, settingsOf, storedSettings, type StoredSettings } from "./settings.ts";
 import type { CandleTrader } from "./trader/cast-trader.ts";
+import { hashSource, isFile } from "../runs/code/source-files.ts";
 
 /** What it takes to repeat a backtest and to prove the repeat equal. */
 export interface BacktestManifest extends RuleStamp, Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {
@@ -39,12 +40,14 @@ export interface StoredTrader extends CandleTrader {
   readonly answersSha256: string;
 }
 
+/** Call it before the agent is loaded, so that a later edit is not taken for what has run. None if there is no such file. */
 export function codeFiles(agent: string): ManifestFile[] {
+  if (!isFile(agent)) return [];
   return modulesOf(resolve(agent)).map((path, index) => ({
     role: index === 0 ? "agent" : "module",
     name: basename(path),
     path,
-    sha256: hash("sha256", boundedFile(path, BytesMax.state)),
+    sha256: hashSource(path),
   }));
 }
 

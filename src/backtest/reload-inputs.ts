@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { UserError } from "../core/errors.ts";
-import { locate } from "../runs/inputs/load-files.ts";
-import { layoutsOf } from "../runs/inputs/moved-files.ts";
+import { locateCode } from "../runs/inputs/load-files.ts";
+import { layoutsOf, type Whereabouts } from "../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../runs/manifest.ts";
 import { withStoredFiles } from "../store/s3/mirror.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "./backtest-inputs.ts";
@@ -13,9 +13,9 @@ const CHANGED = "the backtest cannot be repeated: files that entered it have cha
 export async function reloadInputs(
   manifest: BacktestManifest,
   run: string,
-  options: { readonly agents?: string | undefined; readonly data?: string | undefined },
+  options: Omit<Whereabouts, "run"> & { readonly data?: string | undefined },
 ): Promise<BacktestInputs & Pick<BacktestManifest, "answers"> & { readonly sources: BacktestSources }> {
-  const { files, problems } = await locate(layoutsOf(manifest.code, { run, agents: options.agents }));
+  const { files, problems } = await locateCode(manifest.code, { ...options, run });
   if (problems.length > 0) throw new UserError(CHANGED, { problems });
   const find = (listed: readonly ManifestFile[]): string[] =>
     (layoutsOf(listed, { run }).find((layout) => layout.every(({ path }) => existsSync(path))) ?? listed).map(

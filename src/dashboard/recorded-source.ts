@@ -114,7 +114,8 @@ export class RecordedSource implements DashboardSource {
     else if (end.reason === "interrupted") problems.push(`The run was interrupted at ${last}.`);
     if (scenario.desks.some(({ remote }) => remote))
       problems.push("Only the market is shown: its desks left no tapes in this folder.");
-    const { factories, recording } = await reloadFiles(scenario, files, data, { run: directory.path, agents });
+    const onKept = (sentence: string): void => void problems.push(sentence);
+    const { factories, recording } = await reloadFiles(scenario, files, data, { run: directory.path, agents, onKept });
     const onWorld = (world: World): void => {
       this.#clock = world.kernel;
       this.#feed = new DashboardFeed(world, { isThorough: true });

@@ -99,7 +99,9 @@ export class Seeker {
     const { folder, data, agents } = this.#location;
     const { scenario } = manifest;
     const run = RunDirectory.open(folder).path;
-    const { factories, recording } = await reloadFiles(scenario, manifest.files, data, { run, agents });
+    // The run's source has told the page of kept code already.
+    const whereabouts = { run, agents, onKept: (): void => undefined };
+    const { factories, recording } = await reloadFiles(scenario, manifest.files, data, whereabouts);
     const world = new World(scenario, {
       journal: discardingJournal,
       factories,

@@ -29,7 +29,7 @@ export interface ManifestFile {
   readonly path: string;
   /** The same from the run's folder, with `/`. */
   readonly fromRun?: string | undefined;
-  /** Its copy in the run's folder, where an agent has models. */
+  /** Its copy in the run's folder. Packages, files with keys and recordings have none. */
   readonly kept?: string | undefined;
   readonly sha256: string;
 }

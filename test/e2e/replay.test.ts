@@ -120,10 +120,13 @@ describe("replay", () => {
     expect(other.stderr).toContain(`\n  the run was made with node 24.0.0, this is ${process.versions.node}\n`);
   });
 
-  test("refuses a run whose agent, or a file that it imports, has changed", async () => {
+  test("takes its own copy of a changed file, unless --agents names the folder", async () => {
     place.write("own/parts/size.ts", "export const LOTS: number = 4;\n");
-    const { code, stdout, stderr } = await place.run("replay", run);
+    const kept = await place.run("replay", run);
+    const { code, stdout, stderr } = await place.run("replay", run, "--agents", "own");
     place.write("own/parts/size.ts", "export const LOTS: number = 3;\n");
+    expect(kept.code).toBe(0);
+    expect(kept.stderr).toContain("own copy of its code is used, since size.ts has changed");
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr).toMatch(
       /^error: the run cannot be made again: files that entered it have changed\n {2}.*size\.ts: .* is not the file that the run was made with: expected SHA-256 [0-9a-f]{64}, found [0-9a-f]{64}\n$/,

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Actor } from "../../kernel/actor.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
@@ -74,10 +74,18 @@ test("the tape keeps the journal's numbering, which a restart continues", async 
   expect(lines).toContainEqual(["firstEntry", 501]);
 });
 
-test("a changed file is named, with the first decision that it changes", async () => {
+test("after an edit the session's own copy is run, and that is said", async () => {
   const { tape, agent } = await record("2");
   writeFileSync(agent, source("3"));
-  const { equal, difference, cause } = await checkParity(tape);
+  const { difference, keptCode } = await checkParity(tape);
+  expect(difference).toBeNull();
+  expect(keptCode).toContain("bidder.mjs has changed");
+});
+
+test("a changed file that is asked for is named, with the first decision that it changes", async () => {
+  const { tape, agent } = await record("2");
+  writeFileSync(agent, source("3"));
+  const { equal, difference, cause } = await checkParity(tape, dirname(agent));
   expect(equal).toBe(2);
   expect(difference?.session?.action).toMatch(/^buy 2 /);
   expect(difference?.backtest?.action).toMatch(/^buy 3 /);

@@ -9,7 +9,7 @@ import type { NamedRule } from "../../core/changed-rules.ts";
 import { rulesOfTape } from "../../core/stored-rules.ts";
 import { rulesOffInRun } from "../../runs/earlier-rules.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
-import { layoutsOf } from "../../runs/inputs/moved-files.ts";
+import { keptLayoutOf, layoutsOf } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 import { currentVersions } from "../../runs/manifest.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
@@ -22,6 +22,7 @@ import { deskTapes, tapeName } from "../../runs/kinds/run-files.ts";
 import { checkTape } from "./session-tape.ts";
 import type { BarSession } from "./bar-session.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import { locateCode } from "../../runs/inputs/load-files.ts";
 
 export interface Parity extends Readonly<Rerun> {
   readonly desk: string;
@@ -29,6 +30,8 @@ export interface Parity extends Readonly<Rerun> {
   /** The time of day at time 0. */
   readonly originNs: Nanos;
   readonly changedFiles: readonly string[];
+  /** Says that the session's own copy of the code was run, and why. */
+  readonly keptCode?: string;
   readonly cause: Cause | null;
   /** The kept rules that the session went without, and so the rerun too. */
   readonly rulesOff: readonly NamedRule[];
@@ -53,15 +56,10 @@ export function findTapes(run: string): string[] {
   return names.sort(new Intl.Collator("en", { numeric: true }).compare).map((name) => join(run, name));
 }
 
-/** Runs today's agent files on a tape. @param agents the folder that holds them, if they have moved */
+/** Runs a session's agents on its tape. @param agents a folder with files to take instead, moved or changed */
 export async function checkParity(path: string, agents?: string, onBars?: BarSession): Promise<Parity> {
   const header = await checkTape(path);
-  const layouts = layoutsOf(header.files, { run: realpathSync(dirname(path)), agents });
-  const isMissing = (file: ManifestFile): boolean => file.role === "agent" && !existsSync(file.path);
-  const isWhole = (layout: readonly ManifestFile[]): boolean => layout.every((file) => existsSync(file.path));
-  const files = layouts.find(isWhole) ?? layouts.find((layout) => !layout.some(isMissing));
-  if (files === undefined)
-    throw new UserError(`there is no file ${layouts[0].find(isMissing)?.path}; name its folder with --agents`);
+  const { files, keptCode } = await codeOfTape(header, realpathSync(dirname(path)), agents);
   const changedFiles = files
     .filter((file) => !existsSync(file.path) || hash("sha256", boundedFile(file.path, BytesMax.text)) !== file.sha256)
     .map((file) => basename(file.path));
@@ -94,10 +92,33 @@ export async function checkParity(path: string, agents?: string, onBars?: BarSes
     originNs: header.scenario.start,
     ...rerun,
     changedFiles,
+    ...(keptCode !== undefined && { keptCode }),
     cause,
     rulesOff: rulesOffInRun(rulesOfTape(header), header.scenario),
     backtests,
   };
+}
+
+/** The code that the session ran. Failing that, the files as they are now. @throws {UserError} if an agent's file is gone */
+async function codeOfTape(
+  header: TapeHeader,
+  run: string,
+  agents: string | undefined,
+): Promise<{ readonly files: readonly ManifestFile[] } & Pick<Parity, "keptCode">> {
+  if (header.keepsCode === true && agents === undefined) {
+    const said: string[] = [];
+    const { files, problems } = await locateCode(header.files, { run, onKept: (sentence) => said.push(sentence) });
+    if (problems.length === 0) return { files, ...(said.length > 0 && { keptCode: said[0] }) };
+  }
+  const kept = agents === undefined ? keptLayoutOf(header.files, run) : undefined;
+  const present = layoutsOf(header.files, { run, agents });
+  const layouts = kept === undefined ? present : [...present, kept];
+  const isMissing = (file: ManifestFile): boolean => file.role === "agent" && !existsSync(file.path);
+  const isWhole = (layout: readonly ManifestFile[]): boolean => layout.every((file) => existsSync(file.path));
+  const files = layouts.find(isWhole) ?? layouts.find((layout) => !layout.some(isMissing));
+  if (files === undefined)
+    throw new UserError(`there is no file ${layouts[0].find(isMissing)?.path}; name its folder with --agents`);
+  return { files };
 }
 
 interface Evidence {

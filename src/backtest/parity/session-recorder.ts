@@ -51,7 +51,8 @@ export class SessionRecorder {
       memory.lastNs === -Infinity ? [] : Array.from(memory.entries(), (entry) => ({ atNs: memory.lastNs, entry }));
     this.#attempt(() => {
       mkdirSync(folder, { recursive: true });
-      const made = { scenario, files: withPathsFrom(folder, options.files), versions: currentVersions() };
+      const files = withPathsFrom(folder, options.files);
+      const made = { scenario, files, keepsCode: true, versions: currentVersions() } as const;
       this.#add([
         "header",
         { format: 1, ...TODAYS_TAPE_FIELDS, ...made, desk: desk.name, epoch, startNs, opened: journal.opened, earlier },

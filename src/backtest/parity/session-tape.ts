@@ -14,6 +14,8 @@ import type { Decision } from "./decisions.ts";
 
 /** The first line of a tape. One tape holds one epoch of one desk, as gzipped lines of JSON. */
 export interface TapeHeader extends TapeRules, Pick<Manifest, "format" | "scenario" | "files" | "versions"> {
+  /** Left out by releases that kept a copy only of code with models, and whose parity took the present files. */
+  readonly keepsCode?: true;
   readonly desk: string;
   readonly epoch: number;
   readonly startNs: Nanos;

@@ -10,10 +10,11 @@ import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
 import { codeFiles, fundingHash } from "../backtest-manifest.ts";
 import { spooledBars } from "../../data/spooled-bars.ts";
 import { importedPackages } from "./imported-packages.ts";
-import { codeOf, ownCodeHash } from "./code-hash.ts";
+import { ownCodeHash } from "./code-hash.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
 import { columnsHash } from "../../data/own/market-columns.ts";
+import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 
 type FileInputs = SweepInputs & { readonly agentPath: string };
 
@@ -51,7 +52,7 @@ export class RunCache {
     ];
     const agentHash = this.#agentFiles.map(({ sha256 }) => sha256).join();
     const code = [inputs.name, agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
-    code.push(...Object.entries(importedPackages(codeOf(inputs.agentPath))).flat());
+    code.push(...Object.entries(importedPackages(modulesOf(inputs.agentPath))).flat());
     const key = createHash("sha256").update(
       JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
     );

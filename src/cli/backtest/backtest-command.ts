@@ -64,9 +64,9 @@ export async function backtestCommand(
   const bar = new ProgressBar(terminal);
   const started = new Date();
   try {
+    const code = codeFiles(file);
     const inputs = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
     const settings = { ...given, marketModel: marketModelOf(options, inputs) };
-    const code = codeFiles(file);
     bar.clear();
     const notices = new DataNotices(terminal, options);
     notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)]);

@@ -26,6 +26,7 @@ import { CONFIRM_COST } from "./luck-options.ts";
 import { marketModelOf } from "./market-options.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
 import { withWorkers } from "./with-workers.ts";
+import { keepFiles } from "../../runs/inputs/moved-files.ts";
 
 const COLUMNS = 80;
 const DRAWN_COLUMNS = 60;
@@ -48,6 +49,7 @@ export async function candleStressCommand(
   const notices = new DataNotices(terminal, {});
   const shocks = Array.from(new Set(options.stress ?? DEFAULT_SHOCKS), (text) => shockOf(text));
   const extent = { histories: options.histories, shocks };
+  const code = isScenarioFile(file) ? [] : codeFiles(file);
   const stress = await (isScenarioFile(file) ? stressTrader : stressStrategy)(file, options, extent, notices);
 
   const command = commandLine(args);
@@ -66,6 +68,7 @@ export async function candleStressCommand(
     method: HISTORY_RULES.redrawn,
     run: withStoreUrls(directory.path),
   };
+  keepFiles(directory.path, code);
   stateKind(directory.path, "candle-stress");
   directory.writeJson("stress.json", summary);
   writeFileSync(directory.report, candleStressPage(stress, command));

@@ -19,6 +19,8 @@ import { withWorkers } from "./with-workers.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA } from "../../backtest/extra-data.ts";
 import { DataNotices } from "./data-notices.ts";
+import { codeFiles } from "../../backtest/backtest-manifest.ts";
+import { keepFiles } from "../../runs/inputs/moved-files.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
@@ -60,6 +62,7 @@ export async function sweepCommand(
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
   const readsBook = hasMarketModel(options) || options.queue !== undefined;
+  const code = codeFiles(file);
   const inputs = await withConsole("stderr", () =>
     loadInputs({ ...sources, readsBook }, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
@@ -75,6 +78,7 @@ export async function sweepCommand(
     const sweep = judgeSweep(searched, outsideTests);
     notices.notes(sweep.best.findings);
     const { directory, summary } = storeSweep(sweep, commandLine(args));
+    keepFiles(directory.path, code);
     if (options.json === true) terminal.outJson(summary);
     else {
       const text = sweepText({ ...sweep, results: notices.withoutRepeats(sweep.results) });

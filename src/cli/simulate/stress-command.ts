@@ -25,6 +25,9 @@ import type { StrategyFlags } from "../trade/strategy-options.ts";
 import { costText } from "./contest-flight.ts";
 import { runSeparately, type SeparateRun } from "./separate-runs.ts";
 import { sectionText } from "./summary-text.ts";
+import { codeFiles } from "../../backtest/backtest-manifest.ts";
+import { keepFiles } from "../../runs/inputs/moved-files.ts";
+import type { ManifestFile } from "../../runs/manifest.ts";
 
 const DAYS_MAX = 10_000;
 
@@ -45,6 +48,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   if (days > DAYS_MAX) throw new UserError(`--days: expected at most ${DAYS_MAX}, found ${days}`);
   const terminal = createTerminal(options);
   const market = readMarket(options.market);
+  const code = codeFiles(file);
   const strategy = await openStrategy(file, options, market.symbols);
   const names = [...new Set([CALM, ...stress])];
   checkCostConfirmed({
@@ -88,7 +92,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
       })),
     ),
   };
-  publish(result, options);
+  publish(result, code, options);
   if (!isComplete) return ExitCode.interrupted;
   return flown.some(({ failure }) => failure !== null) ? ExitCode.failed : ExitCode.ok;
 }
@@ -131,10 +135,11 @@ function leadingCount(flown: readonly (Day | undefined)[]): number {
   return [...flown, undefined].indexOf(undefined);
 }
 
-function publish(result: StressResult, options: StressCommandOptions): void {
+function publish(result: StressResult, code: readonly ManifestFile[], options: StressCommandOptions): void {
   const terminal = createTerminal(options);
   const stored = { ...result, findings: stressFindings(result), worst: worstDayOf(result) };
   const directory = RunDirectory.create(resolve(options.runs), `${result.strategy}-stress`, new Date());
+  keepFiles(directory.path, code);
   stateKind(directory.path, "twin-stress");
   directory.writeJson("result.json", stored);
   writeFileSync(directory.report, stressPage(result));

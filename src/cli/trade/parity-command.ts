@@ -54,6 +54,7 @@ export async function parityCommand(run: string, options: ParityCommandOptions):
 function* linesOf(parity: Parity, onCandles: number): Iterable<string> {
   const { desk, epoch, inputs, decisions, equal, difference, cause, changedFiles } = parity;
   const title = `${desk}, epoch ${epoch}`;
+  if (parity.keptCode !== undefined) yield `${title}: ${parity.keptCode}; --agents names other files to try`;
   if (difference === null) {
     yield `${title}: ${decisions === 0 ? "nothing was decided" : `no difference in ${plural(decisions, "decision")}`} on ${plural(inputs, "input")}`;
     for (const line of rulesOffLines(parity.rulesOff)) yield `  ${line}`;

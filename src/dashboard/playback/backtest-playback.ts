@@ -14,12 +14,14 @@ import { BacktestTrades } from "../trades/backtest-trades.ts";
 /** Rows between two chances for the server to answer. */
 const SLICE_ROWS = 10_000;
 
-/** Repeats a backtest on bars, one row of its data at a time. @throws {UserError} if its files have changed */
+/** Repeats a backtest on bars, one row of its data at a time. @throws {UserError} if its files cannot be found as they were */
 export async function backtestPlayback(location: RunLocation): Promise<Playback> {
   const manifest = readBacktestManifest(location.folder);
+  const problems: string[] = [];
+  const onKept = (sentence: string): void => void (problems.includes(sentence) || problems.push(sentence));
   const load = async (): Promise<BacktestSettings & BacktestInputs> => ({
     ...manifest.settings,
-    ...(await reloadInputs(manifest, realpathSync(location.folder), location)),
+    ...(await reloadInputs(manifest, realpathSync(location.folder), { ...location, onKept })),
   });
   const agents: HostedAgent[] = [];
   const options = { ...(await load()), onAgent: (agent: HostedAgent): void => void agents.push(agent) };
@@ -36,7 +38,6 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
     bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, manifest.period?.toMs ?? Infinity) },
   });
   feed.agents = agents;
-  const problems: string[] = [];
   const rows = (function* (): Generator<number, void> {
     for (let openMs = nextMs(); openMs < Infinity; openMs = nextMs()) {
       const timeNs = (openMs - originMs) * 1e6;

@@ -10,8 +10,8 @@ import type { TapeHeader, TapeLine, WrittenTape } from "../../backtest/parity/se
 import { readTape } from "../../backtest/parity/session-tape.ts";
 import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
-import { locate } from "../../runs/inputs/load-files.ts";
-import { layoutsOf } from "../../runs/inputs/moved-files.ts";
+import { locateCode } from "../../runs/inputs/load-files.ts";
+import type { Whereabouts } from "../../runs/inputs/moved-files.ts";
 import { isPaperAccount } from "../../runs/kinds/run-files.ts";
 import type { Playback, RunLocation } from "./playback.ts";
 import { RESULT_FILES } from "../../runs/summary/session-results.ts";
@@ -41,9 +41,11 @@ export async function sessionPlayback(
   { growing, ...options }: { isThorough?: boolean; growing?: WrittenTape | undefined },
 ): Promise<Playback> {
   const problems: string[] = [];
+  // A running desk trades its copy, and has said so itself.
+  const onKept = (sentence: string): void => void (growing || problems.includes(sentence) || problems.push(sentence));
   const epochs: Epoch[] = [];
   for (const path of growing ? [growing.path] : findTapes(folder))
-    await openEpoch(path, agents).then(
+    await openEpoch(path, { agents, onKept }).then(
       (epoch) => epochs.push(epoch),
       (error: unknown) => problems.push(errorText(error)),
     );
@@ -91,13 +93,13 @@ export async function sessionPlayback(
   };
 }
 
-async function openEpoch(path: string, agents: string | undefined): Promise<Epoch> {
+async function openEpoch(path: string, whereabouts: Whereabouts): Promise<Epoch> {
   const lines = readTape(path);
   const { value: first } = await lines.next();
   await lines.return(undefined);
   if (first?.[0] !== "header") throw new UserError(`${path} is missing its header.`);
   const [, header] = first;
-  const { files, problems } = await locate(layoutsOf(header.files, { run: realpathSync(dirname(path)), agents }));
+  const { files, problems } = await locateCode(header.files, { ...whereabouts, run: realpathSync(dirname(path)) });
   if (problems.length > 0) throw new UserError(`The agents of ${header.desk} have changed`, { problems });
   const factories = new Map<string, AgentFactory>();
   for (const file of files) if (file.role === "agent") factories.set(file.name, await loadFreshAgent(file.path));

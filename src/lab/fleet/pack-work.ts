@@ -10,10 +10,10 @@ import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-in
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import { chooseFiles } from "../../data/folder-choice.ts";
 import type { StudyInput } from "../study/study.ts";
-import { codeOf } from "../../backtest/sweep/code-hash.ts";
+import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { importedPackages } from "../../backtest/sweep/imported-packages.ts";
 import type { AgentWork, Parcel, StudyWork, Work } from "./work.ts";
-import { placesInCode } from "../../runs/inputs/moved-files.ts";
+import { placesInCode } from "../../runs/code/kept-code.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
 import { wantedBy } from "../../backtest/backtest-inputs.ts";
 
@@ -27,7 +27,7 @@ const CHUNK_BYTES = MIB / 4;
 export function packAgent(sources: BacktestSources, inputs: BacktestInputs, settings: BacktestSettings): Parcel {
   const { name, sha256, bars, others, funding } = inputs;
   const packer = new Packer();
-  const agent = packer.addCode(codeOf(realpathSync(sources.agent)));
+  const agent = packer.addCode(modulesOf(realpathSync(sources.agent)));
   const { rules } = settings;
   const choosing = { ...wantedBy(inputs.agent, sources.reading), rules };
   const tradedCount = sources.data.length - (sources.reading.roles?.length ?? 0);
@@ -118,7 +118,9 @@ function scenarioFiles(file: string): string[] {
     if (isAbsolute(path)) throw new UserError(`${file}: --queue needs paths relative to the scenario, found ${path}`);
     return requireFile(resolve(dirname(file), path));
   };
-  return [...new Set([resolve(file), ...named.map(locate), ...agents.flatMap((group) => codeOf(locate(group.file)))])];
+  return [
+    ...new Set([resolve(file), ...named.map(locate), ...agents.flatMap((group) => modulesOf(locate(group.file)))]),
+  ];
 }
 
 function requireFile(path: string): string {

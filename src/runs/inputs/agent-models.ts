@@ -9,6 +9,7 @@ import { UserError } from "../../core/errors.ts";
 import { readModel } from "../../learning/model-file.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { isPythonFile } from "../python/python-modules.ts";
+import { viewOf } from "../code/kept-code.ts";
 
 const MODELS_MAX = 32;
 
@@ -46,7 +47,8 @@ export function modelBytes(path: string): Buffer {
 function loadModel({ file, ...settings }: ModelSettings, features: unknown, files: readonly string[]): ModelPlan {
   if (file === undefined)
     return planOfModel(settings, { loaded: undefined, features, key: keyOf([settings, features]) });
-  const path = resolve(dirname(files[0]), file);
+  const { original, sourceOf } = viewOf(files[0]);
+  const path = sourceOf(resolve(dirname(original), file));
   const bytes = modelBytes(path);
   const statement = isPythonFile(files[0]) ? "Model(…)" : "export const models";
   if (!files.includes(path))

@@ -13,9 +13,9 @@ import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { withModels } from "../../agents/models/with-models.ts";
 import { isPythonFile, pythonModelsOf, pythonModulesOf } from "../python/python-modules.ts";
+import { viewOf } from "../code/kept-code.ts";
+import { scriptModulesOf } from "../code/script-modules.ts";
 
-/** Relative imports, static and dynamic. One in a comment names a file that is there, or it is passed over. */
-const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
 const EXPORTS_MODELS = /^[ \t]*export const models\b/m;
 const MODEL_PATH = /["'`](\.{1,2}\/[^"'`\n]+\.(?:json|onnx))["'`]/g;
 
@@ -31,13 +31,15 @@ export interface AgentModule {
  * @returns the agent, or what is wrong
  */
 export async function loadAgent(
-  path: string,
+  file: string,
   timeoutNs: Nanos = 0,
   copy = 0,
 ): Promise<AgentModule | Pick<Problem, "message">> {
+  const view = viewOf(file);
+  const path = view.sourceOf(view.original);
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   if (isPythonFile(path)) return (await import("../python/python-agent.ts")).pythonAgent(path);
-  const watch = new FileWatch(path, timeoutNs);
+  const watch = new FileWatch(view.original, timeoutNs);
   let loaded: Partial<Record<"default" | "services" | "bars" | "models" | "features", unknown>>;
   try {
     loaded = (await watch.import(() => importAgentFile(path, copy))) as typeof loaded;
@@ -101,27 +103,24 @@ export async function loadFreshModule(path: string): Promise<AgentModule> {
   return loaded;
 }
 
-/** A file, all the files that it imports by relative paths, and its models. Packages have their versions instead. */
+/**
+ * A file, the user's own files that it imports, and its models. Packages have their versions instead.
+ * @returns the files to read, which are the copies where the code is kept
+ */
 export function modulesOf(path: string): readonly string[] {
   if (isPythonFile(path)) return [...pythonModulesOf(path), ...pythonModelsOf(path)];
-  const found = new Set([path]);
-  for (const file of found) {
-    for (const [, specifier] of boundedFile(file, BytesMax.text).toString().matchAll(RELATIVE_IMPORT)) {
-      const module = resolve(dirname(file), specifier);
-      if (!found.has(module) && existsSync(module)) found.add(module);
-    }
-  }
-  return [...new Set([...found, ...modelsOf(path)])];
+  const view = viewOf(path);
+  return [...new Set([...scriptModulesOf(view).map(view.sourceOf), ...modelsOf(path)])];
 }
 
 /** The model files that an agent's file names. */
-export function modelsOf(path: string): string[] {
-  if (isPythonFile(path)) return pythonModelsOf(path);
-  const text = boundedFile(path, BytesMax.text).toString();
+function modelsOf(path: string): string[] {
+  const { original, sourceOf } = viewOf(path);
+  const text = boundedFile(sourceOf(original), BytesMax.text).toString();
   const start = text.search(EXPORTS_MODELS);
   if (start < 0) return [];
   // Only that statement counts: another JSON file may hold keys, and must not be copied into a run.
   const [statement] = text.slice(start).split(/;\s*\n|\n(?=\w)/, 1);
-  const paths = Array.from(statement.matchAll(MODEL_PATH), ([, file]) => resolve(dirname(path), file));
+  const paths = Array.from(statement.matchAll(MODEL_PATH), ([, file]) => sourceOf(resolve(dirname(original), file)));
   return paths.filter((file) => existsSync(file));
 }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { createReadStream, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { createReadStream } from "node:fs";
+import { basename, dirname, relative, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
@@ -15,8 +15,11 @@ import type { ManifestFile } from "../manifest.ts";
 import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
 import { modelService } from "../../llm/model-service.ts";
 import type { Whereabouts } from "./moved-files.ts";
-import { layoutsOf } from "./moved-files.ts";
+import { keptLayoutOf, layoutsOf } from "./moved-files.ts";
 import { isPythonFile } from "../python/python-modules.ts";
+import { printable } from "../../core/printable.ts";
+import { sourceOf, viewOf } from "../code/kept-code.ts";
+import { hashSource, isFile } from "../code/source-files.ts";
 
 /** The files that a run needs besides its scenario. */
 export interface LoadedFiles {
@@ -57,10 +60,10 @@ export async function loadFiles(
     }
     Object.assign(services, agent.services);
     for (const module of modulesOf(path)) {
-      const isAgent = module === path;
+      const isAgent = module === sourceOf(path);
       if (!isAgent && files.some((known) => known.path === module)) continue;
-      const named = isAgent ? ({ role: "agent", name: file } as const) : ({ role: "module", name: module } as const);
-      files.push({ ...named, path: module, sha256: await hashFile(module) });
+      const name = isAgent ? file : viewOf(module).original;
+      files.push({ role: isAgent ? "agent" : "module", name, path: module, sha256: hashSource(module) });
     }
   }
   if (problems.length > 0) throw new UserError(`${scenarioFile}: an agent cannot be loaded`, { problems });
@@ -83,7 +86,7 @@ export async function reloadFiles(
 ): Promise<LoadedFiles> {
   const recordings = files.filter(({ role }) => role === "recording");
   const sources = files.filter(({ role }) => role !== "recording");
-  const code = await locate(layoutsOf(sources, whereabouts));
+  const code = await locateCode(sources, whereabouts);
   const data = await locate(
     dataPath === undefined
       ? layoutsOf(await withStoredFiles(recordings), { run: whereabouts.run })
@@ -113,10 +116,34 @@ export async function reloadFiles(
   };
 }
 
+/** Finds the code of a run as it was: the user's files, or else the run's own copy, of which it tells. */
+export async function locateCode(recorded: readonly ManifestFile[], whereabouts: Whereabouts): Promise<Located> {
+  const { run, agents, onKept = (sentence) => void process.stderr.write(`${sentence}\n`) } = whereabouts;
+  const present = await locate(layoutsOf(recorded, whereabouts));
+  if (present.problems.length === 0 || run === undefined || agents !== undefined) return present;
+  const files = keptLayoutOf(recorded, run);
+  if (files === undefined) return present;
+  const problems = await changesOf(files);
+  if (problems.length > 0) {
+    // A file without a copy would be named twice.
+    const ofCopies = problems.filter((problem) => present.problems.every(({ message }) => message !== problem.message));
+    return { files: present.files, problems: [...present.problems, ...ofCopies] };
+  }
+  const changes = present.files
+    .filter(({ name }) => present.problems.some(({ path }) => path === name))
+    .map(({ path }) => `${basename(path)} ${isFile(path) ? "has changed" : "is gone"}`);
+  const folder = relative(".", viewOf(files[0].path).kept?.folder ?? run);
+  onKept(printable(`The run's own copy of its code is used, since ${changes.join(", ")}. It is in ${folder}`));
+  return { files, problems };
+}
+
+interface Located {
+  readonly files: readonly ManifestFile[];
+  readonly problems: Problem[];
+}
+
 /** The first layout whose files are as they were; failing that, the problems of the first that has any of the files. */
-export async function locate(
-  layouts: readonly (readonly ManifestFile[])[],
-): Promise<{ files: readonly ManifestFile[]; problems: Problem[] }> {
+async function locate(layouts: readonly (readonly ManifestFile[])[]): Promise<Located> {
   for (const files of layouts) if ((await changesOf(files)).length === 0) return { files, problems: [] };
   const files = layouts.find((layout) => layout.some(({ path }) => isFile(path))) ?? layouts[0];
   return { files, problems: await changesOf(files) };
@@ -133,10 +160,6 @@ async function changesOf(files: readonly ManifestFile[]): Promise<Problem[]> {
     if (found !== sha256) problems.push({ path: name, message });
   }
   return problems;
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
 export async function hashFile(path: string): Promise<string> {

@@ -5,6 +5,9 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withSafepoints } from "../watchdog/safepoints.ts";
 import { isStateless } from "./stateless-module.ts";
+import { type KeptCode, viewOf } from "../code/kept-code.ts";
+import { beginImport, keptFileAt } from "../code/kept-imports.ts";
+import { realPathOf } from "../code/source-files.ts";
 
 const OWN_MODULES = new URL("../../", import.meta.url).href;
 const ESM_SYNTAX = /^\s*(?:import|export)\s+(?!type\b|interface\b)/m;
@@ -21,6 +24,7 @@ registerHooks({
 });
 
 let copies = 0;
+const sharedCopies = new WeakMap<KeptCode, number>();
 /** By path, the last copy of an agent's file. Whether it has state is only asked once another copy is wanted. */
 const lastCopies = new Map<string, { readonly source: string; readonly module: unknown; isStateless?: boolean }>();
 /** By file, what was last made of its source. Parsing it again would take longer than a short run. */
@@ -55,12 +59,15 @@ export async function importAgentFile(path: string, copy = 0): Promise<unknown> 
 }
 
 async function importCopy(path: string, copy: number): Promise<unknown> {
-  const query = copy === 0 ? "" : `?copy=${copy}`;
+  const { kept, original } = viewOf(path);
+  const number = copy === 0 && kept !== undefined ? sharedCopyOf(kept) : copy;
+  const query = number === 0 ? "" : `?copy=${number}`;
+  beginImport(query, kept);
   const hooks = registerHooks({
     resolve: (specifier, context, next) => {
       const found = next(specifier, context);
       const isCopied = copy > 0 && specifier.startsWith(".") && context.parentURL?.endsWith(query) === true;
-      return isCopied ? { ...found, url: found.url + query } : found;
+      return isCopied && !found.url.endsWith(query) ? { ...found, url: found.url + query } : found;
     },
     load: (url, context, next) => {
       const loaded = loadModule(url, context, next);
@@ -72,10 +79,17 @@ async function importCopy(path: string, copy: number): Promise<unknown> {
     },
   });
   try {
-    return (await import(pathToFileURL(path).href + query)) as unknown;
+    return (await import(pathToFileURL(kept === undefined ? path : realPathOf(original)).href + query)) as unknown;
   } finally {
     hooks.deregister();
   }
+}
+
+/** Kept code has the URLs of its originals, which this process may have imported in another version. */
+function sharedCopyOf(kept: KeptCode): number {
+  const copy = sharedCopies.get(kept) ?? newCopy();
+  sharedCopies.set(kept, copy);
+  return copy;
 }
 
 /** Adds the safepoints. Node strips the types of a first copy, since it has a cache on disk that spares loading its compiler. */
@@ -94,7 +108,7 @@ function prepare(url: string, source: string, format: LoadFnOutput["format"]): P
 
 const loadModule: LoadHookSync = (url, context, next) => {
   if (!url.startsWith("file:") || !new URL(url).pathname.endsWith(".ts")) return next(url, context);
-  const source = boundedFile(fileURLToPath(url), BytesMax.text).toString();
+  const source = boundedFile(keptFileAt(url) ?? fileURLToPath(url), BytesMax.text).toString();
   if (!ESM_SYNTAX.test(source)) return next(url, context);
   if (!url.includes("/node_modules/")) return { format: "module-typescript", source, shortCircuit: true };
   return { format: "module", source: stripTypes(source, url), shortCircuit: true };

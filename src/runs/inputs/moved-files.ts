@@ -1,8 +1,8 @@
-import { hash } from "node:crypto";
-import { cpSync, existsSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
+import { keepCode, KeptCode, viewOf } from "../code/kept-code.ts";
+import { contentOf, mayKeep } from "../code/source-files.ts";
 import type { ManifestFile } from "../manifest.ts";
-import { modelsOf } from "./agent-modules.ts";
 
 /** Where to look for the files of a run, besides where they were. */
 export interface Whereabouts {
@@ -10,37 +10,32 @@ export interface Whereabouts {
   readonly run?: string | undefined;
   /** A folder that holds the agents' files now. */
   readonly agents?: string | undefined;
+  /** Is told if the run's own copy of the code is used. By default that goes to stderr. */
+  readonly onKept?: ((sentence: string) => void) | undefined;
 }
 
-/**
- * Adds each file's path from the run's folder, so that both can be moved together. The next training overwrites a model,
- * so models are copied into the folder, along with the code that names them.
- */
+/** Copies the user's code into a run's folder, and adds each file's path from there, so that both can be moved together. */
 export function withPathsFrom(run: string, files: readonly ManifestFile[]): ManifestFile[] {
   const folder = realpathSync(run);
-  const code = files.filter(({ role, path }) => role !== "recording" && existsSync(path));
-  const hasModels = code.some(({ role, path }) => role === "agent" && modelsOf(path).length > 0);
-  // A desk may come back to the same folder with another model.
-  const copy = `code/${hash("sha256", code.map(({ sha256 }) => sha256).join("")).slice(0, 8)}`;
-  const places = hasModels
-    ? placesInCode(
-        code.map(({ path }) => path),
-        copy,
-      )
-    : new Map<string, string>();
-  for (const [path, place] of places) cpSync(path, resolve(folder, place), { dereference: true, force: false });
-  return files.map((file) => ({
-    ...file,
-    fromRun: relative(folder, file.path).replaceAll(sep, "/"),
-    ...(places.has(file.path) && { kept: places.get(file.path) }),
-  }));
+  const places = keepFiles(folder, files);
+  return files.map(({ role, name, sha256, path: read }) => {
+    const path = viewOf(read).original;
+    const fromRun = relative(folder, path).replaceAll(sep, "/");
+    return { role, name, path, sha256, fromRun, ...(places.has(path) && { kept: places.get(path) }) };
+  });
 }
 
-/** Each file's path in a folder, where they lie to each other as they do now. */
-export function placesInCode(paths: readonly string[], folder = "code"): Map<string, string> {
-  let root = dirname(paths[0]);
-  for (const path of paths) while (relative(root, path).startsWith(`..${sep}`)) root = dirname(root);
-  return new Map(paths.map((path) => [path, `${folder}/${relative(root, path).replaceAll(sep, "/")}`]));
+/** Copies the user's code, as it was when it was hashed, into a run's folder. @returns the copies' places by original */
+export function keepFiles(run: string, files: readonly ManifestFile[]): Map<string, string> {
+  const agents = files.filter(({ role }) => role === "agent").map(({ path }) => viewOf(path).original);
+  const sources = files
+    .filter(({ role }) => role !== "recording")
+    .flatMap((file) => {
+      const content = contentOf(file);
+      return content === undefined ? [] : [{ path: viewOf(file.path).original, content }];
+    })
+    .filter((file) => mayKeep(file, agents));
+  return keepCode(run, sources);
 }
 
 /** The places where the files may be, the likeliest first. They import one another, so they move as a whole. */
@@ -55,7 +50,20 @@ export function layoutsOf(files: readonly ManifestFile[], { run, agents }: Where
     return layouts;
   }
   if (run === undefined) return [files];
-  const by = (place: "fromRun" | "kept"): ManifestFile[] =>
-    files.map((file) => ({ ...file, path: resolve(run, file[place] ?? file.path) }));
-  return [files, by("fromRun"), ...(files.some(({ kept }) => kept !== undefined) ? [by("kept")] : [])];
+  return [files, files.map((file) => ({ ...file, path: resolve(run, file.fromRun ?? file.path) }))];
+}
+
+/**
+ * Opens a run's own copy of its code, in the place of the originals as far as one of their folders is left.
+ * @returns the files to read, or undefined if the run has no copy
+ */
+export function keptLayoutOf(files: readonly ManifestFile[], run: string): ManifestFile[] | undefined {
+  if (files.every(({ kept }) => kept === undefined)) return undefined;
+  const layouts = layoutsOf(files, { run });
+  const originals =
+    layouts.find(([{ path }]) => existsSync(path)) ?? layouts.find(([{ path }]) => existsSync(dirname(path))) ?? files;
+  const copies = new Map<string, string>();
+  for (const { path, kept } of originals) if (kept !== undefined) copies.set(path, resolve(run, kept));
+  const code = new KeptCode(copies);
+  return originals.map((file) => ({ ...file, path: code.copyOf(file.path) ?? file.path }));
 }

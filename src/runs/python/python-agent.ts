@@ -11,6 +11,7 @@ import { loadModels } from "../inputs/agent-models.ts";
 import { AwaitedPython, PYTHON_FILES } from "./awaited-python.ts";
 import { pythonModelsOf } from "./python-modules.ts";
 import { pythonService } from "./python-service.ts";
+import { viewOf } from "../code/kept-code.ts";
 
 /** A strategy in Python. No process starts until its `bars` are read or it is asked something, which a replay never does. */
 export function pythonAgent(path: string): { readonly create: AgentFactory; readonly services: Services } {
@@ -31,7 +32,7 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
   });
   const create: AgentFactory = (setup) => withModels(proxied, plansOf(start().loaded))(setup);
   const remote: Remote = {
-    service: `tradeswarm.python ${path}`,
+    service: `tradeswarm.python ${viewOf(path).original}`,
     plansOf,
     close: () => {
       running?.python.close();

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { BytesMax } from "../../store/bounded-read.ts";
 import { LineSplitter } from "../../store/import/line-splitter.ts";
+import { viewOf } from "../code/kept-code.ts";
 
 /** How long a file may take to be imported. Libraries for machine learning need many seconds. */
 export const LOAD_MS_MAX = 120_000;
@@ -40,11 +41,13 @@ export function pythonCommand(
 ): PythonCommand {
   const listed = new Set(env["TRADESWARM_PYTHON_ENV"]?.split(/[\s,]+/));
   const inherited = Object.entries(env).filter(([name]) => INHERITED.test(name) || listed.has(name));
+  const { kept, original, sourceOf } = viewOf(path);
+  const keptEnv = kept && { TRADESWARM_KEPT_COPY: sourceOf(original), TRADESWARM_KEPT_FOLDER: kept.folder };
   return {
     program: env["TRADESWARM_PYTHON"] || (process.platform === "win32" ? "python" : "python3"),
-    args: ["-c", BOOT + script, join(import.meta.dirname, "../../../python/src"), path],
+    args: ["-c", BOOT + script, join(import.meta.dirname, "../../../python/src"), original],
     // Otherwise a set of symbols would have another order in each run.
-    env: { PYTHONHASHSEED: "0", ...Object.fromEntries(inherited) },
+    env: { PYTHONHASHSEED: "0", ...Object.fromEntries(inherited), ...keptEnv },
   };
 }
 

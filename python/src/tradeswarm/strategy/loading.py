@@ -3,11 +3,13 @@
 import difflib
 import importlib.util
 import inspect
+import os
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from .base import Strategy
+from .kept_code import KeptCode
 from .values import Bars
 
 _HANDLERS = ("on_start", "on_bar", "on_bars", "on_fill", "on_order")
@@ -16,12 +18,16 @@ _HANDLERS = ("on_start", "on_bar", "on_bars", "on_fill", "on_order")
 def load_strategy(path: Path) -> type[Strategy]:
     # Python trusts its cache to the second, and would miss a quick edit.
     sys.dont_write_bytecode = True
+    source = path
+    if "TRADESWARM_KEPT_COPY" in os.environ:
+        source = Path(os.environ.pop("TRADESWARM_KEPT_COPY"))
+        KeptCode(path, source, Path(os.environ.pop("TRADESWARM_KEPT_FOLDER"))).install()
     sys.path.insert(1, str(path.parent))
     name = f"_strategy_{path.stem}" if path.stem in sys.modules else path.stem
     spec = importlib.util.spec_from_file_location(name, path)
     assert spec is not None
     module = sys.modules[name] = importlib.util.module_from_spec(spec)
-    exec(compile(path.read_bytes(), path, "exec"), vars(module))
+    exec(compile(source.read_bytes(), source, "exec"), vars(module))
     found = {each for each in vars(module).values() if Strategy in _bases(each)}
     own = {each for each in found if each.__module__ == name} or found
     leaves: list[type[Strategy]] = [each for each in own if not any(each in _bases(other) for other in own)]
