@@ -22,7 +22,7 @@ export interface AgentAccount {
   readonly originMs: number;
   /** Whether the desk has read its accounts at the venues. */
   readonly isOpen: boolean;
-  /** The equity of the whole desk. */
+  /** The equity of the whole desk, or of the agent's strategy if that has its own budget. */
   readonly equityUnits: Units;
   /** The agent's fall from its highest profit. */
   readonly drawdownUnits: Units;

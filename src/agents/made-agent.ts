@@ -1,3 +1,4 @@
+import type { Market } from "./market.ts";
 import type { AgentHandlers } from "./port.ts";
 import type { ColumnRequest } from "./strategy/own-column.ts";
 
@@ -24,6 +25,8 @@ export interface MadeAgent {
   readonly onBars?: "plain" | "strategy" | undefined;
   /** The user's own data that it reads. A strategy in another process declares that only later. */
   readonly columns?: readonly ColumnRequest[] | undefined;
+  /** The market of a user's agent, until it has said which it trades. */
+  readonly market?: Market;
   /** Its starting cash, if that is not all of the desk's, and the most that its targets may hold for each 1 of equity. */
   readonly capital?: number | undefined;
   readonly leverage?: number | undefined;

@@ -194,6 +194,13 @@ export class BarDesk implements BarClient {
     if (lots === 0) this.venue.orders.end(order, "canceled", "insufficientFunds");
   }
 
+  /** Ends a new order for which the earlier ones have left no cash, as a desk does. */
+  denyForCash(order: BarOrder, isTrim: boolean): void {
+    this.#count("freeBalance", isTrim && order.request.isTarget === true);
+    order.state = "done";
+    this.onOrder(order, "denied", "freeBalance");
+  }
+
   /** Counts an order that was cut or denied as it was sent, before it could arrive. */
   refuse(order: BarOrder, reason: string, allowedLots: Lots): void {
     this.#count(reason);
@@ -321,7 +328,8 @@ export class BarDesk implements BarClient {
   }
 
   #count(reason: string, isTrim = false): void {
-    this.note(isTrim ? "trim" : "refusal");
+    if (reason === "positionCount") this.note("noSlot");
+    else this.note(isTrim ? "trim" : "refusal");
     if (isTrim) this.trims++;
     else this.refusals[reason] = (this.refusals[reason] ?? 0) + 1;
   }

@@ -169,10 +169,20 @@ export class BarHost implements AgentHost {
     this.#onClose(bars);
   }
 
-  #onClose(closed: Bar[]): void {
-    const { agent, port } = this;
+  /** Whether `report` may have anything to do. */
+  get hasNews(): boolean {
+    return this.#hasHeld || this.#reports.length > 0;
+  }
+
+  /** What comes before these bars: their reports, and the orders for their close. It may be called twice. */
+  report(closed: readonly Bar[]): void {
     this.deliverReports();
     if (this.#hasHeld) this.#tradeAtClose(closed);
+  }
+
+  #onClose(closed: Bar[]): void {
+    const { agent, port } = this;
+    this.report(closed);
     if (this.#hasFeatures) for (const { features } of port.lanes) features.onClose(this.nowNs);
     const bars = this.#delayBars === 0 ? closed : this.#delay(closed);
     if (bars === undefined) return;

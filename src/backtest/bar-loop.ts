@@ -304,11 +304,29 @@ export class BarLoop {
     this.#host.onBar(bar, this.#lane);
   }
 
+  /** Tells the agent what has happened in its bar, if that has ended by this time, and keeps the bar back. */
+  reportIfDue(timeMs: number): void {
+    if (timeMs < this.barEndMs || !this.#host.hasNews) return;
+    const bar = this.#whole ?? this.#gathered();
+    if (!this.isRowABar) this.ticker.setClock(bar.closeMs);
+    this.#host.report([bar]);
+  }
+
+  /** The bar that `closeIfDue` would hand over. */
+  barDueBy(timeMs: number): Bar | undefined {
+    return timeMs < this.barEndMs ? undefined : (this.#whole ?? this.#gathered());
+  }
+
   #takeGathered(): Bar {
+    const bar = this.#gathered();
+    this.#forming.endMs = Infinity;
+    this.ticker.setClock(bar.closeMs);
+    return bar;
+  }
+
+  #gathered(): Bar {
     const { startMs: openMs, endMs, open, high, low, close, volume } = this.#forming;
     const closeMs = Math.max(this.ticker.nowMs, endMs);
-    this.#forming.endMs = Infinity;
-    this.ticker.setClock(closeMs);
     return { market: this.ticker.market, openMs, closeMs, open, high, low, close, volume };
   }
 }

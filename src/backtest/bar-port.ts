@@ -4,7 +4,7 @@ import type { Market } from "../agents/market.ts";
 import type { OrderRequest } from "../agents/order-request.ts";
 import type { Adjustment } from "../agents/strategy/adjustment.ts";
 import { priceOf } from "../agents/strategy/plain-numbers.ts";
-import type { BarListener, BarRequest, PastOf, StrategyPort } from "../agents/strategy/strategy-port.ts";
+import type { BarListener, BarRequest, Copies, PastOf, StrategyPort } from "../agents/strategy/strategy-port.ts";
 import type { PlotRecorder } from "../runs/performance/plot-columns.ts";
 import type { HostedFill } from "../agents/strategy/working-orders.ts";
 import { assert } from "../core/assert.ts";
@@ -136,6 +136,8 @@ export class BarPort implements StrategyPort {
   readonly sharesFeatures = false;
   readonly setExits: StrategyPort["setExits"];
   listener: BarListener | undefined;
+  /** With what they have brought in cash. */
+  copies: (Copies & { cash(): number }) | undefined;
   isMember: StrategyPort["isMember"];
   openColumn: StrategyPort["openColumn"];
   onWarm: StrategyPort["onWarm"];
@@ -183,7 +185,7 @@ export class BarPort implements StrategyPort {
         (earnedUnits - (desk.tradedUnits - toldUnits - dustCostUnits) * rate) /
         powerOfTen(desk.market.instrument.quoteDecimals);
     }
-    return cash;
+    return cash + (this.copies?.cash() ?? 0);
   }
 
   price(market: Market): number {

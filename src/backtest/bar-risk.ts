@@ -1,6 +1,6 @@
 import { UserError } from "../core/errors.ts";
 import { nearest } from "../core/suggestion.ts";
-import type { Lots, Nanos, Ticks } from "../core/units.ts";
+import type { Lots, Nanos, Ticks, Units } from "../core/units.ts";
 import type { Leg } from "../desk/model/order-leg.ts";
 import { stopOf } from "../desk/model/exits.ts";
 import type { Intent } from "../desk/model/intent.ts";
@@ -183,6 +183,38 @@ export class BarRisk {
     };
   }
 
+  /** The lots of a new order that the limits would allow at this price, whatever the cash. */
+  lotsWithinCaps(order: BarOrder, lots: Lots, marketTicks: Ticks): Lots {
+    const { nowNs } = this.#ticker;
+    return this.#engine.lotsWithinCaps(this.#intentOf(order, order.legs[0], lots, marketTicks, nowNs), nowNs);
+  }
+
+  /** Counts lots as working, for the other markets' limits too. @returns what undoes that */
+  supposeLots(side: Side, lots: Lots, markTicks: Ticks): () => void {
+    const { exposure } = this.desk;
+    exposure.reserve(AGENT, 0, side, lots);
+    this.share(markTicks);
+    return () => {
+      exposure.release(AGENT, 0, side, lots);
+      this.share(markTicks);
+    };
+  }
+
+  /** The buying power that the worse side's working orders would take beyond the position's. Bids count as a desk reserves for them. */
+  tiedUnits(markTicks: Ticks): Units {
+    const { exposure, funds, listing } = this.desk;
+    const bidLots = exposure.working(AGENT, 0, Side.buy);
+    if (bidLots + exposure.working(AGENT, 0, Side.sell) === 0) return 0;
+    const account = this.#account;
+    const ofLot = account.exposureOfLot(markTicks);
+    const reservedUnits = funds.reserved(0, listing.markets[0].listed.quoteAsset);
+    const ofBidLot = bidLots && account.exposureOfLot(reservedUnits / bidLots / account.terms.tickLotUnits);
+    const longLots = Math.max(0, account.lots);
+    const long = longLots * ofLot + Math.max(0, this.worstLots(Side.buy) - longLots) * ofBidLot;
+    const short = this.worstLots(Side.sell) * ofLot;
+    return Math.max(0, Math.max(long, short) - Math.abs(account.lots) * ofLot);
+  }
+
   /** The position if all working orders of a side fill, counted towards that side. */
   worstLots(side: Side): Lots {
     return this.desk.exposure.worst(AGENT, 0, side);
@@ -278,9 +310,10 @@ export class BarRisk {
           this.#marketTicks,
           rules,
         );
-        const limit =
-          this.#account.affordableLots(signOf(side), priceTicks, rules.takerMillionths, rules.fixed) -
-          exposure.working(AGENT, 0, side);
+        const account = this.#account;
+        const { takerMillionths, fixed } = rules;
+        const lots = account.affordableLots(signOf(side), priceTicks, takerMillionths, fixed, account.otherTiedUnits);
+        const limit = lots - exposure.working(AGENT, 0, side);
         return limit >= request.lots ? request.lots : allow(request, limit, { limit, found: request.lots });
       },
     };

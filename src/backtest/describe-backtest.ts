@@ -157,7 +157,9 @@ function* orderFindings({ record, counts, stage: { settings, incidents } }: Back
     const sentence = `Targets were cut by up to ${rateText(TRIM_MAX)} of the buying power (${counts.trims} of ${counts.orders} orders, ${incidents.placeOf("trim")}), to cover fees and price moves: slightly smaller weights avoid it.`;
     yield { check: "targets", severity: "note", sentence };
   }
-  const refusals = Object.entries(counts.refusals).toSorted(([, a], [, b]) => b - a);
+  // Full slots have a note of their own.
+  const { positionCount: _, ...faults } = counts.refusals;
+  const refusals = Object.entries(faults).toSorted(([, a], [, b]) => b - a);
   if (refusals.length === 0) return;
   const reasons = refusals.map(([reason, count]) => `${count} for ${reason}`).join(", ");
   const other =

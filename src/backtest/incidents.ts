@@ -29,6 +29,13 @@ const KINDS = {
     what: "put off by a bar, until a market with other hours had sold",
     advice: "with --leverage above 1, the cash is borrowed instead",
   },
+  noSlot: {
+    check: "slots",
+    severity: "note",
+    noun: "order",
+    what: "left out, because all slots were taken",
+    advice: "--limit positionsMax sets their number",
+  },
   unheededSplit: {
     check: "own prices",
     severity: "warning",

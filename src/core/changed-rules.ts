@@ -211,6 +211,16 @@ export const CHANGED_RULES = {
   "reduce-only-self-trades": explained(2, "a resting reduce-only order trades with its own owner in one piece"),
 
   // Brought by 0.3.0.
+  "one-budget": kept(3, "the copies of a strategy have one equity and one cash, and can read each other's positions", {
+    isOptional: true,
+    needs: "instrument-kinds",
+    earlier: "no `budget` in the desk's `strategies`",
+  }),
+  "turns-for-cash": partOf(
+    3,
+    "one-budget",
+    "orders get slots and cash in turn, and only targets share what is left; resting orders tie up cash",
+  ),
   "lasting-fills": explained(
     3,
     "an order keeps its total and its fills through restarts and stops, and is accepted once",

@@ -14,8 +14,8 @@ import {
 } from "./stored-rules.ts";
 
 const off = (rules: Rules) => OPTIONAL_RULES.filter((name) => !rules[name]).join(" ");
-const ALL = "strategy-layer instrument-kinds series files-as-meant session-bars fair-start";
-const OF_COINS = "instrument-kinds files-as-meant session-bars fair-start";
+const ALL = "strategy-layer instrument-kinds series files-as-meant session-bars fair-start one-budget";
+const OF_COINS = "instrument-kinds files-as-meant session-bars fair-start one-budget";
 
 test("the table is in the order of the editions, and a rule needs only a kept one above it", () => {
   const editions = RULE_NAMES.map((name) => CHANGED_RULES[name].edition);
@@ -27,18 +27,18 @@ test("the table is in the order of the editions, and a rule needs only a kept on
 
 test.each([
   [{}, ""],
-  [{ rules: "0.2.0" }, ""],
-  [{ rules: 2 }, ""],
-  [{ rules: "2c63eb4" }, "series files-as-meant session-bars fair-start"],
-  [{ rules: 1 }, "files-as-meant session-bars fair-start"],
-  [{ rules: "1" }, "files-as-meant session-bars fair-start"],
+  [{ rules: "0.2.0" }, "one-budget"],
+  [{ rules: 2 }, "one-budget"],
+  [{ rules: "2c63eb4" }, "series files-as-meant session-bars fair-start one-budget"],
+  [{ rules: 1 }, "files-as-meant session-bars fair-start one-budget"],
+  [{ rules: "1" }, "files-as-meant session-bars fair-start one-budget"],
   [{ rules: "ccf46b9" }, ALL],
   [{ legacyBars: true }, ALL],
   [{ rules: 2, legacyInstruments: true }, OF_COINS],
   [{ rules: "no-instrument-kinds" }, OF_COINS],
   [{ legacySeries: true }, "series"],
   [{ rules: "no-fair-start, no-series" }, "series fair-start"],
-  [{ rules: "no-series,1" }, "series files-as-meant session-bars fair-start"],
+  [{ rules: "no-series,1" }, "series files-as-meant session-bars fair-start one-budget"],
 ])("%j turns off: %s", (choice, names) => {
   expect(off(rulesOf(choice))).toBe(names);
 });
@@ -66,8 +66,12 @@ test.each([
 
 test.each([
   ["ccf46b9", {}, ALL],
-  ["2c63eb4", { legacyBars: false, legacyInstruments: false }, "series files-as-meant session-bars fair-start"],
-  ["0.2.0", { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 }, ""],
+  [
+    "2c63eb4",
+    { legacyBars: false, legacyInstruments: false },
+    "series files-as-meant session-bars fair-start one-budget",
+  ],
+  ["0.2.0", { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 }, "one-budget"],
 ])("a backtest of %s follows the rules of that release", (release, stored, names) => {
   expect([off(rulesOfBacktest(stored)), off(rulesOf({ rules: release }))]).toEqual([names, names]);
 });
@@ -81,7 +85,7 @@ test("a backtest's fields give back every choice of rules", () => {
 });
 
 test.each([
-  [{}, { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 }],
+  [{ rules: 2 }, { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 }],
   [{ rules: 1 }, { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 1 }],
   [{ legacyInstruments: true }, { legacyBars: false, legacyInstruments: true, legacySeries: false, rules: 1 }],
   [{ legacyBars: true }, { legacyBars: true, legacyInstruments: true, legacySeries: true, rules: 1 }],

@@ -48,10 +48,10 @@ export function guardsOf(
   manifest: Manifest,
   stops: readonly AgentStop[] | undefined,
   isolation: Isolation = RUN_ISOLATION,
-): Pick<WorldOptions, "isolation" | "isUnguarded" | "trustsLoneQuotes"> {
+): Pick<WorldOptions, "isolation" | "isUnguarded" | "trustsLoneQuotes" | "rules"> {
   const rules = rulesOfSimulation(manifest);
   const guards = rules["guarded-agents"] ? { isolation: { ...isolation, stops } } : { isUnguarded: true };
-  return { ...guards, trustsLoneQuotes: !rules["lone-quotes"] };
+  return { ...guards, rules, trustsLoneQuotes: !rules["lone-quotes"] };
 }
 
 /** Runs a world to its end, or to a limit in the options. */

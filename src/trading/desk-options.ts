@@ -1,6 +1,8 @@
 import type { Market } from "../agents/market.ts";
 import type { Topics } from "../agents/topics.ts";
 import type { Nanos } from "../core/units.ts";
+import type { Rules } from "../core/rules.ts";
+import type { OwnBudgets } from "../desk/risk/risk-desk.ts";
 import type { DeskJournal } from "../desk/journal/desk-journal.ts";
 import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { DeskListing } from "../desk/model/listing.ts";
@@ -74,6 +76,10 @@ export interface DeskOptions {
   readonly sellsHoldings?: boolean | undefined;
   /** See `Budget`. */
   readonly budgetUnits?: number | undefined;
+  /** Left out if no strategy has one. */
+  readonly ownBudgets?: OwnBudgets | undefined;
+  /** Today's if left out. */
+  readonly rules?: Rules | undefined;
   readonly exclusiveAccount?: boolean | undefined;
   readonly sharesAccount?: boolean | undefined;
   readonly recoveriesMax?: number | undefined;

@@ -97,6 +97,8 @@ export class DeskRecord implements DeskObserver {
     this.intents[agent]++;
     this.lastDenials[agent] = outcome.kind === "denied" ? outcome.reason : undefined;
     this.lastRefusals[agent] = undefined;
+    if (outcome.kind === "denied" && outcome.reason === "positionCount")
+      this.notice(`an entry was left out, because all slots were taken (positionsMax=${outcome.finding.limit})`);
     if (outcome.kind === "denied") countUp(this.denials[agent], outcome.reason);
     // A reduce-only order asks to be cut to the position.
     else if (outcome.clampedBy !== undefined && outcome.clampedBy !== "reducingOnly")

@@ -116,6 +116,7 @@ export class Desk {
       sellsHoldings: options.sellsHoldings,
       sharesAccount: options.sharesAccount,
       budgetUnits: options.budgetUnits,
+      ownBudgets: options.ownBudgets,
     });
     const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1) });
 

@@ -1,5 +1,6 @@
 import { assert } from "../core/assert.ts";
 import type { Nanos } from "../core/units.ts";
+import type { Rules } from "../core/rules.ts";
 import { AgentActor } from "../agents/agent-actor.ts";
 import type { AgentFactory } from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
@@ -42,7 +43,7 @@ import { PeerPayments } from "./peer-payments.ts";
 import { PhaseLog } from "./phase-log.ts";
 import { unitsIn, wholeUnits } from "./scenario/amounts.ts";
 import { OBSERVER_NAME, simulatedEndOf } from "./scenario/check.ts";
-import { agentNameOf, groupsOf, watcherNameOf } from "./scenario/groups.ts";
+import { agentNamesOf, groupsOf, watcherNameOf } from "./scenario/groups.ts";
 import type { DeskSpec } from "./scenario/desk-schema.ts";
 import type { LedgerSection } from "./scenario/ledger-schema.ts";
 import type { AccountSpec, GroupSpec, Scenario } from "./scenario/schema.ts";
@@ -84,6 +85,8 @@ export interface WorldOptions {
   readonly isUnguarded?: boolean | undefined;
   /** Lets the population follow any quote, to repeat a run that was recorded so. */
   readonly trustsLoneQuotes?: boolean | undefined;
+  /** The rules that its desks follow; today's if left out. */
+  readonly rules?: Rules | undefined;
 }
 
 /** A run, put together of a scenario and ready to go. */
@@ -170,7 +173,7 @@ export class World {
     this.phases = this.venues.map((actor) => new PhaseLog(actor, this.kernel));
     this.observer = new Observer(this.venues, scenario.sampling, this.endNs);
     this.kernel.add(OBSERVER_NAME, this.observer);
-    this.desks = scenario.desks.filter(({ remote }) => !remote).map((spec) => this.#addDesk(spec));
+    this.desks = scenario.desks.filter(({ remote }) => !remote).map((spec) => this.#addDesk(spec, options.rules));
     this.sessions = scenario.desks.filter(({ remote }) => remote).flatMap((spec) => openSessions(spec, this));
     const remote = new Set(this.sessions.map(({ desk }) => desk));
     const isHere = ({ desk }: GroupSpec): boolean => desk === undefined || !remote.has(desk);
@@ -222,10 +225,10 @@ export class World {
     return agentNamesOf(group).flatMap((name) => this.#agents.get(name) ?? []);
   }
 
-  #addDesk(spec: DeskSpec): Desk {
+  #addDesk(spec: DeskSpec, rules: Rules | undefined): Desk {
     const { markets, assets, topics, peers } = this;
     const journal = new RunDeskJournal();
-    const desk = createDesk(spec, this.scenario, { markets, assets, topics, peers, journal });
+    const desk = createDesk(spec, this.scenario, { markets, assets, topics, peers, journal, rules });
     const actor = this.kernel.add(spec.name, new DeskActor(desk), { disk: journal });
     desk.accounts.push(...openDeskAccounts(spec, this, () => actor));
     if (spec.watcher !== undefined) {
@@ -321,8 +324,4 @@ export class World {
   #bookOf(section: { readonly symbol: string; readonly venue?: string | undefined }): DrivenBook {
     return { ...this.listing(marketOf(this.markets, section)), ledger: this.ledger };
   }
-}
-
-function agentNamesOf({ name, count }: GroupSpec): string[] {
-  return Array.from({ length: count }, (_, index) => agentNameOf(name, index + 1));
 }

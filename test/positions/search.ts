@@ -1,9 +1,10 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
-// Each seed draws one strategy for the judge of positions and one for the judge of orders, unless an option picks one.
+// Each seed draws one strategy each for the judges of positions, of orders and of slots, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
 import { tryOrderCase, tryOrderSeed } from "./orders/order-trial.ts";
+import { slotCaseOf, trySlotCase } from "./slot-trial.ts";
 import type { Failure } from "./trial.ts";
 import { failureText, shrink, tryCase, trySeed, trySharedSeed } from "./trial.ts";
 
@@ -12,6 +13,7 @@ const { values, positionals } = parseArgs({
   options: {
     positions: { type: "boolean", default: false },
     orders: { type: "boolean", default: false },
+    slots: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     examples: { type: "string", default: "1" },
@@ -19,6 +21,7 @@ const { values, positionals } = parseArgs({
 });
 const [first = 1, count = 1] = positionals.map(Number);
 const picksPositions = values.positions || values.basic || values.shared;
+const picksAll = !picksPositions && !values.orders && !values.slots;
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
@@ -26,17 +29,19 @@ let unjudged = 0;
 let orders = 0;
 
 for (let seed = first; seed < first + count; seed++) {
-  if (picksPositions || !values.orders) {
+  if (picksPositions || picksAll) {
     const outcome = await (values.shared ? trySharedSeed : trySeed)(seed, { isBasic: values.basic });
     trades += outcome.reasons.length;
     unjudged += outcome.unjudged;
     await report(seed, outcome, tryCase);
   }
-  if (values.orders || !picksPositions) {
+  if (values.orders || picksAll) {
     const outcome = await tryOrderSeed(seed);
     orders += outcome.ledger.lives.size;
     await report(seed, outcome, tryOrderCase);
   }
+  if (values.slots || picksAll)
+    await report(seed, trySlotCase(slotCaseOf(seed)), async (played) => trySlotCase(played));
 }
 for (const [rule, seeds] of seedsByRule)
   print(`"${rule}" is broken by ${seeds.length}: ${seeds.slice(0, 20).join(" ")}`);

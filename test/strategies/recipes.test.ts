@@ -21,6 +21,7 @@ type Recipe = (agent: RunningAgent, market?: Market, bar?: Bar) => void;
 const PAGES = [
   "strategies/bars",
   "strategies/exits",
+  "strategies/budget",
   "strategies/desk-orders",
   "strategies/portfolios",
   "strategies/state",
@@ -109,8 +110,18 @@ const SETTINGS_CASES: [string, number][] = [
   ["Warm-up", 51],
 ];
 
+const STOPPED = [101, 90, ...times(22, 90), 91, 92, 93];
+const RISING = [...times(24, 100), 101, 104, 104, 105, 106, 106.5];
+
+/** A whole file, the closes after the first of each symbol, and the entries under a cap of three. Later symbols have more volume. */
+const SYMBOLS_CASES: [string, number[][], string][] = [
+  ["Reading the other symbols", [STOPPED, STOPPED, [100, 100, 101, 102]], "2: A, 2: B, 26: A, 26: B"],
+  ["Slots, a cool-down and the busiest pairs", times(7, RISING), "26: G, 26: F, 26: E, 27: D, 27: C, 30: G"],
+];
+
 test("every example has a case", () => {
-  const tested = new Set([...CASES, ...PORTFOLIO_CASES, ...FILE_CASES, ...SETTINGS_CASES].flatMap(([names]) => names));
+  const all = [...CASES, ...PORTFOLIO_CASES, ...FILE_CASES, ...SETTINGS_CASES, ...SYMBOLS_CASES];
+  const tested = new Set(all.flatMap(([names]) => names));
   expect(EXAMPLES.map(({ name }) => name).toSorted()).toEqual([...tested].toSorted());
 });
 
@@ -150,6 +161,18 @@ test.each(FILE_CASES)("the file under %j trades as the page says", async (name, 
   expect(fills.join(", ")).toBe(expected);
 });
 
+test.each(SYMBOLS_CASES)("the file under %j trades several symbols as the page says", async (name, all, expected) => {
+  const [bars, ...others] = all.map((closes, at) =>
+    Object.assign(hoursOf(closes, 1e6 * (at + 1)), { symbol: "ABCDEFG"[at] }),
+  );
+  const agent = await agentOf(codeOf(name));
+  const { fills } = runBacktest({ agent, bars, others, limits: { positionsMax: 3 }, ...TERMS });
+  const entries = fills.filter(({ side }) => side === "buy");
+  expect(entries.map(({ timeMs, instrument }) => `${(timeMs - START_MS) / HOUR_MS}: ${instrument}`).join(", ")).toBe(
+    expected,
+  );
+});
+
 test.each(SETTINGS_CASES)("a strategy takes the settings under %j", async (name, firstBar) => {
   const code = codeOf("State").replace(/^export const bars.*/m, codeOf(name));
   const fills = await fillsOfFile(code, times(60, 100));
@@ -176,19 +199,23 @@ function recipeOf(name: string): Recipe {
   return compileFunction(codeOf(name).replaceAll(" as const", ""), ["agent", "market", "bar"]) as Recipe;
 }
 
-function hoursOf(closes: readonly number[]): ReturnType<typeof barsOf> {
+function hoursOf(closes: readonly number[], volume = 1e6): ReturnType<typeof barsOf> {
   const rows = [100, ...closes].map((close, at, all) => {
     const open = all[Math.max(0, at - 1)];
-    return [open, Math.max(open, close), Math.min(open, close), close, 1e6];
+    return [open, Math.max(open, close), Math.min(open, close), close, volume];
   });
   return barsOf(rows, HOUR_MS, START_MS);
 }
 
-async function fillsOfFile(code: string, closes: readonly number[]): Promise<string[]> {
+function agentOf(code: string): ReturnType<typeof loadFreshAgent> {
   const folder = mkdtempSync(join(tmpdir(), "tradeswarm-recipe-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const path = join(folder, "recipe.ts");
   writeFileSync(path, code);
-  const { fills } = runBacktest({ agent: await loadFreshAgent(path), bars: hoursOf(closes), ...TERMS });
+  return loadFreshAgent(path);
+}
+
+async function fillsOfFile(code: string, closes: readonly number[]): Promise<string[]> {
+  const { fills } = runBacktest({ agent: await agentOf(code), bars: hoursOf(closes), ...TERMS });
   return fills.map(({ timeMs, side, qty, price }) => `${(timeMs - START_MS) / HOUR_MS}: ${side} ${qty} at ${price}`);
 }

@@ -5,6 +5,7 @@ import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
 import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
 import type { AccountCalls, BarCalls, CloseOptions, TargetOptions } from "../strategy/strategy-calls.ts";
+import type { Copies } from "../strategy/strategy-port.ts";
 import { NUMBER, SHARE, TAG, isTag, TIMING } from "./argument-shapes.ts";
 import { checkedExitChange, notAStrategy } from "./checked-exits.ts";
 import { checkTiming } from "./checked-timing.ts";
@@ -53,6 +54,7 @@ export const GETTERS: PropertyDescriptorMap = {
   ...field("cash", (agent) => onDesk("cash", agent).host.port.cash()),
   ...field("orders", (agent) => onDesk("orders", agent).orders),
   ...field("late", (agent) => onBars("late", agent).late),
+  ...field("symbols", (agent) => onBars("symbols", agent).symbols),
   ...field("isWarmingUp", isWarmingUp),
   ...field("state", (agent) => strategyOf(agent)?.state.value),
 };
@@ -82,9 +84,17 @@ export function checkedStrategyCalls(
     sell: trade("sell"),
     trades: (market, count) => {
       check("trades: count", TRADES, count);
-      return asStrategy("trades", agent).trades.last(marketNamed("trades", market, markets), count);
+      const { trades } = asStrategy("trades", agent);
+      const { copies } = onDesk("trades", agent).host.port;
+      const other = copies && marketOfCopy("trades", market, markets, copies);
+      return (other && copies.trades(other, count)) ?? trades.last(marketNamed("trades", market, markets), count);
     },
-    holding: (market) => onDesk("holding", agent).holding(marketNamed("holding", market, markets)),
+    holding: (market) => {
+      const hosted = onDesk("holding", agent);
+      const { copies } = hosted.host.port;
+      const other = copies && marketOfCopy("holding", market, markets, copies);
+      return (other && copies.holding(other)) ?? hosted.holding(marketNamed("holding", market, markets));
+    },
     close: (market, options) =>
       gate.action(() => {
         check("close: options", CLOSE, options);
@@ -126,6 +136,18 @@ export function checkedStrategyCalls(
   };
 }
 
+/** The market, if another copy of the strategy trades it. */
+function marketOfCopy(
+  call: string,
+  given: Market | string,
+  markets: readonly Market[],
+  copies: Copies,
+): Market | undefined {
+  if (markets.length === 1 && given === markets[0]) return undefined;
+  const market = marketNamed(call, given, readableBeside(markets));
+  return copies.has(market) ? market : undefined;
+}
+
 function field(name: keyof Calls, read: (agent: Agent) => unknown): PropertyDescriptorMap {
   const descriptor = {
     configurable: true,
@@ -134,8 +156,8 @@ function field(name: keyof Calls, read: (agent: Agent) => unknown): PropertyDesc
     },
     set(this: Checked, value: unknown): void {
       const strategy = strategyOf(this[INNER]());
-      // Other agents have always been free to keep fields of their own here.
-      if (strategy === undefined) Object.defineProperty(this, name, { value, writable: true });
+      // Other agents have always been free to keep fields of their own here, and older strategies under the newer names.
+      if (strategy === undefined || name === "symbols") Object.defineProperty(this, name, { value, writable: true });
       else if (name === "state") strategy.state.value = value;
       else throw new TypeError(`${name} can only be read`);
     },

@@ -161,6 +161,11 @@ function afterEnd(
   return { ...outcome, told: outcome.pause === undefined ? { ...event, filledLots: own.filledLots } : undefined };
 }
 
+/** A strategy with a cap on its positions signals more often than it may enter. That is no fault. */
+function findsNoSlot({ reason }: Pick<OrderEvent, "reason">): boolean {
+  return reason === "positionCount";
+}
+
 /** A limit order waits to rest again, unless it has ended for good. */
 function afterLeavingBook(scene: DeskScene, own: OwnOrder, event: OrderEvent): Outcome<OrderEvent> {
   const { status, reason } = event;
@@ -186,7 +191,7 @@ function afterLeavingBook(scene: DeskScene, own: OwnOrder, event: OrderEvent): O
   }
   const refusal = `it was ${status} as ${reason}`;
   if (delay === undefined) {
-    const isExpected = reason === "postOnlyWouldTrade" && own.delay === undefined;
+    const isExpected = findsNoSlot(event) || (reason === "postOnlyWouldTrade" && own.delay === undefined);
     const hasNothingToClose = before.closesOnly && closableLots(scene, own) <= 0 && own.isAccepted !== false;
     return { told: event, alert: isExpected || hasNothingToClose ? undefined : givenUp(own, refusal) };
   }
@@ -207,7 +212,7 @@ function afterOnlyAttempt(scene: Scene, own: OwnOrder, event: OrderEvent): Outco
   const { status, reason } = event;
   const isWanted = own.isUnwanted !== true;
   const isLostStop = isStopOrder(own) && own.isAccepted === true && isWanted && !isOnce(own) && isRefusal(event);
-  const alert = isLostStop ? givenUp(own, `it was ${status} as ${reason}`) : undefined;
+  const alert = isLostStop && !findsNoSlot(event) ? givenUp(own, `it was ${status} as ${reason}`) : undefined;
   const isRefused = isRefusedForNow(scene, own, event);
   const isDisplaced = isRefused ? own.wasDisplaced === true : reason === "flattening";
   if (!isDisplaced) return { told: event, alert };
@@ -242,7 +247,7 @@ function afterAttempt(
   if (!goesOn) {
     const why = status === "filled" ? "a limit or the free cash has cut it" : `it was ${status} as ${reason}`;
     const isShort = own.filledLots < (1 - TRIM_MAX) * goal.qtyLots && (!isSale || reduces(scene, own));
-    return { changes: { goal }, alert: isShort ? givenUp(own, why) : undefined };
+    return { changes: { goal }, alert: isShort && !findsNoSlot({ reason }) ? givenUp(own, why) : undefined };
   }
   const failed = afterFailure(goal, reason, unixMsOf(host));
   // A purchase that lacked cash is tried again when the sales are done, and not before.

@@ -65,6 +65,7 @@ export class BarFeed {
   readonly #followers = new Map<number, Follower>();
   /** The sources that the present close waits for. */
   readonly #awaited = new Set<Source>();
+  readonly #lastBars = new Map<Market, Bar>();
   #bars: Bar[] = [];
   #closeMs: number;
 
@@ -140,6 +141,16 @@ export class BarFeed {
           onLoaded,
         );
     });
+  }
+
+  /** Whether a close has passed whose bars are still on their way. */
+  get awaitsBars(): boolean {
+    return this.#awaited.size > 0;
+  }
+
+  /** While a close is being delivered, some followers have not had it yet. */
+  lastBarOf(market: Market): Bar | undefined {
+    return this.#lastBars.get(market);
   }
 
   awaitsPast(agent: number): boolean {
@@ -323,6 +334,7 @@ export class BarFeed {
       });
     const due = this.#bars.filter((bar) => bar.closeMs <= closeMs);
     this.#bars = this.#bars.filter((bar) => bar.closeMs > closeMs);
+    for (const bar of due) this.#lastBars.set(bar.market, bar);
     for (const { markets, listener, past, pastOf } of this.#followers.values()) {
       // Copies, because agents may change them.
       const bars = due.filter(({ market }) => markets.has(market)).map((bar) => Object.assign({}, bar));

@@ -9,14 +9,14 @@ import type { SeriesPoint } from "./indicators/series-types.ts";
 
 /** An agent's account, in prices and quantities. It needs a desk, which an agent on bars always has. */
 export interface AccountCalls {
-  /** Its starting cash plus its own profit. Other holdings of the account do not count. */
+  /** The starting cash plus the profit of its strategy, on all symbols. Other holdings of the account do not count. */
   readonly equity: number;
-  /** Equity less the value of its holdings. */
+  /** Equity less the value of the strategy's holdings. */
   readonly cash: number;
   /** Its orders that have not ended, oldest first. Exits are part of `holding`. */
   readonly orders: readonly WorkingOrder[];
   /**
-   * Its position in a market, with the entry price and exits.
+   * The position in one of the strategy's markets, with the entry price and exits.
    * @example const isFlat = agent.holding(market).qty === 0;
    */
   holding(market: Market | string): PlainHolding;
@@ -80,6 +80,8 @@ export interface BarCalls<State = Record<string, unknown>> {
   readonly isWarmingUp: boolean;
   /** JSON that outlasts restarts; `{}` at first. Change it in place or assign to it. */
   state: State;
+  /** All symbols that the strategy trades, sorted. A copy for one of them can read `holding` and `trades` of the others. */
+  readonly symbols: readonly string[];
   /** The symbols that have had bars, and have none at this close. */
   readonly late: readonly string[];
   /**

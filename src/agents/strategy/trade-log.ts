@@ -116,14 +116,20 @@ export class TradeLog {
     this.#keep(market, { side, entryMs, exitMs: Math.max(entryMs, timeMs), profit, exitReason, tag });
   }
 
-  onBar({ market, openMs, closeMs, high, low }: Bar): void {
-    const trade = this.openIn(market);
-    if (trade === undefined || closeMs <= trade.seenMs) return;
-    // After a night or a weekend, the bar of the entry opens later than the last one closed.
-    if (trade.barsHeld++ === 0) trade.entryMs = Math.max(trade.entryMs, openMs);
-    trade.bestPrice = trade.qty > 0 ? Math.max(trade.bestPrice, high) : Math.min(trade.bestPrice, low);
-    trade.seenMs = closeMs;
+  onBar(bar: Bar): void {
+    const trade = this.openIn(bar.market);
+    if (trade === undefined || bar.closeMs <= trade.seenMs) return;
+    addBar(trade, bar);
     this.hasChanges = true;
+  }
+
+  /** The open trade as it will be once the log has had this bar. */
+  openAfter(bar: Bar): OpenTrade | undefined {
+    const trade = this.openIn(bar.market);
+    if (trade === undefined || bar.closeMs <= trade.seenMs) return trade;
+    const coming = { ...trade };
+    addBar(coming, bar);
+    return coming;
   }
 
   /** @param heldQty the position in the new terms */
@@ -142,6 +148,13 @@ export class TradeLog {
     if (closed.push(trade) > 2 * TRADES_MAX) closed.splice(0, TRADES_MAX);
     this.#unsaved?.push({ venue: market.venue, symbol: market.symbol, trade });
   }
+}
+
+function addBar(trade: OpenTrade, { openMs, closeMs, high, low }: Bar): void {
+  // After a night or a weekend, the bar of the entry opens later than the last one closed.
+  if (trade.barsHeld++ === 0) trade.entryMs = Math.max(trade.entryMs, openMs);
+  trade.bestPrice = trade.qty > 0 ? Math.max(trade.bestPrice, high) : Math.min(trade.bestPrice, low);
+  trade.seenMs = closeMs;
 }
 
 function openedBy({ price, timeMs, heldFromMs = timeMs, orderId, tag }: TradeStep): OpenTrade {

@@ -71,6 +71,22 @@ export class BarVenue {
     this.#held = undefined;
   }
 
+  /** Lets the held orders trade up to this one. `release` must follow. */
+  releaseThrough(order: BarOrder): void {
+    const held = this.#held;
+    const end = held === undefined ? 0 : this.orders.all.indexOf(order, held.at) + 1;
+    if (held === undefined || end === 0) return;
+    for (let at = held.at; at < end; at++) this.#meet(this.orders.all[at], held.bar);
+    this.#held = { bar: held.bar, at: end };
+  }
+
+  #meet(order: BarOrder, bar: TickBar): void {
+    const { orders } = this;
+    if (bar.openNs >= order.expiresNs) orders.end(order, "expired", "none");
+    else orders.meet(order, bar.open, bar.isAuction);
+    if (orders.exits.unmet.size > 0) this.#meetExits(bar.open, bar.isAuction);
+  }
+
   #meetFrom(first: number, bar: TickBar, holds: boolean): void {
     const { orders } = this;
     for (let at = first; at < orders.all.length; at++) {
@@ -84,9 +100,7 @@ export class BarVenue {
         this.#held = { bar, at };
         return;
       }
-      if (bar.openNs >= order.expiresNs) orders.end(order, "expired", "none");
-      else orders.meet(order, bar.open, bar.isAuction);
-      if (orders.exits.unmet.size > 0) this.#meetExits(bar.open, bar.isAuction);
+      this.#meet(order, bar);
     }
   }
 

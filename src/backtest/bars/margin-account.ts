@@ -48,6 +48,8 @@ export class MarginAccount {
   otherProfitUnits: Units = -0;
   otherExposureUnits: Units = 0;
   otherMaintenanceUnits: Units = 0;
+  /** The buying power that their resting orders tie up. It bounds new orders, and not the fills of admitted ones. */
+  otherTiedUnits: Units = 0;
   /** The value of their positions that bear interest. */
   otherBorrowingUnits: Units = 0;
   /** What the position has cost, without fees. */
@@ -97,12 +99,12 @@ export class MarginAccount {
   }
 
   /** The most that can be bought (sign 1) or sold (-1), fees included. A position can always be closed. */
-  affordableLots(sign: number, priceTicks: Ticks, feeMillionths: number, fees: FixedFees): Lots {
+  affordableLots(sign: number, priceTicks: Ticks, feeMillionths: number, fees: FixedFees, tiedUnits: Units = 0): Lots {
     const { leverage } = this.terms;
     const value = this.#sizeOfLot(priceTicks);
     const ofLot = this.exposureOfLot(priceTicks);
-    const room =
-      this.equityAt(priceTicks) * leverage - this.otherExposureUnits - (sign * this.lots + this.dustLots) * ofLot;
+    const power = this.equityAt(priceTicks) * leverage;
+    const room = power - this.otherExposureUnits - (sign * this.lots + this.dustLots) * ofLot - tiedUnits;
     const millionths = 1e6 * (ofLot / value) + (Math.max(0, feeMillionths) + (1e6 * fees.lotUnits) / value) * leverage;
     const lots = ((room - fees.orderUnits * leverage) * 1e6) / (value * millionths);
     const atLeastFee = fees.orderUnitsMin > 0 ? (room - fees.orderUnitsMin * leverage) / ofLot : lots;

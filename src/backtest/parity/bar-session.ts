@@ -34,6 +34,8 @@ interface Watched extends SessionFacts {
   lastOrderId: number;
   cash: number | undefined;
   beganFlat: boolean;
+  /** Whether it shares its strategy's budget with other agents. */
+  readonly isCopy: boolean;
   wasWarm: boolean;
   /** The latest close that came with orders off. Its bars may follow, and a strategy does not trade on them. */
   passedMs?: number;
@@ -77,6 +79,7 @@ export class BarSession {
           venue,
           intervalMs,
           beganFlat,
+          isCopy: members[agent]?.host.port.copies !== undefined,
           lastOrderId: 0,
           cash: undefined,
         });
@@ -166,8 +169,8 @@ export class BarSession {
     const taken = new Set<string>();
     const groups = Map.groupBy(
       [...this.#agents].filter(([name]) => loaders.has(name)),
-      ([name, { spec, intervalMs, candles, traded }]) => {
-        const key = JSON.stringify([spec.file, spec.parameters, spec.capital, intervalMs]);
+      ([name, { spec, intervalMs, candles, traded, isCopy }]) => {
+        const key = JSON.stringify([spec.file, spec.parameters, spec.capital, intervalMs, isCopy && spec.strategy]);
         const [before, symbols] = [taken.size, traded.filter((symbol) => candles.has(symbol))];
         return symbols.length === 1 && taken.add(key + symbols[0]).size > before ? key : name;
       },
@@ -208,7 +211,7 @@ function noteWarmth(watched: Watched): void {
 }
 
 function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
-  const [{ spec, venue, intervalMs, cash, closes }] = group;
+  const [{ spec, venue, intervalMs, cash, closes, isCopy }] = group;
   const bySymbol = Map.groupBy(
     group.flatMap(({ candles }) => [...candles]),
     ([symbol]) => symbol,
@@ -226,6 +229,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
   const firstBars = series.flat().filter(({ closeMs }) => closeMs === firstCloseMs);
   const orders: BarOrder[] = [];
   const refusals: { timeMs: number; symbol: string }[] = [];
+  const rules = without(TODAYS_RULES, rulesOfAgent(spec).series ? [] : ["series"]);
   const record = runBacktest({
     agent,
     bars,
@@ -237,7 +241,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     parameters: spec.parameters,
     leverage: spec.leverage,
     ...venueTermsOf(venue),
-    rules: without(TODAYS_RULES, rulesOfAgent(spec).series ? [] : ["series"]),
+    rules: { ...rules, "one-budget": isCopy },
     untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
     shownFunding: fundingOfBars(series),
     volumeShare: 0,

@@ -11,7 +11,7 @@ import type { TapeHeader } from "./session-tape.ts";
 import { readTape } from "./session-tape.ts";
 import { earlierNs } from "../../core/instants.ts";
 import type { NamedRule } from "../../core/changed-rules.ts";
-import { stampOfTape } from "../../core/stored-rules.ts";
+import { rulesOfTape, stampOfTape } from "../../core/stored-rules.ts";
 import { AgentGuard } from "../../agents/guard/agent-guard.ts";
 import { correctionsMetAtDesks } from "../../runs/corrections.ts";
 
@@ -91,17 +91,16 @@ export class TapedDesk {
   readonly #decisions: Decision[] = [];
   #step: { timeNs: Nanos; spentNs: Nanos } | undefined;
 
-  constructor(
-    { scenario, desk: name, epoch, startNs, opened, earlier }: TapeHeader,
-    factories: ReadonlyMap<string, AgentFactory>,
-  ) {
+  constructor(header: TapeHeader, factories: ReadonlyMap<string, AgentFactory>) {
+    const { scenario, desk: name, epoch, startNs, opened, earlier } = header;
     const journal: DeskJournal = {
       opened,
       earlier,
       onDurable: () => undefined,
       write: () => (++this.lastEntry === this.checkpointEntry ? ++this.lastEntry : this.lastEntry),
     };
-    const desk = prepareDesk(scenario, { name, factories, journal, isolation: DESK_ISOLATION });
+    const rules = rulesOfTape(header);
+    const desk = prepareDesk(scenario, { name, factories, journal, rules, isolation: DESK_ISOLATION });
     this.desk = desk;
     watchDecisions(desk, (decision) => this.#decisions.push(decision));
     const timed = (actor: Actor): Actor => ({

@@ -1,5 +1,13 @@
+import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
+import { buy } from "./purchases.ts";
 import type { SharedAccount } from "./shared-account.ts";
+
+interface Closing {
+  readonly closeMs: number;
+  readonly settings: BacktestSettings;
+  readonly afterTrading: (holding: Holding) => void;
+}
 
 /**
  * Trades the orders for a close on a shared account: all sales, and then the purchases with what cash there is.
@@ -9,7 +17,7 @@ import type { SharedAccount } from "./shared-account.ts";
 export function tradeAtClose(
   due: readonly Holding[],
   account: SharedAccount,
-  { closeMs, afterTrading }: { readonly closeMs: number; readonly afterTrading: (holding: Holding) => void },
+  { closeMs, settings, afterTrading }: Closing,
 ): boolean {
   const traders = due.filter(({ loop }) => loop.callForClose(closeMs));
   // Open positions go first: an order that turns one around frees cash too.
@@ -20,7 +28,7 @@ export function tradeAtClose(
   }
   const buyers = traders.filter(({ sleeve }) => sleeve.desk.venue.isHolding);
   // A purchase cannot wait for the sales of a later close, or it would not trade at its own.
-  if (buyers.length > 0) account.buy(buyers, () => false);
+  if (buyers.length > 0) buy(buyers, { account, settings, awaitsSale: () => false });
   for (const { loop } of traders) loop.endClose();
   return traders.length > 0;
 }

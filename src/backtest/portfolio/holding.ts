@@ -5,6 +5,7 @@ import type { Ticks } from "../../core/units.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
 import type { BarLoop } from "../bar-loop.ts";
 import type { Lane } from "../bar-port.ts";
+import type { BarRisk } from "../bar-risk.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Ticker } from "../ticker.ts";
 import { TiledCursor } from "./tiled-cursor.ts";
@@ -16,6 +17,7 @@ export type Stake = Record<"lots" | "dustLots" | "earnedUnits" | "tickLotUnits" 
 export class Holding implements ClosedBars {
   readonly sleeve: Sleeve;
   readonly account: MarginAccount;
+  readonly risk: BarRisk;
   readonly loop: BarLoop;
   readonly lane: Lane;
   readonly ticker: Ticker;
@@ -53,6 +55,8 @@ export class Holding implements ClosedBars {
   value = 0;
   exposure = 0;
   maintenance = 0;
+  /** The buying power that its resting orders tie up. */
+  tied = 0;
   /** The index of its next corporate action. */
   actions: number;
   /** When that is due. */
@@ -62,6 +66,7 @@ export class Holding implements ClosedBars {
     const { terms, desk } = sleeve;
     this.sleeve = sleeve;
     this.account = desk.account;
+    this.risk = desk.risk;
     this.bearsInterest = desk.account.terms.bearsInterest;
     this.loop = sleeve.loop;
     this.lane = sleeve.lane;

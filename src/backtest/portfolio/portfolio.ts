@@ -7,10 +7,12 @@ import { isMemberAt, type MarketTerms } from "../instruments/market-terms.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
 import { tradeAtClose } from "./closing-trades.ts";
+import { joinCopies } from "./copies.ts";
 import { applyActions } from "./corporate-actions.ts";
 import { closeDozedRow, deliverToDozer, dozeIfIdle, dozesThroughRow, isFitToDoze, wakeUp } from "./dozing.ts";
 import { Holding } from "./holding.ts";
 import { closeOut, closeRow, endTrading, setCloses, updateRates } from "./holding-rows.ts";
+import { buy } from "./purchases.ts";
 import { SharedAccount } from "./shared-account.ts";
 import { WeightLog } from "./weight-log.ts";
 
@@ -47,6 +49,8 @@ export class Portfolio {
   /** The close for which orders were last called, since rows last closed. */
   #calledMs = NaN;
   readonly #hasOwnClocks: boolean;
+  /** Whether its agents read each other. */
+  readonly #hasCopies: boolean;
   #nextCloseMs = Infinity;
   #isOver = false;
 
@@ -61,6 +65,7 @@ export class Portfolio {
     const markets = stage.settings.rules["session-bars"] ? sleeves.map(({ terms }) => terms) : [];
     this.#lasting = lastingToTheEnd(markets);
     this.#account = new SharedAccount(stage.settings);
+    this.#hasCopies = joinCopies(this.holdings, this.#account, stage);
     this.#weights = new WeightLog(this.holdings, this.#account);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
     this.#rowMs = Math.min(...sleeves.map(({ terms }) => terms.bars.intervalMs));
@@ -150,6 +155,9 @@ export class Portfolio {
 
   #closeBarsOf(endMs: number): void {
     const { holdings } = this;
+    // As on a desk, each copy has heard of its fills before the first one decides.
+    if (this.#hasCopies)
+      for (const each of holdings) if (!each.isDozing && each.closeMs === Infinity) each.loop.reportIfDue(endMs);
     for (const each of holdings) {
       if (each.isBarDue) deliverToDozer(each);
       else if (!each.isDozing && each.closeMs === Infinity) each.loop.closeIfDue(endMs);
@@ -197,10 +205,9 @@ export class Portfolio {
       this.#afterTrading(each);
       if (desk.venue.isHolding) buyers.push(each);
     }
-    if (buyers.length > 0)
-      account.buy(buyers, () =>
-        this.holdings.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling),
-      );
+    const awaitsSale = (): boolean =>
+      this.holdings.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling);
+    if (buyers.length > 0) buy(buyers, { account, settings, awaitsSale });
   }
 
   #canSleep(holding: Holding): boolean {
@@ -287,7 +294,7 @@ export class Portfolio {
   #tradeAtClose(bars: readonly Bar[]): void {
     const { holdings } = this;
     const account = this.#account;
-    const { interest, recorder } = this.#stage;
+    const { interest, recorder, settings } = this.#stage;
     const [{ closeMs }] = bars;
     // The first agent of a close has traded for all, and to search them again for each would take quadratic time.
     if (closeMs === this.#calledMs) return;
@@ -297,7 +304,7 @@ export class Portfolio {
       (each) => closed.has(each.sleeve.desk.market) || (each.closeMs === Infinity && each.loop.barEndMs <= closeMs),
     );
     for (const each of due) wakeUp(each);
-    if (!tradeAtClose(due, account, { closeMs, afterTrading: (each) => this.#afterTrading(each) })) return;
+    if (!tradeAtClose(due, account, { closeMs, settings, afterTrading: (each) => this.#afterTrading(each) })) return;
 
     if (interest !== undefined) account.payInterest(interest, this.#closedMs, holdings);
     account.recount(holdings);

@@ -5,11 +5,15 @@ import { TRIM_MAX } from "../bar-desk.ts";
 import type { BarDesk } from "../bar-desk.ts";
 import { type GivenSettings, settingsOf } from "../settings.ts";
 import type { Holding } from "./holding.ts";
+import { buy } from "./purchases.ts";
 import { SharedAccount } from "./shared-account.ts";
 
 /** 1,000 in cash at a leverage of 2. Instruments count in cents, and have a price of 10 in their own currency. */
 function openAccount(settings: GivenSettings = {}) {
-  const shared = new SharedAccount(settingsOf({ cash: 1_000, leverage: 2, ...settings }));
+  const all = settingsOf({ cash: 1_000, leverage: 2, rules: "no-one-budget", ...settings });
+  const shared = new SharedAccount(all);
+  const buyAll = (buyers: Holding[], awaitsSale: () => boolean) =>
+    buy(buyers, { account: shared, settings: all, awaitsSale });
   const released: string[] = [];
   const add = (
     symbol: string,
@@ -29,7 +33,7 @@ function openAccount(settings: GivenSettings = {}) {
     account.rate = rate;
     account.trade(lots, 100);
     const desk = {
-      market: { symbol },
+      market: { symbol, instrument: {} },
       rules: { slippageMillionths, takerMillionths: 0, fixed: { lotUnits: 0, orderUnits, orderUnitsMin: 0 } },
       venue: { held, release: () => released.push(symbol) },
       risk: { share: vi.fn<() => void>() },
@@ -37,7 +41,7 @@ function openAccount(settings: GivenSettings = {}) {
     };
     const ticker = { mayTrade: true };
     const lane = { postpone: vi.fn<() => void>() };
-    const sums = { profit: 0, value: 0, exposure: 0, maintenance: 0 };
+    const sums = { profit: 0, value: 0, exposure: 0, maintenance: 0, tied: 0 };
     const holding = {
       ...sums,
       account,
@@ -45,7 +49,8 @@ function openAccount(settings: GivenSettings = {}) {
       lane,
       ticker,
       isFlat: true,
-      sleeve: { desk },
+      risk: desk.risk,
+      sleeve: { desk, host: { agent: { isOfTarget: () => false } } },
       unitsPerMoney: 100,
       bearsInterest,
       ticksOf: (price: number) => Math.round(10 * price),
@@ -53,7 +58,7 @@ function openAccount(settings: GivenSettings = {}) {
     shared.mark(holding, 10);
     return { holding, account, desk, lane, ticker };
   };
-  return { shared, add, released };
+  return { shared, buyAll, add, released };
 }
 
 const waiting = (leavesLots: number, request: object = { isTarget: true }, state = "new") => ({
@@ -119,8 +124,8 @@ test("dust is valued at each price, and takes buying power", () => {
   expect(desk.risk.share).toHaveBeenLastCalledWith(120);
 });
 
-test("a target gets what positions, slippage and its fee leave, and other orders are not cut", () => {
-  const { shared, add } = openAccount();
+test("before turns, a target gets what positions, slippage and its fee leave, and other orders are not cut", () => {
+  const { buyAll, add } = openAccount();
   add("HELD", { lots: -50 });
   const held = [
     waiting(999),
@@ -129,7 +134,7 @@ test("a target gets what positions, slippage and its fee leave, and other orders
     waiting(9, undefined, "canceled"),
   ];
   const { holding, desk } = add("A", { held, slippageMillionths: 100_000, orderUnits: 20_000 });
-  shared.buy([holding], () => false);
+  buyAll([holding], () => false);
   expect(desk.cut.mock.calls).toEqual([[held[0], (2_000 - 500 - 2 * 200) / 11, false]]);
 });
 
@@ -148,11 +153,11 @@ test.each([
   { what: "larger than that wait for a sale", lots: TRIMMED_LOTS + 1, waits: true, order: "AB" },
   { what: "of an unknown size wait too", lots: 0, waits: true, order: "AB" },
   { what: "of an older run do neither", lots: 999, settings: { legacyInstruments: true }, waits: false, order: "BA" },
-])("purchases $what", ({ lots, settings, waits, order }) => {
-  const { shared, add, released } = openAccount(settings);
+])("before turns, purchases $what", ({ lots, settings, waits, order }) => {
+  const { buyAll, add, released } = openAccount(settings);
   const held = [waiting(lots)];
   const { holding, desk, lane } = add("B", { held });
-  shared.buy([holding, add("A").holding], () => true);
+  buyAll([holding, add("A").holding], () => true);
   expect([lane.postpone.mock.calls.length > 0, released.join("")]).toEqual([waits, order]);
   expect(desk.cut.mock.calls).toEqual(waits ? [] : [[held[0], 200, lots <= TRIMMED_LOTS]]);
 });

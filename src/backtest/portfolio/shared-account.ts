@@ -1,9 +1,3 @@
-import { cutToFit } from "../../agents/strategy/targets.ts";
-import { bySymbol } from "../../agents/strategy/universe.ts";
-import type { Lots } from "../../core/units.ts";
-import type { BarOrder } from "../bars/bar-order.ts";
-import { TRIM_MAX } from "../bar-desk.ts";
-import type { BarDesk } from "../bar-desk.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
 import type { CashInterest } from "../cash-interest.ts";
@@ -12,9 +6,12 @@ import type { CashInterest } from "../cash-interest.ts";
 export class SharedAccount {
   readonly #settings: BacktestSettings;
   readonly #hasLimits: boolean;
+  readonly #countsOrders: boolean;
   #interest = 0;
   /** With the interest. */
   #profit = 0;
+  #value = 0;
+  #tied = 0;
   #exposure = 0;
   #maintenance = 0;
   #borrowing = 0;
@@ -22,10 +19,31 @@ export class SharedAccount {
   constructor(settings: BacktestSettings) {
     this.#settings = settings;
     this.#hasLimits = Object.keys(settings.limits).length > 0;
+    this.#countsOrders = settings.rules["turns-for-cash"];
   }
 
   get equity(): number {
     return this.#settings.cash + this.#profit;
+  }
+
+  get buyingPower(): number {
+    return this.equity * this.#settings.leverage;
+  }
+
+  /** What the positions and the other markets' resting orders leave of it. The buyers' own count in their risk stages. */
+  roomFor(buyers: readonly Holding[]): number {
+    const tiedElsewhere = buyers.reduce((left, { tied }) => left - tied, this.#tied);
+    return this.buyingPower - this.#exposure - tiedElsewhere;
+  }
+
+  /** The value of the other instruments' positions. */
+  valueBeside({ value }: Holding): number {
+    return this.#value - value;
+  }
+
+  /** What the other instruments have brought in cash. */
+  cashBeside(holding: Holding): number {
+    return this.#profit - this.#interest - holding.profit - this.valueBeside(holding);
   }
 
   get isBelowMargin(): boolean {
@@ -72,9 +90,10 @@ export class SharedAccount {
     holding.exposure =
       ((Math.abs(account.lots) + account.dustLots) * account.exposureOfLot(markTicks) * rate) / unitsPerMoney;
     holding.maintenance = (account.maintenanceAt(markTicks) * rate) / unitsPerMoney;
+    if (this.#countsOrders) holding.tied = (holding.risk.tiedUnits(markTicks) * rate) / unitsPerMoney;
     this.#add(holding, 1);
     holding.isFlat = account.lots === 0 && account.dustLots === 0;
-    if (this.#hasLimits) holding.sleeve.desk.risk.share(markTicks);
+    if (this.#hasLimits) holding.risk.share(markTicks);
   }
 
   /** `recount` must follow. */
@@ -89,7 +108,7 @@ export class SharedAccount {
   /** Sums anew, so that rounding errors do not pile up. */
   recount(holdings: readonly Holding[]): void {
     this.#profit = this.#interest;
-    this.#exposure = this.#maintenance = this.#borrowing = 0;
+    this.#value = this.#tied = this.#exposure = this.#maintenance = this.#borrowing = 0;
     for (const holding of holdings) this.#add(holding, 1);
   }
 
@@ -102,62 +121,17 @@ export class SharedAccount {
         ? Math.round((this.#profit - holding.profit) * scale)
         : Math.round(this.equity * scale) - account.cashUnits - account.valueAt(holding.markTicks);
     account.otherExposureUnits = Math.round((this.#exposure - holding.exposure) * scale);
+    account.otherTiedUnits = Math.round((this.#tied - holding.tied) * scale);
     account.otherMaintenanceUnits = (this.#maintenance - holding.maintenance) * scale;
     account.otherBorrowingUnits = Math.round((this.#borrowing - Math.abs(holding.value)) * scale);
   }
 
-  /**
-   * All sales of an opening are done. Targets share what cash there is; other orders take it in the order of their symbols.
-   * If it is short while a market that opens at another time has yet to sell, all wait for their next opening.
-   */
-  buy(buyers: Holding[], awaitsSale: () => boolean): void {
-    const { leverage, rules } = this.#settings;
-    const purchases = buyers.flatMap((holding) => purchasesOf(holding));
-    const targets = purchases.filter(({ order }) => order.request.isTarget === true);
-    const power = this.equity * leverage;
-    const room = Math.max(0, power - this.#exposure - targets.reduce((sum, { orderCost }) => sum + orderCost, 0));
-    const lots = cutToFit(targets, room);
-    const isTrim = targets.reduce((sum, each) => sum + each.lots * each.lotCost, 0) - room <= TRIM_MAX * power;
-
-    // An order with `size` has no lots yet.
-    const cost = purchases.reduce((sum, each) => sum + (each.lots || Infinity) * each.lotCost + each.orderCost, 0);
-    if (rules["own-clocks"] && cost > room + TRIM_MAX * power && awaitsSale()) {
-      for (const { lane } of buyers) lane.postpone();
-    } else for (const [at, { desk, order }] of targets.entries()) desk.cut(order, lots[at], isTrim);
-    if (rules["own-clocks"] && (cost > room || this.#hasLimits))
-      buyers.sort((a, b) => bySymbol(a.sleeve.desk.market, b.sleeve.desk.market));
-    for (const each of buyers) {
-      this.share(each);
-      each.sleeve.desk.venue.release();
-      this.value(each);
-    }
-  }
-
-  #add({ profit, exposure, maintenance, value, bearsInterest }: Holding, sign: number): void {
+  #add({ profit, exposure, maintenance, value, tied, bearsInterest }: Holding, sign: number): void {
     this.#profit += sign * profit;
+    this.#value += sign * value;
+    this.#tied += sign * tied;
     this.#exposure += sign * exposure;
     this.#maintenance += sign * maintenance;
     if (value !== 0 && bearsInterest) this.#borrowing += sign * Math.abs(value);
   }
-}
-
-/** An order that waits for cash, and the buying power that it takes. */
-interface Purchase {
-  readonly desk: BarDesk;
-  readonly order: BarOrder;
-  readonly lots: Lots;
-  readonly lotCost: number;
-  readonly orderCost: number;
-}
-
-function purchasesOf({ sleeve: { desk }, account, markTicks, rate, unitsPerMoney }: Holding): Purchase[] {
-  const { slippageMillionths, takerMillionths, fixed } = desk.rules;
-  const { leverage, tickLotUnits } = account.terms;
-  const ticks = Math.abs(markTicks) + Math.ceil((Math.abs(markTicks) * slippageMillionths) / 1e6);
-  const feeUnits = (ticks * tickLotUnits * takerMillionths) / 1e6 + fixed.lotUnits;
-  const lotCost = ((account.exposureOfLot(ticks) + feeUnits * leverage) * rate) / unitsPerMoney;
-  const orderCost = (Math.max(fixed.orderUnits, fixed.orderUnitsMin) * leverage * rate) / unitsPerMoney;
-  return desk.venue.held
-    .filter(({ request, state }) => request.reduceOnly !== true && state === "new")
-    .map((order) => ({ desk, order, lots: order.leavesLots, lotCost, orderCost }));
 }

@@ -44,7 +44,10 @@ const table = {
   flattening: [33, "The desk is closing the position, for a stop, a kill or a window's end."],
   inReserve: [34, "The agent stands by for another, or its reserve has replaced it."],
   lotStep: [35, "The exchange now has a coarser lot, or a smaller largest order, than the quantity needs."],
-  budget: [36, "Positions and working orders together could take more than the desk's `budget` and its profit."],
+  budget: [
+    36,
+    "Positions and working orders together could take more than the `budget` of the strategy or the desk, with its profit.",
+  ],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

@@ -72,6 +72,8 @@ export class DeskEquity implements DeskObserver {
     this.#instruments = desk.scopes.all.filter(({ kind }) => kind === "instrument");
     desk.equity.revalue = (scope, nowNs) => this.#revalue(desk.scopes.all[scope], nowNs);
     if (desk.budget !== undefined) desk.budget.profit = () => this.#agentsProfit();
+    for (const [strategy, budget] of desk.strategyBudgets.entries())
+      if (budget !== undefined) budget.profit = () => this.#agentsProfit(strategy);
   }
 
   /** An account has been compared; with the last one of the first round the equity begins. */
@@ -150,12 +152,13 @@ export class DeskEquity implements DeskObserver {
     } else this.#valueAccounts();
   }
 
-  #agentsProfit(): Units {
+  /** @param strategy all if left out */
+  #agentsProfit(strategy?: number): Units {
     if (!this.isOpen) return -Infinity;
     this.#takePrices();
     let profit = 0;
     for (const [agent, { fees }] of this.#portfolio.subAccounts.entries()) {
-      if (agent === HOUSE) continue;
+      if (agent === HOUSE || (strategy !== undefined && strategy !== this.#desk.roster.strategyOf[agent])) continue;
       profit += this.profitOf(agent);
       // The fraction of a lot that waits to pay the next fee is no money to spend.
       for (const [asset, units] of fees)
@@ -238,6 +241,7 @@ export class DeskEquity implements DeskObserver {
     const account = this.#portfolio.subAccounts[agent];
     let profit = 0 - (this.#expenses?.unitsOf(agent) ?? 0);
     for (const [market, position] of account.positions.entries()) {
+      if (!position.hasTraded) continue;
       const exitTicks = (position.lots > 0 ? this.#exits.long : this.#exits.short)[market];
       // Before its market's first quote, an open position is worth its cost.
       const units = exitTicks === 0 ? position.realizedUnits("average") : position.profitUnits(exitTicks);

@@ -2,37 +2,95 @@ import type { Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
 import { HOUSE } from "../model/roster.ts";
+import type { Scope } from "../model/scope.ts";
 import { unitsTiedForLot } from "./given.ts";
 import { valueOf } from "./market-value.ts";
 import { lotsOf, type Reservation } from "./reservations.ts";
-import type { RiskDesk } from "./risk-desk.ts";
+import type { Budget, RiskDesk } from "./risk-desk.ts";
 import { marginOfLot } from "../model/instrument-terms.ts";
 
-/** What sizes and shares are measured against: the accounts' equity, or the budget's if that is less. */
-export function usableEquity({ equity, scopes, budget }: RiskDesk): Units {
-  const all = equity.equity(scopes.portfolio.number);
-  return budget === undefined ? all : Math.min(all, Math.max(0, budget.units + budget.profit()));
+type Adding = Pick<Intent, "agent" | "market" | "side">;
+
+/** The budget of an agent's strategy, if that has its own. */
+export function ownBudgetOf({ strategyBudgets, roster }: RiskDesk, agent: number): Budget | undefined {
+  return agent === HOUSE ? undefined : strategyBudgets[roster.strategyOf[agent]];
+}
+
+/** The budget of an agent's or a strategy's scope, if the strategy has its own. */
+export function ownBudgetIn(desk: RiskDesk, { kind, row }: Scope): Budget | undefined {
+  if (kind === "strategy") return desk.strategyBudgets[row - desk.roster.agents.length];
+  return kind === "agent" ? ownBudgetOf(desk, row) : undefined;
+}
+
+/** What sizes and shares are measured against: the least of the accounts' equity, the desk's budget and the strategy's own. */
+export function usableEquity({ equity, scopes, budget }: RiskDesk, own?: Budget): Units {
+  return Math.min(equity.equity(scopes.portfolio.number), worthOf(budget), worthOf(own));
+}
+
+function worthOf(budget: Budget | undefined): Units {
+  return budget === undefined ? Infinity : Math.max(0, budget.units + budget.profit());
 }
 
 /**
- * What is left of the budget if the working orders of each position's worse side are filled. Shorts count like longs.
- * @param adding the side that counts for this one position
+ * What is left of the desk's budget if the working orders of each position's worse side are filled. Shorts count like longs.
  * @returns Infinity without a budget, and -Infinity while something cannot be valued
  */
-export function budgetLeft(desk: RiskDesk, adding?: Pick<Intent, "agent" | "market" | "side">): Units {
-  const { budget, roster, listing, exposure } = desk;
-  if (budget === undefined) return Infinity;
-  const working = Map.groupBy(budget.orders, ({ agent, market, side }) => `${agent} ${market} ${side}`);
-  let left = budget.units + budget.profit();
+export function budgetLeft(desk: RiskDesk): Units {
+  return desk.budget === undefined ? Infinity : leftOf(desk.budget, usedByStrategies(desk));
+}
+
+/**
+ * What an agent's orders may still add, with its leverage. A strategy without a budget of its own gets none of the others' idle cash.
+ * @param adding the side that counts for this one position
+ */
+export function buyingPowerOf(desk: RiskDesk, agent: number, adding?: Adding): Units {
+  const { budget, strategyBudgets, roster, leverages } = desk;
+  if (desk.budgetedOrders === undefined) return Infinity;
+  const used = usedByStrategies(desk, adding);
+  const leftToDesk = budget === undefined ? Infinity : leftOf(budget, used);
+  const leftToStrategies = strategyBudgets.map((own, strategy) => own && leftOf(own, [used[strategy]]));
+  const leftToOwn = leftToStrategies[roster.strategyOf[agent]];
+  if (leftToOwn !== undefined) return Math.floor(leverages[agent] * Math.min(leftToDesk, leftToOwn));
+  return leftToStrategies.reduce((left: Units, idle = 0) => left - Math.max(0, idle), leftToDesk);
+}
+
+function leftOf(budget: Budget, used: readonly Units[]): Units {
+  return used.reduce((left, units) => left - units, budget.units + budget.profit());
+}
+
+/** What the working orders of these positions would add to them on their worse side, without leverage. */
+export function tiedByOrders(desk: RiskDesk, isCounted: (agent: number, market: number) => boolean): Units {
+  let tied = 0;
+  for (const { agent, market, units } of usedByPositions(desk)) {
+    if (!isCounted(agent, market)) continue;
+    const side = desk.exposure.held(agent, market) < 0 ? Side.sell : Side.buy;
+    const ofPosition = usedBy(desk, { agent, market, side }, []);
+    if (units > ofPosition) tied += units - ofPosition;
+  }
+  return tied;
+}
+
+/** By strategy: what its positions and working orders take of the budgets. */
+function usedByStrategies(desk: RiskDesk, adding?: Adding): Units[] {
+  const { roster, leverages } = desk;
+  const used = roster.strategies.map(() => 0);
+  for (const { agent, units } of usedByPositions(desk, adding))
+    used[roster.strategyOf[agent]] += units / leverages[agent];
+  return used;
+}
+
+function* usedByPositions(desk: RiskDesk, adding?: Adding): Iterable<{ agent: number; market: number; units: Units }> {
+  const { budgetedOrders = [], roster, listing, exposure } = desk;
+  const working = Map.groupBy(budgetedOrders, ({ agent, market, side }) => `${agent} ${market} ${side}`);
   for (const agent of roster.agents.keys())
     for (const { number: market } of listing.markets) {
       if (agent === HOUSE || exposure.worstOfBoth(agent, market) === 0) continue;
       const sides = adding?.agent === agent && adding.market === market ? [adding.side] : [Side.buy, Side.sell];
-      left -= Math.max(
-        ...sides.map((side) => usedBy(desk, { agent, market, side }, working.get(`${agent} ${market} ${side}`) ?? [])),
+      const ofSides = sides.map((side) =>
+        usedBy(desk, { agent, market, side }, working.get(`${agent} ${market} ${side}`) ?? []),
       );
+      yield { agent, market, units: Math.max(...ofSides) };
     }
-  return left;
 }
 
 /** The most that a lot of a new order can take from the budget. If it closes first, a dearer working order opens instead. */
@@ -40,7 +98,7 @@ export function openingCost(desk: RiskDesk, intent: Intent, priceTicks: Ticks): 
   const { agent, market, side } = intent;
   let dearest = priceTicks;
   if (desk.exposure.closable(agent, market, side) > 0)
-    for (const order of desk.budget?.orders ?? [])
+    for (const order of desk.budgetedOrders ?? [])
       if (order.agent === agent && order.market === market && order.side === side && lotsOf(order) > 0)
         dearest = Math.max(dearest, dearestOf(order));
   return lotCost(desk, intent, dearest);
@@ -57,11 +115,7 @@ function lotCost(desk: RiskDesk, { market, side }: Pick<Intent, "market" | "side
   return desk.valuation.unitsOf(own.listed.quoteAsset, unitsTiedForLot(own, priceTicks));
 }
 
-function usedBy(
-  desk: RiskDesk,
-  position: Pick<Intent, "agent" | "market" | "side">,
-  orders: readonly Reservation[],
-): Units {
+function usedBy(desk: RiskDesk, position: Adding, orders: readonly Reservation[]): Units {
   const { agent, market, side } = position;
   const { bidTicks, askTicks } = desk.references[market];
   const heldLots = desk.exposure.closable(agent, market, side === Side.buy ? Side.sell : Side.buy);

@@ -2,6 +2,7 @@ import type { Units } from "../../core/units.ts";
 import { LOSS_KINDS, LOSS_LIMITS, type LossKind } from "../model/limits.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { Scope } from "../model/scope.ts";
+import { ownBudgetIn } from "./budget.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 
 /** The loss at which a scope may only reduce: the stricter of its limits in money and as a share. Undefined without either. */
@@ -38,7 +39,12 @@ export function lossBase(desk: RiskDesk, scope: Scope, kind: LossKind): Units {
  * What turns a scope's equity into the capital that it trades with. An equity that is only a profit lacks the desk's
  * opening capital, and an account's equity may include money beyond the budget.
  */
-function capitalOffset({ equity, budget, roster, scopes }: RiskDesk, { kind, number }: Scope): Units {
+function capitalOffset(desk: RiskDesk, scope: Scope): Units {
+  const { equity, budget, roster, scopes } = desk;
+  const { kind, number } = scope;
+  const own = ownBudgetIn(desk, scope);
+  if (own !== undefined) return own.units;
+
   // Scopes are valued at different moments during the day, so they are compared at its start.
   let profitUnits = 0;
   for (const agent of roster.agents.keys()) if (agent !== HOUSE) profitUnits += equity.dayStart(agent);

@@ -33,7 +33,7 @@ export interface Reservation {
 export interface ReservedIn {
   readonly exposure: Exposure;
   readonly funds: Funds;
-  readonly budget?: { readonly orders: Set<Reservation> } | undefined;
+  readonly budgetedOrders?: Set<Reservation> | undefined;
   readonly ownPrices: readonly OwnPrices[];
 }
 
@@ -142,14 +142,14 @@ export class Reservations {
 
   #setAside(reservation: Reservation, lots: Lots, units: Units): void {
     const { agent, venue, market, side, asset } = reservation;
-    this.#in.budget?.orders.add(reservation);
+    this.#in.budgetedOrders?.add(reservation);
     this.#in.exposure.reserve(agent, market, side, lots);
     this.#in.funds.reserve(venue, asset, units);
   }
 
   #release(reservation: Reservation, lots: Lots, units: Units): void {
     const { agent, venue, market, side, asset } = reservation;
-    this.#in.budget?.orders.delete(reservation);
+    this.#in.budgetedOrders?.delete(reservation);
     this.#in.exposure.release(agent, market, side, lots);
     this.#in.funds.release(venue, asset, units);
   }

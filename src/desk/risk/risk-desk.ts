@@ -16,14 +16,20 @@ import { Scopes } from "./scope.ts";
 import { Valuation } from "./valuation.ts";
 import type { Reservation } from "./reservations.ts";
 
-/** The part of its accounts that a desk may use. Its agents' profits add to it, and nothing makes up for their losses. */
+/** The part of the accounts that a desk or a strategy may use. Its agents' profits add to it, and nothing makes up for their losses. */
 export interface Budget {
   /** In the reporting asset. */
   readonly units: Units;
-  /** Of all agents, at exit prices and after costs; -Infinity until the accounts are known. Set by whoever values the desk. */
+  /** Of all its agents, at exit prices and after costs; -Infinity until the accounts are known. Set by whoever values the desk. */
   profit: () => Units;
-  /** The orders that count as working. */
-  readonly orders: Set<Reservation>;
+}
+
+/** What the strategies of a desk have for themselves. */
+export interface OwnBudgets {
+  /** By strategy. */
+  readonly units: readonly (Units | undefined)[];
+  /** By agent: how much it may hold for each 1 of the budgets. */
+  readonly leverages: readonly number[];
 }
 
 /** The state that the checks read. */
@@ -38,6 +44,12 @@ export interface RiskDesk {
   readonly equity: EquityWatch;
   readonly funds: Funds;
   readonly budget: Budget | undefined;
+  /** By strategy. */
+  readonly strategyBudgets: readonly (Budget | undefined)[];
+  /** See `OwnBudgets`. */
+  readonly leverages: readonly number[];
+  /** The orders that count as working. Kept only where there is a budget. */
+  readonly budgetedOrders: Set<Reservation> | undefined;
   readonly rates: OrderRates;
   /** By market. */
   readonly references: readonly Reference[];
@@ -78,6 +90,7 @@ export interface RiskDeskOptions {
   /** The asset in which limits and equity are counted. */
   readonly reportingAsset: number;
   readonly budgetUnits?: Units | undefined;
+  readonly ownBudgets?: OwnBudgets | undefined;
   readonly sellsHoldings?: boolean | undefined;
   readonly sharesAccount?: boolean | undefined;
 }
@@ -91,6 +104,7 @@ export function openRiskDesk({
   sellsHoldings = false,
   sharesAccount = false,
   budgetUnits,
+  ownBudgets,
 }: RiskDeskOptions): RiskDesk {
   const scopes = new Scopes(listing, roster);
   const assets = listing.assets.assets.length;
@@ -103,7 +117,10 @@ export function openRiskDesk({
     valuation: new Valuation(reportingAsset, assets),
     equity: new EquityWatch(scopes.all.length),
     funds: new Funds(listing.venues.length, assets),
-    budget: budgetUnits === undefined ? undefined : { units: budgetUnits, profit: () => -Infinity, orders: new Set() },
+    budget: openBudget(budgetUnits),
+    strategyBudgets: roster.strategies.map((_, strategy) => openBudget(ownBudgets?.units[strategy])),
+    leverages: ownBudgets?.leverages ?? roster.agents.map(() => 1),
+    budgetedOrders: (budgetUnits ?? ownBudgets) === undefined ? undefined : new Set(),
     rates: new OrderRates(scopes.all.length),
     references: listing.markets.map(() => unknownReference()),
     ownPrices: listing.markets.map(() => new OwnPrices()),
@@ -121,6 +138,10 @@ export function openRiskDesk({
     arePositionsKnown: listing.venues.map(() => false),
     health: listing.venues.map(() => new VenueHealth()),
   };
+}
+
+function openBudget(units: Units | undefined): Budget | undefined {
+  return units === undefined ? undefined : { units, profit: () => -Infinity };
 }
 
 /** Whether an agent can sell no more in a market than it holds. */

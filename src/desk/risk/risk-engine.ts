@@ -115,15 +115,23 @@ export class RiskEngine {
     };
   }
 
+  /** The lots that all checks but those of cash would allow. */
+  lotsWithinCaps(intent: Intent, nowNs: Nanos): Lots {
+    if (!this.#isOfDesk(intent)) return 0;
+    const request = this.#fill(intent, nowNs);
+    const caps = this.#checks.filter(({ reason }) => reason !== "freeBalance" && reason !== "budget");
+    return this.#reasonAgainst(request, caps) === undefined ? request.lots : 0;
+  }
+
   /** The limit that the last decision met. */
   get lastFinding(): Finding {
     return { ...this.#finding };
   }
 
   /** Takes a request through all checks, which may leave less of it. @returns why nothing is left */
-  #reasonAgainst(request: RiskRequest): DeniedReason | undefined {
+  #reasonAgainst(request: RiskRequest, checks = this.#checks): DeniedReason | undefined {
     const { intent, market } = request;
-    for (const check of this.#checks) {
+    for (const check of checks) {
       if (intent.isExit === true && check.sparesExits === true) continue;
       // Once more after each cut, because a check looks no further than the first limit that it meets.
       for (let lots = check.lotsAllowed(request, this.desk); lots !== request.lots;) {

@@ -54,6 +54,10 @@ export class ShadowDesk implements DeskObserver {
       roster,
       reportingAsset: valuation.reportingAsset,
       budgetUnits: realDesk.budget?.units,
+      ownBudgets: realDesk.budgetedOrders && {
+        units: realDesk.strategyBudgets.map((budget) => budget?.units),
+        leverages: realDesk.leverages,
+      },
     });
     own.funds.takeCredit(realDesk.funds);
     const desk = { ...own, scopes, references, lastIntents };

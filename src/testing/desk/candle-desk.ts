@@ -28,6 +28,8 @@ export interface CandleDeskOptions {
   /** More fields of the agent's group and of the desk, in YAML. */
   readonly group?: string;
   readonly desk?: string;
+  /** What tells several groups of the same file apart, such as `name: one`. */
+  readonly agents?: readonly string[] | undefined;
   /** The process dies with exactly this many entries on its disk, and starts again at once. */
   readonly diesAfter?: number;
   /** How long after its close the exchange has a candle. */
@@ -39,7 +41,7 @@ export interface CandleDeskOptions {
   readonly onDesk?: (desk: Desk, scenario: Scenario) => void;
 }
 
-/** A live desk with one agent, in simulated time, at `ModelAccount`s that follow given candles and share 100,000 USD. */
+/** A live desk with one agent's file, in simulated time, at `ModelAccount`s that follow given candles and share 100,000 USD. */
 export class CandleDesk {
   readonly accounts: readonly ModelAccount[];
   readonly journal = new SimulatedJournal(() => undefined, []);
@@ -59,9 +61,12 @@ export class CandleDesk {
     this.agent = agent;
     this.#prices = prices;
     this.#options = options;
+    const groups = (options.agents ?? ["name: mine"]).map(
+      (name) => `{ ${name}, file: agent, desk: alpha, barInterval: 4s, ${group} }`,
+    );
     this.#scenario = parseScenario(
       `${marketText(prices, "exchange: binance")}desks: [{ name: alpha, ${desk} }]
-agents: [{ name: mine, file: agent, desk: alpha, barInterval: 4s, ${group} }]`,
+agents: [${groups.join(", ")}]`,
       "bars.yaml",
     );
     this.desk = this.#prepare();

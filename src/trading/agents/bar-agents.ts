@@ -1,8 +1,8 @@
 import type { HostedAgent, OrderRequest } from "../../agents/hosted-agent.ts";
 import type { MadeAgent } from "../../agents/made-agent.ts";
+import type { Means } from "../../agents/strategy/allotment.ts";
 import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import type { Units } from "../../core/units.ts";
 import type { Claim } from "../../desk/model/order-label.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
@@ -12,6 +12,7 @@ import type { AgentSupervisor } from "./agent-supervisor.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import { DeskBars } from "./desk-bars.ts";
+import { DeskCopies } from "./desk-copies.ts";
 import { type BarWitness, DeskPort } from "./desk-port.ts";
 import type { DeskQuestions } from "./desk-questions.ts";
 import type { PurchaseHost } from "./held-purchases.ts";
@@ -19,7 +20,9 @@ import { HeldPurchases } from "./held-purchases.ts";
 import { StrategyMemory } from "./strategy-memory.ts";
 import { DeskOwnData } from "../own-data/desk-own-data.ts";
 
-interface BarAgentsHost extends Omit<PurchaseHost, "roomOf"> {
+const COMMON = -1;
+
+interface BarAgentsHost extends Pick<PurchaseHost, "reports" | "send"> {
   readonly members: readonly (HostedAgent | undefined)[];
   readonly questions: DeskQuestions;
   readonly supervisor: AgentSupervisor | undefined;
@@ -31,10 +34,14 @@ export class BarAgents {
   readonly bars: DeskBars;
   readonly memory: StrategyMemory;
   readonly ownData: DeskOwnData;
-  readonly purchases: HeldPurchases;
   witness: BarWitness | undefined;
   readonly #desk: DeskAgentsDependencies;
   readonly #host: BarAgentsHost;
+  readonly #copies: DeskCopies;
+  /** By the strategy that has money of its own. All others are under `COMMON`. */
+  readonly #purchases = new Map<number, HeldPurchases>();
+  /** By agent: its key among those. */
+  readonly #purses = new Map<number, number>();
   readonly #ports = new Map<number, DeskPort>();
   readonly #strategies = new Set<number>();
   readonly #withoutCapital: string[] = [];
@@ -45,14 +52,14 @@ export class BarAgents {
     this.bars = new DeskBars(desk, host.questions);
     this.memory = new StrategyMemory(desk.options, desk.path);
     this.ownData = new DeskOwnData(desk, host.questions, () => this.bars.nowMs());
-    this.purchases = new HeldPurchases(desk, { ...host, roomOf: (agent) => this.#roomOf(agent) });
+    this.#copies = new DeskCopies(desk, host.members, this.memory);
     desk.observers.add({
       onFill: (fill, _order, outcome) => {
         if (outcome.kind === "booked") this.#onFill(fill, outcome.subAccount);
       },
     });
     host.reports.onEnded = (agent, orderId) => {
-      if (this.#ports.get(agent)?.ids.delete(orderId) === true) this.purchases.onEnded(agent, orderId);
+      if (this.#ports.get(agent)?.ids.delete(orderId) === true) this.purchasesOf(agent).onEnded(agent, orderId);
     };
   }
 
@@ -89,11 +96,16 @@ export class BarAgents {
         else if (supervisor.epochOf(agent) === epoch) supervisor.attempt(agent, run);
       };
     };
+    const { roster, rules } = this.#desk.options;
+    const hasOwnMoney = this.#copies.hasOwnBudget(agent) || made.capital !== undefined;
+    if (hasOwnMoney && rules?.["turns-for-cash"] !== false) this.#purses.set(agent, roster.strategyOf[agent]);
+    if (made.market !== undefined) this.#copies.place(agent, { markets: [made.market] });
     const port = new DeskPort(agent, made, {
       desk: this.#desk,
       account,
       bars: this.bars,
       memory: this.memory,
+      copies: this.#copies,
       ownData: this.ownData,
       inLife,
       restate: (orderId, knownLots) => reports.serve(() => this.#host.restate(agent, orderId, knownLots)),
@@ -101,7 +113,7 @@ export class BarAgents {
     });
     if (made.onBars !== undefined) this.#ports.set(agent, port);
     if (made.onBars === "strategy") this.#strategies.add(agent);
-    if (made.onBars === "strategy" && made.capital === undefined) this.#withoutCapital.push(made.name);
+    if (made.onBars === "strategy" && !hasOwnMoney) this.#withoutCapital.push(made.name);
     return port;
   }
 
@@ -112,8 +124,25 @@ export class BarAgents {
     if (this.#desk.options.budgetUnits !== undefined) return;
     const names = this.#withoutCapital.slice(0, 5).join(", ");
     this.#desk.record.notice(
-      `several strategies share the account, and all its cash counts as the equity of ${names}: divide it with \`capital\``,
+      `several strategies share the account, and all its cash counts as the equity of ${names}: give each a \`budget\` in the desk's \`strategies\``,
     );
+  }
+
+  purchasesOf(agent: number): HeldPurchases {
+    const purse = this.#purses.get(agent) ?? COMMON;
+    const purchases = this.#purchases.get(purse) ?? this.#openPurchases();
+    this.#purchases.set(purse, purchases);
+    return purchases;
+  }
+
+  #openPurchases(): HeldPurchases {
+    return new HeldPurchases(this.#desk, {
+      ...this.#host,
+      copies: this.#copies,
+      meansOf: (agent) => this.#meansOf(agent),
+      isOfTarget: (agent, orderId) => this.#host.members[agent]?.isOfTarget(orderId) === true,
+      isWorking: (agent, orderId) => this.#ports.get(agent)?.ids.has(orderId) === true,
+    });
   }
 
   /** Takes the orders of all agents. */
@@ -123,7 +152,7 @@ export class BarAgents {
     const { orderId, label = { orderId } } = request;
     port.ids.add(orderId);
     if (request.attempt?.isRepeat !== true) this.witness?.onOrder(agent, port.markets[market], request);
-    this.purchases.submit(agent, market, { ...request, label });
+    this.purchasesOf(agent).submit(agent, market, { ...request, label });
   }
 
   /** Gives a strategy an order of an earlier epoch back. */
@@ -133,25 +162,30 @@ export class BarAgents {
     if (saved === undefined || !this.#strategies.has(agent)) return undefined;
     this.#ports.get(agent)?.ids.add(saved.id);
     const { orderType, reduceOnly } = saved.terms["order"] as Record<string, unknown>;
-    if (orderType === "market" && reduceOnly === true) this.purchases.awaitSale(agent, saved.id);
+    if (orderType === "market" && reduceOnly === true) this.purchasesOf(agent).awaitSale(agent, saved.id);
     return { orderId: saved.id, filledLots: this.memory.filledLotsOf(name, saved) };
   }
 
-  #roomOf(agent: number): Units {
+  #meansOf(agent: number): Means {
     const { markets, listing, reportingAsset } = this.#desk.options;
-    const [port, member] = [this.#ports.get(agent), this.#host.members[agent]];
-    if (port === undefined || member === undefined) return 0;
+    const port = this.#ports.get(agent);
+    if (port === undefined) return { buyingPower: 0, cash: 0 };
+    const { subAccounts } = this.#desk.strategies.pathOf(agent).portfolio;
+    const positions = this.#copies.sharersOf(agent).flatMap((sharer) => [...subAccounts[sharer].positions.entries()]);
     let room = port.ownLeverage * port.cash();
-    for (const [at, market] of markets.entries()) {
-      const lots = member.position(market);
+    let power = room;
+    for (const [at, { lots }] of positions) {
       if (lots === 0) continue;
+      const market = markets[at];
       const { listed, terms } = listing.markets[at];
       const { rate = 1, lotUnits = 0 } = terms?.initial ?? {};
       const value = qtyOf(market, lots) * port.price(market) * port.rate(market) * (market.instrument.multiplier ?? 1);
       const fixed =
         (lots * lotUnits * port.rate(market)) / powerOfTen(listing.assets.assets[listed.quoteAsset].decimals);
       room += port.ownLeverage * value - Math.abs(rate * value + fixed);
+      power += port.ownLeverage * value;
     }
-    return room * powerOfTen(listing.assets.assets[reportingAsset].decimals);
+    const scale = powerOfTen(listing.assets.assets[reportingAsset].decimals);
+    return { buyingPower: power * scale, cash: room * scale };
   }
 }

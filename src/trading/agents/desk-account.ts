@@ -24,6 +24,7 @@ import type { BookSnapshotEvent } from "../../desk/model/market-event.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { closableUnder } from "../../desk/model/market-rules.ts";
+import { ownBudgetOf, usableEquity } from "../../desk/risk/budget.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
 import { isPrice } from "../../model/instrument.ts";
@@ -69,8 +70,9 @@ export class DeskAccount implements AgentAccount {
   }
 
   get equityUnits(): Units {
-    const { equity, scopes } = this.#path.risk.desk;
-    return equity.equity(scopes.portfolio.number);
+    const { desk } = this.#path.risk;
+    const own = ownBudgetOf(desk, this.#agent);
+    return own === undefined ? desk.equity.equity(desk.scopes.portfolio.number) : usableEquity(desk, own);
   }
 
   get drawdownUnits(): Units {

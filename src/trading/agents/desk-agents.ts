@@ -225,7 +225,7 @@ export class DeskAgents {
   }
 
   #cancel(agent: number, market: number, orderId: number): void {
-    if (this.onBars.purchases.cancel(agent, market, orderId)) return;
+    if (this.onBars.purchasesOf(agent).cancel(agent, market, orderId)) return;
     this.#netted.release(agent, market);
     const isWaiting = this.#waiting.cancel(agent, orderId);
     const isDirect = this.#direct.cancel(agent, orderId);
@@ -236,7 +236,7 @@ export class DeskAgents {
   }
 
   #replace(agent: number, market: number, orderId: number, change: OrderTerms): void {
-    this.onBars.purchases.releaseFor(agent, market, orderId);
+    this.onBars.purchasesOf(agent).releaseFor(agent, market, orderId);
     if (this.#waiting.replaceLimit(agent, orderId, change)) return;
     if (!this.#waiting.has(agent, orderId) && !this.#large.has(agent, orderId))
       return this.#direct.replace(agent, market, orderId, change);
@@ -250,7 +250,7 @@ export class DeskAgents {
   }
 
   #cancelAll(agent: number, market: number): void {
-    this.onBars.purchases.cancel(agent, market);
+    this.onBars.purchasesOf(agent).cancel(agent, market);
     this.#netted.release(agent, market);
     this.#waiting.cancelAll(agent, market);
     this.#large.cancelAll(agent, market);

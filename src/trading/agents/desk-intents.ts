@@ -37,6 +37,12 @@ export class DeskIntents {
     return this.#dependencies.strategies.preview(this.#intentOf(agent, market, terms, signal));
   }
 
+  /** The lots that the limits would allow, whatever the cash. */
+  lotsWithinCaps(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): Lots {
+    const intent = this.#intentOf(agent, market, terms, signal);
+    return this.#dependencies.strategies.pathOf(agent).risk.lotsWithinCaps(intent, intent.madeNs);
+  }
+
   /** Whether the caller of `judge` waits for the verdict on the next intent. */
   get isJudging(): boolean {
     return this.#judged !== undefined;
@@ -89,7 +95,13 @@ export class DeskIntents {
   /** Converts a size to lots for this order. */
   lotsOf(size: PositionSize, agent: number, market: number, terms: IntentTerms): Lots {
     const { side } = terms;
-    const order = { market, side, priceTicks: this.#priceOf(market, terms), stopTicks: this.#stopOf(market, terms) };
+    const order = {
+      agent,
+      market,
+      side,
+      priceTicks: this.#priceOf(market, terms),
+      stopTicks: this.#stopOf(market, terms),
+    };
     return sizedLots(this.#dependencies.strategies.pathOf(agent).risk.desk, size, order);
   }
 

@@ -5,6 +5,7 @@ import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import type {
   BarListener,
   BarRequest,
+  Copies,
   ModelInUse,
   StrategyPort,
   StrategyStore,
@@ -24,8 +25,9 @@ import { Side, type SideName } from "../../model/side.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
+import type { DeskCopies } from "./desk-copies.ts";
 import type { DeskBars } from "./desk-bars.ts";
-import { cashFlowOf, startingCashOf } from "./own-cash.ts";
+import { cashFlowOf, startingCashFor, startingCashOf } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
@@ -51,6 +53,7 @@ export interface PortParts {
   readonly bars: DeskBars;
   readonly ownData: DeskOwnData;
   readonly memory: StrategyMemory;
+  readonly copies: DeskCopies;
   readonly restate: StrategyStore["restate"];
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
@@ -64,6 +67,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly ownLeverage: number;
   readonly store = this;
   readonly sharesFeatures = true;
+  readonly copies: Copies | undefined;
   /** Of a strategy's orders that the desk has taken and not reported as ended. */
   readonly ids = new Set<number>();
   readonly #agent: number;
@@ -76,6 +80,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.#made = made;
     this.#parts = parts;
     this.markets = parts.desk.options.markets;
+    this.copies = parts.copies.seenBy(agent);
     this.ownLeverage = made.leverage ?? 1;
     const hasMargins = parts.desk.options.listing.markets.some(({ terms }) => terms?.initial !== undefined);
     this.leverage = hasMargins ? Infinity : this.ownLeverage;
@@ -90,11 +95,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   cash(): number {
-    const { desk, account } = this.#parts;
+    const { desk, account, copies } = this.#parts;
     const scale = powerOfTen(account.currency.decimals);
-    if (this.#startingUnits <= 0 && account.isOpen)
-      this.#startingUnits = Math.min(startingCashOf(desk), desk.options.budgetUnits ?? Infinity);
-    const flow = cashFlowOf(desk.strategies.shadowOf(this.#agent) ?? desk, this.#agent);
+    if (this.#startingUnits <= 0 && account.isOpen) this.#startingUnits = startingCashFor(desk, this.#agent);
+    const books = desk.strategies.shadowOf(this.#agent) ?? desk;
+    const flow = copies.sharersOf(this.#agent).reduce((sum, agent) => sum + cashFlowOf(books, agent), 0);
     return ((this.#made.capital === undefined ? this.#startingUnits : this.#made.capital * scale) + flow) / scale;
   }
 
@@ -145,7 +150,9 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   prepare(universe: Pick<BarRequest, "markets" | "watched" | "intervalMs">): void {
     this.#parts.witness()?.onStart(this.#agent, universe);
-    this.#parts.bars.feedOf(universe).watch([...universe.markets, ...(universe.watched ?? [])]);
+    const feed = this.#parts.bars.feedOf(universe);
+    feed.watch([...universe.markets, ...(universe.watched ?? [])]);
+    this.#parts.copies.place(this.#agent, { markets: universe.markets, feed });
   }
 
   readonly onHeld = (market: Market, request: OrderRequest): void =>

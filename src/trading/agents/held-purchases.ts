@@ -1,55 +1,58 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
+import { inTurn } from "../../agents/strategy/allotment.ts";
 import { SALE_UNFINISHED } from "../../agents/strategy/goals.ts";
-import { cutToFit } from "../../agents/strategy/targets.ts";
-import type { Lots, Units } from "../../core/units.ts";
-import { NS_PER_SECOND } from "../../core/units.ts";
+import { type Lots, type Nanos, NS_PER_SECOND } from "../../core/units.ts";
+import type { OrderRecord } from "../../desk/model/order-record.ts";
 import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
-import { unitsForOrder, unitsTiedForLot } from "../../desk/risk/given.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
-import { budgetLeft } from "../../desk/risk/budget.ts";
-import { openingUnits } from "../../desk/model/instrument-terms.ts";
+import type { DeskCopies } from "./desk-copies.ts";
+import { type Funded, type FundsHost, type Held, PurchaseFunds, isFitted, isPlain } from "./purchase-funds.ts";
 
 /** A sale that takes longer holds nothing up any more. */
 const SALE_NS_MAX = 30 * NS_PER_SECOND;
 /** How long purchases wait for a desk that is comparing its account with an exchange's, and would deny them. */
 const DOUBT_NS_MAX = 10 * NS_PER_SECOND;
 const LOOK_NS = NS_PER_SECOND / 20;
-/** The least that a purchase may pay above the ask, where the account cannot reserve for the usual worst price. */
-const REACH_MIN = 1.002;
+/** How long they wait for their strategy's other copies to decide on the same close. */
+const DECIDING_NS_MAX = 5 * NS_PER_SECOND;
+/** In simulated time a copy in another process takes a nanosecond for each call. The pauses double from here. */
+const DECIDING_LOOK_NS = 64;
 
-interface Held {
-  readonly agent: number;
-  readonly market: number;
-  request: OrderRequest;
-}
-
-export interface PurchaseHost {
+export interface PurchaseHost extends FundsHost {
   readonly reports: AgentReports;
+  readonly copies: DeskCopies;
   send(agent: number, market: number, request: OrderRequest): void;
-  /** What the agent's equity and leverage allow it to add, in the reporting asset. */
-  roomOf(agent: number): Units;
+  isWorking(agent: number, orderId: number): boolean;
 }
 
-/** Orders of agents on bars that add to a position wait here until the market orders that reduce one are done. */
+/**
+ * Orders of agents on bars that add to a position wait here until the market orders that reduce one are done. Then they
+ * leave in turn. A strategy with money of its own has one of these for itself.
+ */
 export class HeldPurchases {
   readonly #desk: DeskAgentsDependencies;
   readonly #host: PurchaseHost;
+  readonly #funds: PurchaseFunds;
+  readonly #servesInTurn: boolean;
   /** By agent and market. An order keeps its place behind an earlier one in its market. */
   readonly #held = new Map<string, Held[]>();
   /** By agent and order id: the timer at which it is given up, and what is to be done at its end. */
   readonly #sales = new Map<string, { readonly timer: number; readonly onEnd: (() => void) | undefined }>();
   /** By agent and market: where one of those has left. What follows it there may open a position. */
   readonly #selling = new Set<string>();
+  readonly #awaitedCancels = new WeakSet<OrderRecord>();
   #isDue = false;
 
   constructor(desk: DeskAgentsDependencies, host: PurchaseHost) {
     this.#desk = desk;
     this.#host = host;
+    this.#funds = new PurchaseFunds(desk, host);
+    this.#servesInTurn = desk.options.rules?.["turns-for-cash"] ?? true;
   }
 
   submit(agent: number, market: number, request: OrderRequest): void {
@@ -138,15 +141,26 @@ export class HeldPurchases {
   }
 
   /** By a timer, so that all agents have had the close. */
-  #lookSoon(waitedNs = 0): void {
+  #lookSoon(waitedNs: Nanos = 0): void {
     if (this.#isDue || this.#held.size === 0) return;
     this.#isDue = true;
     this.#desk.timers.after(Math.min(waitedNs, LOOK_NS), () => {
       this.#isDue = false;
       if (this.#sales.size > 0) return;
-      if (waitedNs < DOUBT_NS_MAX && this.#awaitsAccount()) this.#lookSoon(waitedNs + LOOK_NS);
+      const pauseNs = Math.min(Math.max(waitedNs, DECIDING_LOOK_NS), LOOK_NS);
+      if (waitedNs < DECIDING_NS_MAX && this.#awaitsCopies()) this.#lookSoon(waitedNs + pauseNs);
+      else if (waitedNs < DOUBT_NS_MAX && this.#awaitsAccount()) this.#lookSoon(waitedNs + LOOK_NS);
       else this.#host.reports.serve(() => this.#release());
     });
+  }
+
+  /** Like `#awaitsAccount`, never at the cost of an order that closes a position. */
+  #awaitsCopies(): boolean {
+    if (!this.#servesInTurn) return false;
+    const all = [...this.#held.values()].flat();
+    const closes = ({ agent, market, request }: Held): boolean =>
+      this.#riskOf(agent).exposure.closable(agent, market, request.side) > 0;
+    return !all.some(closes) && all.some(({ agent }) => this.#host.copies.awaitsOthers(agent)) && !this.#meetsKill();
   }
 
   /** Never at the cost of an order that closes a position. */
@@ -172,14 +186,80 @@ export class HeldPurchases {
 
   #release(): void {
     const all = [...this.#held].flatMap(([key, queue]) => this.#takeDue(key, queue));
-    for (const [agent, orders] of Map.groupBy(all, (held) => held.agent)) {
-      const targets = orders.filter(({ request }) => request.isTarget === true && request.reduceOnly !== true);
-      if (targets.length > 0) this.#fit(agent, targets);
-      for (const { market, request } of orders) {
-        if (request.isTarget !== true || request.qtyLots > 0) this.#send({ agent, market, request });
-        else this.#host.reports.denied({ ...request, agent, market }, request.orderId, "freeBalance");
+    if (this.#servesInTurn) return this.#serveInTurn(all);
+    for (const orders of Map.groupBy(all, ({ agent }) => agent).values()) {
+      const funded = this.#funds.shareAll(orders);
+      this.#funds.fitToAccount(funded);
+      for (const order of funded) this.#sendFunded(order);
+    }
+  }
+
+  #serveInTurn(all: readonly Held[]): void {
+    const { roster, markets } = this.#desk.options;
+    const turns = all.map((held) => {
+      const { agent, market, request } = held;
+      return { ...held, sender: roster.agents[agent], symbol: markets[market].symbol, orderId: request.orderId };
+    });
+    const sent: Held[] = [];
+    const later = new Map<string, Held[]>();
+    let isWaiting = false;
+    for (const orders of Map.groupBy(inTurn(turns), ({ agent }) => this.#host.copies.sharersOf(agent)[0]).values()) {
+      const funded = this.#funds.allot(orders);
+      isWaiting ||= this.#awaitsCancels(funded);
+      for (const together of leavingTogether(funded)) {
+        isWaiting ||= this.#awaitsFills(together, sent);
+        if (!isWaiting) this.#funds.fitToAccount(together);
+        for (const order of together) {
+          const { agent, market, request } = order;
+          const key = `${agent} ${market}`;
+          const waits = isWaiting && (order.wantedLots > 0 || later.has(key));
+          if (waits) later.set(key, [...(later.get(key) ?? []), { agent, market, request }]);
+          else this.#sendFunded(order);
+          if (!waits) sent.push(order);
+        }
       }
     }
+    for (const [key, queue] of later) this.#held.set(key, [...queue, ...(this.#held.get(key) ?? [])]);
+  }
+
+  /** An order that is being canceled still has its slot and its cash. Orders that need those wait for it, once. */
+  #awaitsCancels(orders: readonly Funded[]): boolean {
+    const [{ agent }] = orders;
+    const sharers = this.#host.copies.sharersOf(agent);
+    const leaving = this.#desk.strategies.pathOf(agent).execution.orders.working.filter((order) => {
+      const { plan, isUnwanted } = order;
+      if (!isUnwanted || plan.reduceOnly || this.#awaitedCancels.has(order)) return false;
+      return sharers.includes(plan.agent) && this.#host.isWorking(plan.agent, plan.label?.orderId ?? 0);
+    });
+    if (leaving.length === 0 || !this.#funds.areCramped(orders)) return false;
+    for (const order of leaving) {
+      this.#awaitedCancels.add(order);
+      this.awaitSale(order.plan.agent, order.plan.label?.orderId ?? 0);
+    }
+    return true;
+  }
+
+  /** Market orders reserve more than they will cost. An order that lacks the difference waits for their fills, instead of being cut. */
+  #awaitsFills(orders: readonly Funded[], sent: readonly Held[]): boolean {
+    if (orders.every(({ lots }) => lots === 0)) return false;
+    const coming = sent.filter(
+      ({ agent, request }) => isAtMarket(request) && this.#host.isWorking(agent, request.orderId),
+    );
+    if (coming.length === 0 || !this.#funds.lackReserves(orders)) return false;
+    for (const { agent, request } of coming) this.awaitSale(agent, request.orderId);
+    return true;
+  }
+
+  #sendFunded(order: Funded): void {
+    const { agent, market, request, lots, lacksCash, nearTicks } = order;
+    // The risk stage cuts the other kinds itself, and without a budget they are not bound to the agent's equity.
+    const isCut = lacksCash && (isFitted(order) || (lots === 0 && this.#host.copies.hasOwnBudget(agent)));
+    const qtyLots = isCut ? lots : request.qtyLots;
+    if (isCut) this.#desk.record.onCut(agent, "freeBalance");
+    if ((isCut || isFitted(order)) && qtyLots <= 0)
+      return this.#host.reports.denied({ ...request, qtyLots, agent, market }, request.orderId, "freeBalance");
+    const near = nearTicks !== undefined && { limitTicks: nearTicks, timeInForce: TimeInForce.IOC };
+    this.#send({ agent, market, request: { ...request, qtyLots, ...near } });
   }
 
   /** An order against a market order ahead of it would cross that, or lack its lots, and so waits for its end. Stops do not. */
@@ -200,80 +280,22 @@ export class HeldPurchases {
     return queue.filter((held, at) => !waits(held, at));
   }
 
-  /** Cuts a target's purchases to the agent's own means, and then to the account's. */
-  #fit(agent: number, orders: readonly Held[]): void {
-    const { listing, valuation, references, rules } = this.#riskOf(agent);
-    const wanted = orders.map(({ request }) => request.qtyLots);
-    let room = this.#host.roomOf(agent);
-    for (const { market } of orders)
-      room -= valuation.worthOf(listing.markets[market].listed.quoteAsset, unitsForOrder(listing.markets[market])) ?? 0;
-    cut(orders, room, ({ market }) => {
-      const { listed, terms } = listing.markets[market];
-      if (terms !== undefined)
-        return valuation.unitsOf(
-          listed.quoteAsset,
-          openingUnits(terms, references[market].askTicks * listed.tickLotUnits),
-        );
-      const fee = this.#desk.options.shadow.fees[listing.markets[market].venue].takerMillionths / 1e6;
-      return valuation.unitsOfLot(listing.markets[market], references[market].askTicks) * (1 + fee);
-    });
-    // A short contract takes margin, like a long one.
-    const buys = orders.filter(
-      ({ request, market }) =>
-        (request.side === Side.buy || rules[market]?.kind === "contract") && references[market].askTicks > 0,
-    );
-    for (const paidAlike of Map.groupBy(buys, ({ market }) => listing.markets[market].listed.quoteAsset).values())
-      this.#fitToFunds(agent, paidAlike);
-    for (const [at, { request }] of orders.entries())
-      if (request.qtyLots < wanted[at]) this.#desk.record.onCut(agent, "freeBalance");
-  }
-
-  /** A market order reserves for a price far above the ask. With little to spare, a nearer limit buys more. */
-  #fitToFunds(agent: number, orders: readonly Held[]): void {
-    const risk = this.#riskOf(agent);
-    const { listing, references, funds } = risk;
-    const { venue, listed } = listing.markets[orders[0].market];
-    let free = funds.free(venue, listed.quoteAsset);
-    for (const { number, venue: at, listed: other } of listing.markets) {
-      if (risk.rules[number]?.kind !== "contract" || at !== venue || other.quoteAsset !== listed.quoteAsset) continue;
-      // The books count a short's proceeds as cash. They are not free, and nor is its margin.
-      const shortLots = risk.exposure.closable(risk.scopes.portfolio.row, number, Side.buy);
-      free -= 2 * shortLots * references[number].askTicks * other.tickLotUnits;
-    }
-    if (risk.budget !== undefined)
-      free = Math.min(free, Math.max(0, budgetLeft(risk)) / risk.valuation.unitsOf(listed.quoteAsset, 1));
-    for (const { market } of orders) free -= unitsForOrder(listing.markets[market]);
-    const worstOf = (market: number): number => exitTicks(risk, { agent, market, side: Side.buy }) ?? 0;
-    const limitOf = (market: number, reach: number): number =>
-      Math.min(worstOf(market), Math.floor(references[market].askTicks * reach));
-    const costOf = (market: number, reach: number): Units =>
-      unitsTiedForLot(listing.markets[market], limitOf(market, reach));
-    const totalAt = (reach: number): Units =>
-      orders.reduce((sum, { market, request }) => sum + request.qtyLots * costOf(market, reach), 0);
-    if (totalAt(Infinity) <= free) return;
-    const reach = Math.max(REACH_MIN, free / totalAt(REACH_MIN));
-    cut(orders, free, ({ market }) => costOf(market, reach));
-    for (const held of orders.filter(({ request }) => request.side === Side.buy))
-      held.request = { ...held.request, limitTicks: limitOf(held.market, reach), timeInForce: TimeInForce.IOC };
-  }
-
   #riskOf(agent: number): RiskDesk {
     return this.#desk.strategies.pathOf(agent).risk.desk;
   }
-}
-
-function isPlain({ legs, algorithm, route }: OrderRequest): boolean {
-  return (legs ?? algorithm ?? route) === undefined;
 }
 
 function isAtMarket(request: OrderRequest): boolean {
   return isPlain(request) && request.limitTicks === undefined;
 }
 
-function cut(orders: readonly Held[], room: Units, lotCostOf: (held: Held) => Units): void {
-  const lots = cutToFit(
-    orders.map((held) => ({ lots: held.request.qtyLots, lotCost: lotCostOf(held) })),
-    room,
-  );
-  for (const [at, held] of orders.entries()) held.request = { ...held.request, qtyLots: lots[at] };
+/** Orders of targets that follow each other leave together, and all others one by one. */
+function leavingTogether(orders: readonly Funded[]): Funded[][] {
+  const groups: Funded[][] = [];
+  for (const order of orders) {
+    const last = groups.at(-1);
+    if (order.isShared && last?.[0].isShared === true) last.push(order);
+    else groups.push([order]);
+  }
+  return groups;
 }

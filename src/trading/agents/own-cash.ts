@@ -2,6 +2,7 @@ import type { Units } from "../../core/units.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { DeskEquity } from "../../desk/monitor/desk-equity.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import { ownBudgetOf } from "../../desk/risk/budget.ts";
 
 interface Books {
   readonly path: OrderPath;
@@ -30,4 +31,14 @@ export function startingCashOf(books: Books): Units {
   for (const agent of portfolio.subAccounts.keys())
     cash -= Math.max(cashFlowOf(books, agent), agent === HOUSE ? 0 : -Infinity);
   return cash;
+}
+
+/** An agent's part of that: its strategy's budget, or else what the budgets of the other strategies leave. */
+export function startingCashFor(books: Books, agent: number): Units {
+  const { desk } = books.path.risk;
+  const ofDesk = Math.min(startingCashOf(books), desk.budget?.units ?? Infinity);
+  const own = ownBudgetOf(desk, agent);
+  if (own !== undefined) return Math.min(ofDesk, own.units);
+  const setAside = desk.strategyBudgets.reduce((sum, budget) => sum + (budget?.units ?? 0), 0);
+  return setAside === 0 ? ofDesk : Math.max(0, ofDesk - setAside);
 }

@@ -22,13 +22,14 @@ import { budgetOf, creditOf } from "./desk-accounts.ts";
 import { featureOf } from "./feature-of.ts";
 import { limitValue } from "./limit-value.ts";
 import { monitorPolicyOf } from "./monitor-policy.ts";
-import { strategySettingOf } from "./strategy-setting.ts";
+import { ownBudgetsOf, strategySettingOf } from "./strategy-setting.ts";
 import { rateLimitsOf } from "./published-rates.ts";
 import type { PeerRouter } from "../../agents/swarm/peers/peer-router.ts";
 import { ensembleOptionsOf } from "./ensemble-options.ts";
 import { exchangesOf, liveBooksOf } from "../scenario/exchange-venues.ts";
 import { originMsOf } from "../scenario/origin-of.ts";
 import { powerOfTen } from "../../core/decimal.ts";
+import type { Rules } from "../../core/rules.ts";
 import { termsOf } from "../instrument-terms.ts";
 import type { DeskOptions } from "../../trading/desk-options.ts";
 
@@ -45,6 +46,7 @@ export interface DeskSurroundings {
   readonly intervalNsMin?: Nanos;
   readonly notices?: readonly string[];
   readonly ownData?: DeskOptions["ownData"];
+  readonly rules?: Rules | undefined;
 }
 
 /** Makes a desk of a scenario, without its agents. */
@@ -59,6 +61,7 @@ export function createDesk(
     journal,
     intervalNsMin,
     notices,
+    rules,
     ownData = "fixed",
     openVenue = openSimulatedVenue,
   }: DeskSurroundings,
@@ -95,6 +98,7 @@ export function createDesk(
     reportingAsset,
     intervalNsMin,
     notices,
+    rules,
     ownData: spec.extraData && ownData,
     computeDelayNs: spec.computeDelay,
     dayEndNs: NS_PER_DAY - scenario.start,
@@ -110,6 +114,7 @@ export function createDesk(
     reconciliationPolicy: spec.reconciliation,
     stops: spec.stops,
     budgetUnits: budget === undefined ? undefined : Math.floor(budget * powerOfTen(decimals)),
+    ownBudgets: ownBudgetsOf(spec, scenario, { roster, decimals }),
     sellsHoldings: spec.sellsHoldings,
     exclusiveAccount: spec.exclusiveAccount,
     sharesAccount: isAccountShared(spec),

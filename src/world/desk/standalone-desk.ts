@@ -30,7 +30,7 @@ import { describedWarnings } from "../scenario/check-described.ts";
 /** No name in a scenario has a space. */
 const GATEWAY = "other processes";
 
-export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "openVenue"> {
+export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "openVenue" | "rules"> {
   /** Its name in the scenario. */
   readonly name: string;
   readonly factories: ReadonlyMap<string, AgentFactory>;
@@ -63,7 +63,7 @@ export function prepareDesk(scenario: Scenario, options: PrepareDeskOptions): De
 /** The same without its agents, which is enough to read its journal. */
 export function vacantDesk(
   scenario: Scenario,
-  { name, journal, openVenue }: Omit<PrepareDeskOptions, "factories">,
+  { name, journal, openVenue, rules }: Omit<PrepareDeskOptions, "factories">,
 ): Desk {
   const spec = scenario.desks.find((desk) => desk.name === name);
   assert(spec !== undefined, () => `the scenario has no desk ${name}`);
@@ -87,6 +87,7 @@ export function vacantDesk(
       nameOf: (actor) => actors[actor],
     }),
     journal,
+    rules,
     // Real timers are no finer, and trying would take all of the process's time.
     intervalNsMin: NS_PER_MILLISECOND,
     ownData: "followed",

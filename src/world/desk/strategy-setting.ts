@@ -2,6 +2,11 @@ import type { StrategySetting } from "../../desk/strategies/strategies.ts";
 import type { DeskSpec } from "../scenario/desk-schema.ts";
 import { millionthsOf } from "../scenario/amounts.ts";
 import { limitValue } from "./limit-value.ts";
+import type { OwnBudgets } from "../../desk/risk/risk-desk.ts";
+import type { Roster } from "../../desk/model/roster.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import { agentNamesOf } from "../scenario/groups.ts";
+import type { Scenario } from "../scenario/schema.ts";
 
 /** The default for a strategy: enabled, with no criteria beyond the limits. */
 const FREE: StrategySetting = { state: "enabled", criteria: undefined, otherwise: "disabled" };
@@ -23,4 +28,22 @@ export function strategySettingOf(spec: DeskSpec, name: string, decimals: number
       ordersMin: criteria.afterOrders,
     },
   };
+}
+
+/** Only a strategy with a budget of its own may borrow against the budgets. */
+export function ownBudgetsOf(
+  spec: DeskSpec,
+  { agents }: Scenario,
+  { roster, decimals }: { readonly roster: Roster; readonly decimals: number },
+): OwnBudgets | undefined {
+  const units = roster.strategies.map((name) => {
+    const budget = spec.strategies.find((strategy) => strategy.name === name)?.budget;
+    return budget === undefined ? undefined : Math.floor(budget * powerOfTen(decimals));
+  });
+  if (units.every((each) => each === undefined)) return undefined;
+  const stated = new Map(agents.flatMap((group) => agentNamesOf(group).map((name) => [name, group.leverage] as const)));
+  const leverages = roster.agents.map((name, agent) =>
+    units[roster.strategyOf[agent]] === undefined ? 1 : Math.max(1, stated.get(name) ?? 1),
+  );
+  return { units, leverages };
 }

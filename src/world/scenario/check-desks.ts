@@ -1,6 +1,7 @@
 import { decimalGrid } from "../../core/decimal.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import { expectedValue, limitValue } from "../desk/limit-value.ts";
+import { checkBudgets, checkMoneyOfAgents } from "./check-budgets.ts";
 import { checkBus, checkFeatures, checkStrategies } from "./check-desk-signal.ts";
 import type { DeskSpec, LimitSpec } from "./desk-schema.ts";
 import type { Finding, Path } from "./finding.ts";
@@ -21,17 +22,9 @@ export function checkDesks(scenario: Scenario): Finding[] {
     } else if (!desks.includes(spec.desk)) {
       found.push({ path: [...path, "desk"], message: `there is no desk ${spec.desk}${hint(spec.desk, desks)}` });
     } else found.push(...checkValue(scenario, path, spec));
-    if (
-      "leverage" in spec &&
-      Number(spec.leverage) > 1 &&
-      scenario.desks.some(({ name, budget }) => name === spec.desk && budget !== undefined)
-    )
-      found.push({
-        path: [...path, "leverage"],
-        message: "expected at most 1 on a desk with a budget: use capital and grossExposureMax instead",
-      });
     return found;
   });
+  findings.push(...checkMoneyOfAgents(scenario));
   for (const [d, desk] of scenario.desks.entries()) {
     const path = ["desks", d];
     if (!groupsOf(scenario).some(({ spec }) => spec.desk === desk.name))
@@ -74,6 +67,7 @@ export function checkDesks(scenario: Scenario): Finding[] {
     }
     const ofSignals = [
       ...checkEnsemble(scenario, desk, decimalsOf(scenario, reportsOf(scenario, desk))),
+      ...checkBudgets(desk, namesOf(scenario, desk, "strategy")),
       ...checkFeatures(desk.features),
       ...checkBus(desk, scenario.desks),
       ...checkStrategies(desk.strategies, namesOf(scenario, desk, "strategy"), scenario.duration),

@@ -21,6 +21,12 @@ const percent = z.number().min(0).max(100);
 export const strategy = z
   .strictObject({
     name: name.describe("Which strategy of the desk's agents"),
+    budget: z
+      .number()
+      .positive()
+      .max(1e15)
+      .optional()
+      .describe("Its own money, which all its agents share: their equity, and the most that their orders may use"),
     state: z
       .enum(STRATEGY_STATES)
       .default("enabled")

@@ -46,3 +46,7 @@ export function venueNameOf({ venues }: Scenario, { venue, symbol }: GroupSpec):
   );
   return listing?.name;
 }
+
+export function agentNamesOf({ name, count }: Pick<GroupSpec, "name" | "count">): string[] {
+  return Array.from({ length: count }, (_, index) => agentNameOf(name, index + 1));
+}

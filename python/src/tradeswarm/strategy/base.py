@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Mapping, Sequence
+from functools import cached_property
 from random import Random
 from typing import Any, ClassVar, Literal, SupportsFloat
 
@@ -95,12 +96,12 @@ class Strategy:
 
     @property
     def equity(self) -> float:
-        """Its starting cash plus its own profit."""
+        """The starting cash plus the strategy's profit, on all symbols."""
         return number(self._engine_link.event["equity"])
 
     @property
     def cash(self) -> float:
-        """Equity less the value of its holdings."""
+        """Equity less the value of the strategy's holdings."""
         return number(self._engine_link.event["cash"])
 
     @property
@@ -108,6 +109,12 @@ class Strategy:
         """Its working orders, oldest first. Exits are part of `holding`."""
         link = self._engine_link
         return [link.report(Order, order) for order in link.call("orders")] if link.may_have_orders else []
+
+    # Unlike a plain property, this leaves a strategy free to keep a `symbols` of its own.
+    @cached_property
+    def symbols(self) -> tuple[str, ...]:
+        """All symbols that the strategy trades, sorted. Each instance can read `holding` and `trades` of all."""
+        return tuple(self._engine_link.call("symbols"))
 
     @property
     def late(self) -> list[str]:

@@ -23,6 +23,7 @@ export class LaggingView {
   #held: ReadonlyMap<Market, Held> = new Map();
   #latest = this.#held;
   #cash = NaN;
+  #valueOfCopies = NaN;
 
   constructor(desk: AgentHost) {
     const { port } = desk;
@@ -37,6 +38,7 @@ export class LaggingView {
       position: (market) => seen(market)?.lots ?? desk.position(market),
       port: overlaid(port, {
         cash: () => this.#cash,
+        copies: port.copies && overlaid(port.copies, { value: () => this.#valueOfCopies }),
         holding: (market) => seen(market) ?? port.holding(market),
         age: (market, ageMs) => {
           // The age of a position that has ended meanwhile must not run out the next one's time.
@@ -63,6 +65,7 @@ export class LaggingView {
     if (this.isOver) return;
     const desk = this.#desk;
     const cash = desk.port.cash();
+    const valueOfCopies = desk.port.copies?.value() ?? 0;
     const earlier = this.#latest;
     const held = new Map(earlier);
     this.#latest = held;
@@ -76,6 +79,7 @@ export class LaggingView {
     }
     this.turns.arrive(() => {
       this.#cash = cash;
+      this.#valueOfCopies = valueOfCopies;
       this.#held = held;
       event();
     });

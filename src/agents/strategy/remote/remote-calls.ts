@@ -25,10 +25,10 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     close: (agent, symbol, options) => agent.close(marketNamed("close", symbol, markets), options),
     setExits: (agent, symbol, exits) => agent.setExits(marketNamed("setExits", symbol, markets), exits),
     target: (agent, weights, options) => agent.target(weights, options),
-    holding: (agent, symbol) => holdingRow(agent, marketNamed("holding", symbol, markets)),
+    holding: (agent, symbol) => holdingRow(agent, symbol),
     trades: (agent, symbol, { count }: { count?: number }) =>
       agent
-        .trades(marketNamed("trades", symbol, markets), count)
+        .trades(symbol, count)
         .map(({ side, entryMs, exitMs, profit, exitReason, tag = null }) => [
           side,
           entryMs,
@@ -38,6 +38,7 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
           tag,
         ]),
     late: (agent) => agent.late,
+    symbols: (agent) => agent.symbols,
     seed: (agent, purpose) => agent.random(purpose).integer(0, INT32_MAX - 1),
     orders: (agent) =>
       agent.orders
@@ -80,7 +81,7 @@ export function barRow(bar: Bar, places: ReadonlyMap<Market, number>): unknown[]
 }
 
 /** The row of a flat holding ends early, since each bar carries one. */
-export function holdingRow(agent: RunningAgent, market: Market): (number | string | null)[] {
+export function holdingRow(agent: RunningAgent, market: Market | string): (number | string | null)[] {
   const holding = agent.holding(market);
   const { qty, entryPrice, value, stopPrice, profitPrice } = holding;
   const row = [qty, entryPrice, value, stopPrice, profitPrice].map(finite);

@@ -3,11 +3,11 @@ import { leavesRealPosition } from "../reducible.ts";
 import { allow } from "../request.ts";
 import type { RiskCheck } from "../request.ts";
 import { lotValueOfRequest, lotsUpToWorst } from "../room.ts";
-import { usableEquity } from "../budget.ts";
+import { ownBudgetIn, usableEquity } from "../budget.ts";
 
 const MILLIONTHS = 1_000_000;
 
-/** How much of what the desk owns a scope may have in one market. */
+/** How much of what the desk or its strategy owns a scope may have in one market. */
 export const concentration: RiskCheck = {
   reason: "concentration",
   limits: ["concentrationMax"],
@@ -16,7 +16,7 @@ export const concentration: RiskCheck = {
     for (const scope of request.scopes) {
       const limit = scope.limits.concentrationMax;
       if (limit === undefined) continue;
-      const equity = usableEquity(desk);
+      const equity = usableEquity(desk, ownBudgetIn(desk, scope));
       const ofLot = lotValueOfRequest(request, desk);
       const lots = lotsUpToWorst(request, desk, scope, roundDown(((equity / MILLIONTHS) * limit) / ofLot));
       if (lots >= request.lots) continue;

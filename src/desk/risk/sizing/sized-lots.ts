@@ -1,12 +1,15 @@
 import type { Lots, Ticks } from "../../../core/units.ts";
 import type { Side } from "../../../model/side.ts";
 import { dearestTicks } from "../../model/reference.ts";
+import { HOUSE } from "../../model/roster.ts";
 import type { RiskDesk } from "../risk-desk.ts";
 import type { PositionSize } from "./position-size.ts";
 import { lotsOf } from "./position-size.ts";
-import { usableEquity } from "../budget.ts";
+import { ownBudgetOf, usableEquity } from "../budget.ts";
 
 export interface SizingRequest {
+  /** Whose budget counts. */
+  readonly agent?: number;
   readonly market: number;
   readonly side: Side;
   /** The expected execution price; 0 if unknown. */
@@ -18,12 +21,12 @@ export interface SizingRequest {
 export function sizedLots(
   desk: RiskDesk,
   size: PositionSize,
-  { market, side, priceTicks, stopTicks }: SizingRequest,
+  { agent = HOUSE, market, side, priceTicks, stopTicks }: SizingRequest,
 ): Lots {
   const { listing, valuation, references } = desk;
   const listed = listing.markets[market];
   const lots = lotsOf(size, {
-    equity: usableEquity(desk),
+    equity: usableEquity(desk, ownBudgetOf(desk, agent)),
     unitsOfLot: valuation.unitsOfLot(listed, dearestTicks(references[market], side, priceTicks)),
     riskOfLot: stopTicks === undefined ? undefined : valuation.unitsOfLot(listed, Math.abs(priceTicks - stopTicks)),
     volatilityMillionths: references[market].volatilityMillionths ?? 0,

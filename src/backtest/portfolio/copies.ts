@@ -1,0 +1,43 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { Market } from "../../agents/market.ts";
+import { assert } from "../../core/assert.ts";
+import type { Stage } from "../stage.ts";
+import type { Holding } from "./holding.ts";
+import type { SharedAccount } from "./shared-account.ts";
+
+/**
+ * Gives the copies of a strategy one equity and one cash, and lets each read the others.
+ * @returns false if there are none, or if each counts only its own profit
+ */
+export function joinCopies(holdings: readonly Holding[], account: SharedAccount, stage: Stage): boolean {
+  const { agents, settings } = stage;
+  if (agents.length < 2 || !settings.rules["one-budget"]) return false;
+  const byMarket = new Map(holdings.map((holding) => [holding.sleeve.desk.market, holding]));
+  const symbols = holdings.map(({ sleeve }) => sleeve.desk.market.symbol).sort();
+  const holdingIn = (market: Market): Holding => {
+    const holding = byMarket.get(market);
+    assert(holding !== undefined, "a copy is read only in its own market");
+    return holding;
+  };
+  for (const own of holdings)
+    own.sleeve.host.port.copies = {
+      symbols,
+      cash: () => account.cashBeside(own),
+      value: () => account.valueBeside(own),
+      has: (market) => (byMarket.get(market) ?? own) !== own,
+      holding: (market) => {
+        const other = holdingIn(market);
+        const coming =
+          settings.delayBars > 0 ? undefined : comingBarOf(other, own.isDozing ? own.closedMs : own.ticker.nowMs);
+        return other.sleeve.host.agent.holding(market, coming);
+      },
+      trades: (market, count) => holdingIn(market).sleeve.host.agent.strategy?.trades.last(market, count) ?? [],
+    };
+  return true;
+}
+
+/** The bar that has closed by this time, if its copy is still to get it. */
+function comingBarOf(holding: Holding, timeMs: number): Bar | undefined {
+  if (holding.isBarDue) return holding.cursor.closedBar(1);
+  return holding.isDozing ? undefined : holding.loop.barDueBy(timeMs);
+}

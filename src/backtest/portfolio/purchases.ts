@@ -1,0 +1,136 @@
+import { type Caps, type Purchase, allot, costOfAll, inTurn } from "../../agents/strategy/allotment.ts";
+import { cutToFit } from "../../agents/strategy/targets.ts";
+import { bySymbol } from "../../agents/strategy/universe.ts";
+import { TRIM_MAX } from "../bar-desk.ts";
+import { type BarOrder, takerTicks } from "../bars/bar-order.ts";
+import type { BacktestSettings } from "../settings.ts";
+import type { Holding } from "./holding.ts";
+import type { SharedAccount } from "./shared-account.ts";
+
+/** An order that waits for cash, and the buying power that it takes. */
+interface HeldPurchase extends Purchase {
+  readonly holding: Holding;
+  readonly order: BarOrder;
+}
+
+export interface Buying {
+  readonly account: SharedAccount;
+  readonly settings: BacktestSettings;
+  /** Whether a market that opens at another time has yet to sell. If cash is short, all then wait for their next opening. */
+  readonly awaitsSale: () => boolean;
+}
+
+/** Trades the purchases of an opening or a close, once all its sales are done. */
+export function buy(buyers: Holding[], buying: Buying): void {
+  if (buying.settings.rules["turns-for-cash"]) buyInTurn(buyers, buying);
+  else shareAmongAll(buyers, buying);
+  for (const each of buyers) {
+    buying.account.share(each);
+    each.sleeve.desk.venue.release();
+    buying.account.value(each);
+  }
+}
+
+function buyInTurn(buyers: readonly Holding[], { account, awaitsSale }: Buying): void {
+  const purchases = inTurn(buyers.flatMap((holding) => pricedPurchasesOf(holding, account)));
+  const room = account.roomFor(buyers);
+  const trimMax = TRIM_MAX * account.buyingPower;
+  if (costOfAll(purchases) > Math.max(0, room) + trimMax && awaitsSale()) {
+    for (const { lane } of buyers) lane.postpone();
+    return;
+  }
+
+  const allotments = allot(purchases, { cash: room, buyingPower: account.buyingPower }, capsOf(account));
+  // The risk stage cuts the other kinds of orders itself.
+  const cuts = purchases.flatMap((purchase, at) => {
+    const { lots, lacksCash } = allotments[at];
+    return lacksCash && (lots === 0 || purchase.order.request.isTarget === true) ? { purchase, lots } : [];
+  });
+  const lacking = cuts.reduce((sum, { purchase, lots }) => sum + (purchase.lots - lots) * purchase.lotCost, 0);
+  // A target's whole lots may lose more than the cash lacks.
+  const isTrim = Math.min(lacking, costOfAll(purchases) - room) <= trimMax;
+  for (const { purchase, lots } of cuts) {
+    const { desk } = purchase.holding.sleeve;
+    if (lots === 0) desk.denyForCash(purchase.order, isTrim);
+    else desk.cut(purchase.order, lots, isTrim);
+  }
+  for (const { holding, order } of purchases) {
+    account.share(holding);
+    holding.sleeve.desk.venue.releaseThrough(order);
+    account.value(holding);
+  }
+}
+
+function capsOf(account: SharedAccount): Caps<HeldPurchase> {
+  return {
+    allowedLots: ({ holding, order, lots }) => {
+      account.share(holding);
+      return holding.sleeve.desk.isMember ? holding.risk.lotsWithinCaps(order, lots, holding.markTicks) : 0;
+    },
+    suppose: ({ holding, order }, lots) => holding.risk.supposeLots(order.request.side, lots, holding.markTicks),
+  };
+}
+
+/** Before the rule `turns-for-cash`, all market orders of `buy`, `sell` and `target` shared the cash, whatever the limits. */
+function shareAmongAll(buyers: Holding[], { account, settings, awaitsSale }: Buying): void {
+  const { rules, limits } = settings;
+  const purchases = buyers.flatMap((holding) => heldOrdersOf(holding).map((order) => purchaseOf(holding, order)));
+  const targets = purchases.filter(({ order }) => order.request.isTarget === true);
+  const power = account.buyingPower;
+  const room = Math.max(0, account.roomFor(buyers) - targets.reduce((sum, { orderCost }) => sum + orderCost, 0));
+  const lots = cutToFit(targets, room);
+  const isTrim = targets.reduce((sum, each) => sum + each.lots * each.lotCost, 0) - room <= TRIM_MAX * power;
+
+  // An order with `size` has no lots yet.
+  const cost = purchases.reduce((sum, each) => sum + (each.lots || Infinity) * each.lotCost + each.orderCost, 0);
+  if (rules["own-clocks"] && cost > room + TRIM_MAX * power && awaitsSale()) {
+    for (const { lane } of buyers) lane.postpone();
+  } else for (const [at, { holding, order }] of targets.entries()) holding.sleeve.desk.cut(order, lots[at], isTrim);
+  if (rules["own-clocks"] && (cost > room || Object.keys(limits).length > 0))
+    buyers.sort((a, b) => bySymbol(a.sleeve.desk.market, b.sleeve.desk.market));
+}
+
+function heldOrdersOf({ sleeve }: Holding): BarOrder[] {
+  return sleeve.desk.venue.held.filter(({ request, state }) => request.reduceOnly !== true && state === "new");
+}
+
+/** Each order at its own price and size. A stop entry takes neither cash nor a slot before it fires. */
+function pricedPurchasesOf(holding: Holding, account: SharedAccount): HeldPurchase[] {
+  const { markTicks, risk, sleeve } = holding;
+  const orders = heldOrdersOf(holding).filter(({ request }) => request.legs === undefined);
+  return orders.map((order) => {
+    const { limitTicks, size } = order.request;
+    const priceTicks = limitTicks === undefined ? undefined : takerTicks(order.legs[0], markTicks, sleeve.desk.rules);
+    const purchase = purchaseOf(holding, order, priceTicks);
+    if (size !== undefined) account.share(holding);
+    const lots = size === undefined ? purchase.lots : risk.lotsOf(order, markTicks);
+    // An impossible quantity is for the risk stage to deny.
+    return Object.assign(purchase, { lots: lots > 0 ? lots : 0 });
+  });
+}
+
+/** @param priceTicks that of a market order if left out */
+function purchaseOf(holding: Holding, order: BarOrder, priceTicks?: number): HeldPurchase {
+  const { sleeve, account, markTicks, rate, unitsPerMoney } = holding;
+  const { desk, host } = sleeve;
+  const { slippageMillionths, takerMillionths, fixed } = desk.rules;
+  const { leverage, tickLotUnits } = account.terms;
+  const { qtyLotsMin, notionalUnitsMin } = desk.market.instrument;
+  const marketTicks = Math.abs(markTicks) + Math.ceil((Math.abs(markTicks) * slippageMillionths) / 1e6);
+  const ticks = Math.abs(priceTicks ?? marketTicks);
+  const feeUnits = (ticks * tickLotUnits * takerMillionths) / 1e6 + fixed.lotUnits;
+  const { orderId, side } = order.request;
+  return {
+    holding,
+    order,
+    sender: host.agent.name,
+    symbol: desk.market.symbol,
+    orderId,
+    side,
+    lots: order.leavesLots,
+    leastLots: Math.max(qtyLotsMin, Math.ceil(notionalUnitsMin / (Math.max(1, ticks) * tickLotUnits))),
+    lotCost: ((account.exposureOfLot(ticks) + feeUnits * leverage) * rate) / unitsPerMoney,
+    orderCost: (Math.max(fixed.orderUnits, fixed.orderUnitsMin) * leverage * rate) / unitsPerMoney,
+    isOfTarget: host.agent.isOfTarget(orderId),
+  };
+}
