@@ -13,6 +13,8 @@ const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);
 /** Commands that test one agent, and have nothing left to do without it. */
 const SINGLE_AGENT = new Set(["backtest", "sweep"]);
 const AGENT_FILE = /\.(?:[cm]?[jt]s|py)$/;
+/** The options with which `live` is the desk's process itself. */
+const DESK_PROCESS = /^--(?:terms|venue|standby|peer)(?:=|$)/;
 const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
@@ -39,6 +41,8 @@ function needsSupervisor(args: readonly string[]): boolean {
   // A child does not inherit the shell's `<(…)`.
   if (rest.some((arg) => arg === "--no-supervise" || /\/(?:dev|self)\/fd\//.test(arg))) return false;
   if (!RESTARTABLE.has(command)) return soleAgentOf(args) !== undefined;
+  // Otherwise it only starts the desk's process, which gets a supervisor of its own.
+  if (command === "live" && !rest.some((arg) => DESK_PROCESS.test(arg))) return false;
   if (command === "run" && rest.some((arg) => AGENT_FILE.test(arg))) return true;
   // The manifest of a stored run is not here yet.
   if (command === "replay" && rest.some((arg) => arg.startsWith("s3://"))) return true;

@@ -91,7 +91,16 @@ async function open(subject: ConnectorSubject, moreAgents = "") {
   };
   await move(3_000);
   const inject = (fault: string) => exchange.inject(product === "spot" ? fault : `${fault} on=usdm`);
-  return { rig, command, live: () => command("live desk.yaml --confirm=alpha"), held, stopped, status, move, inject };
+  return {
+    rig,
+    command,
+    live: () => command("live desk.yaml --confirm=alpha --no-supervise"),
+    held,
+    stopped,
+    status,
+    move,
+    inject,
+  };
 }
 
 const ROUTES: Readonly<Record<string, ConnectorSubject>> = {

@@ -77,7 +77,10 @@ test("paper trades while the chats are down, tells them later, ends without alar
 });
 
 test("live tells of its trades, and its watcher of its death", async () => {
-  const [live, watch] = [place.start(...LIVE), place.start("watch", "--desk", "real", "--gone-after", "1s")];
+  const [live, watch] = [
+    place.start(...LIVE, "--no-supervise"),
+    place.start("watch", "--desk", "real", "--gone-after", "1s"),
+  ];
   await watch.waitForLog("watching");
   await allShow(/LIVE alpha: ENTRY .*LIVE alpha: EXIT/s);
   live.child.kill("SIGKILL");

@@ -17,7 +17,8 @@ import { ONLY_USDT, TestExchange, type TestExchangeOptions } from "../../src/tes
 import { suspendDesk } from "./suspend-desk.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const LIVE = "live desk.yaml --confirm=alpha --results results --port 0";
+/** One process, so that a signal hits the desk itself, and nothing watches it or starts it again. */
+const LIVE = "live desk.yaml --confirm=alpha --results results --port 0 --no-supervise";
 /** Keeps one bid resting, and buys a little every second. */
 const AGENT = `export default ({ market }) => {
   let rests = false;

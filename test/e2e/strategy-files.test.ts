@@ -102,7 +102,7 @@ test.each([
   ["live dip.ts --exchange local --confirm=dip", "--cash: missing"],
   ["live dip.ts --exchange local --cash 500 --confirm=two", "expected --confirm=dip, found two"],
   ["live dip.ts --exchange local --cash 500 --confirm=dip --paper", "--paper needs a scenario"],
-  ["live desk.yaml --cash 500", "--cash is for a strategy's .ts, .js or .py file"],
+  ["live desk.yaml --symbol BTCUSDT", "--symbol is for a strategy's .ts, .js or .py file"],
   ["paper dip.ts --symbol BTCUSD", "did you mean BTCUSDT?"],
   ["paper two.mjs --symbol BTCUSDT", "two.mjs trades SOLUSDT, ETHUSDT, found BTCUSDT"],
   ["paper dip.ts --limit drawdown=5", "did you mean drawdownMax?"],
@@ -127,7 +127,7 @@ test("an exchange that cannot be reached leads to the local one, and an agent wi
     "idle.yaml",
     `${stdout.replace("exchange: local", `$&\n    address: ${url}`)}  - { name: idle, file: dip.ts }`,
   );
-  expect((await run("live idle.yaml --confirm=dip --quiet")).stderr).toContain(
+  expect((await run("live idle.yaml --confirm=dip --quiet --no-supervise")).stderr).toContain(
     "idle is on no desk, so it does not trade",
   );
 });

@@ -44,7 +44,7 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
         .map((line) => JSON.parse(line) as FillRow);
     const valuedNs = (): number =>
       (JSON.parse(readFileSync(place.file(`${name}/summary.json`), "utf8")) as { timeNs: number }).timeNs;
-    const first = place.start(...live);
+    const first = place.start(...live, "--no-supervise");
     // The tape is written each second.
     await eventually(() => expect(valuedNs()).toBeGreaterThan((fills().at(-1)?.timeNs ?? Infinity) + 1.2e9));
     first.child.kill("SIGKILL");

@@ -20,6 +20,23 @@ export function writeAsRecords(stream: Writable): void {
   };
 }
 
+/** Writes a line of another process's log to stderr as it is. @returns its message */
+export function passOnLine(line: string): string {
+  const message = logFormat() === "json" ? messageOf(line) : undefined;
+  if (message === undefined) process.stderr.write(`${line}\n`);
+  else Writable.prototype.write.call(process.stderr, `${line}\n`, "utf8");
+  return message ?? line;
+}
+
+function messageOf(record: string): string | undefined {
+  try {
+    return (JSON.parse(record) as { message?: string }).message;
+  } catch {
+    // Node's own report of a crash is no record.
+    return undefined;
+  }
+}
+
 /** Writes one line of the structured log. */
 export function writeRecord(stream: Writable, text: string, fields?: object, done?: () => void): boolean {
   const message = stripVTControlCharacters(text).trim();

@@ -22,6 +22,7 @@ import type { OpenedMarket } from "../../live/paper/paper-trading.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import { servedScenario } from "../../live/exchange-link/listed-scenario.ts";
 import { withDesks } from "../../runs/inputs/bar-desks.ts";
+import { parseTerms, withTerms } from "../trade/desk-terms.ts";
 
 export interface ServeCommandOptions {
   readonly listen: Address;
@@ -29,6 +30,7 @@ export interface ServeCommandOptions {
   readonly start?: Nanos | undefined;
   readonly data?: string | undefined;
   readonly runs: string;
+  readonly terms?: string | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
@@ -39,9 +41,8 @@ const MARGIN_MS = 1_000;
 /** `tradeswarm serve <scenario>` @returns the exit code */
 export async function serveCommand(file: string, options: ServeCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const read = await servedScenario(
-    await withDesks(readSingleRun(file, options.seed, options.start, { isOpenEnded: true }), file),
-  );
+  const written = await withDesks(readSingleRun(file, options.seed, options.start, { isOpenEnded: true }), file);
+  const read = await servedScenario(withTerms(written, parseTerms(options.terms)));
   if (read.desks.length === 0) throw new UserError(`${file} has no desk, so nobody could trade in its market`);
   // Its desks come from outside. The manifest says so, and a replay needs none of them.
   const scenario = { ...read, desks: read.desks.map((desk) => ({ ...desk, remote: true })) };

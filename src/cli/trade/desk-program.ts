@@ -8,9 +8,8 @@ import type { ClaimCommandOptions } from "../operate/claim-command.ts";
 import type { GiveUpCommandOptions } from "../operate/give-up-command.ts";
 import { portOption } from "../start/dashboard-program.ts";
 import type { KillCommandOptions } from "../operate/kill-command.ts";
-import type { LiveCommandOptions } from "./live-options.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "../shell/option-values.ts";
-import type { PaperCommandOptions } from "./paper-command.ts";
+import type { TradeOptions } from "./trade-plan.ts";
 import type { ParityCommandOptions } from "./parity-command.ts";
 import type { RehearseOptions } from "./rehearse-command.ts";
 import { usedAs, runArgument } from "../shell/path-use.ts";
@@ -18,7 +17,7 @@ import type { ResumeCommandOptions } from "../operate/resume-command.ts";
 import type { ServeCommandOptions } from "../simulate/serve-command.ts";
 import type { StatusCommandOptions } from "../operate/status-command.ts";
 import type { WatchCommandOptions } from "../operate/watch-command.ts";
-import { addStrategyFlags, isStrategyFile, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
+import { addStrategyFlags, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
 
 /** Commands around a desk that is a process of its own. */
 export function addDeskCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
@@ -27,7 +26,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   const start = new Option("--start <time>", "time of day when the market begins (default: the scenario's)").argParser(
     timeOfDay,
   );
-  const strategies = () => import("./strategy-commands.ts");
+  const terms = new Option("--terms <json>", "internal: set by paper and live").hideHelp();
   const keepAll = new Option("--keep-all", "keep all recorded sessions and every row of the equity curve");
 
   addStrategyFlags(command("paper"))
@@ -49,11 +48,9 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     )
     .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
     .addOption(quiet)
-    .action(async (file: string, options: PaperCommandOptions) => {
-      if (isStrategyFile(file))
-        return exitWith(await (await strategies()).tradeStrategyCommand("paper", file, options));
-      const { paperCommand } = await import("./paper-command.ts");
-      exitWith(await paperCommand(file, options));
+    .action(async (file: string, options: TradeOptions) => {
+      const { tradeCommand } = await import("./trade-command.ts");
+      exitWith(await tradeCommand("paper", file, options));
     });
 
   command("rehearse")
@@ -98,6 +95,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--supervise", "if an agent hangs or crashes the process, resume without that agent (the default)")
     .option("--no-supervise", "run in a single process, with no restart if an agent hangs or crashes it")
     .option("--seed <number>", "override the scenario's random seed", wholeNumber)
+    .addOption(terms)
     .addOption(start)
     .addOption(
       usedAs("input", new Option("--data <file>", "imported recording to play in the scenario's recorded order book")),
@@ -113,7 +111,13 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   addStrategyFlags(command("live"))
     .description("trade a strategy or a scenario live, at an exchange or in a market started with serve")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
-    .option("--watched", "skip the reminder to start a watcher, because one is already running")
+    .addOption(
+      new Option("--whole-account", "let a scenario's desk use all of the account, not only its cash").conflicts(
+        "cash",
+      ),
+    )
+    .option("--watched", "start no watcher, because one is already running")
+    .addOption(terms)
     .addOption(new Option("--stand-ins <json>", "internal: set by rehearse").hideHelp())
     .option(
       "--venue <host:port>",
@@ -168,10 +172,13 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     )
     .addOption(json)
     .addOption(quiet)
-    .action(async (file: string, options: LiveCommandOptions) => {
-      if (isStrategyFile(file)) return exitWith(await (await strategies()).tradeStrategyCommand("live", file, options));
-      const { liveCommand } = await import("./live-command.ts");
-      exitWith(await liveCommand(file, options));
+    .action(async (file: string, options: TradeOptions) => {
+      if (options.terms !== undefined) {
+        const { deskCommand } = await import("./live-command.ts");
+        return exitWith(await deskCommand(file, options));
+      }
+      const { tradeCommand } = await import("./trade-command.ts");
+      exitWith(await tradeCommand("live", file, options));
     });
 
   addControlCommands(command, exitWith);

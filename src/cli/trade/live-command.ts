@@ -1,13 +1,12 @@
-import { join, resolve } from "node:path";
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { resolve } from "node:path";
+import { ExitCode } from "../../core/errors.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { deskSection } from "../../runs/report/desk-section.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
-import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { attendDesk } from "../../live/desk/attend-desk.ts";
-import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { DeskProcess } from "../../live/desk/desk-process.ts";
 import {
   contactOf,
@@ -19,12 +18,10 @@ import {
 import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import { serveDesk } from "../../dashboard/desk/desk-dashboard.ts";
 import { chatsOf } from "../../desk/monitor/escalation.ts";
-import { checkChats } from "../../live/alerts/chat-services.ts";
 import { DeskWatch } from "../../live/desk-watch.ts";
 import { writeEscalation } from "../../live/halt/escalation-file.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import { sectionText } from "../simulate/summary-text.ts";
-import { DESKS } from "../operate/find-desk.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { takeOverAccount } from "../../live/halt/take-over.ts";
@@ -32,11 +29,10 @@ import { KillLatch } from "../../live/desk/kill-latch.ts";
 import { capitalOf, DeskResults } from "../../live/results/desk-results.ts";
 import { writeDecisions } from "../../runs/decisions/decision-file.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
-import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import type { DeskContact } from "../../live/desk/venue-contact.ts";
 import { openExchanges } from "./open-exchanges.ts";
 import type { Terminal } from "../shell/terminal.ts";
-import { exchangesOf, liveBooksOf, withoutExchanges } from "../../world/scenario/exchange-venues.ts";
+import { liveBooksOf, withoutExchanges } from "../../world/scenario/exchange-venues.ts";
 import type { DeskVenues } from "../../live/desk/desk-venues.ts";
 import { ServedVenues } from "../../live/desk/served-venues.ts";
 import type { Succession } from "../../live/standby/succession.ts";
@@ -47,71 +43,56 @@ import type { OpenBusLink } from "../../live/bus/bus-link.ts";
 import { Relisted } from "../../live/standby/start-over.ts";
 import { servedScenario } from "../../live/exchange-link/listed-scenario.ts";
 import { retireResults, writeLastReport } from "../../live/results/session-report.ts";
-import { withDesks } from "../../runs/inputs/bar-desks.ts";
 import { openLocalExchange } from "../../live/local-exchange.ts";
 import { atStandIns } from "../../live/rehearsal/stand-in-addresses.ts";
-import { groupsOf } from "../../world/scenario/groups.ts";
 import { modelUsersOf, prepareModels, watchProbes } from "../../runs/inputs/scenario-models.ts";
 import { neverAnswered } from "../../trading/decision-log.ts";
-import { tryChats } from "./try-chats.ts";
 import { titleOf, withTitle } from "./desk-name.ts";
 import { sourcesOf } from "../../data/followed/desk-sources.ts";
 import { FileFollower } from "../../data/followed/file-follower.ts";
 import { ownDataService } from "../../trading/own-data/own-data-service.ts";
-import { checkFirstStart } from "./extra-data.ts";
+import { parseTerms, withTerms } from "./desk-terms.ts";
+import { confirmedDesk, readDeskScenario } from "./live-scenario.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import { resultFigures } from "../../runs/performance/results.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
 
-/** `tradeswarm live <scenario>` @returns the exit code */
-export async function liveCommand(file: string, given: LiveCommandOptions): Promise<number> {
+/** A desk whose terms are settled. */
+export interface LiveDesk {
+  readonly file: string;
+  readonly scenario: Scenario;
+  readonly spec: Scenario["desks"][number];
+  readonly folder: DeskFolder;
+  /** Called before its journal at an exchange is opened. */
+  readonly onOpening?: (() => void) | undefined;
+  /** Called once it has the lead. */
+  readonly onStarted?: () => void;
+}
+
+/** The process of a desk that `paper`, `live` or `rehearse` has checked and started. @returns the exit code */
+export async function deskCommand(file: string, options: LiveCommandOptions): Promise<number> {
+  const written = withTerms(await readDeskScenario(file, options), parseTerms(options.terms));
+  const scenario = options.standIns === undefined ? written : atStandIns(written, options.standIns);
+  return tradeDesk({ file, scenario, ...confirmedDesk(scenario, options) }, options);
+}
+
+/** Runs a desk in this process. @returns the exit code */
+export async function tradeDesk(desk: LiveDesk, given: LiveCommandOptions): Promise<number> {
   // After a restart the account is already this desk's.
   const options = CULPRITS.length > 0 ? { ...given, takeOver: false } : given;
-  const written = withRecordingDate(
-    await withDesks(readSingleRun(file, undefined, options.start, { isOpenEnded: true }), file),
-    options.data,
-  );
-  const scenario = options.standIns === undefined ? written : atStandIns(written, options.standIns);
-  const names = scenario.desks.map(({ name }) => name);
-  if (names.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
-  const spec = scenario.desks.find(({ name }) => name === options.confirm);
-  if (spec === undefined) {
-    const found = options.confirm === undefined ? "nothing" : `--confirm=${options.confirm}`;
-    throw new UserError(
-      `this trades on an account at a venue: confirm it with ${names.map((each) => `--confirm=${each}`).join(" or ")}, found ${found}`,
-    );
-  }
-  const onChain = scenario.venues.find(({ wallet }) => wallet !== undefined);
-  if (options.peer !== undefined && options.venue === undefined && onChain !== undefined)
-    throw new UserError(
-      `--peer cannot be used with ${onChain.name}: its wallet's pending transactions are kept on one host only`,
-    );
-  if (options.peer !== undefined && options.venue === undefined && options.paper === true)
-    throw new UserError("--peer cannot be used with --paper at an exchange: the account is kept on one host only");
-  checkChats(chatsOf(escalationOf(spec.monitor)));
+  const { scenario, spec, folder } = desk;
   const { name } = spec;
-  const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   const terminal = createTerminal({ quiet: options.quiet });
-  // The command that has started this process has tried them. A successor may inherit positions.
-  const isOwnStart =
-    (options.watched ?? options.paper ?? options.standby ?? options.peer ?? given.takeOver) === undefined;
-  if (isOwnStart) await tryChats(spec, folder);
-  if (isOwnStart) await checkFirstStart(scenario, spec, { file, folder });
   const bus = await loadBus(spec, options.bus);
   const startTraces = await loadTraces(options.traces);
   await prepareModels(modelUsersOf(scenario, name));
-  // A served market runs them itself.
-  for (const { spec: group } of options.venue === undefined ? groupsOf(scenario) : [])
-    if (group.desk === undefined && exchangesOf(scenario).length > 0)
-      process.stderr.write(`warning: ${group.name} is on no desk, so it does not trade: give it \`desk: ${name}\`\n`);
   using local = await openLocalExchange(scenario, folder);
   return await onEitherHost(
     options,
     { folder, desk: name, log: (text) => terminal.log(text, { desk: name }) },
-    (pair) =>
-      tradeThroughChanges({ file, scenario: local.scenario, spec, folder, terminal, options, pair, bus, startTraces }),
+    (pair) => tradeThroughChanges({ ...desk, scenario: local.scenario, terminal, options, pair, bus, startTraces }),
   );
 }
 
@@ -143,9 +124,7 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
   }
   // Refuses a venue that names no exchange.
   exchangeContactOf(scenario, name);
-  for (const flag of ["start", "data"] as const)
-    if (options[flag] !== undefined)
-      throw new UserError(`--${flag} needs --venue: without it, orders go to a real exchange`);
+  setup.onOpening?.();
   const exchanges = await openExchanges(
     {
       scenario,
@@ -171,11 +150,7 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
   }
 }
 
-interface Trading {
-  readonly file: string;
-  readonly scenario: Scenario;
-  readonly spec: Scenario["desks"][number];
-  readonly folder: DeskFolder;
+interface Trading extends LiveDesk {
   readonly contact: DeskContact;
   readonly venues: DeskVenues;
   readonly pair: { readonly succession: Succession; readonly signal: AbortSignal } | undefined;
@@ -197,6 +172,7 @@ async function trade({
   pair,
   bus,
   startTraces,
+  onStarted,
 }: Trading): Promise<number> {
   const { factories, services, files } = await loadFiles(
     { ...scenario, recorded: undefined },
@@ -256,6 +232,7 @@ async function trade({
     );
     if (desk === undefined) return ExitCode.interrupted;
     started = desk;
+    onStarted?.();
     endTraces = startTraces?.(desk, log);
     if (JSON.stringify(findContact(folder)) !== JSON.stringify(contact)) writeContact(folder, contact);
     const results =

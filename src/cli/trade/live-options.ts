@@ -11,6 +11,8 @@ export interface LiveCommandOptions extends PairFlags {
   readonly desk?: string | undefined;
   readonly takeOver?: boolean | undefined;
   readonly watched?: boolean | undefined;
+  readonly supervise?: boolean | undefined;
+  readonly terms?: string | undefined;
   readonly standIns?: string | undefined;
   readonly paper?: boolean | undefined;
   readonly keepAll?: boolean | undefined;

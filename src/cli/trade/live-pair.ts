@@ -36,8 +36,6 @@ export async function onEitherHost(
   run: (pair?: { readonly succession: Succession; readonly signal: AbortSignal }) => Promise<number>,
 ): Promise<number> {
   if (flags.peer === undefined) {
-    if ((flags.listen ?? flags.lease ?? flags.leaseTime ?? flags.withoutStandby) !== undefined)
-      throw new UserError("--listen, --lease, --lease-time and --without-standby need --peer, the desk's other host");
     refusePairedFolder(hosted.folder);
     return run();
   }

@@ -6,38 +6,23 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { timeText } from "../../data/bar-time.ts";
-import { checkChats } from "../../live/alerts/chat-services.ts";
-import { accessExchange } from "../../live/exchange-link/exchange-access.ts";
-import { refuseLiveJournal } from "../../live/exchange-link/exchange-journal.ts";
-import { exchangeText } from "../../live/exchange-link/exchange-text.ts";
-import { DeskFolder, replaceFile, readText } from "../../live/desk/desk-folder.ts";
+import { DeskFolder, readText } from "../../live/desk/desk-folder.ts";
 import { isLocal } from "../../connectors/local.ts";
-import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { arePairsOfCoins, carriedArgs, downloadArgs, nextStep, repeated } from "../shell/next-step.ts";
 import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import type { RunCommandOptions } from "../simulate/run-command.ts";
-import type { LiveCommandOptions } from "./live-options.ts";
-import { type NamedExchange, specOf } from "./named-exchange.ts";
-import { attendDesks, paperCommand, type PaperCommandOptions } from "./paper-command.ts";
+import type { NamedExchange } from "./named-exchange.ts";
 import { openStrategyFile, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { readMarket, scenarioInMarket } from "./market-scenario.ts";
-import { feesOf, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
-import { WATCHER } from "../../desk/monitor/kill-switch.ts";
-import { mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
-import { findContact } from "../../live/desk/venue-contact.ts";
-import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
-import { haltText } from "../operate/halt-text.ts";
+import { CASH, feesOf, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
 import { ownDaysOf } from "../../world/instrument-terms.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
-import { claimFolder, hasLostFolder } from "../../live/desk/folder-owner.ts";
-import { checkFirstStart, extraDataEndMs } from "./extra-data.ts";
-
-type Mode = "paper" | "live";
-type Options = StrategyFlags & Partial<PaperCommandOptions> & LiveCommandOptions;
+import { extraDataEndMs } from "./extra-data.ts";
+import type { Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
 /** Options of `live` that suit no desk that is started again by itself. */
@@ -47,7 +32,6 @@ const SCENARIO_ONLY = [
   "data",
   "paper",
   "simulated",
-  "takeOver",
   "standby",
   "peer",
   "listen",
@@ -84,8 +68,8 @@ export async function runStrategyCommand(file: string, options: StrategyFlags & 
   return code;
 }
 
-/** `tradeswarm paper <strategy>` and `tradeswarm live <strategy>` @returns the exit code */
-export async function tradeStrategyCommand(mode: Mode, file: string, given: Options): Promise<number> {
+/** The scenario that `paper` or `live` makes of a strategy's file. @throws {UserError} */
+export async function planOfStrategy(mode: Mode, file: string, given: TradeOptions): Promise<TradePlan> {
   checkOptions(mode, file, given);
   const options = { ...given, exchange: given.exchange?.toLowerCase() ?? "local" };
   const strategy = await openStrategy(file, options);
@@ -105,40 +89,16 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
     ...(mode === "live" ? [`--confirm=${name}`, "--results", results] : []),
   ];
   const text = `# To continue the same desk from this file: ${commandLine(again)}\n${yaml}`;
-  if (options.printScenario === true) return print(text);
-  checkChats(options.notify ?? []);
-  if (mode === "paper") refuseLiveJournal(folder, name);
-  else if (!isLocal(options)) await accessExchange(specOf(options, strategy.symbols));
-  await checkFirstStart(scenario, scenario.desks[0], { file, folder, isFresh: options.fresh });
-  claimFolder(folder);
-  const path = folder.file(SCENARIO_FILE);
-  replaceFile(path, text);
-  const terminal = createTerminal(options);
-  const head = [...lines, ...deskLines(strategy, scenario, folder, options)];
-  // Not even --quiet hides whose money is at risk.
-  if (mode === "live") process.stderr.write(`LIVE at ${exchangeText(exchangesOf(scenario)[0])}\n`);
-  terminal.log(head.join("\n"));
-  const title = [`${mode === "live" ? "LIVE" : "On paper"} at ${place}`, ...head].join("\n");
-  const { runs = "runs" } = options;
-  const code = await (mode === "paper"
-    ? paperCommand(path, { ...options, runs, desk: folder.path, isClaimed: true }, title)
-    : attendDesks(
-        scenario,
-        { ...options, runs, desk: folder.path },
-        { file: path, title, accountsRun: results, liveArgs: liveArgsOf(options) },
-      ));
-  if (hasLostFolder(folder)) return ExitCode.failed;
-  const beat = readHeartbeat(folder);
-  // The watcher ends with this command, and so cannot see to a desk that has died for good.
-  if (mode === "live" && !isLocal(options) && beat?.state === "trading" && !mayBeAlive(beat))
-    process.stderr.write(
-      `${haltText(await haltFromOutside(folder, WATCHER, findContact(folder), { maySend: () => !hasLostFolder(folder) }))}\n`,
-    );
-  if (code === ExitCode.ok || code === ExitCode.interrupted)
-    terminal.log(
-      `The same command continues this desk.\n${nextStep(mode === "live" ? ["parity", results] : argsAfterPaper(file, strategy, options))}`,
-    );
-  return code;
+  const made = {
+    path: folder.file(SCENARIO_FILE),
+    text,
+    cash: options.cash ?? CASH,
+    place,
+    lines: [...lines, ...closeLines(strategy, scenario, options)],
+    results,
+    next: mode === "live" ? ["parity", results] : argsAfterPaper(file, strategy, options),
+  };
+  return { scenario, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
 }
 
 function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
@@ -151,12 +111,14 @@ function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
   }
 }
 
-function checkOptions(mode: Mode, file: string, options: Options): void {
+function checkOptions(mode: Mode, file: string, options: TradeOptions): void {
   const odd = SCENARIO_ONLY.find((key) => options[key] !== undefined);
   if (odd !== undefined)
     throw new UserError(
       `--${odd.replace(/[A-Z]/, "-$&").toLowerCase()} needs a scenario: put --print-scenario in its place, save the output, and start that as its first line says`,
     );
+  if (options.wholeAccount === true)
+    throw new UserError(`--whole-account needs a scenario: ${file} trades with its --cash`);
   if (mode === "paper") return;
   const name = parse(file).name;
   const problems = [
@@ -189,35 +151,16 @@ function print(yaml: string): number {
   return ExitCode.ok;
 }
 
-function deskLines(
-  { intervalMs = 0 }: StrategyFile,
-  scenario: Scenario,
-  folder: DeskFolder,
-  options: Options,
-): string[] {
-  const lines = [`  control  tradeswarm status --desk ${shellWord(folder.path)}, and likewise kill and resume`];
-  if (intervalMs < 60_000) return lines;
+function closeLines({ intervalMs = 0 }: StrategyFile, scenario: Scenario, options: TradeOptions): string[] {
+  if (intervalMs < 60_000) return [];
   const periodOf = ownDaysOf(scenario, scenario.venues[0].instruments[0])?.periodOf ?? periodInUtc;
   const closeMs = periodOf(Date.now(), intervalMs).endMs;
   const hint = isLocal(options) ? "; to see it trade now, add --interval 1s" : "";
-  return [...lines, `  decides  at each close, from ${timeText(closeMs)} UTC on${hint}`];
-}
-
-function liveArgsOf({ dashboard, json, bus, traces, supervise }: Options & { readonly supervise?: boolean }): string[] {
-  const switches = {
-    "--no-dashboard": dashboard === false,
-    "--no-supervise": supervise === false,
-    "--json": json === true,
-  };
-  return [
-    ...Object.entries(switches).flatMap(([flag, isOn]) => (isOn ? flag : [])),
-    ...optional("--bus", bus),
-    ...optional("--traces", traces),
-  ];
+  return [`  decides  at each close, from ${timeText(closeMs)} UTC on${hint}`];
 }
 
 /** A rehearsal leads to real market data, without its short bars. */
-function argsAfterPaper(file: string, { symbols }: StrategyFile, options: Options & NamedExchange): string[] {
+function argsAfterPaper(file: string, { symbols }: StrategyFile, options: TradeOptions & NamedExchange): string[] {
   const { exchange, interval = 0, cash = 500 } = options;
   const notify = repeated("--notify", options.notify ?? []);
   if (isLocal(options))
@@ -227,6 +170,7 @@ function argsAfterPaper(file: string, { symbols }: StrategyFile, options: Option
       "--exchange",
       exchange.replace("local", "binance"),
       ...tradedArgs({ ...options, symbol: symbols, interval: interval < 60_000 ? undefined : interval }),
+      ...repeated("--limit", options.limit ?? []),
       ...notify,
     ];
   const where = [

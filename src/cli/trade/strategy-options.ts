@@ -47,7 +47,12 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
     ". Give it venues: [{ name: MARKET, exchange: local, instruments: [{ symbol: BTCUSDT }] }], cash in USDT and no simulated traders. For an AI trader, tradeswarm new trader NAME writes such a file",
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
+  leverage: ". Give its agent a line such as leverage: 2",
   duration: ". Give it a line such as duration: 10m",
+};
+const CASH_DEFAULTS: Partial<Record<string, string>> = {
+  paper: "default: the scenario's cash, or 10000",
+  live: "default: the scenario's cash; required with a strategy's file",
 };
 const GROUP = "With a strategy's file:";
 
@@ -67,10 +72,6 @@ export function addStrategyFlags(command: Command): Command {
       "--address <url>",
       "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
     ).argParser(httpAddress),
-    new Option(
-      "--notify <service>",
-      `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
-    ).argParser(chatServices),
     ...(command.name() === "paper" ? fees : [new Option("--unchecked-key", UNCHECKED_KEY)]),
   ];
   const deadMan = new Option(
@@ -88,15 +89,21 @@ export function addStrategyFlags(command: Command): Command {
       milliseconds,
     ),
   ];
+  const cash = new Option(
+    "--cash <amount>",
+    `starting equity, which caps how much of the account is used (${CASH_DEFAULTS[command.name()] ?? "default: 10000"})`,
+  ).argParser(positive);
+  const notify = new Option(
+    "--notify <service>",
+    `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
+  ).argParser(chatServices);
+  if (!isSimulated) command.addOption(cash).addOption(notify);
   const simulatedLength = "that of --market, or 200 bars, at most 3d";
   const options = [
     ...(isSimulated ? simulated : atExchange),
     ...(command.name() === "live" ? [deadMan] : []),
     many("--symbol <symbol>", "symbol to trade, unless the strategy lists its own"),
-    new Option(
-      "--cash <amount>",
-      `starting equity, which caps how much of the account the strategy uses (${command.name() === "live" ? "required" : "default: 10000"})`,
-    ).argParser(positive),
+    ...(isSimulated ? [cash] : []),
     new Option(
       "--leverage <factor>",
       "maximum exposure of agent.target, as a multiple of equity; values above 1 need a scenario",

@@ -1,17 +1,16 @@
 import { existsSync } from "node:fs";
 import { isatty } from "node:tty";
-import { chatsOf } from "../../desk/monitor/escalation.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { tryChat } from "../../live/alerts/chat-queue.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../live/desk/heartbeat.ts";
 import { journaledStatus } from "../../live/halt/journaled-status.ts";
-import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { chatsOfDesk } from "./settle-terms.ts";
 
 /** @throws {UserError} if one of a desk's chats refuses, a person is there to mend it, and the desk can wait for that */
-export async function tryChats({ monitor }: Scenario["desks"][number], folder: DeskFolder): Promise<void> {
-  const chats = [...new Set(chatsOf(escalationOf(monitor)))];
+export async function tryChats(desk: Scenario["desks"][number], folder: DeskFolder): Promise<void> {
+  const chats = chatsOfDesk(desk);
   if (chats.length === 0 || !mayRefuseStart(folder)) return;
   await Promise.all(chats.map((chat) => tryChat(chat, "tradeswarm is starting a desk that reports here")));
 }

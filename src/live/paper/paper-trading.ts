@@ -6,20 +6,38 @@ import type { Silence } from "../control/control-socket.ts";
 import { requestDesk } from "../control/control-socket.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { DeskStatus } from "../desk/desk-status.ts";
+import { readHeartbeat } from "../desk/heartbeat.ts";
 import { keyOf } from "../session/handshake.ts";
 import type { Address } from "../session/open-session.ts";
-import { SupervisedProcess } from "./supervised-process.ts";
+import { type SupervisedOptions, SupervisedProcess } from "./supervised-process.ts";
+
+/** Where desks have their accounts. */
+export type DeskAccounts =
+  /** In a market that is started for them, and is recorded below `runs`. */
+  | { readonly kind: "simulated"; readonly runs: string }
+  /** On paper at exchanges, with the folder of their run. */
+  | { readonly kind: "paper"; readonly run: string }
+  /** Those of one desk at exchanges, with more options of `live`. */
+  | {
+      readonly kind: "live";
+      readonly args: readonly string[];
+      readonly takesOver?: boolean | undefined;
+      /** Whether it has a watcher already. */
+      readonly isWatched?: boolean | undefined;
+    };
 
 export interface PaperTradingOptions {
   /** The scenario's file, and the desks that it has. */
   readonly scenario: string;
+  /** The value of `--terms`, for the market and the desks. */
+  readonly terms: string;
   readonly desks: readonly {
     readonly name: string;
     readonly folder: DeskFolder;
+    readonly isNew: boolean;
     readonly onGivenUp: (text: string) => Promise<void>;
   }[];
-  /** Where the market's run is recorded. */
-  readonly runs: string;
+  readonly accounts: DeskAccounts;
   /** Where the first desk serves its metrics; each further one does at the next port. */
   readonly metrics: Address | undefined;
   /** The same for their dashboards; any free ports by default. */
@@ -28,14 +46,14 @@ export interface PaperTradingOptions {
   readonly startsAt: string | undefined;
   /** Arguments that name the recording, for the market and the desks. */
   readonly dataArgs: readonly string[];
-  /** For desks with paper accounts at exchanges, which need no market: the folder of their run. */
-  readonly accountsRun?: string | undefined;
-  /** Set for one desk on a real account, whose results go into `accountsRun` itself: more options of `live`. */
-  readonly liveArgs?: readonly string[] | undefined;
+  /** More options of `live`. */
+  readonly deskArgs: readonly string[];
   /** Whether each desk has a second process. Whichever of the two comes first trades, and the other follows it. */
   readonly hasStandby?: boolean | undefined;
   readonly keepsAll?: boolean | undefined;
   readonly log: (text: string) => void;
+  /** Gets the lines of the desks in place of `log`. */
+  readonly passOn?: SupervisedOptions["passOn"];
 }
 
 /** What the market process reports to its parent: where it listens, and the folder of its run. */
@@ -66,15 +84,17 @@ export class PaperTrading {
   readonly #received = new Set<string>();
   #isEnding = false;
   #reports: readonly string[] = [];
-  readonly #start: readonly string[];
+  /** Options of both the market and the desks. */
+  readonly #common: readonly string[];
 
   constructor(options: PaperTradingOptions) {
     this.#options = options;
-    const { scenario, runs, startsAt, dataArgs, log } = options;
-    this.#start = startsAt === undefined ? [] : ["--start", startsAt];
+    const { scenario, terms, accounts, startsAt, dataArgs, log } = options;
+    const runs = accounts.kind === "simulated" ? accounts.runs : "";
+    this.#common = ["--terms", terms, ...(startsAt === undefined ? [] : ["--start", startsAt]), ...dataArgs];
     this.#market = new SupervisedProcess({
       name: "market",
-      args: ["serve", scenario, "--listen", "127.0.0.1:0", "--runs", runs, "--quiet", ...this.#start, ...dataArgs],
+      args: ["serve", scenario, "--listen", "127.0.0.1:0", "--runs", runs, "--quiet", ...this.#common],
       env: { TRADESWARM_SECRET: this.#secret },
       // Another market would know nothing of what the desks have in this one.
       restarts: false,
@@ -95,9 +115,10 @@ export class PaperTrading {
   /** Runs until the signal or the end of the market, or without one of the desks. @returns its exit code */
   async run(signal: AbortSignal): Promise<number> {
     const opened = new Promise<OpenedMarket>((resolve) => (this.#open = resolve));
-    const { accountsRun } = this.#options;
-    const market = accountsRun === undefined ? this.#market.run() : undefined;
-    const address = await (market === undefined ? { run: accountsRun ?? "" } : Promise.race([opened, market]));
+    const { accounts } = this.#options;
+    const market = accounts.kind === "simulated" ? this.#market.run() : undefined;
+    const run = accounts.kind === "paper" ? accounts.run : "";
+    const address = await (market === undefined ? { run } : Promise.race([opened, market]));
     if (typeof address === "number") return address;
     this.#prepareDesks(address);
     const desks = Promise.all(this.#desks.map((desk) => desk.run()));
@@ -114,7 +135,7 @@ export class PaperTrading {
     await Promise.all(this.#desks.map((desk) => desk.stop()));
     await this.#market.stop();
     await running;
-    if (this.#options.liveArgs === undefined)
+    if (accounts.kind !== "live")
       this.#reports = linkDeskReports(
         address.run,
         this.#options.desks.map(({ name }) => name),
@@ -142,12 +163,11 @@ export class PaperTrading {
   }
 
   #prepareDesks({ host, port, run }: Partial<Address> & Pick<OpenedMarket, "run">): void {
-    const { scenario, desks, liveArgs, hasStandby = false, metrics, dashboard, log } = this.#options;
-    this.#desks = desks.flatMap(({ name, folder, onGivenUp }, desk) => {
-      const args = ["live", scenario, `--confirm=${name}`, "--desk", folder.path];
-      if (liveArgs === undefined)
-        args.push("--paper", "--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
-      else args.push("--watched", "--results", run, ...liveArgs);
+    const { scenario, desks, accounts, deskArgs, hasStandby = false, metrics, dashboard, log, passOn } = this.#options;
+    this.#desks = desks.flatMap(({ name, folder, isNew, onGivenUp }, desk) => {
+      const args = ["live", scenario, `--confirm=${name}`, "--desk", folder.path, ...this.#common, ...deskArgs];
+      if (accounts.kind === "live") args.push("--watched", ...accounts.args);
+      else args.push("--paper", "--results", join(run, "desks", name));
       if (host !== undefined) args.push("--venue", `${host}:${port}`);
       if (this.#options.keepsAll === true) args.push("--keep-all");
       // Port 0 is any that is free, for each of them.
@@ -156,10 +176,17 @@ export class PaperTrading {
       const env = { TRADESWARM_KEY: keyOf(this.#secret, name) };
       if (hasStandby) args.push("--standby");
       const names = hasStandby ? [`${name} A`, `${name} B`] : [name];
+      const takesOver = accounts.kind === "live" && accounts.takesOver === true;
+      // A first start that fails has a wrong address or the like. A take-over is done only once, and only if it is asked for.
+      const isTrial = accounts.kind === "live" && !hasStandby && (isNew || takesOver);
+      const lastBeatMs = readHeartbeat(folder)?.atMs;
+      const restarts = (): boolean => !isTrial || readHeartbeat(folder)?.atMs !== lastBeatMs;
+      const firstArgs = takesOver ? ["--take-over"] : [];
       return names.map(
-        (each) => new SupervisedProcess({ name: each, args, env, restarts: true, folder, log, onGivenUp }),
+        (each) => new SupervisedProcess({ name: each, args, firstArgs, env, restarts, folder, log, passOn, onGivenUp }),
       );
     });
+    if (accounts.kind === "live" && accounts.isWatched === true) return;
     this.#watchers = desks.map(
       ({ name, folder, onGivenUp }) =>
         new SupervisedProcess({

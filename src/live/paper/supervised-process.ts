@@ -18,10 +18,14 @@ export interface SupervisedOptions {
   readonly name: string;
   /** Of `tradeswarm`. */
   readonly args: readonly string[];
+  /** More of them, for its first start alone. */
+  readonly firstArgs?: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** Whether it is started again when it fails. */
-  readonly restarts: boolean;
+  readonly restarts: boolean | (() => boolean);
   readonly log: (text: string) => void;
+  /** Takes each line of its stderr in place of `log`, and returns the line's message. Its stdout is then this process's. */
+  readonly passOn?: ((line: string) => string) | undefined;
   /** The folder that it works for. It is not started again once another command has that. */
   readonly folder?: DeskFolder;
   /** Receives why it is not started again. */
@@ -54,9 +58,11 @@ export class SupervisedProcess {
   /** Runs until it is stopped, ends well, or is given up. @returns the last exit code */
   async run(): Promise<number> {
     const { name, restarts, folder, log, onGivenUp } = this.#options;
-    for (;;) {
+    for (let { firstArgs = [] } = this.#options; ; firstArgs = []) {
       this.#budget.onStart(performance.now());
-      const [code, signal] = await this.#start();
+      const [code, signal] = await this.#start(firstArgs);
+      // It was stopped before it could listen to signals.
+      if (this.#stop.signal.aborted && signal === "SIGINT") return ExitCode.interrupted;
       if (this.#stop.signal.aborted || code === ExitCode.ok || code === ExitCode.inconclusive)
         return code ?? ExitCode.failed;
       if (folder !== undefined && hasLostFolder(folder)) {
@@ -65,7 +71,8 @@ export class SupervisedProcess {
       }
       const what = signal === null ? `ended with code ${code}` : `was ended by ${signal}`;
       // What is wrong with the command line will be wrong the next time.
-      const pauseMs = restarts && code !== ExitCode.usage ? this.#budget.onFailure(performance.now()) : undefined;
+      const mayRestart = typeof restarts === "boolean" ? restarts : restarts();
+      const pauseMs = mayRestart && code !== ExitCode.usage ? this.#budget.onFailure(performance.now()) : undefined;
       if (pauseMs === undefined) {
         const text = `${name} ${what}, and is not started again`;
         log(text);
@@ -105,13 +112,13 @@ export class SupervisedProcess {
     this.output = this.output.slice(end);
   }
 
-  async #start(): Promise<[code: number | null, signal: NodeJS.Signals | null]> {
-    const { name, args, env, log, onMessage } = this.#options;
-    const child = spawn(process.execPath, [process.argv[1], ...args], {
+  async #start(firstArgs: readonly string[]): Promise<[code: number | null, signal: NodeJS.Signals | null]> {
+    const { name, args, env, log, passOn, onMessage } = this.#options;
+    const child = spawn(process.execPath, [process.argv[1], ...args, ...firstArgs], {
       detached: true,
       // Its lines become records of this process.
-      env: { ...process.env, ...env, TRADESWARM_LOG: "text", TRADESWARM_OWNER: OWNER },
-      stdio: ["ignore", "pipe", "pipe", "ipc"],
+      env: { ...process.env, ...env, ...(passOn === undefined && { TRADESWARM_LOG: "text" }), TRADESWARM_OWNER: OWNER },
+      stdio: ["ignore", passOn === undefined ? "pipe" : "inherit", "pipe", "ipc"],
     });
     this.#child = child;
     this.output = "";
@@ -120,8 +127,9 @@ export class SupervisedProcess {
     child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#keep(text));
     if (child.stderr !== null)
       createInterface(child.stderr).on("line", (line) => {
-        if (line.startsWith("error: ")) this.#lastError = line;
-        log(`${name}: ${line}`);
+        if (passOn === undefined) log(`${name}: ${line}`);
+        const message = passOn?.(line) ?? line;
+        if (message.startsWith("error: ")) this.#lastError = message;
       });
     return (await once(child, "close")) as [number | null, NodeJS.Signals | null];
   }

@@ -1,0 +1,53 @@
+import { join } from "node:path";
+import { UserError } from "../../core/errors.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { withDesks } from "../../runs/inputs/bar-desks.ts";
+import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
+import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
+import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { DESKS } from "../operate/find-desk.ts";
+import type { LiveCommandOptions } from "./live-options.ts";
+
+/** Reads a scenario for `paper`, `live` or `rehearse`. @throws {UserError} */
+export async function readDeskScenario(
+  file: string,
+  { start, data }: Pick<LiveCommandOptions, "start" | "data"> = {},
+): Promise<Scenario> {
+  const scenario = await withDesks(readSingleRun(file, undefined, start, { isOpenEnded: true }), file);
+  if (scenario.desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
+  return withRecordingDate(scenario, data);
+}
+
+/** The desk that `--confirm` names. @throws {UserError} */
+export function confirmedDesk(
+  { desks }: Scenario,
+  { confirm, desk }: LiveCommandOptions,
+): { readonly spec: DeskSpec; readonly folder: DeskFolder } {
+  const spec = desks.find(({ name }) => name === confirm);
+  if (spec !== undefined) return { spec, folder: new DeskFolder(desk ?? join(DESKS, spec.name)) };
+  const found = confirm === undefined ? "nothing" : `--confirm=${confirm}`;
+  throw new UserError(
+    `this trades on an account at a venue: confirm it with ${desks.map(({ name }) => `--confirm=${name}`).join(" or ")}, found ${found}`,
+  );
+}
+
+/** @throws {UserError} for an option of two hosts or of a served market that this desk cannot have */
+export function checkPlace(scenario: Scenario, options: LiveCommandOptions): void {
+  if (
+    options.peer === undefined &&
+    (options.listen ?? options.lease ?? options.leaseTime ?? options.withoutStandby) !== undefined
+  )
+    throw new UserError("--listen, --lease, --lease-time and --without-standby need --peer, the desk's other host");
+  if (options.venue !== undefined) return;
+  const onChain = scenario.venues.find(({ wallet }) => wallet !== undefined);
+  if (options.peer !== undefined && onChain !== undefined)
+    throw new UserError(
+      `--peer cannot be used with ${onChain.name}: its wallet's pending transactions are kept on one host only`,
+    );
+  if (options.peer !== undefined && options.paper === true)
+    throw new UserError("--peer cannot be used with --paper at an exchange: the account is kept on one host only");
+  for (const flag of ["start", "data"] as const)
+    if (options[flag] !== undefined)
+      throw new UserError(`--${flag} needs --venue: without it, orders go to a real exchange`);
+}

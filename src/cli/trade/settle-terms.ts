@@ -1,0 +1,119 @@
+import { UserError } from "../../core/errors.ts";
+import { chatsOf, type ChatService } from "../../desk/monitor/escalation.ts";
+import { escalationOf } from "../../world/desk/monitor-policy.ts";
+import { marginedAssets } from "../../world/scenario/described-instruments.ts";
+import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { divideBudget } from "./budget-shares.ts";
+import { type DeskTerms, deskWithTerms, type Terms, withTerms } from "./desk-terms.ts";
+import { type KeptTerms, readKeptTerms } from "./kept-terms.ts";
+import { evidentAsset, listedAsset, type StatedCash, statedCash } from "./stated-cash.ts";
+import type { StartingDesk, TradeOptions, TradePlan } from "./trade-plan.ts";
+
+/** The options that set a desk's terms. */
+export type TermsFlags = Pick<TradeOptions, "cash" | "wholeAccount" | "notify" | "fresh">;
+
+export interface SettledDesk extends StartingDesk {
+  readonly terms: DeskTerms;
+  /** What its folder is to remember. */
+  readonly kept: KeptTerms | undefined;
+  readonly isNew: boolean;
+  /** Undefined if the start does not need to know the asset, and the scenario does not show it. */
+  readonly stated: StatedCash | undefined;
+  readonly warnings: readonly string[];
+}
+
+/** A plan whose scenario and desks have their terms. */
+export interface SettledPlan extends TradePlan {
+  readonly desks: readonly SettledDesk[];
+  readonly terms: Terms;
+}
+
+/** @throws {UserError} */
+export async function settlePlan(plan: TradePlan, flags: TermsFlags): Promise<SettledPlan> {
+  const settled: SettledDesk[] = [];
+  for (const desk of plan.desks) settled.push(await settleTerms(plan.scenario, desk, flags));
+  const terms = Object.fromEntries(settled.map((desk) => [desk.spec.name, desk.terms]));
+  const desks = settled.map((desk) => ({ ...desk, spec: deskWithTerms(desk.spec, desk.terms) }));
+  return { ...plan, scenario: withTerms(plan.scenario, terms), desks, terms };
+}
+
+/**
+ * Decides how much a desk may trade, from its scenario, the options and what its folder remembers. It writes nothing.
+ * @throws {UserError}
+ */
+async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsFlags): Promise<SettledDesk> {
+  const { spec, folder, account } = desk;
+  const found = account === undefined || flags.fresh === true ? undefined : readKeptTerms(folder, account);
+  const last = found === "damaged" ? undefined : found;
+  const isNew = found === undefined;
+  const uses = usesOf(scenario, desk, flags, last);
+  if (found === "damaged" && (flags.cash ?? flags.wholeAccount) === undefined)
+    throw new UserError(
+      `${folder.file("terms.json")} is damaged, so it is not known how much ${spec.name} may trade: say it once more with --cash${account === "live" ? " or --whole-account" : ""}`,
+    );
+
+  // A simulated or paper account holds no more than the cash anyway.
+  const isBounded = account === "live" && uses === "cash";
+  const needsAsset = flags.cash !== undefined || (isBounded && Object.keys(spec.cash).length > 0);
+  const asset =
+    evidentAsset(scenario, spec) ?? last?.asset ?? (needsAsset ? await listedAsset(scenario, folder) : undefined);
+  const stated = asset === undefined ? undefined : statedCash(scenario, spec, asset);
+  const ofFile = least(spec.budget, stated?.amount);
+  const given = uses === "cash" ? givenCash(flags, last, ofFile) : undefined;
+  const budget = given?.cash ?? (isBounded ? ofFile : spec.budget);
+
+  const shares = divideBudget(scenario, spec, { budget, cash: budget ?? stated?.amount, ofFile, asset, isNew });
+  const terms: DeskTerms = {
+    cash: given && stated && { ...spec.cash, [stated.asset]: plain(given.cash / stated.venues) },
+    budget,
+    strategyBudgets: shares.budgets,
+    notify: flags.notify && withChats(spec, flags.notify),
+  };
+  const kept = account && { account, uses, asset, given };
+  return { ...desk, terms, kept, isNew, stated, warnings: shares.warnings };
+}
+
+function usesOf(
+  scenario: Scenario,
+  { spec, account }: StartingDesk,
+  flags: TermsFlags,
+  last: KeptTerms | undefined,
+): KeptTerms["uses"] {
+  if (flags.wholeAccount !== true) return flags.cash === undefined ? (last?.uses ?? "cash") : "cash";
+  if (account !== "live")
+    throw new UserError("--whole-account is for an account at an exchange: this one holds only the scenario's cash");
+  if (spec.budget !== undefined)
+    throw new UserError(`--whole-account: ${spec.name} has a budget of ${spec.budget}, so take that out first`);
+  if (marginedAssets(scenario).size > 0)
+    throw new UserError("--whole-account: a desk with futures on margin always keeps to its cash, so raise that");
+  return "wholeAccount";
+}
+
+/** `--cash` holds at later starts. An edit of the scenario may lower it, but does not raise it. */
+function givenCash({ cash }: TermsFlags, last: KeptTerms | undefined, stated: number | undefined): KeptTerms["given"] {
+  if (cash !== undefined) return cash === stated ? undefined : { cash, stated };
+  const given = last?.given;
+  if (given === undefined || stated === undefined || stated === given.stated) return given;
+  return stated <= given.cash ? undefined : { cash: given.cash, stated };
+}
+
+function withChats({ monitor }: DeskSpec, more: readonly ChatService[]): ChatService[] {
+  return [...new Set([...(monitor.notify ?? []), ...more])];
+}
+
+/** The chats that a desk reports to. */
+export function chatsOfDesk({ monitor }: DeskSpec): ChatService[] {
+  return [...new Set(chatsOf(escalationOf(monitor)))];
+}
+
+function least(...amounts: readonly (number | undefined)[]): number | undefined {
+  const known = amounts.filter((amount) => amount !== undefined);
+  return known.length === 0 ? undefined : Math.min(...known);
+}
+
+/** A third of an amount has more decimals than an asset. Cents are rounded up, since the budget still bounds the sum. */
+function plain(amount: number): string {
+  const text = amount.toLocaleString("en-US", { useGrouping: false, maximumFractionDigits: 8 });
+  return Number(text) === amount ? text : (Math.ceil(amount * 100) / 100).toFixed(2);
+}

@@ -1,0 +1,69 @@
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { isLocal } from "../../connectors/local.ts";
+import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
+import { withLastListings } from "../../live/exchange-link/last-listings.ts";
+
+/** A desk's `cash`, in the asset in which it counts. */
+export interface StatedCash {
+  readonly asset: string;
+  /** Over all venues; undefined if nothing is stated that could be counted. */
+  readonly amount: number | undefined;
+  /** How many venues hold the asset. Each has the whole of `cash`. */
+  readonly venues: number;
+  /** Assets of `cash` that are not in the amount. */
+  readonly uncounted: readonly string[];
+}
+
+/** The asset in which a desk counts, if its scenario shows that. An exchange may have to tell it. */
+export function evidentAsset({ venues: [venue] }: Scenario, { reports, cash }: DeskSpec): string | undefined {
+  const [{ symbol, quote }] = venue.instruments;
+  if (reports !== undefined || quote !== "") return reports ?? quote;
+  if (isLocal(venue)) return "USDT";
+  return Object.keys(cash)
+    .toSorted((a, b) => b.length - a.length)
+    .find((asset) => symbol.endsWith(asset));
+}
+
+/** The quote asset of the first instrument, by its exchange. @throws {UserError} if that does not answer */
+export async function listedAsset(scenario: Scenario, folder: DeskFolder): Promise<string> {
+  const [exchange] = exchangesOf(scenario);
+  const filters = await publicFilters(withLastListings(exchange, folder));
+  return filters.find(({ symbol }) => symbol === exchange.instruments[0].symbol)?.quote ?? "";
+}
+
+export function statedCash(scenario: Scenario, desk: DeskSpec, asset: string): StatedCash {
+  const worths = Object.entries(desk.cash)
+    .filter(([, text]) => Number(text) > 0)
+    .map(([code, text]) => ({
+      code,
+      worth:
+        Number(text) * venuesWith(scenario, code) * (code === asset ? 1 : spendablePrice(scenario, desk, code, asset)),
+    }));
+  const amount = worths.reduce((sum, { worth }) => sum + worth, 0);
+  return {
+    asset,
+    amount: amount > 0 ? Number(amount.toPrecision(15)) : undefined,
+    venues: venuesWith(scenario, asset),
+    uncounted: worths.filter(({ worth }) => worth === 0).map(({ code }) => code),
+  };
+}
+
+function venuesWith({ venues }: Scenario, asset: string): number {
+  const holding = venues.filter(({ instruments }) =>
+    instruments.some(
+      ({ symbol, base, quote }) => base === asset || quote === asset || (quote === "" && symbol.includes(asset)),
+    ),
+  );
+  return Math.max(1, holding.length);
+}
+
+/** 0 without a reference price, and for coins that the agents may not spend: those must not let them spend more money. */
+function spendablePrice({ venues }: Scenario, desk: DeskSpec, code: string, asset: string): number {
+  const instruments = venues.flatMap((venue) => venue.instruments);
+  if (desk.sellsHoldings !== true && instruments.every(({ quote }) => quote !== code)) return 0;
+  const priced = instruments.find(({ base, quote }) => base === code && quote === asset);
+  return Number(priced?.referencePrice ?? 0);
+}

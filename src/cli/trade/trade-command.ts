@@ -1,0 +1,182 @@
+import { isLocal } from "../../connectors/local.ts";
+import { ExitCode } from "../../core/errors.ts";
+import { WATCHER } from "../../desk/monitor/kill-switch.ts";
+import { checkChats } from "../../live/alerts/chat-services.ts";
+import { type DeskFolder, replaceFile } from "../../live/desk/desk-folder.ts";
+import { claimFolder, hasLostFolder } from "../../live/desk/folder-owner.ts";
+import { mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
+import { exchangeContactOf, findContact, refuseExchangeFolder } from "../../live/desk/venue-contact.ts";
+import { accessExchange } from "../../live/exchange-link/exchange-access.ts";
+import { refuseLiveJournal } from "../../live/exchange-link/exchange-journal.ts";
+import { exchangeText } from "../../live/exchange-link/exchange-text.ts";
+import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
+import { paperRun, retirePaperAccount } from "../../live/paper/paper-folders.ts";
+import type { DeskAccounts } from "../../live/paper/paper-trading.ts";
+import { refusePairedFolder } from "../../live/standby/pair/pair-file.ts";
+import { exchangesOf, liveBooksOf } from "../../world/scenario/exchange-venues.ts";
+import { groupsOf } from "../../world/scenario/groups.ts";
+import { haltText } from "../operate/halt-text.ts";
+import { nextStep } from "../shell/next-step.ts";
+import { shellWord } from "../shell/shell-word.ts";
+import { createTerminal } from "../shell/terminal.ts";
+import { attendDesks } from "./attend-desks.ts";
+import { checkFirstStart } from "./extra-data.ts";
+import { keepTerms } from "./kept-terms.ts";
+import { loadBus } from "./live-services.ts";
+import { chatsOfDesk, type SettledPlan, settlePlan } from "./settle-terms.ts";
+import { isStrategyFile } from "./strategy-options.ts";
+import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
+import { type Mode, planOfScenario, type TradeOptions } from "./trade-plan.ts";
+import { tryChats } from "./try-chats.ts";
+
+interface Start extends SettledPlan {
+  readonly mode: Mode;
+  /** As the user has named it. */
+  readonly file: string;
+  readonly options: TradeOptions;
+}
+
+/** `tradeswarm paper` and `tradeswarm live`, with a strategy's file or a scenario. @returns the exit code */
+export async function tradeCommand(mode: Mode, file: string, options: TradeOptions): Promise<number> {
+  const plan = isStrategyFile(file)
+    ? await (await import("./strategy-commands.ts")).planOfStrategy(mode, file, options)
+    : await planOfScenario(mode, file, options);
+  if (plan.made !== undefined && options.printScenario === true) {
+    process.stdout.write(plan.made.text);
+    return ExitCode.ok;
+  }
+  const settled = await settlePlan(plan, { ...options, cash: plan.made?.cash ?? options.cash });
+  const start: Start = { ...settled, mode, file, options };
+  checkChats(start.desks.flatMap(({ spec }) => chatsOfDesk(spec)));
+  return tradesHere(start) ? tradeInThisProcess(start) : tradeInOwnProcesses(start);
+}
+
+/** Such a desk has a standby, a market that was started by hand, or the wish for a single process. */
+function tradesHere({ mode, made, options }: Start): boolean {
+  if (mode === "paper" || made !== undefined) return false;
+  return (options.venue ?? options.standby ?? options.peer) !== undefined || options.supervise === false;
+}
+
+async function tradeInThisProcess(start: Start): Promise<number> {
+  const { file, scenario, options } = start;
+  const [{ spec, folder, kept, isNew }] = start.desks;
+  // A successor may inherit positions, and must not wait for a chat.
+  if ((options.watched ?? options.paper ?? options.standby ?? options.peer ?? options.takeOver) === undefined) {
+    await tryChats(spec, folder);
+    await checkFirstStart(scenario, spec, { file, folder });
+  }
+  announce(start);
+  // A start that is refused must not change the terms of a desk that runs. A new journal must never be without its own.
+  const keep = (): void => kept && keepTerms(folder, kept);
+  const { tradeDesk } = await import("./live-command.ts");
+  return tradeDesk({ file, scenario, spec, folder, onOpening: isNew ? keep : undefined, onStarted: keep }, options);
+}
+
+async function tradeInOwnProcesses(start: Start): Promise<number> {
+  const { mode, scenario, desks, made, options } = start;
+  await checkStart(start);
+  const terminal = createTerminal(options);
+  for (const { spec, folder, kept } of desks) {
+    claimFolder(folder);
+    const aside = options.fresh === true ? retirePaperAccount(folder) : undefined;
+    if (aside !== undefined) terminal.log(`${spec.name} begins anew; what it had is in ${aside}`);
+    if (kept !== undefined) keepTerms(folder, kept);
+  }
+  if (made !== undefined) replaceFile(made.path, made.text);
+  const title = announce(start);
+  const [{ folder, account }] = desks;
+  const code = await attendDesks(start, options, {
+    file: made?.path ?? start.file,
+    title,
+    // A service's log has always been the desk's own.
+    passesOutput: mode === "live" && made === undefined && !process.stderr.isTTY,
+    accounts:
+      mode === "live"
+        ? { kind: "live", args: liveArgsOf(start), takesOver: options.takeOver, isWatched: options.watched }
+        : accountsOnPaper(start),
+  });
+  if (desks.some((desk) => hasLostFolder(desk.folder))) return ExitCode.failed;
+  if (account === "live" && !exchangesOf(scenario).every(isLocal)) await haltIfDead(folder);
+  if (made !== undefined && (code === ExitCode.ok || code === ExitCode.interrupted))
+    terminal.log(`The same command continues this desk.\n${nextStep(made.next)}`);
+  return code;
+}
+
+/** What can be refused before anything is written. @throws {UserError} */
+async function checkStart({ mode, file, scenario, desks, options }: Start): Promise<void> {
+  for (const { spec, folder, account } of desks) {
+    if (mode === "live") {
+      refusePairedFolder(folder);
+      await loadBus(spec, options.bus);
+    }
+    const exchanges = mode === "live" ? exchangeContactOf(scenario, spec.name).exchanges : [];
+    if (account === "live") {
+      for (const exchange of exchanges) if (!isLocal(exchange)) await accessExchange(exchange);
+    } else if (account === "paper" || options.fresh === true) refuseLiveJournal(folder, spec.name);
+    else refuseExchangeFolder(folder, "--desks");
+    // A desk that takes over may inherit positions.
+    if (options.takeOver !== true) await checkFirstStart(scenario, spec, { file, folder, isFresh: options.fresh });
+  }
+}
+
+/** Prints the terms. @returns the same for the head of the screen */
+function announce(start: Start): string {
+  const { mode, scenario, desks, made, simulation, options } = start;
+  const terminal = createTerminal(options);
+  const exchanges = exchangesOf(scenario);
+  const isLive = desks[0].account === "live";
+  // Not even --quiet hides whose money is at risk. The process of a scenario's desk says it itself.
+  if (isLive && (made !== undefined || (process.stderr.isTTY && !tradesHere(start))))
+    for (const exchange of exchanges) process.stderr.write(`LIVE at ${exchangeText(exchange)}\n`);
+  const lines = desks.flatMap((desk) => [
+    ...(made?.lines ?? scenarioLines(scenario, desk)),
+    termLine("control", `tradeswarm status --desk ${shellWord(desk.folder.path)}, and likewise kill and resume`),
+  ]);
+  terminal.log(lines.join("\n"));
+  const warnings = desks.flatMap((desk) => [...accountWarnings(scenario, desk), ...desk.warnings]);
+  // A served market runs them itself.
+  for (const { spec } of mode === "live" && options.venue === undefined ? groupsOf(scenario) : [])
+    if (spec.desk === undefined)
+      warnings.push(`${spec.name} is on no desk, so it does not trade: give it \`desk: ${desks[0].spec.name}\``);
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
+  if (simulation !== undefined && liveBooksOf(scenario).length > 0)
+    terminal.log(
+      `${simulation}, so the market is simulated: it has the scenario's fees and rules, and its accounts begin anew at each start`,
+    );
+  for (const { name, exchange } of mode === "paper" ? exchanges.filter((spec) => !isLocal(spec)) : [])
+    terminal.log(
+      `${name}: paper trading on the market data of ${exchange}; no order goes there, and no money is at risk`,
+    );
+  const where = made === undefined ? `: ${scenario.name}` : ` at ${made.place}`;
+  // The terms of several desks would leave no room for the desks.
+  const head = desks.length === 1 ? [...lines, ...warnings.map((warning) => `warning: ${warning}`)] : [];
+  return [`${isLive ? "LIVE" : "On paper"}${where}`, ...head].join("\n");
+}
+
+function accountsOnPaper({ scenario, desks, simulation, options: { runs = "runs" } }: Start): DeskAccounts {
+  if (simulation !== undefined) return { kind: "simulated", runs };
+  const folders = desks.map(({ folder }) => folder);
+  return { kind: "paper", run: paperRun(folders, { runs, name: scenario.name }) };
+}
+
+function liveArgsOf({ made, options }: Start): string[] {
+  const switches = {
+    "--no-dashboard": options.dashboard === false,
+    "--no-supervise": options.supervise === false,
+    "--json": options.json === true,
+    "--paper": options.paper === true,
+  };
+  const values = { "--results": made?.results ?? options.results, "--bus": options.bus, "--traces": options.traces };
+  return [
+    ...Object.entries(switches).flatMap(([flag, isOn]) => (isOn ? flag : [])),
+    ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [flag, value])),
+  ];
+}
+
+/** The watcher ends with this command, and so cannot see to a desk that has died for good. */
+async function haltIfDead(folder: DeskFolder): Promise<void> {
+  const beat = readHeartbeat(folder);
+  if (beat?.state !== "trading" || mayBeAlive(beat)) return;
+  const halt = await haltFromOutside(folder, WATCHER, findContact(folder), { maySend: () => !hasLostFolder(folder) });
+  process.stderr.write(`${haltText(halt)}\n`);
+}

@@ -1,0 +1,80 @@
+import { join } from "node:path";
+import { UserError } from "../../core/errors.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { needOfSimulation } from "../../live/paper/paper-folders.ts";
+import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { DESKS } from "../operate/find-desk.ts";
+import type { LiveCommandOptions } from "./live-options.ts";
+import { checkPlace, confirmedDesk, readDeskScenario } from "./live-scenario.ts";
+import type { AccountKind } from "./kept-terms.ts";
+import type { StrategyFlags } from "./strategy-options.ts";
+
+export type Mode = "paper" | "live";
+
+/** The options of `paper` and `live`. */
+export interface TradeOptions extends StrategyFlags, LiveCommandOptions {
+  readonly wholeAccount?: boolean | undefined;
+  readonly fresh?: boolean | undefined;
+  readonly desks?: string | undefined;
+  readonly runs?: string | undefined;
+  readonly simulated?: boolean | undefined;
+}
+
+/** What `paper` or `live` is to start. From here on, a strategy's file is a scenario like any other. */
+export interface TradePlan {
+  readonly scenario: Scenario;
+  /** Those of the scenario's desks that trade. */
+  readonly desks: readonly StartingDesk[];
+  /** Why the market is simulated, if `paper` starts one. */
+  readonly simulation?: string | undefined;
+  /** Set if the scenario was made from a strategy's file. */
+  readonly made?: MadeScenario;
+}
+
+export interface StartingDesk {
+  readonly spec: DeskSpec;
+  readonly folder: DeskFolder;
+  /** Undefined in a simulated market, whose accounts begin anew with it. */
+  readonly account: AccountKind | undefined;
+}
+
+export interface MadeScenario {
+  /** Where its text is to be saved for the desk's processes. */
+  readonly path: string;
+  readonly text: string;
+  readonly cash: number;
+  /** The exchange, for the screen's title. */
+  readonly place: string;
+  readonly lines: readonly string[];
+  /** The folder of a live desk's results. */
+  readonly results: string;
+  /** The command to suggest at the end. */
+  readonly next: readonly string[];
+}
+
+/** @throws {UserError} */
+export async function planOfScenario(mode: Mode, file: string, options: TradeOptions): Promise<TradePlan> {
+  if (mode === "live") {
+    const scenario = await readDeskScenario(file, options);
+    const desk = confirmedDesk(scenario, options);
+    checkPlace(scenario, options);
+    const atExchange = options.paper === true ? "paper" : "live";
+    return { scenario, desks: [{ ...desk, account: options.venue === undefined ? atExchange : undefined }] };
+  }
+  const scenario = await readDeskScenario(file);
+  const count = scenario.desks.length;
+  if (count > 1 && options.desk !== undefined)
+    throw new UserError(`--desk: ${file} has ${count} desks, so name their parent folder with --desks`);
+  if (count > 1 && options.cash !== undefined)
+    throw new UserError(`--cash: ${file} has ${count} desks, so give each its cash there`);
+  const simulation = options.simulated === true ? "--simulated is given" : needOfSimulation(scenario);
+  if (simulation === undefined && options.data !== undefined)
+    throw new UserError("--data is for a recorded book, and this scenario follows an exchange");
+  const desks = scenario.desks.map((spec): StartingDesk => ({
+    spec,
+    folder: new DeskFolder(options.desk ?? join(options.desks ?? DESKS, spec.name)),
+    account: simulation === undefined ? "paper" : undefined,
+  }));
+  return { scenario, desks, simulation };
+}
