@@ -4,21 +4,30 @@
  */
 export type RequestOutcome = "refused" | "limited" | "unknown";
 
+interface FailureDetails {
+  readonly reason?: string | undefined;
+  readonly retryAfterMs?: number;
+  readonly isOfKey?: boolean;
+}
+
 export class ConnectorError extends Error {
   readonly outcome: RequestOutcome;
   /** A name from the registry of reason codes, if the refusal concerns the order and not the exchange's health. */
   readonly reason: string | undefined;
   readonly retryAfterMs: number;
+  /** The exchange does not take the key: it has expired, was revoked, lacks a right, or is bound to another address. */
+  readonly isOfKey: boolean;
 
   constructor(
     outcome: RequestOutcome,
     message: string,
-    { reason, retryAfterMs = 0 }: { readonly reason?: string | undefined; readonly retryAfterMs?: number } = {},
+    { reason, retryAfterMs = 0, isOfKey = false }: FailureDetails = {},
   ) {
     super(message);
     this.outcome = outcome;
     this.reason = reason;
     this.retryAfterMs = retryAfterMs;
+    this.isOfKey = isOfKey;
   }
 }
 

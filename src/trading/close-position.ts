@@ -15,6 +15,9 @@ export function closeOperation(desk: ClosingDesk, { agent, market }: { agent: st
     throw new UserError(`market: expected 0 to ${listing.markets.length - 1}, found ${market}`);
   const obstacle = obstacleToClosing(desk, { agent: scope.row, market });
   if (obstacle !== undefined) throw new UserError(obstacle);
+  const { keyRefusal } = desk.path.execution.health[listing.markets[market].venue];
+  if (keyRefusal?.of === "account")
+    throw new UserError(`the exchange refuses the key (${keyRefusal.words}): mend it, or close the position there`);
   return deskOperation(DeskAction.closePosition, { scope: scope.number, item: market });
 }
 

@@ -104,6 +104,11 @@ export class DeskActor implements Actor {
     if (event === undefined) return;
     if (event.kind === "sessionKept")
       return desk.sessions.keep({ kind: event.kind, venue, values: event.values }, desk.memory);
+    if (event.kind === "namesakesFound") return desk.path.accounts.unknownPast.onFound(venue, event.orders);
+    if (event.kind === "keyJudged") {
+      desk.path.execution.health[venue].keyRefusal = event.refusal;
+      return;
+    }
     if (event.kind === "tradeInDoubt") {
       const subject = desk.options.listing.venues[venue];
       // What the house holds has no stop.

@@ -25,6 +25,7 @@ export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
   const blocks = [
     ...desk.kill.engaged.map((kill) => killBlock(kill, { endsByItself: desk.passingHalts.endsByItself(kill) })),
     ...limitBlocks(desk, nowNs),
+    ...accessBlocks(desk),
     ...orderBlocks(desk),
     ...desk.options.listing.venues.flatMap((_, venue) => venueBlocks(desk, venue, nowNs)),
     ...strategyBlocks(desk),
@@ -69,6 +70,16 @@ function* limitBlocks({ path }: Desk, nowNs: Nanos): Iterable<Block> {
   }
 }
 
+/** What an exchange has shown to be wrong with the desk's key or its folder. */
+export function* accessBlocks({ path: { portfolio, execution, accounts } }: Desk): Iterable<Block> {
+  for (const [venue, subject] of portfolio.listing.venues.entries()) {
+    const { keyRefusal } = execution.health[venue];
+    if (keyRefusal !== undefined) yield blockOf("keyRefused", subject, { detail: keyRefusal.words });
+    const detail = accounts.unknownPast.waitingText(venue);
+    if (detail !== undefined) yield blockOf("unknownPast", subject, { detail, args: [] });
+  }
+}
+
 /** A cut line leaves many orders and fills in doubt, so only the first of each is named. */
 function* orderBlocks({ path: { portfolio, execution } }: Desk): Iterable<Block> {
   const { venues, markets } = portfolio.listing;
@@ -77,7 +88,9 @@ function* orderBlocks({ path: { portfolio, execution } }: Desk): Iterable<Block>
     yield blockOf("strayFills", venues[markets[stray.fill.market].venue], {
       args: [String(stray.number), "--agent", "NAME"],
     });
-  const unknown = execution.orders.unfinished.find(({ status }) => status === "unknown");
+  const unknown = execution.orders.unfinished.find(
+    ({ status, plan }) => status === "unknown" && execution.health[markets[plan.market].venue].keyRefusal === undefined,
+  );
   if (unknown !== undefined) yield blockOf("orderUnknown", `order ${unknown.clientOrderId}`);
 }
 
@@ -89,6 +102,7 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
   if (desk.record.haltedVenues.has(venue)) return [blockOf("accountDiffers", subject, { args: [] }), ...blocks];
   // A venue that is down has no prices either, and one whose markets are all closed need not answer.
   if (blocks.filter(({ name }) => name === "closed").length === markets.length) return blocks;
+  if (health[venue].keyRefusal !== undefined) return blocks;
   if (!health[venue].isAnswering(nowNs))
     return [blockOf("venueDown", subject), ...blocks.filter(({ name }) => name !== "noPrices")];
   return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;

@@ -64,6 +64,7 @@ export class DeskOperator {
         break;
       case DeskAction.acceptAccounts:
         for (const follower of path.accounts.followers.values()) follower.accept();
+        path.accounts.unknownPast.accept();
         this.#desk.reconcile();
         break;
       case DeskAction.reconcile:

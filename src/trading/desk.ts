@@ -197,6 +197,7 @@ export class Desk {
       feed.ingest,
       strategies.scoreMemory,
       path.memory,
+      path.accounts.unknownPast,
       ...this.agents.durable,
       this.limits,
       kill,

@@ -1,4 +1,6 @@
 import type { SessionEntry } from "../desk/model/entries/session-entry.ts";
+import type { NamesakeOrder } from "../desk/model/entries/unknown-past-entry.ts";
+import type { KeyRefusal } from "../desk/model/venue-health.ts";
 import type { Market } from "../agents/market.ts";
 import type { BookSnapshot, FeedOptions, Indication, LevelChange, OrderChange, PhaseEvent } from "../agents/port.ts";
 import type { FeedMessage, FeedStream } from "../desk/ingest/feed-message.ts";
@@ -11,7 +13,12 @@ import type { FeedRules } from "../model/feed-rules.ts";
 import type { FeedModeName } from "../model/market-data.ts";
 
 /** What a line tells a desk apart from the order path. */
-export type LineNote = Omit<SessionEntry, "venue"> | { readonly kind: "tradeInDoubt"; readonly detail: string };
+export type LineNote =
+  | Omit<SessionEntry, "venue">
+  | { readonly kind: "tradeInDoubt"; readonly detail: string }
+  | { readonly kind: "namesakesFound"; readonly orders: readonly NamesakeOrder[] }
+  /** Without a refusal, the key works again. */
+  | { readonly kind: "keyJudged"; readonly refusal?: KeyRefusal };
 
 /** Everything that a desk knows of one venue. An exchange is added by implementing this. */
 export interface VenueAdapter {

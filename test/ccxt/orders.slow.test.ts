@@ -178,6 +178,20 @@ test.each([
   await expect((await connect(venue.spec)).submit(ORDER)).rejects.toMatchObject({ outcome });
 });
 
+test.each([
+  ["bybit", 200, { retCode: 33004, retMsg: "Your api key has expired." }, true],
+  ["bybit", 200, { retCode: 10010, retMsg: "Unmatched IP, please check your API key's bound IP addresses." }, true],
+  ["okx", 401, { code: "50119", msg: "API key doesn't exist" }, true],
+  ["okx", 401, { code: "50102", msg: "Timestamp request expired" }, false],
+  ["kraken", 200, { error: ["EAPI:Invalid key"] }, true],
+  ["kraken", 200, { error: ["ETrade:User Locked"] }, false],
+  ["coinbase", 401, "Unauthorized", true],
+] as const)("at %s, %i with %j is about the key: %s", async (exchange, status, body, isOfKey) => {
+  const venue = await startVenue(exchange);
+  venue.faults.set(venue.orderRoute, { status, body });
+  await expect((await connect(venue.spec)).submit(ORDER)).rejects.toMatchObject({ isOfKey });
+});
+
 test("an order for OKX's testnet is marked as such, and expires", async () => {
   const venue = await startVenue("okx");
   await (await connect({ ...venue.spec, testnet: true })).submit(ORDER);

@@ -140,6 +140,23 @@ test.concurrent("a first start does not wait, Ctrl-C ends a wait, and the chat h
   expect(chats.texts.slack.join()).toMatch(/is not started again.*Signature/);
 });
 
+test.concurrent("a refused key is named while the desk runs and at its restart, and the desk goes on once it works", async () => {
+  const { exchange, place, folder, trading, told } = await setUp();
+  const started = await trading();
+  let isRefused = true;
+  for (const gateway of exchange.server.gateways) {
+    const answer = gateway.answer.bind(gateway);
+    gateway.answer = (request) => answer(isRefused && request.apiKey ? { ...request, apiKey: "revoked" } : request);
+  }
+  await started.finds(/refuses the key.*-2015/);
+  process.kill(Number(readHeartbeat(folder)?.pid), "SIGKILL");
+  await started.waitForLog("next try");
+  expect((await place.run("status", "--desk", folder.path)).stdout).toMatch(/refuses the key.*-2015/);
+  isRefused = false;
+  await started.finds(/trades, epoch 2.*bid accepted/s);
+  await eventually(() => expect(told("its key works again")).toBe(1));
+});
+
 // In turn, because it spies on all exchanges of this process.
 test("a desk that has lost its folder asks nothing of the account, even if its successor is dead", async () => {
   const { trading, reboot } = await setUp();

@@ -8,6 +8,7 @@ import { Side } from "../../src/model/side.ts";
 import { BlockNews } from "../../src/live/alerts/block-news.ts";
 import { statusOf } from "../../src/live/desk/desk-status.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
+import { closeOperation } from "../../src/trading/close-position.ts";
 import { blocksOf } from "../../src/trading/desk-blocks.ts";
 import { giveUpOperation } from "../../src/trading/give-up.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
@@ -25,6 +26,11 @@ const operate =
   (rig) =>
     rig.hand(deskOperation(action));
 const resume: Step = (rig) => rig.kill("release");
+const NAMESAKE = { tag: "3abcde", number: 7, isOfThisJournal: false, text: "alpha3abcde70" };
+const findNamesake = (rig: UnattendedDesk, more = {}) =>
+  rig.note({ kind: "namesakesFound", orders: [{ ...NAMESAKE, ...more }] }).run(1);
+const refuseKey = (rig: UnattendedDesk) =>
+  rig.note({ kind: "keyJudged", refusal: { of: "account", words: "Expired." } });
 
 test("the table explains every reason for which an order can be denied", () => {
   const explained = new Set(Object.values(BLOCK_KINDS).flatMap(({ denials }) => denials));
@@ -36,6 +42,8 @@ test.each<[keyof typeof BLOCK_KINDS, string | undefined, Step, Step]>([
   ["guardTripped", "resume", (rig) => rig.kill("halt", "bus"), resume],
   ["drawdown", "reset-peak", (rig) => rig.move(190_000), operate(DeskAction.resetPeaks)],
   ["accountDiffers", "reconcile", (rig) => (rig.account.baseUnits = 0), operate(DeskAction.acceptAccounts)],
+  ["unknownPast", "reconcile --accept", findNamesake, operate(DeskAction.acceptAccounts)],
+  ["keyRefused", undefined, refuseKey, (rig) => rig.note({ kind: "keyJudged" })],
   ["diskFailing", undefined, (rig) => rig.fillDisk(), (rig) => (rig.faults.isDiskFull = false)],
   ["venueDown", undefined, (rig) => rig.stream("down"), (rig) => rig.stream("up")],
   ["noPrices", undefined, (rig) => (rig.faults.isFeedLost = true), (rig) => (rig.faults.isFeedLost = false)],
@@ -55,6 +63,46 @@ test.each<[keyof typeof BLOCK_KINDS, string | undefined, Step, Step]>([
   end(rig);
   expect(blocks(rig.run(20))).toEqual([]);
   expect(buys(rig)).toBe(true);
+});
+
+test("unknown orders block entries through restarts, but no exit, and are accepted for good", () => {
+  const rig = findNamesake(long());
+  rig.desk.memory.keepNow();
+  rig.run(1).crash().start().kill("release").run(2);
+  expect([namesOf(rig), rig.alerts]).toEqual([["unknownPast"], ["unknownPast"]]);
+  expect(
+    rig
+      .submit({ ...BUY, side: "sell", qtyLots: 999 })
+      .run(1)
+      .held(),
+  ).toBe(0);
+  rig.hand(deskOperation(DeskAction.acceptAccounts)).run(1).crash().start();
+  expect(buys(findNamesake(rig))).toBe(true);
+  expect(namesOf(findNamesake(rig, { number: 8, isAccepted: true }))).toEqual([]);
+  expect(namesOf(findNamesake(rig, { number: 9 }))).toEqual(["unknownPast"]);
+  expect(rig.standbyHash()).toBe(rig.desk.memory.hash());
+});
+
+test("an older copy of a journal does not use the ids of its lost orders again", () => {
+  const rig = findNamesake(long(), { number: 9_000, isOfThisJournal: true }).crash().start();
+  expect(rig.desk.path.risk.state.nextOrder).toBeGreaterThan(9_000);
+});
+
+test("only an order that closes, with one of the next numbers, may be an exit that the disk did not take", () => {
+  const { accounts } = long().crash().start().desk.path;
+  const mayBe = (number: number, side: Side) => accounts.mayBeUnwrittenExit({ number, side, market: 0 });
+  expect([mayBe(2, Side.sell), mayBe(2, Side.buy), mayBe(4_002, Side.sell)]).toEqual([true, false, false]);
+});
+
+test("a refused key is named in the exchange's words, and the network is not blamed", () => {
+  const rig = refuseKey(long());
+  rig.faults.isUnreachable = true;
+  rig.submit({ ...BUY, side: "sell", qtyLots: 100 }).run(90);
+  expect(namesOf(rig)).toEqual(["keyRefused"]);
+  expect(rig.alerts).not.toContain("venueSilent");
+  const status = statusOf(rig.desk, { life: 1, nowNs: rig.nowNs, sessions: [{ venue: "X", isUp: true }] });
+  expect(statusText(status)).toMatch(/held back +X KEY REFUSED[^]*refuses the key.*\(Expired\.\)/);
+  expect(() => closeOperation(rig.desk, { agent: "a-1", market: 0 })).toThrow(/refuses the key \(Expired\.\)/);
 });
 
 test("a denied order is named until the agent's next one passes", () => {

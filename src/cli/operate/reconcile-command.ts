@@ -2,6 +2,7 @@ import { createInterface } from "node:readline/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { type Block, blockText } from "../../desk/model/block-kinds.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { differenceText } from "../../live/desk/holdings-status.ts";
@@ -21,8 +22,12 @@ export async function reconcileCommand(options: StatusCommandOptions & { readonl
   const before = await requestRunningDesk(folder, { ask: "reconcile" });
   let compared = await afterComparison(folder, before);
   let after = compared;
+  const unknownPast = unknownPastOf(compared);
   if (options.accept === true) {
-    const effects = effectLines(compared);
+    const effects = [
+      ...unknownPast.map(({ detail }) => `accepting leaves these orders and their positions to you: ${detail}`),
+      ...effectLines(compared),
+    ];
     for (const line of effects) terminal.log(line);
     if (effects.length > 0 && !(await isConfirmed())) return ExitCode.failed;
     compared = await requestRunningDesk(folder, { ask: "reconcile", accepts: true });
@@ -35,8 +40,14 @@ export async function reconcileCommand(options: StatusCommandOptions & { readonl
   const { differences = [] } = after as Partial<DeskStatus>;
   const isAccepted = options.accept === true && differences.length === 0 && after.halts === compared.halts;
   const text = found.map(([kind, count]) => `${kind} ${count}`).join(", ");
+  const blocks = unknownPastOf(after);
+  if (options.json !== true) for (const block of blocks) terminal.out(blockText(block, options.desk));
   if (options.json === true)
-    terminal.outJson({ mismatches: Object.fromEntries(found), ...(differences.length > 0 && { differences }) });
+    terminal.outJson({
+      mismatches: Object.fromEntries(found),
+      ...(differences.length > 0 && { differences }),
+      ...(blocks.length > 0 && { blocks }),
+    });
   else if (differences.length > 0) {
     for (const each of differences) terminal.out(differenceText(each));
     for (const line of effectLines(after)) terminal.out(line);
@@ -46,12 +57,18 @@ export async function reconcileCommand(options: StatusCommandOptions & { readonl
       ...(options.desk === undefined ? [] : ["--desk", options.desk]),
     ]);
     terminal.out(`entries wait until this is explained; if the exchange is right: ${command}`);
-  } else if (text === "") terminal.out("all accounts are as the desk has them");
-  else
+  } else if (text === "" && unknownPast.length === 0) terminal.out("all accounts are as the desk has them");
+  else if (text !== "")
     terminal.out(
       `${isAccepted ? "accepted" : "found"}: ${compared.differences?.map((each) => differenceText(each)).join("; ") || text}`,
     );
+  if (blocks.length > 0) return ExitCode.failed;
+  if (unknownPast.length > 0 && options.json !== true) terminal.out("accepted: the desk leaves those orders alone");
   return found.length === 0 || isAccepted ? ExitCode.ok : ExitCode.failed;
+}
+
+function unknownPastOf({ blocks = [] }: Partial<DeskStatus>): readonly Block[] {
+  return blocks.filter(({ name }) => name === "unknownPast");
 }
 
 /** The status once every venue has answered. @throws {UserError} if one does not */
@@ -59,6 +76,9 @@ async function afterComparison(folder: DeskFolder, before: DeskStatus): Promise<
   const untilMs = performance.now() + ANSWERED_MS;
   let after = before;
   while (after.reconciliations < before.reconciliations + before.sessions.length || after.isComparing) {
+    const refusal = (after as Partial<DeskStatus>).blocks?.find(({ name }) => name === "keyRefused");
+    if (performance.now() > untilMs && refusal !== undefined)
+      throw new UserError(blockText(refusal), { exitCode: ExitCode.failed });
     if (performance.now() > untilMs)
       throw new UserError("a venue has not answered in time: see tradeswarm status", { exitCode: ExitCode.failed });
     await sleep(LOOK_MS);

@@ -23,7 +23,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
   // A desk of an older version may still be running.
   const { holdings = [], waiting = [], differences = [], blocks = [] } = status as Partial<DeskStatus>;
   const time = formatDuration(Math.floor(nowNs / NS_PER_SECOND) * NS_PER_SECOND);
-  const lines = sessions.map(({ venue, isUp }) => `${venue} ${isUp ? styled("green", "up") : styled("red", "DOWN")}`);
+  const lines = sessions.map((session) => `${session.venue} ${sessionText(session, blocks)}`);
   const held = positions.map(({ venue, symbol, lots, bid, ask, holders }) => [
     `${symbol} at ${venue}`,
     grouped(String(lots)),
@@ -125,6 +125,12 @@ function strayFillLines({ strayFills }: DeskStatus): readonly string[] {
   });
   const more = strayFills.length - lines.length;
   return more > 0 ? [...lines, `  and ${more} more`] : lines;
+}
+
+function sessionText({ venue, isUp }: DeskStatus["sessions"][number], blocks: readonly Block[]): string {
+  if (blocks.some(({ name, subject }) => name === "keyRefused" && subject === venue))
+    return styled("red", "KEY REFUSED");
+  return isUp ? styled("green", "up") : styled("red", "DOWN");
 }
 
 function tradingText(kills: readonly KillProgress[], blocks: readonly Block[]): string {

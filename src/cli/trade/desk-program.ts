@@ -263,7 +263,10 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
 
   command("reconcile")
     .description("check a desk's orders, positions and balances against its venues now")
-    .option("--accept", "accept unexplained differences at a real exchange, without counting them as profit or loss")
+    .option(
+      "--accept",
+      "accept unknown orders and differences at a real exchange, without counting them as profit or loss",
+    )
     .addOption(desk)
     .addOption(json)
     .action(async (options: StatusCommandOptions) => {

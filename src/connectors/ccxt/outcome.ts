@@ -40,6 +40,13 @@ export function outcomeOf(error: Error, answer: RawAnswer | undefined, dialect: 
   return dialect.outcome?.(answer) ?? byClass;
 }
 
+/** Whether an exchange has refused the key itself. ccxt also files a wrong clock and a closed market under these classes. */
+export function isOfKey({ name }: Error, answer: RawAnswer | undefined): boolean {
+  if (answer === undefined || answer.status >= 500 || /timestamp|nonce/i.test(answer.text)) return false;
+  if (answer.status === 401 || name === "AuthenticationError") return true;
+  return name === "PermissionDenied" && /key|\bIP\b|permission denied|scope/i.test(answer.text);
+}
+
 /** The reason code of a refusal that concerns the order. */
 export function reasonOf({ name, message }: Error, { reasons = [] }: Dialect): string | undefined {
   return [...reasons, ...REASONS].find(([words]) => words.test(`${name} ${message}`))?.[1];

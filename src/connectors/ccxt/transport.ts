@@ -7,7 +7,7 @@ import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
-import { messageOf, MissingRoute, outcomeOf, reasonOf } from "./outcome.ts";
+import { isOfKey, messageOf, MissingRoute, outcomeOf, reasonOf } from "./outcome.ts";
 import type { RateLimit, RequestKind } from "./rate-bucket.ts";
 import { RateBucket } from "./rate-bucket.ts";
 import { CallCounter } from "./call-counter.ts";
@@ -193,11 +193,13 @@ export class Transport {
         reason: isOrder ? "invalidFlags" : undefined,
       });
     const advice = answer && regionAdvice(answer);
-    if (advice !== undefined) return new ConnectorError("refused", `${advice} (${messageOf(error)})`);
+    if (advice !== undefined)
+      return new ConnectorError("refused", `${advice} (${messageOf(error)})`, { isOfKey: isOfKey(error, answer) });
     const outcome = isSent ? outcomeOf(error, answer, this.#dialect) : "refused";
     if (outcome !== "limited" || answer === undefined)
       return new ConnectorError(outcome, messageOf(error), {
         reason: outcome === "refused" ? reasonOf(error, this.#dialect) : undefined,
+        isOfKey: isOfKey(error, answer),
       });
     const askedMs = readRetryAfterMs(answer.headers) ?? 0;
     const banMs = askedMs > 0 ? askedMs : this.#dialect.banMs?.(answer);

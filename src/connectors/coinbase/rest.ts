@@ -84,6 +84,8 @@ export class CoinbaseRest {
       this.#bucket.observe(1, performance.now() + PAUSE_MS);
       throw new ConnectorError("limited", text, { retryAfterMs: PAUSE_MS });
     }
+    if (status === 401 && message !== undefined && !/timestamp/i.test(message))
+      throw new ConnectorError("refused", text, { isOfKey: true });
     // Without a message it may be the answer of a proxy that has passed the request on.
     throw status >= 500 || status === 408 || message === undefined
       ? new ConnectorError("unknown", text)

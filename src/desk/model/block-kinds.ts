@@ -50,6 +50,21 @@ const table = {
     command: "reset-peak",
     denials: ["drawdown"],
   },
+  keyRefused: {
+    cause: "The exchange refuses the key, so no order or exit gets through. Resting stops still work",
+    scope: "venue",
+    waitsFor: "person",
+    end: "Check the key's expiry, rights and allowed addresses at the exchange. It ends by itself once the key works; a new key needs a new start",
+    denials: ["venueOut"],
+  },
+  unknownPast: {
+    cause: "The exchange has orders under this desk's name that its journal does not know",
+    scope: "venue",
+    waitsFor: "person",
+    end: "The desk has run from another folder, or this folder is an older copy. Stop it, and start it in the right directory or with --desk FOLDER. Or go on here, and look after those orders and their positions yourself",
+    command: "reconcile --accept",
+    denials: ["reconciling"],
+  },
   accountDiffers: {
     cause: "The account differs from the desk's books, and nothing explains it",
     scope: "venue",

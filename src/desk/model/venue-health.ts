@@ -12,6 +12,14 @@ export interface ExclusionPolicy {
   readonly exclusionNs: Nanos;
 }
 
+/** An exchange does not take the desk's key. */
+export interface KeyRefusal {
+  /** `orders`: the account can still be read. */
+  readonly of: "account" | "orders";
+  /** The exchange's own. */
+  readonly words: string;
+}
+
 /** Whether a venue is on the route of new orders: its session is up, it answers, and has not failed too often in a row. */
 export class VenueHealth {
   isUp = true;
@@ -21,12 +29,15 @@ export class VenueHealth {
   latencyNs: Nanos = 0;
   /** When its session last came back. */
   backNs: Nanos = -Infinity;
+  keyRefusal: KeyRefusal | undefined = undefined;
+  /** Whether it has orders under the desk's name that the journal lacks, and that nobody has accepted. */
+  hasUnknownPast = false;
   #failures = 0;
   #excludedUntilNs: Nanos = -Infinity;
 
-  /** Whether new orders may go there. */
+  /** Whether new orders may go there. Only an order can show that a key may trade again. */
   isAnswering(nowNs: Nanos): boolean {
-    return this.isOpen(nowNs) && !this.isSilent;
+    return this.isOpen(nowNs) && !this.isSilent && this.keyRefusal?.of !== "account";
   }
 
   isOpen(nowNs: Nanos): boolean {

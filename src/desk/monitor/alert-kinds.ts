@@ -25,6 +25,8 @@ const table = {
   fillQuarantined: ["critical", "Fills match no order of the desk and have not been claimed."],
   fillsRefused: ["critical", "So many fills fit no order that no more are kept: the desk has halted itself."],
   reconciliationHalted: ["critical", "A venue's account differs from the desk's, so there is no new risk there."],
+  unknownPast: ["critical", "An exchange has orders under the desk's name that its journal does not know."],
+  keyRefused: ["critical", "An exchange refuses the desk's key, so neither entries nor exits get through."],
   venueSilent: ["critical", "A venue has sent no account snapshot for too long."],
   feedStale: ["warning", "A market has sent no price for too long."],
   feedDegraded: ["warning", "A market's data has gaps, rejects or lag beyond its limits."],

@@ -115,11 +115,24 @@ export class HealthWatch {
   #lookAtVenues(nowNs: Nanos): void {
     const { venueSilenceNsMax } = this.#policy;
     for (const [venue, subject] of this.#path.portfolio.listing.venues.entries()) {
+      this.#lookAtAccess(venue, subject);
       const silenceNs = this.silenceNs(venue, nowNs);
-      if (silenceNs <= venueSilenceNsMax) continue;
+      // A refused key explains the silence, and the network is not to blame.
+      if (silenceNs <= venueSilenceNsMax || this.#path.execution.health[venue].keyRefusal?.of === "account") continue;
       const isOver = (): boolean => this.silenceNs(venue, this.#lookedNs ?? nowNs) <= venueSilenceNsMax;
       this.#raise({ name: "venueSilent", subject, detail: `no account for ${seconds(silenceNs)}`, isOver });
     }
+  }
+
+  #lookAtAccess(venue: number, subject: string): void {
+    const health = this.#path.execution.health[venue];
+    if (health.keyRefusal !== undefined) {
+      const isOver = (): boolean => health.keyRefusal === undefined;
+      this.#raise({ name: "keyRefused", subject, detail: health.keyRefusal.words, isOver });
+    }
+    const detail = this.#path.accounts.unknownPast.waitingText(venue);
+    if (detail !== undefined)
+      this.#raise({ name: "unknownPast", subject, detail, isOver: () => !health.hasUnknownPast, settleNs: 0 });
   }
 
   /** The line to an exchange stays up, and reports a lost feed as an empty quote. */

@@ -1,4 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
 import { SETTLED_FILLS_NS } from "../execution/execution-policy.ts";
 import type { MarketRules } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
@@ -10,6 +11,7 @@ import { AccountFollower } from "./account-follower.ts";
 import type { AccountSyncOptions } from "./account-sync-options.ts";
 import type { SeenAccount } from "./path-memory.ts";
 import { PublicDeposits } from "./public-deposits.ts";
+import { UnknownPast } from "./unknown-past.ts";
 
 /** How often an account is asked for again at once. */
 const STALES_MAX = 10;
@@ -23,6 +25,12 @@ const UNWRITTEN_ORDERS_MAX = 2_000;
 /** The first account snapshot sets the opening positions and balances. */
 const OPENING_POLICY = { positionDiffers: "venueWins", balanceDiffers: "venueWins" } as const;
 
+export interface NumberedOrder {
+  readonly number: number;
+  readonly market: number;
+  readonly side: Side;
+}
+
 /** Reconciles the venues' account snapshots with the desk's books, and blocks new risk while they disagree. */
 export class AccountSync {
   /** By venue. */
@@ -31,11 +39,15 @@ export class AccountSync {
   isCrowded = false;
   /** By venue, for real exchanges. */
   readonly followers = new Map<number, AccountFollower>();
+  readonly unknownPast: UnknownPast;
   readonly #options: AccountSyncOptions;
   readonly #deposits: PublicDeposits;
+  /** The numbers that the last epoch may have given to unwritten exits, and the markets and sides of such exits. */
+  #unwritten: { readonly from: number; readonly exits: ReadonlySet<string> } | undefined;
 
   constructor(options: AccountSyncOptions) {
     this.#options = options;
+    this.unknownPast = new UnknownPast(options);
     this.#deposits = new PublicDeposits(options);
     this.seen = options.ports.map(() => ({ isOpen: false, asOfNs: -Infinity, settledNs: -Infinity, stales: 0 }));
   }
@@ -69,9 +81,27 @@ export class AccountSync {
     const holds = (market: number): boolean => roster.agents.some((_, agent) => exposure.held(agent, market) !== 0);
     if (!isFirst || (execution.orders.unfinished.length === 0 && ![...listing.markets.keys()].some(holds))) return;
     // The last epoch may have sent exits that its disk did not take. Their ids must not be used again.
+    this.#unwritten = { from: risk.state.nextOrder, exits: new Set(this.#possibleExits()) };
     const skipped = { ...risk.state, nextOrder: risk.state.nextOrder + 2 * UNWRITTEN_ORDERS_MAX };
     risk.restore(skipped);
     host.write(skipped);
+  }
+
+  /** Whether an order that the journal lacks may be an exit that the last epoch sent while its disk failed. */
+  mayBeUnwrittenExit({ number, market, side }: NumberedOrder): boolean {
+    if (this.#unwritten === undefined) return false;
+    const { from, exits } = this.#unwritten;
+    return number >= from && number < from + 2 * UNWRITTEN_ORDERS_MAX && exits.has(`${market} ${side}`);
+  }
+
+  /** An unfinished entry counts too, since its fill may be as unwritten as its exit. */
+  *#possibleExits(): Iterable<string> {
+    const { portfolio, execution } = this.#options;
+    for (const { positions } of portfolio.subAccounts)
+      for (const [market, { lots }] of positions.entries())
+        if (lots !== 0) yield `${market} ${lots > 0 ? Side.sell : Side.buy}`;
+    for (const { plan } of execution.orders.working)
+      if (!plan.reduceOnly) yield `${plan.market} ${oppositeOf(plan.side)}`;
   }
 
   /** Lets exits leave for real exchanges while the journal cannot be written. */

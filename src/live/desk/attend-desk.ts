@@ -4,6 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
 import { UNCONFIRMED } from "../../desk/contingent/resting-stops.ts";
 import type { Ingest } from "../../desk/ingest/ingest.ts";
+import { blockText } from "../../desk/model/block-kinds.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
@@ -13,6 +14,7 @@ import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { Scopes } from "../../desk/risk/scope.ts";
 import type { RunEnd } from "../../kernel/driver.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
+import { accessBlocks } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { giveUpOperation } from "../../trading/give-up.ts";
 import type { ControlAnswer, ControlRequest } from "../control/control-requests.ts";
@@ -95,7 +97,11 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
     }
   };
   let namesAtMs = performance.now() + LAST_ORDERS_MS;
+  let loggedBlocks: readonly string[] = [];
   const beat = setInterval(() => {
+    const blocks = Array.from(accessBlocks(standalone.desk), (block) => blockText(block, folder.path));
+    for (const text of blocks) if (!loggedBlocks.includes(text)) log(text);
+    loggedBlocks = blocks;
     const { risk } = standalone.desk.path;
     const isKnown = !risk.desk.arePositionsKnown.includes(false) && !isPlacingStops(standalone.desk);
     if (namesAtMs < Infinity && (isKnown || performance.now() > namesAtMs)) {

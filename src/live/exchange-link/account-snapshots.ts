@@ -6,7 +6,6 @@ import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { fillKey } from "../../desk/portfolio/portfolio.ts";
 import type { BalanceMovement, ExchangeFill, ExchangeHoldings, ExchangeOrder } from "../../connectors/connector.ts";
-import { ConnectorError } from "../../connectors/connector.ts";
 import { decimalSum, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { ActiveSymbols } from "./active-symbols.ts";
 import type { ExchangeFills } from "./exchange-fills.ts";
@@ -15,7 +14,9 @@ import { FundingTotals } from "./funding-totals.ts";
 import type { Held } from "./held-amounts.ts";
 import { heldAfter, heldOf, isSameHeld } from "./held-amounts.ts";
 import type { LineParts } from "./line-parts.ts";
-import { askEach, openOrdersIn } from "./many-symbols.ts";
+import { askEach, openOrdersIn, patiently } from "./many-symbols.ts";
+import type { NamesakePolicy } from "./namesakes.ts";
+import { Namesakes } from "./namesakes.ts";
 
 /** The least time between two snapshots, which cost much of the rate limit; doubled with each failure. */
 const PAUSE_MS = 250;
@@ -55,6 +56,7 @@ export class AccountSnapshots {
   readonly #parts: LineParts;
   readonly #fills: ExchangeFills;
   readonly #symbols: ActiveSymbols;
+  readonly #namesakes: Namesakes;
   #funding: FundingTotals | undefined;
   #anchor: Anchor | undefined;
   /** Trades by hand before this time are in the opening balances, even if their list came too late to show them. */
@@ -66,10 +68,11 @@ export class AccountSnapshots {
   /** Reads in a row that gave no balances. */
   #misses = 0;
 
-  constructor(parts: LineParts, fills: ExchangeFills) {
+  constructor(parts: LineParts, fills: ExchangeFills, namesakes: NamesakePolicy) {
     this.#parts = parts;
     this.#fills = fills;
     this.#symbols = new ActiveSymbols(parts);
+    this.#namesakes = new Namesakes(parts, fills, namesakes);
   }
 
   get isFailing(): boolean {
@@ -78,7 +81,7 @@ export class AccountSnapshots {
 
   /** Requests that come during a read share the next one. */
   async request(fillsSinceNs: Nanos): Promise<void> {
-    const { report, pause } = this.#parts;
+    const { key, report, pause } = this.#parts;
     this.#wantedNs = Math.min(this.#wantedNs, fillsSinceNs);
     if (this.#isReading) return;
     this.#isReading = true;
@@ -89,9 +92,11 @@ export class AccountSnapshots {
       try {
         if (await this.#read(sinceNs)) this.#misses = 0;
         this.#failures = 0;
+        key.onSuccess("account");
       } catch (error) {
         report("the account cannot be read", error);
         this.#failures++;
+        key.onFailure("account", error);
       }
       if (this.#misses > 0) this.#wantedNs = Math.min(this.#wantedNs, sinceNs);
     } while ((await pause(this.#pauseMs)) && this.#wantedNs < Infinity);
@@ -115,13 +120,14 @@ export class AccountSnapshots {
       this.#look(),
       openOrdersIn(connector, this.#symbols.withOrders, (ask) => this.#patiently(ask)),
     ]);
-    if (this.#lastHoldings === undefined) this.#nameOthers(open);
+    const isFirst = this.#lastHoldings === undefined;
     // The ledger is dear, and has no news while the holdings stay as they are.
     const [listed, ledger] = await Promise.all([
-      this.#listFills(sinceNs),
+      this.#listFills(sinceNs, open),
       isInDoubt ? this.#readLedger(Math.max(0, sinceNs - MOVEMENTS_LAG_NS)) : undefined,
       isInDoubt || !isDeepStrictEqual(before.holdings, this.#lastHoldings) ? funding.read() : undefined,
     ]);
+    if (isFirst) this.#nameOthers(open);
     const movements = ledger && this.#movementsOf(ledger);
     this.#lastHoldings = before.holdings;
     const after = await this.#look();
@@ -145,7 +151,9 @@ export class AccountSnapshots {
     const account: VenueAccount = {
       venue: terms.options.venue,
       asOfNs,
-      orders: open.map((order) => terms.orderOf(order)),
+      orders: open.map((order) =>
+        terms.orderOf(this.#namesakes.isLost(order) ? { ...order, clientOrderId: "" } : order),
+      ),
       fillsSinceNs: Math.max(sinceNs, ...apart.slice(-1).map(({ venueTimeNs }) => laterNs(venueTimeNs))),
       fills,
       charges: [...charges, ...this.#feesOf(after.holdings, asOfNs)],
@@ -218,15 +226,21 @@ export class AccountSnapshots {
     });
   }
 
-  async #listFills(sinceNs: Nanos): Promise<VenueFill[]> {
+  /** Also looks for orders under the desk's name that it does not know, before it hears of their fills. */
+  async #listFills(sinceNs: Nanos, open: readonly ExchangeOrder[]): Promise<VenueFill[]> {
     const { connector, terms } = this.#parts;
     const sinceMs = terms.msOf(sinceNs);
     for (const [symbol, timeMs] of this.#fills.lastMs) this.#symbols.onFill(symbol, timeMs);
+    const { pastMs = sinceMs } = this.#namesakes;
     const pages = await askEach(this.#symbols.withFills(sinceMs), (symbol) =>
-      this.#patiently(() => connector.fills(symbol, { sinceMs })),
+      this.#patiently(() => connector.fills(symbol, { sinceMs: Math.min(pastMs, sinceMs) })),
+    );
+    const { earlierFills = [], wanted = [] } = Object.groupBy(pages.flat(), ({ timeMs }) =>
+      pastMs < sinceMs && timeMs < sinceMs ? "earlierFills" : "wanted",
     );
     const identified: ExchangeFill[] = [];
-    for (const fill of pages.flat()) identified.push(await this.#patiently(() => this.#fills.identify(fill)));
+    for (const fill of wanted) identified.push(await this.#patiently(() => this.#fills.identify(fill)));
+    await this.#namesakes.check({ open, fills: identified, sinceNs, earlierFills });
     // The fills of one liquidation share its charge, so they are looked up together.
     await this.#patiently(() => this.#fills.charges.addTo(identified));
     const fills: VenueFill[] = [];
@@ -263,22 +277,13 @@ export class AccountSnapshots {
       });
   }
 
-  /** Waits for room in the rate limit: a read of many symbols that began anew each time might never end. */
-  async #patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
-    for (let waits = 0; ; waits++) {
-      try {
-        return await ask();
-      } catch (error) {
-        if (!(error instanceof ConnectorError) || error.outcome !== "limited" || waits === FAILURES_MAX) throw error;
-        this.#parts.report("reading the account must wait", error);
-        if (!(await this.#parts.pause(Math.max(PAUSE_MS, error.retryAfterMs)))) throw error;
-      }
-    }
+  #patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+    return patiently(this.#parts, ask);
   }
 
   #nameOthers(open: readonly ExchangeOrder[]): void {
     const { connector, terms } = this.#parts;
-    const others = open.filter((order) => !terms.isOurs(order));
+    const others = open.filter((order) => !terms.isOurs(order) && !this.#namesakes.hasFound(order));
     if (others.length === 0 || connector.filters === undefined) return;
     const names = others
       .slice(0, ORDERS_NAMED)

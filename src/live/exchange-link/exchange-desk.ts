@@ -215,6 +215,7 @@ export class ExchangeDesk implements DeskVenues {
         originMs: this.#originUnixMs,
         driver,
         cancelsOnDisconnect: scenario.desks.some((desk) => desk.name === name && desk.cancelOnDisconnect),
+        takesOver: this.#options.takesOver,
         mayTrade: (order) => mayTrade(order) && !isFenced(),
         books: booksAt(standalone.desk.path, venue),
         sessions: standalone.desk.sessions,

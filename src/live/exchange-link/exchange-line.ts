@@ -15,6 +15,7 @@ import { ExchangeMarket, type Grids } from "./exchange-market.ts";
 import { ExchangeOrders } from "./exchange-orders.ts";
 import type { ExchangeTermsOptions } from "./exchange-terms.ts";
 import { ExchangeTerms, isExit } from "./exchange-terms.ts";
+import { KeyWatch } from "./key-watch.ts";
 import type { DeskBooks, LineParts } from "./line-parts.ts";
 import { lineMemory } from "./line-memory.ts";
 import { PriceBands } from "./price-bands.ts";
@@ -39,6 +40,8 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   readonly account: CheckedAccount;
   readonly driver: FollowedMarketOptions["driver"];
   readonly cancelsOnDisconnect: boolean;
+  /** Whether a person has taken the account over, with whatever has happened there. */
+  readonly takesOver?: boolean | undefined;
   readonly tell: (message: LineMessage) => void;
   readonly books: DeskBooks;
   readonly sessions: KeptSessions;
@@ -86,6 +89,7 @@ export class ExchangeLine {
       terms,
       tell,
       books: options.books,
+      key: new KeyWatch(tell, explain),
       isUp: () => this.isUp,
       nowNs: () => driver.clockNs,
       report: (what, error) => this.#log(`${what}: ${explain(error)}`),
@@ -103,7 +107,10 @@ export class ExchangeLine {
       bands,
       refreshRules,
     });
-    this.#snapshots = new AccountSnapshots(this.#parts, this.#fills);
+    // A paper account lies in the desk's folder, and a chain knows no ids.
+    const hasNamesakes = spec.paper === undefined && connector.filters !== undefined;
+    const namesakes = options.takesOver === true ? "accepting" : "blocking";
+    this.#snapshots = new AccountSnapshots(this.#parts, this.#fills, hasNamesakes ? namesakes : "off");
     if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
     for (const [symbol, { number: market, listed }] of terms.markets) {
       if (this.#markets.size < BANDS_AT_START) void bands.read(market);

@@ -88,6 +88,7 @@ export class ExchangeOrders {
     const answer = await connector.submit(
       supersedes === undefined ? request : { ...request, supersedes: this.#referenceTo(market, supersedes) },
     );
+    this.#parts.key.onSuccess("orders");
     if (supersedes !== undefined) tell({ kind: "canceled", clientOrderId: supersedes, filledLots: 0 });
     if (carries !== undefined) tell({ kind: "accepted", clientOrderId: carries.clientOrderId });
     // An exchange's queries lag behind its matching engine, so even an accepted order may not be found at first.
@@ -110,15 +111,17 @@ export class ExchangeOrders {
   }
 
   async cancel(market: number, clientOrderId: string): Promise<void> {
-    const { connector, tell } = this.#parts;
+    const { connector, key, tell } = this.#parts;
     // Requests travel on separate connections, so a cancel could overtake its order.
     if (!this.#orderIds.has(clientOrderId)) await this.#inFlight.get(clientOrderId);
     try {
       const answer = await this.#insist(clientOrderId, ["limited"], () =>
         connector.cancel(this.#referenceTo(market, clientOrderId)),
       );
+      key.onSuccess("orders");
       await this.#onAnswer(answer);
-    } catch {
+    } catch (error) {
+      key.onFailure("orders", error);
       tell({ kind: "cancelRejected", clientOrderId });
     }
   }
@@ -259,6 +262,7 @@ export class ExchangeOrders {
   async #onFailure(order: OutgoingOrder, error: unknown): Promise<void> {
     const { connector, terms, bands, refreshRules, tell, report } = this.#parts;
     const { market, clientOrderId } = order;
+    this.#parts.key.onFailure("orders", error);
     if (!(error instanceof ConnectorError) || error.outcome === "unknown") {
       report("an order's outcome is unknown, and is being asked for", error);
       for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());

@@ -20,7 +20,7 @@ import type {
 import { FINEST_DECIMALS, nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { rulesOf, sharedGrid, stepsOf } from "./exchange-rules.ts";
 
-const TAG_CHARS = 6;
+export const TAG_CHARS = 6;
 const FOREIGN = "~";
 /** In place of the desk's name, which has no digit. */
 const FLATTEN = "f0";
@@ -65,6 +65,8 @@ export class ExchangeTerms {
   readonly feePrices = new Map<string, string>();
   /** How the ids of a flatten without the desk begin. */
   readonly flattenPrefix: string;
+  /** The part of its ids that tells this journal from others of the same name. */
+  readonly tag: string;
   readonly #filters = new Map<string, InstrumentFilters>();
   readonly #prefix: string;
 
@@ -77,6 +79,7 @@ export class ExchangeTerms {
         .map((market) => [market.listed.instrument.symbol, market]),
     );
     this.#prefix = orderPrefixOf(desk, originMs);
+    this.tag = orderPrefixOf("", originMs);
     this.flattenPrefix = orderPrefixOf(FLATTEN, originMs);
     this.setFilters(options.filters);
   }

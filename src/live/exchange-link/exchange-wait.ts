@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { BLOCK_KINDS } from "../../desk/model/block-kinds.ts";
 import { isGone, thisProcess } from "../../store/desk-journal/process-identity.ts";
 import { ConnectorError } from "../../connectors/connector-error.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
@@ -23,22 +24,30 @@ const noteSchema = z.object({
   started: z.string(),
 });
 
-/** An exchange gives no answer, fails, or asks for patience. */
+/** An exchange gives no answer, fails, asks for patience, or refuses the key. Each of these may pass. */
 export class ExchangeDown extends UserError {
   readonly retryAfterMs: number;
+  readonly isOfKey: boolean;
 
-  constructor(message: string, retryAfterMs: number) {
-    super(message, { exitCode: ExitCode.failed });
+  constructor(message: string, { retryAfterMs, isOfKey }: Pick<ConnectorError, "retryAfterMs" | "isOfKey">) {
+    super(isOfKey ? `the exchange refuses the key: ${message}` : message, {
+      exitCode: isOfKey ? ExitCode.usage : ExitCode.failed,
+    });
     this.retryAfterMs = retryAfterMs;
+    this.isOfKey = isOfKey;
   }
 }
 
 /** The error for a request that has failed at a start. */
 export function startFailure(message: string, cause: unknown): UserError {
-  if (cause instanceof ConnectorError && cause.outcome !== "refused")
-    return new ExchangeDown(message, cause.retryAfterMs);
+  if (cause instanceof ConnectorError && mayPass(cause)) return new ExchangeDown(message, cause);
   const isFinal = cause instanceof UserError || cause instanceof ConnectorError;
   return new UserError(message, { exitCode: isFinal ? ExitCode.usage : ExitCode.failed });
+}
+
+/** A key can be renewed at the exchange, but no wait mends a mistyped secret. */
+function mayPass({ outcome, isOfKey, message }: ConnectorError): boolean {
+  return outcome !== "refused" || (isOfKey && !/\bsign|passphrase|format/i.test(message));
 }
 
 interface WaitOptions {
@@ -58,12 +67,13 @@ export async function waitForExchange<Opened>(
 ): Promise<Opened | undefined> {
   const since = new Date().toISOString();
   let down = first;
+  let hasToldOfKey = first.isOfKey;
   let outcome = "has stopped waiting for its exchange, and does not trade";
-  tell(`${name} waits for its exchange, and starts when that is back: ${down.message}`);
+  tell(waitingText(name, down));
   try {
     for (let attempt = 0; ; attempt++) {
       const pauseMs = Math.max(Math.min(PAUSE_MS * 2 ** attempt, PAUSE_MS_MAX), down.retryAfterMs);
-      const text = `waits for its exchange since ${since}: ${down.message}`;
+      const text = `waits for its exchange since ${since}: ${down.message}${down.isOfKey ? `. ${BLOCK_KINDS.keyRefused.end}` : ""}`;
       log(`${name} ${text}; next try in ${Math.ceil(pauseMs / 1000)} s`);
       replaceFile(folder.file(FILE), JSON.stringify({ text, nextTryMs: Date.now() + pauseMs, ...thisProcess() }));
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
@@ -71,10 +81,12 @@ export async function waitForExchange<Opened>(
       refuseIfDisowned(folder);
       try {
         const opened = await open();
-        outcome = "starts, because its exchange is back";
+        outcome = `starts, because ${down.isOfKey ? "its key works again" : "its exchange is back"}`;
         return opened;
       } catch (error) {
         if (!(error instanceof ExchangeDown)) throw error;
+        if (error.isOfKey && !hasToldOfKey) tell(waitingText(name, error));
+        hasToldOfKey ||= error.isOfKey;
         down = error;
       }
     }
@@ -82,6 +94,12 @@ export async function waitForExchange<Opened>(
     rmSync(folder.file(FILE), { force: true });
     tell(`${name} ${outcome}`);
   }
+}
+
+function waitingText(name: string, { message, isOfKey }: ExchangeDown): string {
+  return isOfKey
+    ? `${name} waits, because ${message}. ${BLOCK_KINDS.keyRefused.end}`
+    : `${name} waits for its exchange, and starts when that is back: ${message}`;
 }
 
 /** For `status`: since when and why a desk waits for its exchange, if it does. */

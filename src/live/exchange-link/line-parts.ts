@@ -2,16 +2,19 @@ import type { Nanos } from "../../core/units.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import type { NumberedOrder } from "../../desk/order-path/account-sync.ts";
 import { isImmediate } from "../../model/order-flags.ts";
 import type { Connector } from "../../connectors/connector.ts";
 import type { LineMessage } from "../../connectors/remote/exchange-adapter.ts";
 import type { ExchangeTerms } from "./exchange-terms.ts";
+import type { KeyWatch } from "./key-watch.ts";
 
 /** What the parts of a line share. */
 export interface LineParts {
   readonly connector: Connector;
   readonly terms: ExchangeTerms;
   readonly books: DeskBooks;
+  readonly key: KeyWatch;
   /** The desk's clock. */
   readonly nowNs: () => Nanos;
   /** Whether the account's events flow. */
@@ -24,7 +27,7 @@ export interface LineParts {
 }
 
 /** Those that need no running desk. */
-export type AccountParts = Omit<LineParts, "books" | "nowNs" | "isUp">;
+export type AccountParts = Omit<LineParts, "books" | "key" | "nowNs" | "isUp">;
 
 /** What a line reads of its desk's books at its venue. They outlast a restart, and the line does not. */
 export interface DeskBooks {
@@ -35,6 +38,14 @@ export interface DeskBooks {
   funding(market: number): { readonly units: bigint; readonly atNs: Nanos };
   /** Whether the desk has its opening balances, and the time of the last snapshot that agreed with its books. */
   account(): { readonly isOpen: boolean; readonly settledNs: Nanos };
+  /** Earlier fills are all booked, and their orders may be forgotten. */
+  fillsSinceNs(): Nanos;
+  /** Both are false again once the order is forgotten. */
+  hasSent(clientOrderId: string): boolean;
+  hasBooked(clientOrderId: string): boolean;
+  mayBeUnwrittenExit(order: NumberedOrder): boolean;
+  /** See `UnknownPast.lastNumber`. */
+  lastNamesake(tag: string): number;
 }
 
 export function booksAt(path: OrderPath, venue: number): DeskBooks {
@@ -46,6 +57,11 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
     provisionalFills: () => portfolio.provisionalAt(venue),
     funding: (market) => ({ units: portfolio.charged[market].funding, atNs: portfolio.fundedNs[market] }),
     account: () => path.accounts.seen[venue],
+    fillsSinceNs: () => path.accounts.fillsSinceNs(venue),
+    hasSent: (clientOrderId) => execution.orders.of(clientOrderId) !== undefined,
+    hasBooked: (clientOrderId) => portfolio.orders[venue].find(clientOrderId) !== undefined,
+    mayBeUnwrittenExit: (order) => path.accounts.mayBeUnwrittenExit(order),
+    lastNamesake: (tag) => path.accounts.unknownPast.lastNumber(venue, tag),
   };
 }
 

@@ -6,6 +6,7 @@ import { expect, vi } from "vitest";
 import type { AgentFactory, NewOrder } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { type DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { ExchangeDesk } from "../../live/exchange-link/exchange-desk.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
@@ -157,6 +158,10 @@ export class LiveDesk {
     const { balances } = account;
     account.close();
     return Object.fromEntries(balances.map(({ asset, total }) => [asset, Number(total)]));
+  }
+
+  operate(action: DeskAction): void {
+    this.#process?.hand(this.#process.standalone.actor, deskOperation(action));
   }
 
   flatten(): void {

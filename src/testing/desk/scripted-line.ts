@@ -12,6 +12,8 @@ import type { DeadManPolicy } from "../../live/exchange-link/dead-man-switch.ts"
 import { DeadManSwitch } from "../../live/exchange-link/dead-man-switch.ts";
 import { ExchangeFills } from "../../live/exchange-link/exchange-fills.ts";
 import type { DeskBooks, LineParts } from "../../live/exchange-link/line-parts.ts";
+import { KeyWatch } from "../../live/exchange-link/key-watch.ts";
+import type { NamesakePolicy } from "../../live/exchange-link/namesakes.ts";
 import { PriceBands } from "../../live/exchange-link/price-bands.ts";
 import { ExchangeOrders } from "../../live/exchange-link/exchange-orders.ts";
 import { ExchangeTerms } from "../../live/exchange-link/exchange-terms.ts";
@@ -44,6 +46,9 @@ interface Script {
   readonly filters?: Partial<InstrumentFilters>;
   readonly books?: Partial<DeskBooks>;
   readonly deadManSwitch?: DeadManPolicy | "untouched";
+  readonly namesakes?: NamesakePolicy;
+  readonly desk?: string;
+  readonly tag?: string;
   readonly bestTicks?: () => number;
   readonly pause?: LineParts["pause"];
 }
@@ -62,10 +67,10 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
   const told: LineMessage[] = [];
   const listing = new DeskListing([{ name: "X", instruments: [withFeeUnits(createInstrument(BTC))] }]);
   const terms = new ExchangeTerms({
-    desk: "alpha",
+    desk: script.desk ?? "alpha",
     listing,
     venue: 0,
-    originMs: Number.parseInt("zz", 36),
+    originMs: Number.parseInt(script.tag ?? "zz", 36),
     filters: [{ ...BTC, minNotional: "100", maxQty: "1", ...script.filters }],
     log: () => undefined,
   });
@@ -78,8 +83,14 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
       provisionalFills: () => [],
       funding: () => ({ units: 0n, atNs: 0 }),
       account: () => ({ isOpen: false, settledNs: -Infinity }),
+      fillsSinceNs: () => 0,
+      hasSent: () => false,
+      hasBooked: () => false,
+      mayBeUnwrittenExit: () => false,
+      lastNamesake: () => 0,
       ...script.books,
     },
+    key: new KeyWatch((message) => told.push(message), String),
     isUp: () => true,
     nowNs: () => 0,
     tell: (message) => told.push(message),
@@ -90,5 +101,12 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
   const deadMan = new DeadManSwitch(parts, script.deadManSwitch ?? "unlessStops");
   const bands = new PriceBands(parts, script.bestTicks ?? (() => 0));
   const orders = new ExchangeOrders({ ...parts, fills, deadMan, bands, refreshRules: () => Promise.resolve() });
-  return { told, terms, orders, fills, deadMan, snapshots: new AccountSnapshots(parts, fills) };
+  return {
+    told,
+    terms,
+    orders,
+    fills,
+    deadMan,
+    snapshots: new AccountSnapshots(parts, fills, script.namesakes ?? "off"),
+  };
 }

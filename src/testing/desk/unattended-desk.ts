@@ -14,6 +14,7 @@ import type { Listed } from "../../model/listing.ts";
 import { RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
+import type { LineNote } from "../../trading/venue-adapter.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 import { StandaloneDesk, prepareDesk } from "../../world/desk/standalone-desk.ts";
@@ -225,6 +226,12 @@ export class UnattendedDesk {
   stream(state: "up" | "down"): this {
     this.faults.isStreamDown = state === "down";
     this.#tell({ kind: state === "up" ? "sessionUp" : "sessionDown" });
+    return this;
+  }
+
+  /** The line tells the desk something that is not about one of its orders. */
+  note(note: LineNote): this {
+    this.#tell(note);
     return this;
   }
 

@@ -120,6 +120,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "scoreKept":
     case "sessionKept":
     case "strategySaved":
+    case "unknownPastKept":
       return [entry];
     default:
       return notInCheckpoints(entry.kind);

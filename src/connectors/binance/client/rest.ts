@@ -13,6 +13,8 @@ export const RECV_WINDOW_MS = 5_000;
 /** Binance waits 10 s for its matching engine before it answers that the outcome is unknown. */
 const REQUEST_MS_MAX = 12_000;
 const UNKNOWN_CODES: ReadonlySet<number> = new Set([-1000, -1001, -1006, -1007, -4116]);
+/** Unauthorized, a bad signature, and a key that is unknown, malformed or refused. */
+const KEY_CODES: ReadonlySet<number> = new Set([-1002, -1022, -2008, -2014, -2015]);
 const TOO_MANY_REQUESTS = -1003;
 const TOO_MANY_ORDERS = -1015;
 const BAD_TIMESTAMP = -1021;
@@ -146,7 +148,7 @@ export class BinanceRest {
       await this.synchronize().catch(() => undefined);
       throw new ConnectorError("limited", message);
     }
-    throw new ConnectorError("refused", message, { reason: reasonOf(code, msg) });
+    throw new ConnectorError("refused", message, { reason: reasonOf(code, msg), isOfKey: KEY_CODES.has(code) });
   }
 
   close(): void {
@@ -185,7 +187,7 @@ export function errorOf(code: number, text: string): ConnectorError {
   if (UNKNOWN_CODES.has(code) || /duplicate/i.test(text)) return new ConnectorError("unknown", message);
   if ([TOO_MANY_REQUESTS, TOO_MANY_ORDERS, BAD_TIMESTAMP].includes(code))
     return new ConnectorError("limited", message, { retryAfterMs: 1_000 });
-  return new ConnectorError("refused", message, { reason: reasonOf(code, text) });
+  return new ConnectorError("refused", message, { reason: reasonOf(code, text), isOfKey: KEY_CODES.has(code) });
 }
 
 function reasonOf(code: number, message: string): string | undefined {

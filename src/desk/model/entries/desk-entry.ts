@@ -14,6 +14,7 @@ import type { StrategyEntry } from "./strategy-entry.ts";
 import type { ReserveEntry, Transfer } from "./ensemble-entry.ts";
 import type { SavedStrategyEntry } from "./saved-strategy.ts";
 import type { OwnDataEntry } from "./own-data-entry.ts";
+import type { UnknownPastEntry } from "./unknown-past-entry.ts";
 
 /**
  * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
@@ -35,6 +36,7 @@ export type DeskEntry =
   | SessionEntry
   | SignalEntry
   | StrategyEntry
+  | UnknownPastEntry
   | ReserveEntry
   | Transfer
   /** `DeskMemory.hash` at this entry; a follower must compute the same. */

@@ -10,7 +10,7 @@ export const reconciling: RiskCheck = {
   reason: "reconciling",
   lotsAllowed(request, desk) {
     const { venue } = request.market;
-    if (!desk.isReconciling[venue]) return request.lots;
+    if (!desk.isReconciling[venue] && !desk.health[venue].hasUnknownPast) return request.lots;
     return desk.arePositionsKnown[venue]
       ? allowReducing(request, desk)
       : allow(request, 0, { limit: 0, found: request.lots });
