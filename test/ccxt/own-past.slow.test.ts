@@ -1,10 +1,13 @@
-// A desk that starts from another folder, or from an older copy of its own, and one whose key is refused.
+// A desk that starts from another folder, or from an older copy of its own.
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { DeskAction } from "../../src/model/desk-control.ts";
+import { exchangeContactOf } from "../../src/live/desk/venue-contact.ts";
+import { accessExchange } from "../../src/live/exchange-link/exchange-access.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
@@ -27,14 +30,26 @@ async function buy(rig: ConnectedDesk): Promise<void> {
   await eventually(() => expect([...rig.desk.path.execution.orders.stops]).toMatchObject([{ status: "accepted" }]));
 }
 
+async function openOrders(rig: ConnectedDesk): Promise<readonly unknown[]> {
+  const [spec] = exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha").exchanges;
+  const connector = (await accessExchange(spec)).connect();
+  onTestFinished(() => connector.close());
+  await connector.synchronize();
+  return connector.openOrders("ETHUSDT");
+}
+
 async function expectBlocked(rig: ConnectedDesk): Promise<void> {
   rig.wanted.push(LONG);
   await eventually(() => expect(rig.statuses.at(-1)).toBe("denied reconciling"));
-  expect(blocksOf(rig)).toMatchObject([{ name: "unknownPast", detail: expect.stringMatching(/resting stop.*filled/) }]);
+  expect(
+    blocksOf(rig)
+      .map(({ name, detail }) => `${name} ${detail}`)
+      .join(),
+  ).toMatch(/^unknownPast .*resting stop.*filled/);
 }
 
 test.concurrent.for(SUBJECTS.flatMap((subject) => ["new folder", "older copy"].map((from) => ({ ...subject, from }))))(
-  "at $exchange, a desk from a $from opens nothing until it is told to, and leaves the stop alone",
+  "at $exchange, a desk from its $from opens nothing until it is told to, and leaves the stop alone",
   async ({ from, ...subject }) => {
     const rig = await ConnectedDesk.open(subject);
     const copy = mkdtempSync(join(tmpdir(), "copy-"));
@@ -57,7 +72,6 @@ test.concurrent.for(SUBJECTS.flatMap((subject) => ["new folder", "older copy"].m
     await buy(rig);
     await rig.ready();
     expect(blocksOf(rig)).toEqual([]);
-    const stops = await rig.read(subject.product === "spot" ? "openOrders" : "openAlgoOrders");
-    expect(stops).toHaveLength(2);
+    expect(await openOrders(rig)).toMatchObject([{ isStop: true }, { isStop: true }]);
   },
 );

@@ -146,7 +146,8 @@ test.concurrent("a refused key is named while the desk runs and at its restart, 
   let isRefused = true;
   for (const gateway of exchange.server.gateways) {
     const answer = gateway.answer.bind(gateway);
-    gateway.answer = (request) => answer(isRefused && request.apiKey ? { ...request, apiKey: "revoked" } : request);
+    gateway.answer = (request) =>
+      answer(isRefused && request.apiKey ? { ...request, apiKey: "0".repeat(64) } : request);
   }
   await started.finds(/refuses the key.*-2015/);
   process.kill(Number(readHeartbeat(folder)?.pid), "SIGKILL");
