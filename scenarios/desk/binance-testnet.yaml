@@ -16,7 +16,7 @@ population:
     parameters: { meanInterval: 30s, typicalLots: 100 }
 desks:
   - name: alpha
-    cash: { USDT: 10000 } # On paper only: live, the desk has what the account has.
+    cash: { USDT: 10000 } # Live, a new desk uses no more of the account.
     cancelOnDisconnect: true
     limits:
       - { scope: portfolio, limit: grossExposureMax, value: 1000 }

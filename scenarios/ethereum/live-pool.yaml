@@ -18,7 +18,7 @@ agents:
     parameters: { lots: 5000, everySeconds: 4 }
 desks:
   - name: dex
-    cash: { USDC: 10000 } # On paper only: live, the desk has what the wallet has.
+    cash: { USDC: 10000 } # Live, a new desk uses no more of the wallet.
     limits:
       - { scope: portfolio, limit: grossExposureMax, value: 2000 }
       - { scope: portfolio, limit: drawdownMax, value: 100 }

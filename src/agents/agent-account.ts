@@ -24,6 +24,8 @@ export interface AgentAccount {
   readonly isOpen: boolean;
   /** The equity of the whole desk, or of the agent's strategy if that has its own budget. */
   readonly equityUnits: Units;
+  /** Where a budget bounds the agent: its equity by that, and what its orders may still add. */
+  readonly budgeted?: { readonly equityUnits: Units; readonly freeUnits: Units } | undefined;
   /** The agent's fall from its highest profit. */
   readonly drawdownUnits: Units;
   /** The number of the desk's present day. */

@@ -14,7 +14,7 @@ const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);
 const SINGLE_AGENT = new Set(["backtest", "sweep"]);
 const AGENT_FILE = /\.(?:[cm]?[jt]s|py)$/;
 /** The options with which `live` is the desk's process itself. */
-const DESK_PROCESS = /^--(?:terms|venue|standby|peer)(?:=|$)/;
+const DESK_PROCESS = /^--(?:terms|venue|standby|peer|paper)(?:=|$)/;
 const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 

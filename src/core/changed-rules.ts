@@ -240,6 +240,13 @@ export const CHANGED_RULES = {
   ),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
   "least-gain": explained(3, "a take-profit or stop-loss in per cent lies at least one tick from the entry"),
+  "budget-facts": explained(3, "an AI trader on a desk with a budget sees that as its equity and its free money"),
+  "idle-models": kept(3, "an AI trader asks no model while its desk would deny every order", {
+    earlier: "the trader's parameter `wake.onlyIfAble: false`",
+  }),
+  "paced-by-closes": kept(3, "on paper and live, an AI trader whose intervals are whole bars decides at their closes", {
+    earlier: "the trader's parameter `wake.atCloses: false`",
+  }),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -128,7 +128,19 @@ export function rulesOfInstrument(instrument: { readonly keepsHours?: true } | u
   return { "market-hours": instrument?.keepsHours === true };
 }
 
-/** An AI trader of an older run lacks the parameter. Its failed decisions must fail again in a replay. */
-export function rulesOfTrader({ answerReader }: { readonly answerReader?: number }): Pick<Rules, "fitting-answers"> {
-  return { "fitting-answers": answerReader === 2 };
+interface TraderRules {
+  readonly answerReader?: number;
+  readonly wake?: { readonly onlyIfAble?: boolean; readonly atCloses?: boolean };
+}
+
+/** An AI trader of an older run lacks the parameters. A replay must ask when it asked, and fail where it failed. */
+export function rulesOfTrader({
+  answerReader,
+  wake,
+}: TraderRules): Pick<Rules, "fitting-answers" | "idle-models" | "paced-by-closes"> {
+  return {
+    "fitting-answers": answerReader === 2,
+    "idle-models": wake?.onlyIfAble === true,
+    "paced-by-closes": wake?.atCloses === true,
+  };
 }

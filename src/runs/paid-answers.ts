@@ -48,8 +48,10 @@ export function earlierAnswers(path: string, manifests: readonly Manifest[]): (f
   };
 }
 
-/** Leaves out `answerReader`, which older runs lack: their paid answers stay usable as long as the questions are the same. */
+/** Leaves out the parameters that older runs lack: their paid answers stay usable as long as the questions are the same. */
 function courseOf({ scenario, files }: Manifest): string {
   const course = [scenario, files.map(({ sha256 }) => sha256)];
-  return JSON.stringify(course, (key, value: unknown) => (key === "answerReader" ? undefined : value));
+  return JSON.stringify(course, (key, value: unknown) =>
+    ["answerReader", "onlyIfAble", "atCloses"].includes(key) ? undefined : value,
+  );
 }

@@ -157,6 +157,7 @@ test("tampered books stop entries at the next reconciliation", async () => {
   const { results } = await flyTrader({
     model: inTurn(says(CONCLUSION), buys),
     seconds: 25,
+    parameters: { wake: { intervalMin: "10s", intervalMax: "10s", onlyIfAble: false } },
     desk: { reconcileEvery: "5s" },
     onDesk: (desk) => void desk.decisions.listeners.add(() => desk.path.portfolio.adjustPosition(0, 500, 100_000)),
   });

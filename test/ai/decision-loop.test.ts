@@ -17,7 +17,7 @@ test("a price move, an exit, an alert and the longest interval each wake the age
     model: inTurn(buys),
     seconds: 65,
     mids: { 20: 99_520, 30: 99_500 },
-    parameters: { wake: { intervalMin: "1s", intervalMax: "20s" } },
+    parameters: { wake: { intervalMin: "1s", intervalMax: "20s", onlyIfAble: false } },
     desk: { kill: [{ at: "60s", grade: "halt" }] },
   });
   expect(decisions.map(({ wokenBy }) => wokenBy.join())).toEqual(["start", "price move", "exit", "interval", "alert"]);

@@ -109,7 +109,8 @@ test("no sequence of tool calls passes a limit, leaves a position without a stop
         mids: Object.fromEntries(prices.map((mid, index) => [14 + 7 * index, mid])),
         depthLots,
         limits: LIMITS,
-        parameters: { entriesPerHourMax: 1000 },
+        // The model is asked beyond the loss limit too, so that the desk has to deny it.
+        parameters: { entriesPerHourMax: 1000, wake: { intervalMin: "10s", intervalMax: "10s", onlyIfAble: false } },
         onDesk: (desk) => audit(desk, broken, reached),
       });
       expect([...new Set(broken)]).toEqual([]);

@@ -97,6 +97,35 @@ test("a new trader decides at its shortest timeframe, with lessons from an optio
   expect(readFileSync(place.file("new/latest/decisions.jsonl"), "utf8")).toContain('"lessons":["Be patient."]');
 });
 
+test("a new trader has its file's cash on candles, and cannot sell short at its spot exchange", async () => {
+  const reply = { observation: "", reason: "", expectations: [] };
+  const order = {
+    reason: "Short.",
+    symbol: "BTCUSDT",
+    side: "sell",
+    effect: "open",
+    base_quantity: "0.01",
+    stop_price: "9000",
+  };
+  const call = {
+    id: "1",
+    type: "function",
+    function: { name: "place_market_order", arguments: JSON.stringify(order) },
+  };
+  let requests = 0;
+  const { url, received } = await modelServer(() =>
+    requests++ === 0
+      ? chatCompletion("tool_calls", { tool_calls: [call] })
+      : chatCompletion("stop", { content: JSON.stringify(reply) }),
+  );
+  await place.run("new", "trader", "Spot-trader");
+  const file = place.write("spot.yaml", readFileSync(place.file("Spot-trader.yaml"), "utf8").replace("10000", "500"));
+  const data = place.write("BTCUSDT.csv", ROWS.slice(0, 50).join("\n"));
+  const { stderr } = await place.run("backtest", file, "--data", data, ...served(url, "spot").slice(4));
+  expect(stderr).toMatch(/Account: 500\.00 USDT.*dailyLossMax 300.*Short sales: refused in BTCUSDT/s);
+  expect(JSON.stringify(received[1])).toMatch(/can_short\W+false.*A short sale needs credit/);
+});
+
 test("a model that refuses every time fails the command", async () => {
   const { url } = await modelServer(() => chatCompletion("content_filter", { content: "" }));
   const { code, stderr } = await place.run(...served(url, "refused"));

@@ -1,6 +1,7 @@
 import { formatDuration, formatTimeOfDay } from "../../core/duration.ts";
+import type { Units } from "../../core/units.ts";
 import type { LimitEntry, LimitName } from "../../desk/model/limits.ts";
-import type { AgentResult } from "../agent-account.ts";
+import type { AgentAccount, AgentResult } from "../agent-account.ts";
 import type { Facts } from "../decision-event.ts";
 import type { Market } from "../market.ts";
 import { exitFacts } from "./exit-facts.ts";
@@ -61,14 +62,23 @@ export function positionFacts(session: TradingSession): Facts {
 
 export function balanceFacts({ account, markets, notation }: TradingSession): Facts {
   const byQuote = [...new Map(markets.map((market) => [market.instrument.quote, account.market(market)])).values()];
+  const free = byQuote.reduce((sum, { freeUnits }) => sum + freeUnits, 0);
   return {
     currency: notation.currency,
-    desk_equity: notation.money(account.equityUnits),
-    free: notation.money(byQuote.reduce((sum, { freeUnits }) => sum + freeUnits, 0)),
+    desk_equity: notation.money(withinBudget(account, "equityUnits", account.equityUnits)),
+    free: notation.money(withinBudget(account, "freeUnits", free)),
     reserved: notation.money(byQuote.reduce((sum, { reservedUnits }) => sum + reservedUnits, 0)),
     own_net_pnl: notation.money(account.result().netUnits),
     own_drawdown: notation.money(account.drawdownUnits),
   };
+}
+
+/** A trader sizes by the money that it is shown, so it is shown none of the account beyond its budget. */
+export function withinBudget(account: AgentAccount, part: "equityUnits" | "freeUnits", ofAccount: Units): Units {
+  const ofBudget = account.budgeted?.[part] ?? Infinity;
+  if (!(ofBudget < ofAccount)) return ofAccount;
+  account.port.met("budget-facts");
+  return ofBudget;
 }
 
 /** A limit in a model's words. `room` is null for limits that each order meets alone. */

@@ -1,3 +1,4 @@
+import { rulesOfTrader } from "../../core/stored-rules.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Conclusion, Facts } from "../decision-event.ts";
 import type { AgentHandlers, AgentSetup, RunningAgent } from "../port.ts";
@@ -15,6 +16,7 @@ import type { ModelFailure } from "./model-protocol.ts";
 import { NewsReader } from "./news-reader.ts";
 import { conclusionSchema, snapshotOf, systemPrompt } from "./prompt.ts";
 import type { RunFacts, TraderSettings } from "./settings.ts";
+import { Standstill } from "./standstill.ts";
 import type { Turn } from "./tools/tool.ts";
 import { openTurn } from "./tools/tool.ts";
 import { Toolbox } from "./tools/toolbox.ts";
@@ -87,14 +89,24 @@ class DecisionLoop {
       answerSchema: jsonSchemaOf(conclusionSchema(session)),
     };
     session.onLook = () => this.#tick();
+    const standstill = rulesOfTrader(session.settings)["idle-models"] ? new Standstill(session) : undefined;
+    this.wake.allows = () =>
+      (this.#hasWork || standstill?.holds() !== true) &&
+      (session.candles !== undefined || this.model.pace.allows(this.#ladder.rung));
     if (session.candles !== undefined) return;
-    this.wake.allows = () => this.model.pace.allows(this.#ladder.rung);
     for (const topic of session.settings.news.topics) session.agent.listen(topic);
     for (const name of session.settings.signals) session.desk.follow({ name });
   }
 
   get decision(): string | undefined {
     return this.#turn?.decision;
+  }
+
+  /** It can always cancel an order. And without another try, the ladder would close its positions for an old failure. */
+  get #hasWork(): boolean {
+    const { account, markets, orders } = this.session;
+    if (orders.open.length > 0) return true;
+    return this.#ladder.rung !== "normal" && markets.some((market) => account.holding(market).lots !== 0);
   }
 
   #tick(): void {

@@ -156,6 +156,14 @@ export class Charts {
     return frame?.universe.history(market, count, frame.interval) ?? [];
   }
 
+  /** Of the market whose newest bar is the oldest; undefined before the first bar. */
+  lastCloseMs(everyNs: Nanos): number | undefined {
+    const closes = this.#session.markets.flatMap((market) =>
+      this.bars(market, everyNs, 1).map(({ closeMs }) => closeMs),
+    );
+    return closes.length === 0 ? undefined : Math.min(...closes);
+  }
+
   /** Models add badly, so the rows come with their range and change. */
   barFacts(market: Market, everyNs: Nanos, count: number): Facts {
     const bars = this.bars(market, everyNs, count);

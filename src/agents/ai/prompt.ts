@@ -88,7 +88,7 @@ export function snapshotOf(session: TradingSession): Facts {
         Math.max(market.instrument.qtyLotsMin, account.market(market).lotsMin ?? 0),
       ),
       ...((market.instrument.multiplier ?? 1) !== 1 && { multiplier: market.instrument.multiplier }),
-      can_short: account.port.canShort?.(market) ?? true,
+      can_short: session.canShort(market),
       last_day: charts.dayFacts(market),
       indicators: charts.each((everyNs) => charts.indicatorFacts(market, everyNs, settings.indicators)),
       ...session.columns.of(market),

@@ -33,6 +33,9 @@ export interface TraderSettings {
     readonly intervalMin: Nanos;
     readonly intervalMax: Nanos;
     readonly moveBps: number;
+    /** Both are missing in older runs, which had neither. */
+    readonly onlyIfAble?: boolean;
+    readonly atCloses?: boolean;
   };
   readonly budget: {
     readonly usdPerDay: number;
@@ -137,6 +140,8 @@ export interface RunFacts {
   /** When a simulated run ends. Its budget need not last longer. */
   readonly endNs?: Nanos | undefined;
   readonly history?: History | undefined;
+  /** On candles: the symbols that cannot be sold short. A desk knows that itself. */
+  readonly longOnly?: readonly string[] | undefined;
   /** Set where the market is nothing but bars. Each timeframe is a multiple of their interval. */
   readonly candles?: Pick<UniverseOptions, "intervalMs" | "traitsOf"> | undefined;
 }

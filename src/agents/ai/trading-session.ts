@@ -80,6 +80,7 @@ export class TradingSession implements SessionCore {
   #closeMs: number | undefined;
   readonly #atCloses: { readonly dueMs: number; readonly run: () => void }[] = [];
   readonly #promptHashes = new WeakMap<object, string>();
+  readonly #longOnly: readonly string[];
   readonly #memory: readonly MarketMemory[];
 
   constructor(agent: RunningAgent, setup: AgentSetup<TraderSettings>, run: RunFacts) {
@@ -104,7 +105,8 @@ export class TradingSession implements SessionCore {
     this.columns = new ColumnFacts(this, run.history?.disguise !== undefined);
     this.periods = new Periods(this);
     this.lessons = new Lessons(this);
-    this.wake = new WakeWatch(this);
+    this.wake = new WakeWatch(this, (timeframe) => this.charts.lastCloseMs(timeframe));
+    this.#longOnly = run.longOnly ?? [];
   }
 
   start(): void {
@@ -150,6 +152,10 @@ export class TradingSession implements SessionCore {
   later(delayNs: Nanos, run: () => void): void {
     if (this.candles === undefined) this.scheduler.after(delayNs, run);
     else this.#atCloses.push({ dueMs: this.seenMs + delayNs / NS_PER_MILLISECOND, run });
+  }
+
+  canShort(market: Market): boolean {
+    return this.account.port.canShort?.(market) ?? !this.#longOnly.includes(market.symbol);
   }
 
   memoryOf(market: Market): MarketMemory {

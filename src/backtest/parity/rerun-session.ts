@@ -92,7 +92,7 @@ export class TapedDesk {
   #step: { timeNs: Nanos; spentNs: Nanos } | undefined;
 
   constructor(header: TapeHeader, factories: ReadonlyMap<string, AgentFactory>) {
-    const { scenario, desk: name, epoch, startNs, opened, earlier } = header;
+    const { scenario, desk: name, isPaper, epoch, startNs, opened, earlier } = header;
     const journal: DeskJournal = {
       opened,
       earlier,
@@ -100,7 +100,7 @@ export class TapedDesk {
       write: () => (++this.lastEntry === this.checkpointEntry ? ++this.lastEntry : this.lastEntry),
     };
     const rules = rulesOfTape(header);
-    const desk = prepareDesk(scenario, { name, factories, journal, rules, isolation: DESK_ISOLATION });
+    const desk = prepareDesk(scenario, { name, isPaper, factories, journal, rules, isolation: DESK_ISOLATION });
     this.desk = desk;
     watchDecisions(desk, (decision) => this.#decisions.push(decision));
     const timed = (actor: Actor): Actor => ({

@@ -19,7 +19,7 @@ import { TapeFiles } from "./tape-files.ts";
 /** Small batches keep the desk's pauses short. */
 const BATCH_CHARS = 32_768;
 
-export type SessionRecorderOptions = TapeFilesOptions & Pick<TapeHeader, "scenario" | "files" | "startNs">;
+export type SessionRecorderOptions = TapeFilesOptions & Pick<TapeHeader, "scenario" | "files" | "startNs" | "isPaper">;
 
 /** Records what enters a desk's process, and what the desk decides. A failing disk ends the tape, never the desk. */
 export class SessionRecorder {
@@ -52,7 +52,7 @@ export class SessionRecorder {
     this.#attempt(() => {
       mkdirSync(folder, { recursive: true });
       const files = withPathsFrom(folder, options.files);
-      const made = { scenario, files, keepsCode: true, versions: currentVersions() } as const;
+      const made = { scenario, isPaper: options.isPaper, files, keepsCode: true, versions: currentVersions() } as const;
       this.#add([
         "header",
         { format: 1, ...TODAYS_TAPE_FIELDS, ...made, desk: desk.name, epoch, startNs, opened: journal.opened, earlier },

@@ -17,6 +17,8 @@ export interface TapeHeader extends TapeRules, Pick<Manifest, "format" | "scenar
   /** Left out by releases that kept a copy only of code with models, and whose parity took the present files. */
   readonly keepsCode?: true;
   readonly desk: string;
+  /** Missing on older tapes, whose AI traders were told that paper at an exchange was live. */
+  readonly isPaper?: boolean | undefined;
   readonly epoch: number;
   readonly startNs: Nanos;
   /** What the desk remembered of earlier epochs. */

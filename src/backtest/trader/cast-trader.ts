@@ -12,6 +12,8 @@ export interface CandleTrader {
   readonly name: string;
   readonly settings: TraderSettings;
   readonly isAnonymised: boolean;
+  /** Symbols that its scenario trades at a spot exchange, which lends no coins. Missing in older runs. */
+  readonly longOnly?: readonly string[] | undefined;
 }
 
 /** The data, with an idle agent that `withTrader` replaces. @throws {UserError} */
@@ -28,7 +30,10 @@ export function withTrader(inputs: BacktestInputs, trader: CandleTrader): Backte
   };
 }
 
-function castTrader({ name, settings: parameters, isAnonymised }: CandleTrader, casting: Casting): BacktestAgent {
+function castTrader(
+  { name, settings: parameters, isAnonymised, longOnly }: CandleTrader,
+  casting: Casting,
+): BacktestAgent {
   const {
     markets,
     barMs,
@@ -57,6 +62,7 @@ function castTrader({ name, settings: parameters, isAnonymised }: CandleTrader, 
     {
       mode: "backtest",
       startNs: 0,
+      longOnly,
       history: { startsAt: new Date(originMs).toISOString(), speed: 1, disguise },
       candles: { intervalMs: barMs, traitsOf },
     },

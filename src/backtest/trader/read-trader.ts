@@ -6,7 +6,10 @@ import { withStandIns } from "../../runs/inputs/stand-ins.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { inlineLessons } from "../../world/scenario/inline-lessons.ts";
 import { aiTraderParameters, traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
-import { reportsOf } from "../../world/scenario/check-desks.ts";
+import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
+import { venueNameOf } from "../../world/scenario/groups.ts";
+import { evidentAsset } from "../../world/scenario/stated-cash.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { UNSUPPORTED } from "../bar-risk.ts";
 import type { BacktestSettings } from "../settings.ts";
@@ -21,6 +24,8 @@ export interface ScenarioTrader extends Pick<BacktestSettings, "limits"> {
   /** With the stand-in in place of a model whose key is missing. */
   readonly settings: TraderSettings;
   readonly cash: number | undefined;
+  /** The symbols that it could not sell short on its desk. */
+  readonly longOnly: readonly string[];
   /** What does not hold, with the reason. */
   readonly leftOut: readonly string[];
 }
@@ -60,8 +65,27 @@ export function readTrader(
     settings,
     limits,
     leftOut,
-    cash: Number(desk.cash?.[reportsOf(scenario, desk)]) || undefined,
+    cash: cashOf(scenario, desk, group),
+    longOnly: longOnlyOf(scenario, desk, group),
   };
+}
+
+/** What the trader has on paper and live: its desk's cash, or a budget that is smaller. */
+function cashOf(scenario: Scenario, desk: DeskSpec, { name, strategy = name }: Group): number | undefined {
+  const own = desk.strategies.find((each) => each.name === strategy)?.budget;
+  const amounts = [Number(desk.cash[evidentAsset(scenario, desk) ?? ""]), desk.budget ?? 0, own ?? 0].filter(
+    (each) => each > 0,
+  );
+  return amounts.length === 0 ? undefined : Math.min(...amounts);
+}
+
+function longOnlyOf(scenario: Scenario, { credit, sellsHoldings }: DeskSpec, group: Group): string[] {
+  const venue = scenario.venues.find(({ name }) => name === venueNameOf(scenario, group));
+  if (venue?.exchange === undefined || !isSpotExchange(venue.exchange) || sellsHoldings === true) return [];
+  const lent = Object.keys(credit).filter((asset) => Number(credit[asset]) > 0);
+  return venue.instruments
+    .map(({ symbol }) => symbol)
+    .filter((symbol) => !lent.some((asset) => symbol.startsWith(asset)));
 }
 
 function reasonAgainst({ limit, scope, of, at }: Limit, { name, strategy = name }: Group): string | undefined {

@@ -2,6 +2,7 @@ import { parse } from "node:path";
 import { historyStamp } from "../../agents/ai/history.ts";
 import { knownCostMicroUsd, tokensOf } from "../../agents/ai/prices.ts";
 import { intervalText } from "../../core/bar-interval.ts";
+import { pairKey } from "../../core/symbol-spelling.ts";
 import { UserError } from "../../core/errors.ts";
 import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
 import { rateText } from "../../backtest/instruments/describe-instruments.ts";
@@ -75,7 +76,10 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
   };
   const entrants = read.map(({ name, label, isAnonymised, settings: own }): Entrant => {
     const { settings: fitted, changes } = fitTrader(withColumns(own, inputs), series, intervalMs);
-    const trader = { name, settings: fitted, isAnonymised };
+    const longOnly = fitted.symbols.filter((symbol) =>
+      first.longOnly.some((each) => pairKey(each) === pairKey(symbol)),
+    );
+    const trader = { name, settings: fitted, isAnonymised, ...(longOnly.length > 0 && { longOnly }) };
     const { currency, originMs } = openBacktest({ ...settings, ...withTrader(inputs, trader) });
     const microUsd = knownCostMicroUsd(own.model, expectedUsage(fitted));
     if ((microUsd ?? 0) > 0 && !currency.includes("USD") && own.budget.usdRate === undefined)
@@ -113,6 +117,9 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
         "Own data": `${fitted.columns.join(", ") || "none"}${isAnonymised ? "; its values are not disguised, and columns of times are withheld" : ""}`,
       }),
       Account: account.join(", "),
+      ...(longOnly.length > 0 && {
+        "Short sales": `refused in ${longOnly.join(", ")}, as at the scenario's spot exchange; one with perpetuals, such as binance-usdm, allows them`,
+      }),
       "Fitted to the data": changes.join(", ") || "nothing",
       "Left out": first.leftOut.join("; "),
     });

@@ -18,6 +18,8 @@ import { isStrategyFile } from "../trade/strategy-options.ts";
 import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
 import { writeCandles } from "./exchange-candles.ts";
 
+const DEFINES_STRATEGY = /export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
+
 export type DownloadOptions = DataOptions &
   NamedExchange &
   Pick<ArchiveRequest, "baseUrl" | "market" | "kind" | "interval" | "cache">;
@@ -146,7 +148,7 @@ function stepAfter(paths: readonly string[]): string {
     .map(({ name }) => ({ name, stats: statSync(name) }))
     .filter(
       ({ name, stats }) =>
-        stats.size < BytesMax.note && boundedFile(name, BytesMax.note).includes("export default defineAgent"),
+        stats.size < BytesMax.note && DEFINES_STRATEGY.test(boundedFile(name, BytesMax.note).toString()),
     )
     .toSorted((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
   return nextStep(

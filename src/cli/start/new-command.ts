@@ -6,6 +6,7 @@ import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { agentTemplate, scenarioTemplate, STRATEGY_SYMBOLS, testTemplate, traderTemplate } from "./new-templates.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
+import { deskNameOf } from "../trade/desk-name.ts";
 import { parseInterval } from "../../core/bar-interval.ts";
 import { downloadArgs, nextStep } from "../shell/next-step.ts";
 import { IS_IN_WHEEL, PACKAGE_ROOT } from "../../store/installation.ts";
@@ -43,7 +44,8 @@ export function newTraderCommand(path: string): number {
   createTerminal({}).out(`Wrote ${file}. A script stands in until you choose a model there.
 
   on candles   ${COMMAND} backtest ${file} --data CANDLES
-  on paper     ${COMMAND} paper ${file}`);
+  on paper     ${COMMAND} paper ${file}
+  live         ${COMMAND} live ${file} --confirm=${deskNameOf(basename(path, ".yaml"))}`);
   return ExitCode.ok;
 }
 

@@ -1,3 +1,5 @@
+import { deskNameOf } from "../trade/desk-name.ts";
+
 /** The templates of `new strategy`, which are files of examples/strategies/, and what to try each on. */
 export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   dip: ["BTCUSDT"],
@@ -13,7 +15,7 @@ interface Names {
 }
 
 export function traderTemplate(name: string): string {
-  return `# An AI trader, for both tradeswarm backtest and tradeswarm paper.
+  return `# An AI trader, for tradeswarm backtest, paper and live.
 version: 1
 name: "${name}"
 venues:
@@ -22,7 +24,7 @@ venues:
 population:
   - kind: aiTrader
     name: trader
-    desk: "${name}"
+    desk: "${deskNameOf(name)}"
     parameters:
       # standIn is a free script. For Claude, write anthropic and set ANTHROPIC_API_KEY.
       model: { provider: standIn, name: claude-sonnet-5-6 }
@@ -33,12 +35,14 @@ population:
       onFailure: { closeAfter: 12h }
       budget: { usdPerDay: 2 }
 desks:
-  - name: "${name}"
+  - name: "${deskNameOf(name)}"
+    # Its capital in every mode. Live, it uses no more of the account. --cash gives another amount.
     cash: { USDT: 10000 }
     limits:
       - { scope: portfolio, limit: stopRequired, value: true }
       - { scope: portfolio, limit: tradeRiskMax, value: 100 }
-      - { scope: portfolio, limit: dailyLossMax, value: 300 }
+      # The portfolio's losses would include those of your other coins.
+      - { scope: strategy, of: trader, limit: dailyLossMax, value: 300 }
 `;
 }
 

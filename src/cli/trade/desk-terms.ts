@@ -27,7 +27,13 @@ export function parseTerms(json = "{}"): Terms {
 }
 
 export function withTerms(scenario: Scenario, terms: Terms): Scenario {
-  return { ...scenario, desks: scenario.desks.map((desk) => deskWithTerms(desk, terms[desk.name] ?? {})) };
+  // A strategy's budget takes the place of its agents' capitals.
+  const agents = scenario.agents.map((group) =>
+    Object.hasOwn(terms[group.desk ?? ""]?.strategyBudgets ?? {}, group.strategy ?? group.name)
+      ? { ...group, capital: undefined }
+      : group,
+  );
+  return { ...scenario, agents, desks: scenario.desks.map((desk) => deskWithTerms(desk, terms[desk.name] ?? {})) };
 }
 
 export function deskWithTerms(desk: DeskSpec, { cash, budget, strategyBudgets = {}, notify }: DeskTerms): DeskSpec {

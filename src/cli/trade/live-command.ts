@@ -7,6 +7,7 @@ import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { attendDesk } from "../../live/desk/attend-desk.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { tellOverdrawn } from "../../live/desk/overdrawn-members.ts";
 import { DeskProcess } from "../../live/desk/desk-process.ts";
 import {
   contactOf,
@@ -218,6 +219,7 @@ async function trade({
         factories,
         services: { ...services, [ownDataService(name)]: follower.service },
         venues,
+        isPaper: options.paper,
         bus,
         journal: folder.journal,
         latch: new KillLatch(folder),
@@ -268,6 +270,7 @@ async function trade({
     watchProbes(modelUsersOf(scenario, name), desk.standalone.desk, probing).catch((error: unknown) =>
       log(`the probe broke off: ${String(error)}`),
     );
+    void tellOverdrawn(scenario, desk.standalone.desk, probing);
     const source = { feed: await feed.promise, recorder: desk.recorder };
     const serve = (): void => {
       if (options.dashboard === false) return;

@@ -11,11 +11,8 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
-import { buildScenario, CASH, feesOf, onlyQuote, type StrategyScenario } from "./strategy-scenario.ts";
+import { buildScenario, CASH, CREDIT_MULTIPLE, feesOf, onlyQuote, type StrategyScenario } from "./strategy-scenario.ts";
 import { deskNameOf } from "./desk-name.ts";
-
-/** Short sales are lent this many times the cash, so that the budget limits them and the loan does not. */
-const CREDIT_MULTIPLE = 10;
 
 /** The scenario of `--market`. */
 export interface MarketFile {
@@ -52,7 +49,7 @@ export function scenarioInMarket(
   flags: StrategyFlags & { readonly seed?: number | undefined },
 ): StrategyScenario {
   const { file, fields, scenario } = market;
-  const { seed = scenario.seed, cash = CASH, stress = [CALM] } = flags;
+  const { seed = scenario.seed, cash = CASH, leverage = 1, stress = [CALM] } = flags;
   const [venue] = scenario.venues;
   const traded = strategy.symbols.map((symbol) => {
     const instrument = venue.instruments.find((each) => each.symbol === symbol);
@@ -76,7 +73,8 @@ export function scenarioInMarket(
   const fees = { ...fields.venues[0].fees, ...feesOf(flags) };
   const layers = [scenario.instruments ?? [], strategy.layers ?? []].flat();
   const credit = traded.map(
-    ({ base, referencePrice }) => [base, Math.ceil((CREDIT_MULTIPLE * cash) / Number(referencePrice))] as const,
+    ({ base, referencePrice }) =>
+      [base, Math.ceil((CREDIT_MULTIPLE * cash * Math.max(1, leverage)) / Number(referencePrice))] as const,
   );
   const built = buildScenario(strategy, flags, {
     quote: onlyQuote(traded.map(({ quote }) => quote)),

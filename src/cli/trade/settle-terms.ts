@@ -1,13 +1,17 @@
 import { UserError } from "../../core/errors.ts";
 import { chatsOf, type ChatService } from "../../desk/monitor/escalation.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { withLastListings } from "../../live/exchange-link/last-listings.ts";
+import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import { marginedAssets } from "../../world/scenario/described-instruments.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { evidentAsset, type StatedCash, statedCash } from "../../world/scenario/stated-cash.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { divideBudget } from "./budget-shares.ts";
 import { type DeskTerms, deskWithTerms, type Terms, withTerms } from "./desk-terms.ts";
 import { type KeptTerms, readKeptTerms } from "./kept-terms.ts";
-import { evidentAsset, listedAsset, type StatedCash, statedCash } from "./stated-cash.ts";
 import type { StartingDesk, TradeOptions, TradePlan } from "./trade-plan.ts";
 
 /** The options that set a desk's terms. */
@@ -53,8 +57,8 @@ async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsF
       `${folder.file("terms.json")} is damaged, so it is not known how much ${spec.name} may trade: say it once more with --cash${account === "live" ? " or --whole-account" : ""}`,
     );
 
-  // A simulated or paper account holds no more than the cash anyway.
-  const isBounded = account === "live" && uses === "cash";
+  // A simulated or paper account holds no more than the cash anyway, and a desk on margin has always kept to it.
+  const isBounded = account === "live" && uses === "cash" && marginedAssets(scenario).size === 0;
   const needsAsset = flags.cash !== undefined || (isBounded && Object.keys(spec.cash).length > 0);
   const asset =
     evidentAsset(scenario, spec) ?? last?.asset ?? (needsAsset ? await listedAsset(scenario, folder) : undefined);
@@ -88,6 +92,13 @@ function usesOf(
   if (marginedAssets(scenario).size > 0)
     throw new UserError("--whole-account: a desk with futures on margin always keeps to its cash, so raise that");
   return "wholeAccount";
+}
+
+/** The quote asset of the first instrument, by its exchange. @throws {UserError} if that does not answer */
+async function listedAsset(scenario: Scenario, folder: DeskFolder): Promise<string> {
+  const [exchange] = exchangesOf(scenario);
+  const filters = await publicFilters(withLastListings(exchange, folder));
+  return filters.find(({ symbol }) => symbol === exchange.instruments[0].symbol)?.quote ?? "";
 }
 
 /** `--cash` holds at later starts. An edit of the scenario may lower it, but does not raise it. */

@@ -35,6 +35,7 @@ export interface StrategyFlags extends CarriedFlags {
   readonly address?: string | undefined;
   readonly uncheckedKey?: boolean | undefined;
   readonly leverage?: number | undefined;
+  readonly oneBudget?: boolean | undefined;
   readonly notify?: readonly ChatService[] | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
 }
@@ -47,6 +48,7 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
     ". Give it venues: [{ name: MARKET, exchange: local, instruments: [{ symbol: BTCUSDT }] }], cash in USDT and no simulated traders. For an AI trader, tradeswarm new trader NAME writes such a file",
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
+  oneBudget: ". Give its desk strategies: [{ name: NAME, budget: 5000 }]",
   leverage: ". Give its agent a line such as leverage: 2",
   duration: ". Give it a line such as duration: 10m",
 };
@@ -72,6 +74,7 @@ export function addStrategyFlags(command: Command): Command {
       "--address <url>",
       "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
     ).argParser(httpAddress),
+    new Option("--one-budget", "from now on, let the copies on a desk of an earlier release share one budget"),
     ...(command.name() === "paper" ? fees : [new Option("--unchecked-key", UNCHECKED_KEY)]),
   ];
   const deadMan = new Option(
@@ -106,7 +109,7 @@ export function addStrategyFlags(command: Command): Command {
     ...(isSimulated ? [cash] : []),
     new Option(
       "--leverage <factor>",
-      "maximum exposure of agent.target, as a multiple of equity; values above 1 need a scenario",
+      "most that the strategy may hold, as a multiple of its equity; not above 1 at a spot exchange",
     ).argParser(positive),
     new Option(
       "--instruments <file>",

@@ -12,9 +12,15 @@ import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
+import { budgetText, termLine } from "./terms-text.ts";
 import { extraDataOf } from "./extra-data.ts";
 
 export const CASH = 10_000;
+/** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
+export const CREDIT_MULTIPLE = 10;
+/** More than this could overflow an asset's smallest units. */
+const AMPLE_CREDIT = 1e7;
 const SIMULATED_CASH_MAX = 1_000_000;
 const SIMULATED_BARS = 200;
 const SIMULATED_MS_MAX = 3 * DAY_MS;
@@ -25,6 +31,12 @@ export interface StrategyScenario {
   readonly yaml: string;
   /** What it trades, and within which limits. */
   readonly lines: readonly string[];
+}
+
+/** More fields of the desk, as a scenario's file has them. */
+interface DeskFields {
+  readonly credit?: Readonly<Record<string, number>> | undefined;
+  readonly [field: string]: unknown;
 }
 
 /** A desk that has traded before. */
@@ -41,6 +53,10 @@ export async function scenarioAtExchange(
   existing?: ExistingDesk,
 ): Promise<StrategyScenario> {
   const { exchange, testnet, address, uncheckedKey, notify } = flags;
+  if ((flags.leverage ?? 1) > 1 && isSpotExchange(exchange))
+    throw new UserError(
+      `--leverage: expected at most 1, since ${exchange} is a spot market and lends nothing. Perpetuals allow more, as at --exchange ${exchange === "local" ? "local" : "binance"}-usdm`,
+    );
   const fees = paperFeesOf(flags);
   const quote = onlyQuote(
     await quotesAt(flags, strategy.symbols, strategy.layers, {
@@ -150,15 +166,12 @@ export function buildScenario(
     market,
     desk,
     existing,
-  }: { quote: string; market: object; desk: object; existing?: ExistingDesk | undefined },
+  }: { quote: string; market: object; desk: DeskFields; existing?: ExistingDesk | undefined },
 ): StrategyScenario {
   const { name, path: file, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, flags, existing);
-  if (leverage !== undefined && leverage > 1)
-    throw new UserError(
-      `--leverage above 1 needs a scenario, since a budget lends nothing. Put --print-scenario in its place, and save the output. Replace the desk's budget by credit: { ${quote}: ${Math.ceil(cash * (leverage - 1))} }, give the agent capital: ${cash} and leverage: ${leverage}, and bound its positions with the limit grossExposureMax. Without a budget, loss limits in percent count against the whole account, so set dailyLossMax and drawdownMax as amounts`,
-    );
+  const hasOneBudget = sharesOneBudget(strategy, flags, existing);
   const group = {
     file,
     desk: deskNameOf(name),
@@ -178,10 +191,12 @@ export function buildScenario(
         name: group.desk,
         cash: { [quote]: cash },
         budget: cash,
+        strategies: hasOneBudget ? [{ name, budget: cash }] : undefined,
         // The portfolio's losses would include those of the owner's other coins.
         limits: limits.map(([limit, value]) => ({ scope: "strategy", of: name, limit, value })),
         extraData: extraDataOf(flags),
         ...desk,
+        credit: creditFor(flags, quote, desk.credit),
       },
     ],
     // Positions and state belong to an agent's name, which must therefore not depend on the other symbols.
@@ -206,13 +221,50 @@ export function buildScenario(
               .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
               .join(", ")}`,
           ]),
-      `  budget   ${cash} ${quote} and its own profit, for positions and working orders together`,
+      termLine("budget", budgetText(cash, quote)),
+      ...(hasOneBudget || isPortfolio || symbols.length === 1
+        ? []
+        : [
+            termLine(
+              "",
+              "this desk keeps its rule: each symbol's copy counts only its own profit. To share one, add --one-budget once",
+            ),
+          ]),
+      ...((leverage ?? 1) > 1
+        ? [termLine("leverage", `it may hold ${leverage} times its equity, and can lose more than that equity`)]
+        : []),
       `  limits   ${limits.map((limit) => limit.join("=")).join(", ") || "none"} (--limit changes them)`,
       ...(switches.length === 0
         ? []
         : [`           this desk keeps its loss limits in money; to let them grow with it, add ${switches.join(" ")}`]),
     ],
   };
+}
+
+/** A desk that has traded without one budget for all copies keeps its rule until it is told otherwise. @throws {UserError} */
+function sharesOneBudget(
+  { symbols, isPortfolio }: StrategyFile,
+  { oneBudget = false, leverage = 1 }: StrategyFlags,
+  existing: ExistingDesk | undefined,
+): boolean {
+  if (existing === undefined || oneBudget) return true;
+  if (existing.scenario?.desks[0]?.strategies.some(({ budget }) => budget !== undefined) === true) return true;
+  if (leverage <= 1) return false;
+  if (isPortfolio || symbols.length === 1) return true;
+  throw new UserError(
+    "--leverage above 1 needs one budget over all symbols, and on this desk each copy counts only its own profit: add --one-budget",
+  );
+}
+
+/** Adds the money that leverage borrows. The budget bounds the loan, which has room for the equity to grow. */
+function creditFor(
+  { cash = CASH, leverage = 1 }: StrategyFlags,
+  quote: string,
+  credit: DeskFields["credit"],
+): DeskFields["credit"] {
+  if (leverage <= 1) return credit;
+  const needed = cash * (leverage - 1);
+  return { ...credit, [quote]: Math.ceil(Math.max(needed, Math.min(CREDIT_MULTIPLE * needed, AMPLE_CREDIT))) };
 }
 
 interface ChosenLimits {

@@ -24,6 +24,12 @@ export function scenarioLines(scenario: Scenario, desk: SettledDesk): string[] {
   return [
     `${spec.name} runs ${some(groups.map((group) => group.spec.name))} on ${some([...symbols])}`,
     ...moneyLines(scenario, desk),
+    ...spec.strategies.flatMap(({ name, budget }) =>
+      budget === undefined ? [] : termLine("", `of that, ${name} has ${Number(budget.toPrecision(12))}`),
+    ),
+    ...scenario.agents.flatMap(({ name, desk: host, leverage = 1 }) =>
+      host === spec.name && leverage > 1 ? termLine("leverage", `${name} may hold ${leverage} times its equity`) : [],
+    ),
     termLine("limits", some(limits) || "none (the desk's limits in the scenario set them)"),
     ...(chats.length === 0 ? [] : [termLine("notify", chats.join(", "))]),
   ];

@@ -51,10 +51,12 @@ export async function tradeCommand(mode: Mode, file: string, options: TradeOptio
   return tradesHere(start) ? tradeInThisProcess(start) : tradeInOwnProcesses(start);
 }
 
-/** Such a desk has a standby, a market that was started by hand, or the wish for a single process. */
+/** Such a desk is one part of a set-up whose other processes the user starts, or is wanted as a single process. */
 function tradesHere({ mode, made, options }: Start): boolean {
   if (mode === "paper" || made !== undefined) return false;
-  return (options.venue ?? options.standby ?? options.peer) !== undefined || options.supervise === false;
+  return (
+    (options.venue ?? options.standby ?? options.peer ?? options.paper) !== undefined || options.supervise === false
+  );
 }
 
 async function tradeInThisProcess(start: Start): Promise<number> {
@@ -164,7 +166,6 @@ function liveArgsOf({ made, options }: Start): string[] {
     "--no-dashboard": options.dashboard === false,
     "--no-supervise": options.supervise === false,
     "--json": options.json === true,
-    "--paper": options.paper === true,
   };
   const values = { "--results": made?.results ?? options.results, "--bus": options.bus, "--traces": options.traces };
   return [

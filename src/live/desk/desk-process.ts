@@ -41,6 +41,7 @@ export interface DeskProcessOptions {
   /** Name of the desk in the scenario. */
   readonly name: string;
   readonly venues: DeskVenues;
+  readonly isPaper?: boolean | undefined;
   readonly factories: ReadonlyMap<string, AgentFactory>;
   /** What answers the questions of the desk's agents. */
   readonly services?: Services | undefined;
@@ -101,7 +102,8 @@ export class DeskProcess {
     this.#journal = journal;
     this.#folder = folder;
     const startNs = Math.max(0, Math.floor((systemClock.nowMs() - originMs) * 1e6));
-    this.recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch, startNs, log });
+    this.recorder =
+      tape && new SessionRecorder(desk, { ...tape, scenario, isPaper: options.isPaper, epoch, startNs, log });
     const clock = { events: 0, nowNs: 0 };
     options.onDesk?.(desk, clock);
     desk.trailNs = () => this.#driver.clockNs - kernel.nowNs;

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { knownCostMicroUsd, tokensOf, TYPICAL_DECISION } from "../../agents/ai/prices.ts";
 import type { TraderSettings } from "../../agents/ai/settings.ts";
 import { printable } from "../../core/printable.ts";
@@ -8,6 +9,8 @@ import type { Desk } from "../../trading/desk.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { countText } from "../report/summary-section.ts";
+
+const HALT_LOOK_MS = 1_000;
 
 type Log = (text: string) => void;
 
@@ -53,6 +56,10 @@ export async function watchProbes(
   { log, nowNs, signal }: { readonly log: Log; readonly nowNs: () => number; readonly signal: AbortSignal },
 ): Promise<void> {
   for (const { model, group } of distinct(users)) {
+    // A probe is paid for too.
+    while (desk.kill.engaged.some(({ scope }) => scope.kind === "portfolio") && !signal.aborted)
+      await sleep(HALT_LOOK_MS, undefined, { ref: false });
+    if (signal.aborted) return;
     const failure = await probeModel(model, log, signal);
     if (failure === undefined || signal.aborted) continue;
     // A server that drops the tools still completes decisions, so then only a call shows that all is well.

@@ -1,5 +1,5 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
-import { ratio } from "../../core/statistics/descriptive.ts";
+import { ratio, sum } from "../../core/statistics/descriptive.ts";
 import { cagr } from "./statistics/cagr.ts";
 import { calmar } from "./statistics/calmar.ts";
 import { expectancy } from "./statistics/expectancy.ts";
@@ -79,6 +79,17 @@ export function isRuined({ drawdowns }: TrackRecord): boolean {
 
 export function netProfit({ daily, startingCash }: TrackRecord): number {
   return (daily.equity.at(-1) ?? startingCash) - startingCash;
+}
+
+/** The profit before costs and interest; 0 if it rounds to nothing. */
+export function grossProfit(record: TrackRecord): number {
+  return unlessNothing(netProfit(record) + sum(Object.values(record.costs)) - (record.interest ?? 0), record);
+}
+
+/** 0 for less than half a cent, of which a share would be absurd. An account of a few coins counts finer. */
+export function unlessNothing(amount: number, { startingCash }: Pick<TrackRecord, "startingCash">): number {
+  const least = startingCash >= 100 ? 0.005 : 5e-7 * startingCash;
+  return Math.abs(amount) < least ? 0 : amount;
 }
 
 export function daysOf({ startMs, endMs }: TrackRecord): number {

@@ -5,6 +5,8 @@ import { expect, test } from "vitest";
 import { RunsFolder } from "../../testing/recorded-run.ts";
 import { dailyRecord, fillOn, fillsFor } from "../../testing/track-records.ts";
 import { modelCaveats } from "./findings/models.ts";
+import { headlineRows } from "../report/results/headline.ts";
+import { profitFactor } from "./statistics/profit-factor.ts";
 import { resultsOf } from "./results.ts";
 import type { TrackRecord } from "./track-record.ts";
 import { countTrials, trialOf } from "./trials.ts";
@@ -24,6 +26,16 @@ test("a sound strategy passes every check and the checklist", () => {
   const { findings, checklist } = resultsOf(SOUND);
   expect(new Set(findings.map(({ severity }) => severity))).toEqual(new Set(["passed"]));
   expect(checklist.filter(({ passed }) => passed)).toHaveLength(5);
+});
+
+test("no share is given of a profit that rounds to nothing", () => {
+  const fills = fillsFor([0.1, 0.2, 0.1, 0.1, 0.1, -0.599]);
+  const even = dailyRecord([10_000, 9_997.001], fills);
+  const results = resultsOf({ ...even, costs: { ...even.costs, fees: 3 } });
+  expect(JSON.stringify([headlineRows(results), results.findings])).not.toMatch(
+    /% of the (gross )?profit|although it made/,
+  );
+  expect(profitFactor([5, 0.3 - (0.1 + 0.2)])).toBeNull();
 });
 
 test("a poor strategy fails the whole checklist", () => {

@@ -24,7 +24,7 @@ import type { BookSnapshotEvent } from "../../desk/model/market-event.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { closableUnder } from "../../desk/model/market-rules.ts";
-import { ownBudgetOf, usableEquity } from "../../desk/risk/budget.ts";
+import { buyingPowerOf, ownBudgetOf, usableEquity } from "../../desk/risk/budget.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
 import { isPrice } from "../../model/instrument.ts";
@@ -73,6 +73,13 @@ export class DeskAccount implements AgentAccount {
     const { desk } = this.#path.risk;
     const own = ownBudgetOf(desk, this.#agent);
     return own === undefined ? desk.equity.equity(desk.scopes.portfolio.number) : usableEquity(desk, own);
+  }
+
+  get budgeted(): AgentAccount["budgeted"] {
+    const { desk } = this.#path.risk;
+    const own = ownBudgetOf(desk, this.#agent);
+    if ((own ?? desk.budget) === undefined) return undefined;
+    return { equityUnits: usableEquity(desk, own), freeUnits: Math.max(0, buyingPowerOf(desk, this.#agent)) };
   }
 
   get drawdownUnits(): Units {

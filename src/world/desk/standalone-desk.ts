@@ -34,6 +34,8 @@ export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "
   /** Its name in the scenario. */
   readonly name: string;
   readonly factories: ReadonlyMap<string, AgentFactory>;
+  /** Whether its accounts at exchanges are on paper. */
+  readonly isPaper?: boolean | undefined;
   /** Stops agents that loop, flood or use up the memory. */
   readonly isolation?: Isolation | undefined;
 }
@@ -44,10 +46,10 @@ export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "
  * @throws {UserError} when an agent cannot be made
  */
 export function prepareDesk(scenario: Scenario, options: PrepareDeskOptions): Desk {
-  const { name, factories, isolation } = options;
+  const { name, factories, isolation, isPaper = false } = options;
   const desk = vacantDesk(scenario, options);
   const maker = new AgentMaker(scenario, {
-    mode: exchangesOf(scenario).length > 0 ? "live" : "paper",
+    mode: exchangesOf(scenario).length > 0 && !isPaper ? "live" : "paper",
     markets: desk.options.markets,
     factories,
     isolation,

@@ -144,6 +144,11 @@ export const aiTraderParameters = z.strictObject({
       intervalMin: longSpan.prefault("1m").describe("Least time between two decisions"),
       intervalMax: longSpan.prefault("15m").describe("Most time between two decisions"),
       moveBps: z.number().positive().default(20).describe("A move of the mid since the last decision that wakes it"),
+      onlyIfAble: z.boolean().default(true).describe("Asks no model while the desk would deny every order"),
+      atCloses: z
+        .boolean()
+        .default(true)
+        .describe("On paper and live, intervals of whole bars count from a bar's close"),
     })
     .prefault({})
     .describe("When it decides"),

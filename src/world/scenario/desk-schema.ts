@@ -81,7 +81,9 @@ export const desk = z
     cash: z
       .record(ticker, decimalFromZero)
       .default({})
-      .describe("What its account holds of each asset at each venue that lists it"),
+      .describe(
+        "What its account holds of each asset at each venue that lists it; live, the most that a new desk uses",
+      ),
     budget: z
       .number()
       .positive()

@@ -31,6 +31,11 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
   );
 }
 
+/** Whether an exchange only swaps coins for money, and so lends neither. A broker's or a data vendor's markets may be either. */
+export function isSpotExchange(exchange: string): boolean {
+  return !/-(?:usdm|perp)$|^(?:fix$|databento)/.test(exchange);
+}
+
 /** The books that follow a real market in paper trading. */
 export function liveBooksOf(scenario: Scenario): { readonly symbol: string; readonly venue?: string | undefined }[] {
   if (scenario.live !== undefined) return [scenario.live];

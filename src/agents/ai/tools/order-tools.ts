@@ -2,7 +2,7 @@ import { z } from "zod";
 
 import type { SideName } from "../../../model/side.ts";
 import type { Facts } from "../../decision-event.ts";
-import { positionFacts } from "../account-facts.ts";
+import { positionFacts, withinBudget } from "../account-facts.ts";
 import { oneOf } from "../closed-schema.ts";
 import { deny } from "../refusal.ts";
 import type { Rationale } from "../trader-memory.ts";
@@ -173,12 +173,12 @@ function sizeFacts(session: TradingSession, turn: Turn, entry: Entry, riskBps: n
   const standing = account.market(entry.market);
   const { market, side, limitTicks, stopTicks } = entry;
   const { qtyLotsMin, qtyLotsMax } = market.instrument;
+  const riskUnits = (withinBudget(account, "equityUnits", account.equityUnits) * riskBps) / 1e4;
   // Fees for each order make the loss no multiple of one lot's.
   let [affordable, tooMany] = [0, qtyLotsMax + 1];
   while (tooMany - affordable > 1) {
     const qtyLots = affordable + Math.floor((tooMany - affordable) / 2);
-    if (-resultOf(standing, { side, qtyLots }, limitTicks, stopTicks) <= (account.equityUnits * riskBps) / 1e4)
-      affordable = qtyLots;
+    if (-resultOf(standing, { side, qtyLots }, limitTicks, stopTicks) <= riskUnits) affordable = qtyLots;
     else tooMany = qtyLots;
   }
   const proposal = { ...entry, opens: true, profitTicks: undefined, qtyLots: affordable };

@@ -91,6 +91,9 @@ export function checkProposal(session: TradingSession, turn: Turn, proposal: Pro
   if (signOf(side) * agent.position(market) < 0)
     deny("oppositePosition", "Close the opposite position first, with effect reduce.");
   if (opposed !== undefined) deny("oppositePosition", `Cancel your opposite entry first: order ${opposed.id}.`);
+  // A desk's own checks deny this.
+  if (session.candles !== undefined && side === "sell" && !session.canShort(market))
+    deny("freeBalance", "A short sale needs credit or a contract.");
   if (Number.isNaN(entryTicksOf(session, proposal)))
     deny("emptySide", `Nobody is ${side === "buy" ? "selling" : "buying"} now. Wait, or use a limit order.`);
   checkExits(session, proposal);

@@ -1,6 +1,6 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { moneyText, percentText, plural, signed, numberText } from "../figure-text.ts";
-import { isRuined, netProfit } from "../performance.ts";
+import { grossProfit, isRuined, netProfit, unlessNothing } from "../performance.ts";
 import { compound } from "../statistics/returns.ts";
 import { valueOf } from "../statistics/turnover.ts";
 import type { Evidence, Outcome } from "./evidence.ts";
@@ -24,7 +24,7 @@ export function checkProfit({ record }: Evidence): Outcome {
       `The strategy made ${moneyText(profit)} ${record.currency}, and cash alone would have earned ${moneyText(ofCash)}.`,
     ];
   if (profit >= 0) return undefined;
-  const gross = profit + sum(Object.values(record.costs)) - (record.interest ?? 0);
+  const gross = grossProfit(record);
   const lost = `The strategy lost ${moneyText(-profit)} ${record.currency}`;
   if (gross <= 0) return ["critical", `${lost}, and made nothing before costs either.`];
   return ["critical", `${lost}, although it made ${moneyText(gross)} before costs: trade less often or more cheaply.`];
@@ -33,7 +33,7 @@ export function checkProfit({ record }: Evidence): Outcome {
 export function checkBestTrades({ record, isInvested }: Evidence): Outcome {
   if (isInvested && record.trades.length < record.openTrades.length) return undefined;
   const profits = [...record.trades, ...record.openTrades].map(({ profit }) => profit);
-  const total = sum(profits);
+  const total = unlessNothing(sum(profits), record);
   if (profits.length <= 5 || total <= 0) return undefined;
   const share = sum(Array.from(Float64Array.from(profits).toSorted().subarray(-5))) / total;
   const found = `The best five trades made ${percentText(share)} of the profit`;

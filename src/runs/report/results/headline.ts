@@ -1,6 +1,6 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { moneyText, numberText, percentText, signed, plural } from "../../performance/figure-text.ts";
-import { daysOf, netProfit } from "../../performance/performance.ts";
+import { daysOf, grossProfit, netProfit } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
 import { ReportClock } from "./clock.ts";
 
@@ -12,7 +12,7 @@ export function headlineRows(results: Results): (readonly [string, string, strin
   const costs = sum(Object.values(record.costs));
   const yearly =
     daysOf(record) >= 365 && performance.cagr !== null ? `, ${signed(percentText(performance.cagr))} a year` : "";
-  const gross = profit + costs - (record.interest ?? 0);
+  const gross = grossProfit(record);
   const share = costs > 0 && gross > 0 ? `, ${percentText(costs / gross)} of the gross profit` : "";
   const clock = new ReportClock(record);
   const worst = record.drawdowns.at(0);

@@ -1,10 +1,6 @@
-import type { DeskFolder } from "../../live/desk/desk-folder.ts";
-import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
-import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
-import type { Scenario } from "../../world/scenario/schema.ts";
 import { isLocal } from "../../connectors/local.ts";
-import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
-import { withLastListings } from "../../live/exchange-link/last-listings.ts";
+import type { DeskSpec } from "./desk-schema.ts";
+import type { Scenario } from "./schema.ts";
 
 /** A desk's `cash`, in the asset in which it counts. */
 export interface StatedCash {
@@ -25,13 +21,6 @@ export function evidentAsset({ venues: [venue] }: Scenario, { reports, cash }: D
   return Object.keys(cash)
     .toSorted((a, b) => b.length - a.length)
     .find((asset) => symbol.endsWith(asset));
-}
-
-/** The quote asset of the first instrument, by its exchange. @throws {UserError} if that does not answer */
-export async function listedAsset(scenario: Scenario, folder: DeskFolder): Promise<string> {
-  const [exchange] = exchangesOf(scenario);
-  const filters = await publicFilters(withLastListings(exchange, folder));
-  return filters.find(({ symbol }) => symbol === exchange.instruments[0].symbol)?.quote ?? "";
 }
 
 export function statedCash(scenario: Scenario, desk: DeskSpec, asset: string): StatedCash {

@@ -1,0 +1,173 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { beginAnew, bindIfNew, marketOf, openJournalDatabase } from "../../store/desk-journal/journal-database.ts";
+import { checkScenario } from "../../world/scenario/check.ts";
+import { parseScenario } from "../../world/scenario/parse.ts";
+import { type AccountKind, keepTerms } from "./kept-terms.ts";
+import { settlePlan, type TermsFlags } from "./settle-terms.ts";
+import { accountWarnings, scenarioLines } from "./terms-text.ts";
+
+const CASH = { cash: { USDT: 500 } };
+const ETH = { symbol: "ETHUSDT", base: "ETH", quote: "USDT", tick: "0.01", lot: "0.001", referencePrice: "3000" };
+
+interface Start extends TermsFlags {
+  readonly account?: AccountKind;
+  readonly agents?: readonly object[];
+  readonly venues?: readonly object[] | undefined;
+}
+
+/** A desk's folder, and its starts up to the opening of the journal. */
+function openDesk() {
+  const folder = new DeskFolder(mkdtempSync(join(tmpdir(), "terms-")));
+  onTestFinished(() => rmSync(folder.path, { recursive: true }));
+
+  function bind(account: AccountKind): void {
+    const database = openJournalDatabase(folder.journal, "alpha");
+    const market = `${account}-1-digest`;
+    if (marketOf(database) === "") bindIfNew(database, market);
+    else if (marketOf(database) !== market) beginAnew(folder.journal, database, { market, body: "" });
+    database.close();
+  }
+
+  async function start(desk: object, { account = "live", agents = [{}], venues = [{}], ...flags }: Start = {}) {
+    const fields = {
+      version: 1,
+      name: "terms",
+      venues: venues.map((more, at) => ({ name: `X${at}`, exchange: "binance", instruments: [ETH], ...more })),
+      desks: [{ name: "alpha", ...desk }],
+      agents: agents.map((more, at) => ({ name: "abc"[at], file: "agent.ts", desk: "alpha", venue: "X0", ...more })),
+    };
+    const written = parseScenario(JSON.stringify(fields), "terms.yaml", undefined, { isOpenEnded: true });
+    const { scenario, desks } = await settlePlan(
+      { scenario: written, desks: [{ spec: written.desks[0], folder, account }] },
+      flags,
+    );
+    const [settled] = desks;
+    expect(checkScenario(scenario)).toEqual([]);
+    if (settled.kept !== undefined) keepTerms(folder, settled.kept);
+    bind(account);
+    return {
+      ...settled.spec,
+      shares: settled.spec.strategies.map(({ budget }) => budget),
+      warned: [...accountWarnings(scenario, settled), ...settled.warnings].join("\n"),
+      printed: scenarioLines(scenario, settled).join("\n"),
+    };
+  }
+  return { folder, bind, start };
+}
+
+test.each<[string, object, Start, number | undefined]>([
+  ["its cash", CASH, {}, 500],
+  ["--cash", CASH, { cash: 2_000 }, 2_000],
+  ["a smaller budget", { ...CASH, budget: 300 }, {}, 300],
+  ["its cash, under a larger budget", { ...CASH, budget: 900 }, {}, 500],
+  ["its cash at each of two venues", CASH, { venues: [{}, {}] }, 1_000],
+  ["its cash, before the exchange names the assets", CASH, { venues: [{ instruments: [{ symbol: "ETHUSDT" }] }] }, 500],
+  ["no more for coins that it may not sell", { cash: { USDT: 500, ETH: 1 } }, {}, 500],
+  ["more for coins that it may sell", { cash: { USDT: 500, ETH: 1 }, sellsHoldings: true }, {}, 3_500],
+  ["the account, if it is given that", CASH, { wholeAccount: true }, undefined],
+])("a new live desk gets %s, and has that at its next start", async (_, desk, options, budget) => {
+  const { start } = openDesk();
+  for (const each of [options, { venues: options.venues }]) {
+    const started = await start(desk, each);
+    expect([started.budget, started.warned]).toEqual([budget, ""]);
+    expect(started.printed).toContain(budget === undefined ? "the whole account" : `budget   ${budget} USDT`);
+  }
+});
+
+test("a new desk without cash starts with a warning, and is bound once its file states some", async () => {
+  const { start } = openDesk();
+  expect((await start({})).warned).toMatch(/may use the whole account.*--cash/);
+  expect((await start(CASH)).budget).toBe(500);
+});
+
+test("a desk of an earlier release keeps the account and is told, until --cash bounds it for good", async () => {
+  const { bind, start } = openDesk();
+  bind("live");
+  for (const started of [await start(CASH), await start(CASH)]) {
+    expect(started.budget).toBeUndefined();
+    expect(started.warned).toMatch(/keeps the terms.*whole account.*add --cash 500 once/);
+  }
+  await start(CASH, { cash: 500 });
+  expect(await start(CASH)).toMatchObject({ budget: 500, warned: "" });
+});
+
+test("an edit of the file lowers --cash, and does not raise it", async () => {
+  const { start } = openDesk();
+  await start(CASH, { cash: 200 });
+  expect((await start({ cash: { USDT: 9_000 } })).budget).toBe(200);
+  expect((await start({ cash: { USDT: 100 } })).budget).toBe(100);
+});
+
+test.each([undefined, 50_000])(
+  "a paper account with --cash %s leaves nothing to the live desk in its folder",
+  async (cash) => {
+    const { bind, start } = openDesk();
+    bind("paper");
+    expect((await start(CASH, { account: "paper", cash })).cash).toEqual({ USDT: String(cash ?? 500) });
+    expect(await start(CASH)).toMatchObject({ budget: 500, warned: "" });
+  },
+);
+
+test("damaged terms are asked for again, and never mean the whole account", async () => {
+  const { folder, start } = openDesk();
+  await start(CASH);
+  writeFileSync(folder.file("terms.json"), "{");
+  await expect(start(CASH)).rejects.toThrow(/terms\.json is damaged.*--cash/);
+  await start(CASH, { cash: 500 });
+  expect((await start(CASH)).budget).toBe(500);
+});
+
+test("--whole-account is refused where it would mean nothing", async () => {
+  const { start } = openDesk();
+  await expect(start({ budget: 300 }, { wholeAccount: true })).rejects.toThrow("has a budget of 300");
+  await expect(start(CASH, { wholeAccount: true, account: "paper" })).rejects.toThrow("holds only the scenario's cash");
+});
+
+test("--notify adds to the scenario's chats", async () => {
+  const { monitor } = await openDesk().start({ ...CASH, monitor: { notify: ["slack"] } }, { notify: ["discord"] });
+  expect(monitor.notify).toEqual(["slack", "discord"]);
+});
+
+test.each([
+  [{ capital: 400, leverage: 2 }, 400],
+  [{ leverage: 2 }, 500],
+])("a released scenario with the agent %j keeps its leverage, on a budget of %i", async (agent, own) => {
+  const started = await openDesk().start({ ...CASH, credit: { USDT: 500 } }, { agents: [agent] });
+  expect(started).toMatchObject({ budget: 500, shares: [own] });
+});
+
+const TWO = { agents: [{}, {}] };
+const divided = (a: number, b: number): object => ({
+  ...CASH,
+  strategies: [
+    { name: "a", budget: a },
+    { name: "b", budget: b },
+  ],
+});
+
+test.each(["live", "paper"] as const)("%s: budgets above the cash stop a new desk, and no other", async (account) => {
+  const { start } = openDesk();
+  await expect(start(divided(750, 250), { ...TWO, account })).rejects.toThrow(
+    "add up to 1000 USDT, but it has only 500 USDT",
+  );
+  await start(divided(300, 100), { ...TWO, account });
+  const { warned, shares } = await start(divided(750, 250), { ...TWO, account });
+  expect(warned).toContain("add up to 1000 USDT");
+  expect(shares).toEqual(account === "live" ? [375, 125] : [750, 250]);
+});
+
+test("budgets that divide all the cash divide --cash alike", async () => {
+  expect((await openDesk().start(divided(400, 100), { ...TWO, cash: 50 })).shares).toEqual([40, 10]);
+});
+
+test("capitals and an allocation above the cash are warnings, and weights are called ceilings", async () => {
+  const desk = { ...CASH, allocation: { capital: 800, weights: { a: 3 } } };
+  const { warned } = await openDesk().start(desk, { agents: [{ capital: 500 }, { capital: 250 }] });
+  expect(warned).toMatch(
+    /capitals .* add up to 750 USDT.*\n.*divides 800 USDT.*\n.*only ceilings.*strategies\[\]\.budget/,
+  );
+});
