@@ -27,6 +27,7 @@ test.each<[Algorithm, string]>([
 test("the agent sees one order, and can cancel the rest", () => {
   const { events } = scriptedBacktest(ROWS, [[TWAP], [], [(agent, market) => agent.cancel(market, 1)]]);
   expect(events).toMatchObject([
+    { status: "accepted", qtyLots: 60 },
     { orderId: 1, leavesLots: 40 },
     { leavesLots: 20 },
     { status: "canceled", qtyLots: 20, filledLots: 40 },

@@ -92,7 +92,10 @@ export class BarAlgorithms {
 
   #size({ order, algorithm }: Parent, marketTicks: Ticks): Target {
     order.leavesLots = this.#client.lotsOf(order, marketTicks);
-    if (Number.isInteger(order.leavesLots) && order.leavesLots > 0) return targetOf(algorithm, order.leavesLots);
+    if (Number.isInteger(order.leavesLots) && order.leavesLots > 0) {
+      this.#client.onOrder(order, "accepted", "none");
+      return targetOf(algorithm, order.leavesLots);
+    }
     // As a plain order it gets the risk stage's denial.
     this.parents.delete(order.request.orderId);
     this.#orders.submit(order);

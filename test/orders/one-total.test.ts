@@ -70,8 +70,8 @@ describe("a refused replace leaves the old order working", () => {
     expect([rig.rests, rig.heard.at(-1)]).toEqual([["1 at 2990"], "1 requestRejected postOnlyWouldTrade"]);
   });
 
-  test("if only the exchange objects", () => {
-    const rig = new OrderRig().call(bid).fill(0.6);
+  test.each(["strategy", "agent"] as const)("if only the exchange objects, for any %s", (as) => {
+    const rig = new OrderRig("spot", as).call(bid).fill(0.6);
     rig.account.refusal = ({ limitTicks }) => (limitTicks < 100_000 ? "priceBand" : undefined);
     rig.call(replace(1, 2, 900)).run(5);
     expect([rig.rests, rig.known, rig.givenUp]).toEqual([["0.4 at 2990"], ["1: 0.6 of 1 at 2990"], []]);
@@ -145,4 +145,13 @@ test("a replace that moves an entry beyond its own stop gets a note", () => {
   const rig = new OrderRig().call((agent, eth) => agent.buy(eth, { qty: 1, price: 2990, exits: { stopPrice: 2950 } }));
   expect([...rig.call(replace(1, 1, 2960)).desk.record.notices.keys()].join()).not.toContain("beyond its own stop");
   expect([...rig.call(replace(1, 1, 2940)).desk.record.notices.keys()].join()).toContain("beyond its own stop");
+});
+
+test.each([
+  { algorithm: { kind: "twap", durationNs: 60e9, slices: 4 }, orderType: "market" },
+  { route: "best", price: 2990 },
+] as const)("the large order %j is accepted once, through a restart", (terms) => {
+  const rig = new OrderRig().call((agent, eth) => agent.submit(eth, { side: "buy", qty: 1, ...terms }));
+  expect(rig.heard).toEqual(["1 accepted"]);
+  expect(rig.crash().start().run(14).heard).toEqual(["1 accepted"]);
 });

@@ -44,17 +44,18 @@ export class OrderRig extends UnattendedDesk {
   known: string[] = [];
   #next: Call | undefined;
 
-  constructor(kind: "spot" | "contract" = "spot") {
+  /** @param as a plain agent has bars and a desk, but no strategy layer that keeps its orders */
+  constructor(kind: "spot" | "contract" = "spot", as: "strategy" | "agent" = "strategy") {
     super({
       kind,
       scenario: liveScenario(),
       agent: onBarsOf(
         defineAgent(({ markets }) => ({
-          onBars: (agent) => this.#onClose(agent, markets[0]),
+          [as === "strategy" ? "onBars" : "onBar"]: (agent: RunningAgent) => this.#onClose(agent, markets[0]),
           onOrder: (_, event) => this.#hear(event),
           onFill: (_, { orderId, side, qty, exit }) => void this.fills.push(`${exit ?? orderId} ${side} ${qty}`),
         })),
-        { interval: "5s" },
+        as === "strategy" ? { interval: "5s" } : undefined,
       ),
       serve: (question) => ({ rows: this.#candles(question as CandleQuestion) }),
       openAccount: (...parts) => new PickyAccount(...parts),

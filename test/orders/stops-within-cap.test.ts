@@ -114,3 +114,29 @@ test("a stop that fills in an outage, together with a further entry, leaves that
   rig.price(2960).faults.losesAnswers = false;
   expect([rig.run(60).holds, rig.rests]).toEqual([1, ["stop 1 at 2900"]]);
 });
+
+describe("seven stop-limits on spot", () => {
+  function guarded(room: number): OrderRig {
+    const rig = new OrderRig().changeRules({ stopsMax: 5 });
+    rig.account.feeRate = 0;
+    rig.call((agent, eth) => agent.buy(eth, { qty: 0.7 }));
+    return rig.call((agent, eth) => {
+      for (let triggerPrice = 2900; triggerPrice > 2830; triggerPrice -= 10)
+        agent.sell(eth, { qty: 0.1, triggerPrice, price: triggerPrice - room, reduceOnly: true });
+    });
+  }
+  const lotsOf = (rig: OrderRig): number => rig.account.open.reduce((sum, { qtyLots }) => sum + qtyLots, 0);
+
+  test("are merged under the tighter limit, and each still leaves at its own trigger", () => {
+    const rig = guarded(50).run(5);
+    expect([rig.rests.length, lotsOf(rig), rig.alerts]).toEqual([5, 7_000, []]);
+    for (const { qtyLots, stop } of rig.account.open)
+      expect((stop?.triggerTicks ?? 0) - (stop?.limitTicks ?? 0)).toBe(qtyLots === 1_000 ? 5_000 : 4_000);
+    for (let rung = 1; rung <= 7; rung++) expect(rig.price(2909 - 10 * rung).holds).toBeCloseTo(0.1 * (7 - rung), 9);
+  });
+
+  test("stay apart where a merged one could not trade, with an alert", () => {
+    const rig = guarded(5).run(60);
+    expect([lotsOf(rig), rig.alerts]).toEqual([5_000, ["stopNotResting"]]);
+  });
+});

@@ -29,8 +29,9 @@ test("each order has one total, is accepted and ended once, and comes to rest", 
   expect(replacedAfterFills).toBeGreaterThanOrEqual(extent({ quick: 0, suite: SEEDS / 4 }));
 });
 
-// An acceptance or a cut lost in a crash, a stop that filled twice, and orders given up for a cause that passed.
-test.each([6_081, 6_209, 20_364, 20_387, 20_409, 20_789, 21_514])(
+// An acceptance or a cut lost in a crash, a stop that filled twice, orders given up for a cause that passed,
+// and a fee that came off another entry's lots.
+test.each([6_081, 6_209, 20_364, 20_387, 20_409, 20_789, 21_514, 21_532])(
   "seed %i, in which a search found a fault",
   async (seed) => {
     const outcome = await tryOrderSeed(seed);

@@ -173,8 +173,19 @@ export class DeskPlans {
       if (order?.exits !== undefined) foldEarlierBracket(this.#book, order, change);
       return;
     }
-    plan.onChange(this.#heldLots(change), priceTicks, order && this.#causeOf(order, priceTicks));
+    const cause = order === undefined ? this.#causeOfFee(plan, change) : this.#causeOf(order, priceTicks);
+    plan.onChange(this.#heldLots(change), priceTicks, cause);
     this.#show(change, plan);
+  }
+
+  /** Taken off another entry's lots, a fee could leave those too few for their stop. */
+  #causeOfFee(plan: PositionPlan, { feeOf }: PositionChange): Cause | undefined {
+    const { path } = this.#host;
+    const entry = feeOf === undefined || plan.slices.length < 2 ? undefined : path.execution.orders.find(feeOf);
+    const slice = entry && plan.sliceFor(entry.plan);
+    if (slice === undefined) return undefined;
+    path.met("own-fees");
+    return { slices: [slice.id] };
   }
 
   #causeOf(order: OrderPlan, priceTicks: Ticks): Cause {

@@ -1,4 +1,6 @@
+import type { Ticks } from "../../core/units.ts";
 import { isStopped } from "../model/contingent-order.ts";
+import { reachAt } from "../model/right-of-way.ts";
 import type { WantedStop } from "./wanted-stop.ts";
 
 /**
@@ -15,7 +17,8 @@ export function mergedStops(nearestFirst: readonly WantedStop[], stopsMax: numbe
     const pair = cheapestPair(stops);
     if (pair === undefined) break;
     const { nearer, farther } = pair;
-    const stop = { ...stops[farther].stop, targetTicks: undefined };
+    const limitTicks = tighterLimit(stops[nearer], stops[farther]);
+    const stop = { ...stops[farther].stop, limitTicks, targetTicks: undefined };
     const lots = stops[nearer].lots + stops[farther].lots;
     const exits = [...stops[farther].exits, ...stops[nearer].exits];
     stops[farther] = { exit: stops[farther].exit, exits, stop, lots, isMerged: true };
@@ -29,13 +32,13 @@ function cheapestPair(stops: readonly WantedStop[]): { nearer: number; farther: 
   let cheapest: { nearer: number; farther: number } | undefined;
   let leastCost = Infinity;
   // The stops of exits and a strategy's own stop orders are reported differently, so each kind merges with its like.
-  const lastOfKind = new Map<boolean, number>();
+  const lastOfKind = new Map<string, number>();
   for (const [farther, wanted] of stops.entries()) {
-    if (!mayMerge(wanted)) continue;
-    const isOfPlan = wanted.exit.slice !== undefined;
-    const nearer = lastOfKind.get(isOfPlan);
-    lastOfKind.set(isOfPlan, farther);
-    if (nearer === undefined) continue;
+    if (isStopped(wanted.exit)) continue;
+    const kind = `${wanted.exit.slice === undefined} ${wanted.stop.limitTicks === undefined}`;
+    const nearer = lastOfKind.get(kind);
+    lastOfKind.set(kind, farther);
+    if (nearer === undefined || !couldTrade(stops[nearer], wanted)) continue;
     const cost = stops[nearer].lots * Math.abs(stops[nearer].stop.triggerTicks - wanted.stop.triggerTicks);
     if (cost > leastCost) continue;
     leastCost = cost;
@@ -44,7 +47,14 @@ function cheapestPair(stops: readonly WantedStop[]): { nearer: number; farther: 
   return cheapest;
 }
 
-/** A stop-limit must not trade beyond its own limit. */
-function mayMerge({ exit, stop }: WantedStop): boolean {
-  return stop.limitTicks === undefined && !isStopped(exit);
+/** No lot of a merged stop-limit may trade beyond its own limit. */
+function tighterLimit({ exit, stop: one }: WantedStop, { stop: other }: WantedStop): Ticks | undefined {
+  const { side } = exit.legs[0];
+  return reachAt(side, one.limitTicks) < reachAt(side, other.limitTicks) ? one.limitTicks : other.limitTicks;
+}
+
+/** A stop-limit whose limit lies before its trigger would rest instead of trading, and so protect neither's lots. */
+function couldTrade(nearer: WantedStop, farther: WantedStop): boolean {
+  const { side } = nearer.exit.legs[0];
+  return reachAt(side, tighterLimit(nearer, farther)) > reachAt(side, farther.stop.triggerTicks);
 }

@@ -131,7 +131,7 @@ export class RestingStops {
     if (exits.some(isTriggered)) return "it has been triggered, and the desk is closing the position";
     if (refusal !== undefined) return refusal;
     if (this.#wanted(holder, side).length > this.#shareOfStops(holder))
-      return "the exchange takes no more stops, and stop-limits cannot be merged";
+      return "the exchange takes no more stops, and the limits of these stop-limits are too tight to merge them";
     if (exits.every((exit) => restingStopOf(exit) === undefined)) return "the exchange has no such order";
     if (lotsForStops(this.#host.path.execution, this.#desk, holder, side) < exposure.closable(agent, market, side))
       return "other orders of the agent hold the lots";

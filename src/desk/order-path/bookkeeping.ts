@@ -27,6 +27,8 @@ export interface PositionChange {
   readonly priceTicks: Ticks;
   /** The desk's order that has filled, if any. */
   readonly order: OrderPlan | undefined;
+  /** The number of the purchase whose fee has taken these lots, if any. */
+  readonly feeOf?: number | undefined;
 }
 
 /**
@@ -109,7 +111,9 @@ export class Bookkeeping {
   takeFeeInKind(fee: FeeInKind): void {
     this.#options.portfolio.takeFeeInKind(fee);
     this.#options.risk.desk.exposure.hold(fee.agent, fee.market, 0 - fee.lots);
-    this.#tell(fee.agent, { ...fee, qtyLots: fee.lots });
+    const { agent, market, lots: qtyLots, priceTicks, order: feeOf } = fee;
+    for (const listener of this.positionListeners.all)
+      listener({ agent, market, qtyLots, priceTicks, order: undefined, feeOf });
   }
 
   /** Reserves for an order that needs no decision. Of a resting stop only its target's price counts, against self-trades. */

@@ -67,7 +67,7 @@ export class InnerTrades {
     const { market, side, priceTicks, venueTimeNs } = fill;
     const { agent = HOUSE, reduceOnly = false } = order?.plan ?? {};
     if (order === undefined) this.#absorb(fill);
-    this.takeFees(agent, market, priceTicks);
+    this.takeFees(agent, market, priceTicks, side === Side.buy ? order?.plan.number : undefined);
     if (order === undefined) return;
     this.#tradedTicks.set(`${agent} ${market}`, priceTicks);
     if (side === Side.buy) this.#dropMissingFractions(agent, fill);
@@ -87,8 +87,8 @@ export class InnerTrades {
       this.#sweepDust(agent, market, priceTicks);
   }
 
-  /** Takes the fees that an agent has paid in a market's base asset off its position. */
-  takeFees(agent: number, market: number, priceTicks: Ticks): void {
+  /** Takes the fees that an agent has paid in a market's base asset off its position. @param order the purchase that has paid them */
+  takeFees(agent: number, market: number, priceTicks: Ticks, order?: number): void {
     const { portfolio, books, host, observers, risk } = this.#options;
     if (risk.desk.rules[market]?.kind !== "spot") return;
     const { baseAsset, lotUnits } = portfolio.listing.markets[market].listed;
@@ -97,7 +97,7 @@ export class InnerTrades {
     );
     const lots = Math.min(owedLots, this.#closable(agent, market, Side.sell));
     if (lots <= 0) return;
-    const entry = { kind: "feeTakenInKind", agent, market, lots, priceTicks } as const;
+    const entry = { kind: "feeTakenInKind", agent, market, lots, priceTicks, order } as const;
     books.takeFeeInKind(entry);
     host.write(entry);
     observers.onInternalFill(this.#fillOf({ market, side: Side.sell, qtyLots: lots, priceTicks }), agent, "fee");

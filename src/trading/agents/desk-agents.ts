@@ -247,6 +247,7 @@ export class DeskAgents {
   #restate(agent: number, orderId: number, knownLots: number | undefined): void {
     this.#waiting.restate(agent, orderId, knownLots);
     this.#direct.restate(agent, orderId, knownLots);
+    this.#large.restate(agent, orderId, knownLots);
   }
 
   #cancelAll(agent: number, market: number): void {

@@ -1,7 +1,6 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import { isOfTheMoment } from "../../agents/strategy/delays.ts";
-import type { HostedOrderEvent } from "../../agents/strategy/working-orders.ts";
-import { type Lots, type Nanos, NS_PER_SECOND } from "../../core/units.ts";
+import { type Lots, NS_PER_SECOND } from "../../core/units.ts";
 import { fillableLots } from "../../desk/execution/replace.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { Claim } from "../../desk/model/order-label.ts";
@@ -15,38 +14,16 @@ import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
+import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import { type DirectOrder, asItRests, pendingOf, reasonOfEnd } from "./direct-order.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
-import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 
 /** The desk's quotes may lag behind the venue's answers, so one more attempt is not always enough. */
 const CLOSING_RESENDS_MAX = 5;
 /** If a cancel takes longer, the strategy gets the successor back, and keeps it to the bounds of a late order. */
 const SUCCESSOR_NS_MAX = 5 * NS_PER_SECOND;
-
-/** An agent's order as it knows it: over all orders of the desk that it has been, where it was replaced. */
-interface DirectOrder extends AgentOrder {
-  readonly terms: OrderRequest & { readonly isRemainder?: boolean | undefined };
-  /** How often a remainder of it has been sent. */
-  readonly resends?: number;
-  readonly isNetted: boolean;
-  /** Lots filled by the earlier orders under its id. */
-  readonly filledBeforeLots: Lots | undefined;
-  /** A change deferred until the order's state is known. */
-  change: OrderTerms | undefined;
-  /** When it was asked for. */
-  changeNs?: Nanos;
-  /** The change that this order carries out, until it is accepted. */
-  carriedChange?: OrderTerms | undefined;
-  /** What a block that passes has cut off a strategy's reversal. It is handed back once the closing part has filled. */
-  owed?: { readonly lots: Lots; readonly reason: string } | undefined;
-  /** Whether it is being canceled to make room for that. */
-  isMakingRoom: boolean;
-  /** Whether it is being canceled to wait at the desk. */
-  isYieldingToStop?: boolean;
-}
 
 /** Orders of a desk's agents that are sent as they are wanted, one intent each. */
 export class DirectOrders implements DeskObserver {
@@ -222,6 +199,8 @@ export class DirectOrders implements DeskObserver {
     const { orderId, filledBeforeLots = 0 } = agentOrder;
     const isSuccessor = agentOrder.carriedChange !== undefined;
     agentOrder.carriedChange = undefined;
+    agentOrder.former = undefined;
+    if (agentOrder.isPutBack === true && !isSuccessor) return;
     const qtyLots = plan.qtyLots + (agentOrder.owed?.lots ?? 0);
     const reported = {
       status: isSuccessor ? "replaced" : "accepted",
@@ -293,13 +272,15 @@ export class DirectOrders implements DeskObserver {
       this.#reports.order(plan, { ...rest, ...pendingOf(agentOrder) }, reason);
     } else if (status !== "filled") {
       if (this.#sendRemainder(order, agentOrder) || this.#priceAnew(order, agentOrder)) return;
+      if (isMakingRoom && !isRestingOfStrategy(plan))
+        agentOrder.former ??= { priceTicks: plan.limitTicks ?? 0, qtyLots: filledBeforeLots + plan.qtyLots };
       const reason = isMakingRoom
         ? this.#sendAgain(plan.market, agentOrder, allFilledLots)
         : reasonOfEnd(order, allFilledLots);
-      if (reason === undefined) return;
+      if (reason === undefined || this.#putBack(order, agentOrder, reason)) return;
       if (!order.isUnwanted) this.#waiting.finishClose(plan, agentOrder.terms);
-      const ended =
-        (status === "rejected" || status === "expired") && agentOrder.resends === undefined ? status : "canceled";
+      const wasAccepted = agentOrder.resends !== undefined || (status === "rejected" && agentOrder.isPutBack === true);
+      const ended = (status === "rejected" || status === "expired") && !wasAccepted ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
       const reported = {
         status: ended,
@@ -314,6 +295,22 @@ export class DirectOrders implements DeskObserver {
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
     if (wasToChange && (status === "filled" || !isMakingRoom)) this.#reports.refused(plan, orderId);
+  }
+
+  /** Answers a change whose successor was refused, and places the former order again. @returns whether it did */
+  #putBack({ plan, status, filledLots, isUnwanted }: OrderRecord, agentOrder: DirectOrder, reason: string): boolean {
+    const { former, terms, orderId, isMakingRoom, change, filledBeforeLots = 0 } = agentOrder;
+    const isDenied = isMakingRoom && change !== undefined && reason !== "replacedAway";
+    if (former === undefined || !(isDenied || (status === "rejected" && !isUnwanted))) return false;
+    const allFilledLots = filledBeforeLots + filledLots;
+    const qtyLots = former.qtyLots - allFilledLots;
+    if (qtyLots <= 0) return false;
+    this.#dependencies.record.met("checked-replaces");
+    this.#reports.refused(plan, orderId, reason);
+    const settled = { change: undefined, carriedChange: undefined, former: undefined, isMakingRoom: false };
+    const again = { ...terms, limitTicks: former.priceTicks, qtyLots };
+    const back = { ...agentOrder, ...settled, terms: again, filledBeforeLots: allFilledLots, isPutBack: true };
+    return this.#send(plan.market, back) === undefined;
   }
 
   /** Set if an order was only taken away: by the desk, or by the exchange while the desk was cut off. */
@@ -461,21 +458,4 @@ export class DirectOrders implements DeskObserver {
     if (terms.exits !== undefined) this.#waiting.expectExits(number, agentOrder, qtyLots);
     return undefined;
   }
-}
-
-/** A strategy's layer must know which replace is still open, to carry it out if the order has to wait. */
-function pendingOf({ terms, change, carriedChange }: DirectOrder): Pick<HostedOrderEvent, "pendingChange"> {
-  const pendingChange = change ?? carriedChange;
-  return terms.label?.joins === undefined || pendingChange === undefined ? {} : { pendingChange };
-}
-
-/** An order with the price that the venue has it rest at. */
-function asItRests({ plan, restsAtTicks = plan.limitTicks }: OrderRecord): ReportedOrder {
-  return plan.limitTicks === undefined ? plan : { ...plan, limitTicks: restsAtTicks };
-}
-
-/** Why an order has ended. One at the market leaves with a worst price, so the venue takes it for another kind of order. */
-function reasonOfEnd({ plan, reason }: OrderRecord, filledLots: Lots): string {
-  if (plan.limitTicks !== undefined || reason !== "iocRemainder") return reason;
-  return filledLots === 0 ? "noLiquidity" : "marketRemainder";
 }

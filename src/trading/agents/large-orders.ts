@@ -1,5 +1,5 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
-import type { Ticks } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import type { Child } from "../../desk/execution/algorithms/parent-order.ts";
 import { ParentOrders } from "../../desk/execution/algorithms/parent-orders.ts";
 import type { ParentOrdersHost, Part } from "../../desk/execution/algorithms/parent-orders.ts";
@@ -81,13 +81,29 @@ export class LargeOrders implements DeskObserver {
       this.#reports.denied(plan, orderId, "invalidIntent");
       return;
     }
-    // Known before the first part is sent, because that may end at once.
     const parents = this.#of(plan.agent);
-    const parent = parents.next;
-    this.#agentOrders.add(parent, { agent: plan.agent, orderId });
-    if (parents.start(plan) !== undefined) return;
-    this.#agentOrders.delete(parent);
-    this.#reports.denied(plan, orderId, "tooManyWorking");
+    if (parents.isFull) {
+      this.#reports.denied(plan, orderId, "tooManyWorking");
+      return;
+    }
+    // Known and reported before the first part is sent, because that may end at once.
+    this.#agentOrders.add(parents.next, { agent: plan.agent, orderId });
+    this.#reportAccepted(plan, { orderId, filledLots: 0 });
+    parents.start(plan);
+  }
+
+  /** Reports an order as accepted again, unless its agent knows its total. */
+  restate(agent: number, orderId: number, knownLots: Lots | undefined): void {
+    const number = this.#agentOrders.orderOf(agent, orderId);
+    const parent = number === undefined ? undefined : this.#with(number).find(number);
+    if (parent !== undefined && knownLots === undefined)
+      this.#reportAccepted(parent.plan, { orderId, filledLots: parent.filledLots });
+  }
+
+  #reportAccepted(plan: ParentPlan, known: { readonly orderId: number; readonly filledLots: Lots }): void {
+    const { qtyLots } = plan;
+    this.#dependencies.record.met("lasting-fills");
+    this.#reports.order(plan, { status: "accepted", qtyLots, leavesLots: qtyLots - known.filledLots, ...known });
   }
 
   /** @returns whether there was such an order */

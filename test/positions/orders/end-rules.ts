@@ -26,8 +26,7 @@ function checkMayWork(life: OrderLife, review: Review): void {
   demand(records.nowMs < expiresMsOf(life), "an expiry comes true", facts);
   const isRoutedLimit = life.order.route !== undefined && life.settled.priceTicks !== undefined;
   demand(kind === "limit" || kind === "triggered" || isRoutedLimit, "an order that cannot rest ends", facts);
-  // An order that is sent in parts is never reported as accepted.
-  demand(life.isAccepted || kind !== "triggered", "a working order has been accepted", facts);
+  demand(life.isAccepted || kind === "limit", "a working order has been accepted", facts);
   const isEntry = kind === "limit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life);
   const isHalted = records.haltsMs.some((atMs) => atMs > life.calledMs && atMs >= ledger.spell.before.atMs);
   // An order whose cancel a crash has cut short counts as canceled while the desk was away, and comes back.

@@ -65,6 +65,8 @@ export type PortfolioEntry =
 /** Fees that were charged in the base asset leave the position, and count in the quote asset at this price. */
 export interface FeeInKind {
   readonly kind: "feeTakenInKind";
+  /** The desk's number of the purchase that has paid them. Earlier releases left it out. */
+  readonly order?: number | undefined;
   readonly agent: number;
   readonly market: number;
   readonly lots: Lots;
