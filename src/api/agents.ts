@@ -59,12 +59,12 @@ export type {
 export type {
   CloseOptions,
   PlainFill,
-  PlainHolding,
   PlainReport,
   TargetOptions,
   TradeOptions,
   WorkingOrder,
 } from "../agents/strategy/strategy-calls.ts";
+export type { PlainHolding } from "../agents/strategy/plain-holding.ts";
 export type { ModelFeatures } from "../agents/models/model-features.ts";
 export type { ModelSettings } from "../agents/models/model-settings.ts";
 export type { Model } from "../agents/models/with-models.ts";

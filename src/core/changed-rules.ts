@@ -234,7 +234,7 @@ export const CHANGED_RULES = {
     "a strategy's limit order that meets a passing refusal is placed when that is possible",
   ),
   "merged-stops": explained(3, "stops are merged into as many as the exchange takes"),
-  "own-fees": explained(3, "a fee in the coin comes off the lots of the entry that has paid it"),
+  "own-fees": explained(3, "an entry's fee in the coin never leaves another entry's lots too few for their stop"),
   "stops-once": explained(
     3,
     "a stop that fills at the exchange does not also sell the lots that entries have just added",

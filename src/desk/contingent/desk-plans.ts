@@ -12,7 +12,7 @@ import type { Cause, ExitUpdate } from "../model/position-plan.ts";
 import { isBare, newSlice } from "../model/slice.ts";
 import type { PositionChange } from "../order-path/bookkeeping.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
-import { lastMidTicks } from "../risk/risk-desk.ts";
+import { lastMidTicks, leastLotsAt } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { adoptEarlierExits, foldEarlierBracket, isEarlierExit } from "./earlier-exits.ts";
@@ -178,14 +178,23 @@ export class DeskPlans {
     this.#show(change, plan);
   }
 
-  /** Taken off another entry's lots, a fee could leave those too few for their stop. */
-  #causeOfFee(plan: PositionPlan, { feeOf }: PositionChange): Cause | undefined {
+  /** A fee is a reduction like any other, unless that would leave another entry's lots too few for their stop. */
+  #causeOfFee(plan: PositionPlan, change: PositionChange): Cause | undefined {
     const { path } = this.#host;
+    const { feeOf, market, priceTicks } = change;
     const entry = feeOf === undefined || plan.slices.length < 2 ? undefined : path.execution.orders.find(feeOf);
-    const slice = entry && plan.sliceFor(entry.plan);
-    if (slice === undefined) return undefined;
+    const own = entry && plan.sliceFor(entry.plan);
+    if (own === undefined) return undefined;
+    const reduced = new PositionPlan(plan.state);
+    reduced.onChange(this.#heldLots(change), priceTicks);
+    const harmsAnother = plan.slices.some((slice) => {
+      const stop = slice === own ? undefined : plan.stopOf(slice);
+      const leftLots = reduced.slices.find(({ id }) => id === slice.id)?.lots ?? 0;
+      return stop !== undefined && leftLots < Math.min(slice.lots, leastLotsAt(path.risk.desk, market, stop.ticks));
+    });
+    if (!harmsAnother) return undefined;
     path.met("own-fees");
-    return { slices: [slice.id] };
+    return { slices: [own.id] };
   }
 
   #causeOf(order: OrderPlan, priceTicks: Ticks): Cause {

@@ -1,7 +1,7 @@
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BarFeed } from "../../agents/strategy/bar-feed.ts";
-import type { PlainHolding } from "../../agents/strategy/strategy-calls.ts";
+import type { PlainHolding } from "../../agents/strategy/plain-holding.ts";
 import type { Copies } from "../../agents/strategy/strategy-port.ts";
 import { TradeLog } from "../../agents/strategy/trade-log.ts";
 import { bySymbol } from "../../agents/strategy/universe.ts";

@@ -1,7 +1,7 @@
 import { gainAt } from "../../../desk/model/exits.ts";
 import type { Bar } from "../../bar.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
-import type { PlainHolding } from "../strategy-calls.ts";
+import type { PlainHolding } from "../plain-holding.ts";
 import { TradeLog } from "../trade-log.ts";
 
 type Moving = Pick<PlainHolding, "value" | "entryMs" | "barsHeld" | "bestPrice" | "gain">;

@@ -10,7 +10,7 @@ import type { RunningAgent } from "../../port.ts";
 import type { BarSettings } from "../bar-settings.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
 import { RunningStrategy } from "../running-strategy.ts";
-import type { PlainHolding } from "../strategy-calls.ts";
+import type { PlainHolding } from "../plain-holding.ts";
 import { accountRow, comingAccount } from "./coming-account.ts";
 import { ComingSeries, seriesRow, valuesOf } from "./coming-series.ts";
 import { areSame, packed } from "./number-rows.ts";
