@@ -1,5 +1,8 @@
 # A desk with a standby in a simulated market: docker compose -f ops/compose.yaml up
 # The default secrets are for trying it out. See docs/live/deployment.md.
+# Each start trades the scenario and code that the desk has kept, and says if your files differ. To trade an edit, run
+#   docker compose -f ops/compose.yaml exec SERVICE tradeswarm adopt /app/scenarios/desk/paper.yaml
+# for the services standby and desk, and restart them in that order.
 name: tradeswarm
 
 x-tradeswarm: &tradeswarm
@@ -38,7 +41,7 @@ services:
   desk:
     <<: *desk
     command: >-
-      live /app/scenarios/desk/paper.yaml --confirm=alpha --venue market:4700
+      live /app/scenarios/desk/paper.yaml --confirm=alpha --venue market:4700 --kept-code
       --listen 0.0.0.0:4710 --peer standby:4710 --metrics 0.0.0.0:9464 --no-dashboard
     volumes: ["desk:/data"]
     depends_on: [market, lease, broker]
@@ -46,7 +49,7 @@ services:
   standby:
     <<: *desk
     command: >-
-      live /app/scenarios/desk/paper.yaml --confirm=alpha --venue market:4700 --standby
+      live /app/scenarios/desk/paper.yaml --confirm=alpha --venue market:4700 --kept-code --standby
       --listen 0.0.0.0:4710 --peer desk:4710 --metrics 0.0.0.0:9464 --no-dashboard
     volumes: ["standby:/data"]
     # So that it stops first, and does not take over during a shutdown.

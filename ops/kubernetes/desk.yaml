@@ -1,4 +1,7 @@
 # One desk on two nodes: either pod leads, and the other is its standby.
+# Each start trades the scenario and code that the desk has kept, and says if the image's differ. To trade those, run
+#   kubectl -n tradeswarm exec POD -- tradeswarm adopt /app/scenarios/desk/paper.yaml
+# for desk-0 and desk-1, and then: kubectl -n tradeswarm rollout restart statefulset desk
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: desk }
@@ -50,6 +53,7 @@ spec:
             - live
             - /app/scenarios/desk/paper.yaml
             - --confirm=alpha
+            - --kept-code
             - --venue=market:4700
             - --listen=0.0.0.0:4710
             - --metrics=0.0.0.0:9464

@@ -23,7 +23,7 @@ const GROUPS = {
   backtest: ["Test a strategy", "backtest sweep research worker upload"],
   learn: ["Train models", "train policy"],
   trade: ["Trade on paper and live", "paper rehearse live keys check-flight parity"],
-  operate: ["Operate a desk", "status report kill resume reset-peak switch reconcile give-up retry claim watch"],
+  operate: ["Operate a desk", "status report kill resume adopt reset-peak switch reconcile give-up retry claim watch"],
   simulate: ["Simulate markets", "run calibrate stress compare study exchange serve mcp schema"],
   inspect: ["Look into a run", "replay export features decisions surveil"],
   ethereum: ["Ethereum", "chain wallet swap settle audit"],

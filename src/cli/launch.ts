@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { url as debuggerUrl } from "node:inspector";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
@@ -43,6 +43,8 @@ function needsSupervisor(args: readonly string[]): boolean {
   if (!RESTARTABLE.has(command)) return soleAgentOf(args) !== undefined;
   // Otherwise it only starts the desk's process, which gets a supervisor of its own.
   if (command === "live" && !rest.some((arg) => DESK_PROCESS.test(arg))) return false;
+  // A desk that runs kept code has agents whatever its scenario's file says now.
+  if (command === "live" && rest.some((arg) => arg === "--kept-code" || existsSync(join(arg, "code")))) return true;
   if (command === "run" && rest.some((arg) => AGENT_FILE.test(arg))) return true;
   // The manifest of a stored run is not here yet.
   if (command === "replay" && rest.some((arg) => arg.startsWith("s3://"))) return true;

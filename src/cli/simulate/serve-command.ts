@@ -23,6 +23,8 @@ import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import { servedScenario } from "../../live/exchange-link/listed-scenario.ts";
 import { withDesks } from "../../runs/inputs/bar-desks.ts";
 import { parseTerms, withTerms } from "../trade/desk-terms.ts";
+import { DeskCode } from "../../live/code/desk-code.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
 
 export interface ServeCommandOptions {
   readonly listen: Address;
@@ -30,6 +32,8 @@ export interface ServeCommandOptions {
   readonly start?: Nanos | undefined;
   readonly data?: string | undefined;
   readonly runs: string;
+  /** The folder of a desk, in which `paper` has left the code that it has read. */
+  readonly codeOf?: string | undefined;
   readonly terms?: string | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -41,7 +45,10 @@ const MARGIN_MS = 1_000;
 /** `tradeswarm serve <scenario>` @returns the exit code */
 export async function serveCommand(file: string, options: ServeCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const written = await withDesks(readSingleRun(file, options.seed, options.start, { isOpenEnded: true }), file);
+  const code = options.codeOf === undefined ? undefined : DeskCode.ofCommand(file, new DeskFolder(options.codeOf));
+  const given = readSingleRun(file, options.seed, options.start, { isOpenEnded: true, read: code?.read });
+  code?.takeAgents(given.agents.map((group) => group.file));
+  const written = await withDesks(given, file);
   const read = await servedScenario(withTerms(written, parseTerms(options.terms)));
   if (read.desks.length === 0) throw new UserError(`${file} has no desk, so nobody could trade in its market`);
   // Its desks come from outside. The manifest says so, and a replay needs none of them.

@@ -50,6 +50,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   claim: [["tradeswarm claim 3 --agent quoter-1", "assigns unmatched fill 3 to quoter-1"]],
   retry: [["tradeswarm retry 12", "reprocesses rejected message 12"]],
   "give-up": [["tradeswarm give-up SOLUSDT --price 0", "write off a delisted coin"]],
+  adopt: [["tradeswarm adopt dip.ts", "after its next restart, the service trades the edited file"]],
   "reset-peak": [["tradeswarm reset-peak", "lets you trade again after hitting the drawdown limit"]],
   switch: [
     ["tradeswarm switch trends enabled", "lets the strategy trade"],

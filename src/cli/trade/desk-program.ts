@@ -96,6 +96,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--no-supervise", "run in a single process, with no restart if an agent hangs or crashes it")
     .option("--seed <number>", "override the scenario's random seed", wholeNumber)
     .addOption(terms)
+    .addOption(new Option("--code-of <folder>", "internal: set by paper").hideHelp())
     .addOption(start)
     .addOption(
       usedAs("input", new Option("--data <file>", "imported recording to play in the scenario's recorded order book")),
@@ -115,6 +116,10 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
       new Option("--whole-account", "let a scenario's desk use all of the account, not only its cash").conflicts(
         "cash",
       ),
+    )
+    .option(
+      "--kept-code",
+      "for a service: trade the scenario and code that the desk has kept, and take edits only after tradeswarm adopt",
     )
     .option("--watched", "start no watcher, because one is already running")
     .addOption(terms)
@@ -239,6 +244,15 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     .action(async (options: ResumeCommandOptions) => {
       const { resumeCommand } = await import("../operate/resume-command.ts");
       exitWith(await resumeCommand(options));
+    });
+
+  command("adopt")
+    .description("confirm edited code for the next start of a desk that runs with --kept-code, or of its standby")
+    .argument("<scenario>", "the desk's scenario or strategy file")
+    .addOption(desk)
+    .action(async (file: string, options: { readonly desk?: string }) => {
+      const { adoptCommand } = await import("../operate/adopt-command.ts");
+      exitWith(await adoptCommand(file, options));
     });
 
   command("reset-peak")

@@ -41,7 +41,7 @@ import { onEitherHost } from "./live-pair.ts";
 import type { StartTraces } from "./live-services.ts";
 import { loadBus, loadTraces } from "./live-services.ts";
 import type { OpenBusLink } from "../../live/bus/bus-link.ts";
-import { Relisted } from "../../live/standby/start-over.ts";
+import { OtherCode, Relisted } from "../../live/standby/start-over.ts";
 import { servedScenario } from "../../live/exchange-link/listed-scenario.ts";
 import { retireResults, writeLastReport } from "../../live/results/session-report.ts";
 import { openLocalExchange } from "../../live/local-exchange.ts";
@@ -53,9 +53,12 @@ import { sourcesOf } from "../../data/followed/desk-sources.ts";
 import { FileFollower } from "../../data/followed/file-follower.ts";
 import { ownDataService } from "../../trading/own-data/own-data-service.ts";
 import { parseTerms, withTerms } from "./desk-terms.ts";
-import { confirmedDesk, readDeskScenario } from "./live-scenario.ts";
+import { confirmedDesk, confirmedFolder, readDeskScenario } from "./live-scenario.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import { resultFigures } from "../../runs/performance/results.ts";
+import { DeskCode } from "../../live/code/desk-code.ts";
+import { SharedCode, standbyWith } from "../../live/code/follow-code.ts";
+import { codePlaceOf, confirmCode, openCode } from "./start-code.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -64,6 +67,7 @@ const DASHBOARD_DELAY_MS = 2_000;
 export interface LiveDesk {
   readonly file: string;
   readonly scenario: Scenario;
+  readonly code: DeskCode;
   readonly spec: Scenario["desks"][number];
   readonly folder: DeskFolder;
   /** Called before its journal at an exchange is opened. */
@@ -74,9 +78,10 @@ export interface LiveDesk {
 
 /** The process of a desk that `paper`, `live` or `rehearse` has checked and started. @returns the exit code */
 export async function deskCommand(file: string, options: LiveCommandOptions): Promise<number> {
-  const written = withTerms(await readDeskScenario(file, options), parseTerms(options.terms));
+  const code = DeskCode.ofCommand(file, confirmedFolder(options));
+  const written = withTerms(await readDeskScenario(file, code, options), parseTerms(options.terms));
   const scenario = options.standIns === undefined ? written : atStandIns(written, options.standIns);
-  return tradeDesk({ file, scenario, ...confirmedDesk(scenario, options) }, options);
+  return tradeDesk({ file, scenario, code, ...confirmedDesk(scenario, options) }, options);
 }
 
 /** Runs a desk in this process. @returns the exit code */
@@ -90,14 +95,15 @@ export async function tradeDesk(desk: LiveDesk, given: LiveCommandOptions): Prom
   const startTraces = await loadTraces(options.traces);
   await prepareModels(modelUsersOf(scenario, name));
   using local = await openLocalExchange(scenario, folder);
-  return await onEitherHost(
-    options,
-    { folder, desk: name, log: (text) => terminal.log(text, { desk: name }) },
-    (pair) => tradeThroughChanges({ ...desk, scenario: local.scenario, terminal, options, pair, bus, startTraces }),
+  const log = (text: string): void => terminal.log(text, { desk: name });
+  const isStandby = options.standby === true;
+  const code = new SharedCode(desk.code, codePlaceOf(folder, options), name, log);
+  return await onEitherHost(options, { folder, desk: name, code, log }, (pair) =>
+    tradeThroughChanges({ ...desk, scenario: local.scenario, isStandby, terminal, options, pair, bus, startTraces }),
   );
 }
 
-/** Makes the desk anew whenever its instruments change. */
+/** Makes the desk anew whenever its instruments change, or as a standby its leader's code. */
 async function tradeThroughChanges(setup: Omit<Trading, "contact" | "venues">): Promise<number> {
   // A standby may take over meanwhile, and then this process becomes its standby.
   for (let { options } = setup; ; options = { ...options, takeOver: false, standby: true }) {
@@ -105,7 +111,7 @@ async function tradeThroughChanges(setup: Omit<Trading, "contact" | "venues">): 
       return await openAndTrade({ ...setup, options });
     } catch (error) {
       // One of two hosts starts over by itself.
-      if (!(error instanceof Relisted) || setup.pair !== undefined) throw error;
+      if (!(error instanceof Relisted || error instanceof OtherCode) || setup.pair !== undefined) throw error;
       setup.terminal.log(`${error.message}, so ${setup.spec.name} starts over`, { desk: setup.spec.name });
     }
   }
@@ -152,6 +158,8 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
 }
 
 interface Trading extends LiveDesk {
+  /** Whether it was started as one. */
+  readonly isStandby: boolean;
   readonly contact: DeskContact;
   readonly venues: DeskVenues;
   readonly pair: { readonly succession: Succession; readonly signal: AbortSignal } | undefined;
@@ -164,6 +172,8 @@ interface Trading extends LiveDesk {
 async function trade({
   file,
   scenario,
+  code,
+  isStandby,
   spec: { name, monitor, extraData },
   folder,
   contact,
@@ -175,6 +185,10 @@ async function trade({
   startTraces,
   onStarted,
 }: Trading): Promise<number> {
+  const place = codePlaceOf(folder, options);
+  // A desk that starts over before it has ever led must not fall back to the code of its last start.
+  const followsCode = isStandby || code.isConfirmed;
+  openCode(code, folder);
   const { factories, services, files } = await loadFiles(
     { ...scenario, recorded: undefined },
     resolve(file),
@@ -193,6 +207,7 @@ async function trade({
   let dashboardTimer: NodeJS.Timeout | undefined;
   let endTraces: (() => Promise<void>) | undefined;
   const probes = new AbortController();
+  let told: Promise<void> | undefined;
   let started: DeskProcess | undefined;
   try {
     if (options.takeOver === true && "key" in contact) {
@@ -226,7 +241,7 @@ async function trade({
         tape: options.results === undefined ? undefined : { folder: options.results, files, keepsAll: options.keepAll },
         onDesk: (own, kernel) =>
           feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own], capital: capitalOf(scenario, own) })),
-        succession: pair?.succession,
+        succession: pair?.succession ?? (followsCode ? standbyWith(code, place) : undefined),
         role: options.standby === true || pair !== undefined ? "standby" : "leader",
         log,
       },
@@ -235,6 +250,9 @@ async function trade({
     if (desk === undefined) return ExitCode.interrupted;
     started = desk;
     onStarted?.();
+    const title = titleOf(scenario);
+    const label = `${mode} ${title ?? name}`;
+    told = confirmCode(code, place, { desk: name, label, chats: chatsOf(escalationOf(monitor)), log });
     endTraces = startTraces?.(desk, log);
     if (JSON.stringify(findContact(folder)) !== JSON.stringify(contact)) writeContact(folder, contact);
     const results =
@@ -253,7 +271,6 @@ async function trade({
     writeDecisions([desk.standalone.desk], options.results ?? folder.path);
     announceStandIns(scenario, terminal);
     await watch?.close();
-    const title = titleOf(scenario);
     const chats = monitor.notify ?? (title === undefined ? undefined : []);
     watch = await DeskWatch.open({
       desks: [desk.standalone.desk],
@@ -307,6 +324,7 @@ async function trade({
     await watch?.close();
     await closeDashboard?.();
     await endTraces?.();
+    await told;
     interrupt.release();
   }
 }

@@ -9,6 +9,7 @@ export interface LiveCommandOptions extends PairFlags {
   readonly data?: string | undefined;
   readonly confirm?: string | undefined;
   readonly desk?: string | undefined;
+  readonly keptCode?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
   readonly watched?: boolean | undefined;
   readonly supervise?: boolean | undefined;

@@ -8,6 +8,7 @@ import { PairSuccession } from "../../live/standby/pair/pair-succession.ts";
 import type { Succession } from "../../live/standby/succession.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { StartOver } from "../../live/standby/start-over.ts";
+import type { SharedCode } from "../../live/code/follow-code.ts";
 
 const SECRET_CHARS_MIN = 32;
 const LEASE_MS_MIN = 100;
@@ -26,6 +27,7 @@ export interface PairFlags {
 interface HostedDesk {
   readonly folder: DeskFolder;
   readonly desk: string;
+  readonly code: SharedCode;
   readonly log: (text: string) => void;
 }
 

@@ -8,13 +8,17 @@ import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
+import type { DeskCode } from "../../live/code/desk-code.ts";
 
 /** Reads a scenario for `paper`, `live` or `rehearse`. @throws {UserError} */
 export async function readDeskScenario(
   file: string,
+  code: DeskCode,
   { start, data }: Pick<LiveCommandOptions, "start" | "data"> = {},
 ): Promise<Scenario> {
-  const scenario = await withDesks(readSingleRun(file, undefined, start, { isOpenEnded: true }), file);
+  const written = readSingleRun(file, undefined, start, { isOpenEnded: true, read: code.read });
+  code.takeAgents(written.agents.map((group) => group.file));
+  const scenario = await withDesks(written, file);
   if (scenario.desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   return withRecordingDate(scenario, data);
 }
@@ -22,14 +26,20 @@ export async function readDeskScenario(
 /** The desk that `--confirm` names. @throws {UserError} */
 export function confirmedDesk(
   { desks }: Scenario,
-  { confirm, desk }: LiveCommandOptions,
+  options: LiveCommandOptions,
 ): { readonly spec: DeskSpec; readonly folder: DeskFolder } {
+  const { confirm } = options;
   const spec = desks.find(({ name }) => name === confirm);
-  if (spec !== undefined) return { spec, folder: new DeskFolder(desk ?? join(DESKS, spec.name)) };
+  if (spec !== undefined) return { spec, folder: confirmedFolder(options) };
   const found = confirm === undefined ? "nothing" : `--confirm=${confirm}`;
   throw new UserError(
     `this trades on an account at a venue: confirm it with ${desks.map(({ name }) => `--confirm=${name}`).join(" or ")}, found ${found}`,
   );
+}
+
+/** The folder of the desk that `--confirm` names, which is known before its scenario is read. */
+export function confirmedFolder({ confirm = "", desk }: LiveCommandOptions): DeskFolder {
+  return new DeskFolder(desk ?? join(DESKS, confirm));
 }
 
 /** @throws {UserError} for an option of two hosts or of a served market that this desk cannot have */

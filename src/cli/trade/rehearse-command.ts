@@ -13,6 +13,7 @@ import { settlePlan } from "./settle-terms.ts";
 import type { TradeOptions } from "./trade-plan.ts";
 import { isStrategyFile } from "./strategy-options.ts";
 import { claimFolder } from "../../live/desk/folder-owner.ts";
+import { DeskCode } from "../../live/code/desk-code.ts";
 
 export type RehearseOptions = Pick<TradeOptions, "desk" | "port" | "quiet">;
 
@@ -23,7 +24,8 @@ export async function rehearseCommand(file: string, options: RehearseOptions): P
       `${file}: expected a scenario (YAML) that names this strategy; docs/live/fix.md has one to copy`,
     );
   const terminal = createTerminal(options);
-  const scenario = await readDeskScenario(file);
+  const code = DeskCode.ofFiles(file);
+  const scenario = await readDeskScenario(file, code);
   if (scenario.desks.length !== 1) throw new UserError(`${file}: expected one desk, found ${scenario.desks.length}`);
   const folder = new DeskFolder(options.desk ?? join(DESKS, `${scenario.desks[0].name}-rehearsal`));
   const contact = findContact(folder);
@@ -32,10 +34,11 @@ export async function rehearseCommand(file: string, options: RehearseOptions): P
     !("exchanges" in contact && contact.exchanges.every(({ keys }) => keys === STAND_IN_KEYS))
   )
     throw new UserError(`--desk: ${folder.path} belongs to a desk that is not a rehearsal`);
-  const plan = await settlePlan({ scenario, desks: [{ spec: scenario.desks[0], folder, account: "live" }] }, {});
+  const plan = await settlePlan({ scenario, code, desks: [{ spec: scenario.desks[0], folder, account: "live" }] }, {});
   const [{ kept }] = plan.desks;
   claimFolder(folder);
   if (kept !== undefined) keepTerms(folder, kept);
+  code.handOver(folder);
   for (const { name, exchange = "", fix } of scenario.venues)
     if (fix !== undefined && exchange.startsWith("binance"))
       terminal.log(`${name}: its stand-in gets orders by WebSocket, not by FIX`);

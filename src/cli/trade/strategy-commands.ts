@@ -14,7 +14,7 @@ import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import type { RunCommandOptions } from "../simulate/run-command.ts";
 import type { NamedExchange } from "./named-exchange.ts";
-import { openStrategyFile, type StrategyFile } from "./strategy-file.ts";
+import { openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { readMarket, scenarioInMarket } from "./market-scenario.ts";
 import { CASH, feesOf, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
@@ -23,6 +23,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { extraDataEndMs } from "./extra-data.ts";
 import type { Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
+import { codeOfStart } from "./start-code.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
 /** Options of `live` that suit no desk that is started again by itself. */
@@ -72,11 +73,15 @@ export async function runStrategyCommand(file: string, options: StrategyFlags & 
 export async function planOfStrategy(mode: Mode, file: string, given: TradeOptions): Promise<TradePlan> {
   checkOptions(mode, file, given);
   const options = { ...given, exchange: given.exchange?.toLowerCase() ?? "local" };
+  const place = `${options.exchange}${options.testnet === true ? "-testnet" : ""}`;
+  const folder = new DeskFolder(
+    options.desk ?? join(options.desks ?? DESKS, `${strategyNameOf(file)}-${mode}-${place}`),
+  );
+  const code = codeOfStart(file, folder, options);
+  code.takeAgents([code.file]);
   const strategy = await openStrategy(file, options);
   if (mode === "live" && strategy.lacksInterval && !isLocal(options))
     throw new UserError(`${file} names no interval: expected --interval, such as --interval 1h`);
-  const place = `${options.exchange}${options.testnet === true ? "-testnet" : ""}`;
-  const folder = new DeskFolder(options.desk ?? join(options.desks ?? DESKS, `${strategy.name}-${mode}-${place}`));
   const existing = options.fresh === true ? undefined : existingDesk(folder);
   const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
   const [{ name }] = scenario.desks;
@@ -98,7 +103,7 @@ export async function planOfStrategy(mode: Mode, file: string, given: TradeOptio
     results,
     next: mode === "live" ? ["parity", results] : argsAfterPaper(file, strategy, options),
   };
-  return { scenario, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
+  return { scenario, code, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
 }
 
 function existingDesk(folder: DeskFolder): ExistingDesk | undefined {

@@ -49,7 +49,7 @@ export interface StrategyFile {
   readonly warnings: readonly string[];
 }
 
-function strategyNameOf(file: string): string {
+export function strategyNameOf(file: string): string {
   const stem = parse(file).name;
   if (/^[A-Za-z][\w.-]{0,39}$/.test(stem) && stem !== "latest") return stem;
   return `s-${stem.replaceAll(/[^\w.-]+/g, "-").slice(0, 30)}-${hash("sha256", stem).slice(0, 4)}`;

@@ -28,6 +28,7 @@ import { isStrategyFile } from "./strategy-options.ts";
 import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
 import { type Mode, planOfScenario, type TradeOptions } from "./trade-plan.ts";
 import { tryChats } from "./try-chats.ts";
+import { keyWarnings } from "./start-code.ts";
 
 interface Start extends SettledPlan {
   readonly mode: Mode;
@@ -71,7 +72,10 @@ async function tradeInThisProcess(start: Start): Promise<number> {
   // A start that is refused must not change the terms of a desk that runs. A new journal must never be without its own.
   const keep = (): void => kept && keepTerms(folder, kept);
   const { tradeDesk } = await import("./live-command.ts");
-  return tradeDesk({ file, scenario, spec, folder, onOpening: isNew ? keep : undefined, onStarted: keep }, options);
+  return tradeDesk(
+    { file, scenario, code: start.code, spec, folder, onOpening: isNew ? keep : undefined, onStarted: keep },
+    options,
+  );
 }
 
 async function tradeInOwnProcesses(start: Start): Promise<number> {
@@ -83,6 +87,7 @@ async function tradeInOwnProcesses(start: Start): Promise<number> {
     const aside = options.fresh === true ? retirePaperAccount(folder) : undefined;
     if (aside !== undefined) terminal.log(`${spec.name} begins anew; what it had is in ${aside}`);
     if (kept !== undefined) keepTerms(folder, kept);
+    start.code.handOver(folder, made?.text);
   }
   if (made !== undefined) replaceFile(made.path, made.text);
   const title = announce(start);
@@ -136,6 +141,7 @@ function announce(start: Start): string {
   ]);
   terminal.log(lines.join("\n"));
   const warnings = desks.flatMap((desk) => [...accountWarnings(scenario, desk), ...desk.warnings]);
+  warnings.push(...keyWarnings(start.code));
   // A served market runs them itself.
   for (const { spec } of mode === "live" && options.venue === undefined ? groupsOf(scenario) : [])
     if (spec.desk === undefined)

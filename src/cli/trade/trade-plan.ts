@@ -6,9 +6,11 @@ import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
-import { checkPlace, confirmedDesk, readDeskScenario } from "./live-scenario.ts";
+import { checkPlace, confirmedDesk, confirmedFolder, readDeskScenario } from "./live-scenario.ts";
 import type { AccountKind } from "./kept-terms.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
+import { DeskCode } from "../../live/code/desk-code.ts";
+import { codeOfStart } from "./start-code.ts";
 
 export type Mode = "paper" | "live";
 
@@ -24,6 +26,7 @@ export interface TradeOptions extends StrategyFlags, LiveCommandOptions {
 /** What `paper` or `live` is to start. From here on, a strategy's file is a scenario like any other. */
 export interface TradePlan {
   readonly scenario: Scenario;
+  readonly code: DeskCode;
   /** Those of the scenario's desks that trade. */
   readonly desks: readonly StartingDesk[];
   /** Why the market is simulated, if `paper` starts one. */
@@ -56,13 +59,15 @@ export interface MadeScenario {
 /** @throws {UserError} */
 export async function planOfScenario(mode: Mode, file: string, options: TradeOptions): Promise<TradePlan> {
   if (mode === "live") {
-    const scenario = await readDeskScenario(file, options);
+    const code = codeOfStart(file, confirmedFolder(options), options);
+    const scenario = await readDeskScenario(file, code, options);
     const desk = confirmedDesk(scenario, options);
     checkPlace(scenario, options);
     const atExchange = options.paper === true ? "paper" : "live";
-    return { scenario, desks: [{ ...desk, account: options.venue === undefined ? atExchange : undefined }] };
+    return { scenario, code, desks: [{ ...desk, account: options.venue === undefined ? atExchange : undefined }] };
   }
-  const scenario = await readDeskScenario(file);
+  const code = DeskCode.ofFiles(file);
+  const scenario = await readDeskScenario(file, code);
   const count = scenario.desks.length;
   if (count > 1 && options.desk !== undefined)
     throw new UserError(`--desk: ${file} has ${count} desks, so name their parent folder with --desks`);
@@ -76,5 +81,5 @@ export async function planOfScenario(mode: Mode, file: string, options: TradeOpt
     folder: new DeskFolder(options.desk ?? join(options.desks ?? DESKS, spec.name)),
     account: simulation === undefined ? "paper" : undefined,
   }));
-  return { scenario, desks, simulation };
+  return { scenario, code, desks, simulation };
 }

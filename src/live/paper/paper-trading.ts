@@ -92,9 +92,10 @@ export class PaperTrading {
     const { scenario, terms, accounts, startsAt, dataArgs, log } = options;
     const runs = accounts.kind === "simulated" ? accounts.runs : "";
     this.#common = ["--terms", terms, ...(startsAt === undefined ? [] : ["--start", startsAt]), ...dataArgs];
+    const codeArgs = ["--code-of", options.desks[0].folder.path];
     this.#market = new SupervisedProcess({
       name: "market",
-      args: ["serve", scenario, "--listen", "127.0.0.1:0", "--runs", runs, "--quiet", ...this.#common],
+      args: ["serve", scenario, "--listen", "127.0.0.1:0", "--runs", runs, "--quiet", ...codeArgs, ...this.#common],
       env: { TRADESWARM_SECRET: this.#secret },
       // Another market would know nothing of what the desks have in this one.
       restarts: false,

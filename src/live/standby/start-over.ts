@@ -5,3 +5,6 @@ export class StartOver extends UserError {}
 
 /** Its instruments have changed, so its process makes a new one. */
 export class Relisted extends StartOver {}
+
+/** A standby has found that its leader trades other code, so its process loads that. */
+export class OtherCode extends StartOver {}

@@ -8,33 +8,47 @@ import { withStandIns } from "./stand-ins.ts";
 import { readText } from "./read-text.ts";
 import type { ScenarioUse } from "../../world/scenario/parse.ts";
 
+/** Gives the text of a file that a scenario names. The empty name stands for the scenario itself. */
+export type ScenarioReader = (name: string) => string;
+
+export interface ScenarioReading extends ScenarioUse {
+  /** From the disk by default. */
+  readonly read?: ScenarioReader | undefined;
+}
+
 /**
  * Reads a scenario's file and the files that it names, and gives it another seed or time of day where one is asked for.
  * @throws {UserError} with everything that is wrong with it
  */
-export function readScenario(file: string, seed: number | undefined, start?: Nanos, use?: ScenarioUse): Scenario {
+export function readScenario(file: string, seed: number | undefined, start?: Nanos, use?: ScenarioReading): Scenario {
   const scenario = readScenarioFile(file, undefined, use);
   return { ...withStandIns(scenario), seed: seed ?? scenario.seed, start: start ?? scenario.start };
 }
 
 /** For commands that go by the clock. @throws {UserError} also for a contest, whose entrants must not trade together */
-export function readSingleRun(file: string, seed: number | undefined, start?: Nanos, use?: ScenarioUse): Scenario {
+export function readSingleRun(file: string, seed: number | undefined, start?: Nanos, use?: ScenarioReading): Scenario {
   const scenario = readScenario(file, seed, start, use);
   if (scenario.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   return scenario;
 }
 
 /** A scenario without stand-ins, for commands that run none of its agents. `onRead` gets each path that it reads. */
-export function readScenarioFile(file: string, onRead?: (path: string) => void, use?: ScenarioUse): Scenario {
+export function readScenarioFile(file: string, onRead?: (path: string) => void, use?: ScenarioReading): Scenario {
+  const read = use?.read ?? ((name: string): string => readScenarioText(file, name));
   let text: string;
   try {
-    text = readText(file, SCENARIO_CHARS_MAX);
+    text = read("");
   } catch (error) {
     throw new UserError(`${file} cannot be read: ${errorMessage(error)}`);
   }
   const readFile = (path: string): string => {
     onRead?.(path);
-    return readText(resolve(dirname(file), path), SCENARIO_CHARS_MAX);
+    return read(path);
   };
   return withOwnDesks(parseScenario(text, file, readFile, use), readFile);
+}
+
+/** @throws {Error} */
+export function readScenarioText(file: string, name: string): string {
+  return readText(name === "" ? file : resolve(dirname(file), name), SCENARIO_CHARS_MAX);
 }

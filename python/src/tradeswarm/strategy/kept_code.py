@@ -8,6 +8,8 @@ from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
 from types import CodeType, ModuleType
 
+_NOT_THE_USERS = (sys.prefix, sys.base_prefix, str(Path(__file__).parents[1]))
+
 
 class KeptCode:
     """A finder for `sys.meta_path`. It also serves imports that come long after the start."""
@@ -23,11 +25,11 @@ class KeptCode:
 
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
         present = PathFinder.find_spec(name, path, target)
-        places = [Path(os.path.abspath(folder), name.rpartition(".")[2]) for folder in path or sys.path]
+        places = [Path(folder).absolute() / name.rpartition(".")[2] for folder in path or sys.path]
         for place in places:
             for file in (place / "__init__.py", Path(f"{place}.py")):
                 copy = self._copy_of(file)
-                if copy is not None and copy.is_file():
+                if copy is not None:
                     return importlib.util.spec_from_file_location(name, file, loader=_Loader(name, file, copy))
             if present is not None and present.origin is not None and _is_at(Path(present.origin), place):
                 self._warn_if_local(Path(present.origin))
@@ -35,7 +37,7 @@ class KeptCode:
         if present is not None:
             return present
         # A package without `__init__.py`, whose folder is gone.
-        folders = [str(place) for place in places if (copy := self._copy_of(place)) is not None and copy.is_dir()]
+        folders = [str(place) for place in places if self._copy_of(place) is not None]
         if not folders:
             return None
         spec = ModuleSpec(name, None, is_package=True)
@@ -43,17 +45,19 @@ class KeptCode:
         return spec
 
     def _copy_of(self, file: Path) -> Path | None:
-        """Return where a file's copy would be, or None if that is outside the kept code."""
-        try:
-            way = os.path.relpath(file, self._original.parent)
-        except ValueError:
-            return None  # It is on another drive.
-        copy = Path(os.path.normpath(self._copy.parent / way))
-        return copy if copy.is_relative_to(self._folder) else None
+        """Return the copy of a file or folder, if there is one. A strategy may have resolved the links in its path."""
+        folder = self._original.parent
+        for start in (folder, folder.resolve()):
+            if start.drive != file.drive:
+                continue
+            copy = Path(os.path.normpath(self._copy.parent / os.path.relpath(file, start)))
+            if copy.is_relative_to(self._folder) and copy.exists():
+                return copy
+        return None
 
     def _warn_if_local(self, file: Path) -> None:
         is_installed = bool({"site-packages", "dist-packages"} & set(file.parts))
-        is_pythons = any(map(file.is_relative_to, (sys.prefix, sys.base_prefix, Path(__file__).parents[1])))
+        is_pythons = any(file.is_relative_to(folder) for folder in _NOT_THE_USERS)
         if file.suffix == ".py" and file.is_relative_to(self._original.parent) and not is_installed and not is_pythons:
             print(f"warning: {file} is not part of the kept code, and runs as it is now: import it by a literal name")
 

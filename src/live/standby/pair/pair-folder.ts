@@ -12,12 +12,14 @@ import type { Pairing } from "./pair-file.ts";
 import { readPairing, writePairing } from "./pair-file.ts";
 import type { Update } from "./pair-messages.ts";
 import { claimFolder } from "../../desk/folder-owner.ts";
+import type { SharedCode } from "../../code/follow-code.ts";
 
 export interface PairFolderOptions {
   readonly folder: DeskFolder;
   readonly desk: string;
   readonly peer: Address;
   readonly secret: string;
+  readonly code?: SharedCode | undefined;
 }
 
 /** One host's copy of a desk's state. Only one process can have it open. */
@@ -25,17 +27,19 @@ export class PairFolder {
   readonly replica: JournalReplica;
   readonly latch: KillLatch;
   pairing: Pairing;
-  /** Increases when the journal changes in a way that a desk which has read it cannot follow. */
+  /** Increases when the journal or the code changes in a way that a desk which has read it cannot follow. */
   generation = 0;
   readonly #folder: DeskFolder;
+  readonly #code: SharedCode | undefined;
   readonly #lock: DatabaseSync;
   readonly #inode: number;
   #hasSyncFailed = false;
 
   /** @throws {UserError} if the folder is in use, or cannot be written */
-  constructor({ folder, desk, peer, secret }: PairFolderOptions) {
+  constructor({ folder, desk, peer, secret, code }: PairFolderOptions) {
     folder.create();
     this.#folder = folder;
+    this.#code = code;
     this.#lock = lock(folder);
     const found = readPairing(folder);
     if (found === undefined) claimFolder(folder);
@@ -67,7 +71,7 @@ export class PairFolder {
   }
 
   /** Makes a leader's update durable. @throws {Error} if it cannot */
-  store({ changes, latch }: Update, leader: string): void {
+  store({ changes, latch, code }: Update, leader: string): void {
     const path = this.#folder.journal;
     if (this.#hasSyncFailed || statSync(path, { throwIfNoEntry: false })?.ino !== this.#inode)
       throw new UserError(`${path} is gone or could not be synced: check the disk, then restart the standby`);
@@ -75,6 +79,7 @@ export class PairFolder {
       const { term, market, number } = this.replica.position;
       if (changes !== undefined && changes.term < term)
         throw new UserError(`${path} is of epoch ${term}, later than the leader's ${changes.term}`);
+      if (code !== undefined && this.#code?.receive(code) === true) this.generation++;
       if (latch !== undefined && latch !== this.latch.text) this.latch.text = latch;
       if (changes !== undefined) {
         const isForeign = changes.market !== market || leader !== this.pairing.partner;

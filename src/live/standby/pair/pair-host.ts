@@ -183,7 +183,12 @@ export class PairHost {
       } else if (own.leads) {
         checkPeer(own, request.follow);
         this.folder.pairWith(request.follow.host);
-        await this.leader?.feed(link, request.follow.host);
+        const { host, code: received } = request.follow;
+        await this.leader?.feed(
+          link,
+          host,
+          received === undefined ? undefined : this.#options.code?.agentsFor(received),
+        );
       }
     } catch (error) {
       this.leader?.lease.onStandbyLost(errorText(error));
@@ -258,7 +263,8 @@ export class PairHost {
     const { leaseMs, yields } = this.#options;
     const { term, number: entries } = this.folder.replica.position;
     const { host } = this.folder.pairing;
-    return { protocol: PAIR_PROTOCOL, host, leaseMs, leads: this.leader !== undefined, yields, term, entries };
+    const code = this.#options.code?.received;
+    return { protocol: PAIR_PROTOCOL, host, leaseMs, leads: this.leader !== undefined, yields, term, entries, code };
   }
 
   /** Logs a standby's state when it changes. */

@@ -36,7 +36,7 @@ export class PairLeader {
   }
 
   /** Feeds a standby until its link fails. With one update in flight at most, nothing piles up for a slow one. */
-  async feed(link: PairLink, host: string): Promise<void> {
+  async feed(link: PairLink, host: string, code?: Update["code"]): Promise<void> {
     const { replica, latch } = this.#options;
     this.#link?.close();
     this.#link = link;
@@ -54,7 +54,8 @@ export class PairLeader {
         if (this.#link !== link) return;
         const changes = replica.changesSince(receipt);
         const next = { atMs: performance.now(), latch: latch.text };
-        link.send({ changes, latch: next.latch === sent?.latch ? undefined : next.latch } satisfies Update);
+        const latchText = next.latch === sent?.latch ? undefined : next.latch;
+        link.send({ changes, latch: latchText, code: sent === undefined ? code : undefined } satisfies Update);
         sent = next;
       }
     } catch (error) {

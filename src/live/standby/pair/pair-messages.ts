@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { JOURNAL_FORMAT } from "../../../store/desk-journal/journal-format.ts";
 import { changesSchema, positionSchema } from "../../../store/desk-journal/journal-replica.ts";
+import { agentsSchema } from "../../code/code-record.ts";
 
 /** Raise the first number when receipts or updates change. */
 export const PAIR_PROTOCOL = `1.${JOURNAL_FORMAT}`;
@@ -18,6 +19,8 @@ export const greetingSchema = z.object({
   yields: z.boolean(),
   term: z.int(),
   entries: z.int(),
+  /** The version of the code that a leader has last sent it. Earlier releases leave it out, and are sent none. */
+  code: z.string().optional(),
 });
 export type Greeting = z.output<typeof greetingSchema>;
 
@@ -35,6 +38,8 @@ export const updateSchema = z.object({
   changes: changesSchema.optional(),
   /** The text of the kill latch, when it has changed. */
   latch: z.string().optional(),
+  /** The leader's agents, in its first update. */
+  code: agentsSchema.readonly().optional(),
   /** The leader has stopped, and frees the standby from its promise. */
   resigns: z.boolean().optional(),
 });

@@ -1,0 +1,57 @@
+import { basename, resolve } from "node:path";
+import { withConsole } from "../../backtest/agent-console.ts";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import { type CodeRecord, findCode, writeCode } from "../../live/code/code-record.ts";
+import { DeskCode } from "../../live/code/desk-code.ts";
+import { changedFiles, findAgent } from "../../live/code/kept-agents.ts";
+import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { pinCode } from "../../runs/code/kept-code.ts";
+import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { loadFiles } from "../../runs/inputs/load-files.ts";
+import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { createTerminal } from "../shell/terminal.ts";
+import { readDeskScenario } from "../trade/live-scenario.ts";
+import { keyWarnings } from "../trade/start-code.ts";
+import { isStrategyFile } from "../trade/strategy-options.ts";
+import { findDesk } from "./find-desk.ts";
+
+/** `tradeswarm adopt <file>`. It loads the very copy that it leaves, so a half-saved file is refused. @returns the exit code */
+export async function adoptCommand(file: string, options: { readonly desk?: string | undefined }): Promise<number> {
+  const folder = findDesk(options.desk);
+  const kept = findCode(folder, "live") ?? findCode(folder, "paper");
+  const code = DeskCode.ofFiles(file);
+  const check = isStrategyFile(file) ? checkStrategy : checkScenario;
+  await withConsole("stderr", () => check(code, folder, kept)).finally(() => pinCode(undefined));
+  writeCode(folder, "adopted", code.record);
+  for (const warning of keyWarnings(code)) process.stderr.write(`warning: ${warning}\n`);
+  const changed = [...changedTexts(kept, code.record), ...changedFiles(kept?.agents ?? [], code.agents)];
+  const what = changed.length === 0 ? "nothing has changed" : `changed: ${changed.join(", ")}`;
+  createTerminal({}).out(printable(`${file} is adopted (${what}). Restart the desk's command or service to trade it.`));
+  return ExitCode.ok;
+}
+
+async function checkStrategy(code: DeskCode, folder: DeskFolder, kept: CodeRecord | undefined): Promise<void> {
+  const { file } = code;
+  if (kept !== undefined && !isStrategyFile(kept.file))
+    throw new UserError(`${folder.path} was started with a scenario: expected ${kept.file}, found ${file}`);
+  if (kept !== undefined && findAgent(kept.agents, file) === undefined)
+    throw new UserError(`${folder.path} trades another strategy: expected ${kept.file}, found ${file}`);
+  code.takeAgents([file]);
+  code.pin(folder);
+  await loadFreshAgent(file);
+  if (isPythonFile(file)) (await import("../../runs/python/python-agent.ts")).checkPythonFile(file);
+}
+
+async function checkScenario(code: DeskCode, folder: DeskFolder, kept: CodeRecord | undefined): Promise<void> {
+  const scenario = await readDeskScenario(code.file, code);
+  if (kept?.desk !== undefined && scenario.desks.every(({ name }) => name !== kept.desk))
+    throw new UserError(`${code.file} has no desk ${kept.desk}, which trades from ${folder.path}`);
+  code.pin(folder);
+  await loadFiles({ ...scenario, recorded: undefined }, resolve(code.file), undefined);
+}
+
+function changedTexts(before: CodeRecord | undefined, { file, texts }: CodeRecord): string[] {
+  const earlier = new Map(before?.texts.map(({ name, text }) => [name, text]));
+  return texts.filter(({ name, text }) => earlier.get(name) !== text).map(({ name }) => name || basename(file));
+}
