@@ -12,6 +12,7 @@ import { extent } from "../../src/testing/extent.ts";
 import { inBacktest } from "../../src/testing/strategy-hosts.ts";
 import type { Prices } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";
+import { tradesOfBacktest, tradesOfDesk } from "../strategies/copies.ts";
 import { failuresOf } from "../strategies/script.ts";
 import { everyCall } from "./every-call.ts";
 import { everyExit, EXIT_PRICES } from "./every-exit.ts";
@@ -43,17 +44,19 @@ function onDesk(
   prices: Prices = PRICES,
 ): { rig: CandleDesk; asked: RemoteRequest[] } {
   const asked: RemoteRequest[] = [];
-  let python: AwaitedPython | undefined;
-  onTestFinished(() => python?.close());
+  const pythons = new Map<string, AwaitedPython>();
+  onTestFinished(() => {
+    for (const python of pythons.values()) python.close();
+  });
   const serve = (question: unknown): unknown => {
-    const { request } = question as RemoteQuestion;
+    const { agent, request } = question as RemoteQuestion;
     asked.push(request);
     if (request.kind === "load") {
-      python?.close();
-      python = new AwaitedPython(path);
+      pythons.get(agent)?.close();
+      pythons.set(agent, new AwaitedPython(path));
     }
     try {
-      return python?.ask(request);
+      return pythons.get(agent)?.ask(request);
     } catch (error) {
       return { failure: messageOf(error) };
     }
@@ -79,6 +82,33 @@ test("the same rule gives the same fills and state on a desk", () => {
   const rig = onDesk(TWIN).rig.runTo();
   expect(reference.trades.flat()).toHaveLength(7);
   expect([rig.trades, outcomeOf(rig)]).toEqual([reference.trades, outcomeOf(reference)]);
+});
+
+test("copies share their budget, and get their slots by symbol however long each takes", () => {
+  const path = strategy(
+    "copies",
+    `    def on_bar(self, bar):
+        step = (bar.close_ms - 1709197200000) // 4000
+        symbol = bar.market.symbol
+        if symbol == "A":
+            for _ in range(5): self.late
+        if step == 1: self.buy(symbol, equity="40%", exits={"stop_loss": "50%"})
+        stopped = [each for each in self.symbols if self.trades(each)]
+        if step == 3 and symbol == "C" and stopped == ["A"] and self.holding("B").qty == 400: self.buy(symbol, equity="25%")`,
+  );
+  const prices = { closes: { C: [10, 10, 10, 10], B: [10, 10, 10, 10], A: [10, 5, 5, 5] }, past: 0 };
+  const expected = { A: ["1: buy 400", "1: sell 400"], B: ["1: buy 400"], C: ["3: buy 200"] };
+  const record = inBacktest(pythonAgent(path).create, prices, {
+    ...PATIENT,
+    cash: 10_000,
+    limits: { positionsMax: 2 },
+  });
+  const agents = ["C", "B", "A"].map((symbol) => `name: mine.${symbol}, symbol: ${symbol}, strategy: mine`);
+  const limits = "[{ scope: strategy, of: mine, limit: positionsMax, value: 2 }]";
+  const desk = `strategies: [{ name: mine, budget: 10000 }], limits: ${limits}`;
+  const onTheDesk = tradesOfDesk(onDesk(path, { agents, desk }, prices).rig.runTo());
+  // The desk's stop sells a tick lower.
+  expect([tradesOfBacktest(record), onTheDesk]).toEqual([expected, { ...expected, C: ["3: buy 199"] }]);
 });
 
 test("orders wait for the next close, in a backtest and on a desk", () => {

@@ -11,7 +11,7 @@ export const CALLS = [
   "trades",
   "plot",
 ] as const;
-export const FIELDS = ["equity", "cash", "orders", "late", "isWarmingUp"] as const;
+export const FIELDS = ["equity", "cash", "orders", "late", "symbols", "isWarmingUp"] as const;
 
 /**
  * The half of the proxy that runs inside the sandbox. The host trusts it no more than the strategy.
