@@ -86,6 +86,17 @@ describe.each(CASES)("$host, $handler", ({ run, handler }) => {
     expect(run(decide, { prices: FOUR, handler })).toEqual({ AAA: [nearly(2, 192)] });
   });
 
+  test("an offer that reduces needs no cash, even behind a purchase that gets none", () => {
+    const decide: Decide = (agent, symbol, close) => {
+      if (symbol === "AAA" && close === 1) agent.buy(symbol, { qty: 985 });
+      if (symbol !== "AAA" || close !== 2) return;
+      agent.buy(symbol, { qty: 900 });
+      agent.sell(symbol, { qty: 900, price: 11 });
+    };
+    const prices = { closes: { AAA: [10, 10, 10, 12, 12], BBB: flat(10).slice(1) }, past: 0 };
+    expect(run(decide, { prices, handler })).toEqual({ AAA: ["1: buy 985", "3: sell 900"] });
+  });
+
   test("a loss in one symbol shrinks the sizes in the others", () => {
     expect(run(afterALoss, { prices: CRASH, handler })["BBB"]).toEqual([nearly(4, 110)]);
   });

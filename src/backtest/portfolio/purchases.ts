@@ -2,7 +2,7 @@ import { type Caps, type Purchase, allot, costOfAll, inTurn } from "../../agents
 import { cutToFit } from "../../agents/strategy/targets.ts";
 import { bySymbol } from "../../agents/strategy/universe.ts";
 import { TRIM_MAX } from "../bar-desk.ts";
-import { type BarOrder, takerTicks } from "../bars/bar-order.ts";
+import { type BarOrder, signOf, takerTicks } from "../bars/bar-order.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
 import type { SharedAccount } from "./shared-account.ts";
@@ -94,10 +94,13 @@ function heldOrdersOf({ sleeve }: Holding): BarOrder[] {
   return sleeve.desk.venue.held.filter(({ request, state }) => request.reduceOnly !== true && state === "new");
 }
 
-/** Each order at its own price and size. A stop entry takes neither cash nor a slot before it fires. */
+/** Each order at its own price and size. A stop entry takes neither cash nor a slot before it fires, and an order that may close never does. */
 function pricedPurchasesOf(holding: Holding, account: SharedAccount): HeldPurchase[] {
   const { markTicks, risk, sleeve } = holding;
-  const orders = heldOrdersOf(holding).filter(({ request }) => request.legs === undefined);
+  const orders = heldOrdersOf(holding).filter(({ request }) => {
+    const mayClose = request.isTarget !== true && signOf(request.side) * holding.account.lots < 0;
+    return request.legs === undefined && !mayClose;
+  });
   return orders.map((order) => {
     const { limitTicks, size } = order.request;
     const priceTicks = limitTicks === undefined ? undefined : takerTicks(order.legs[0], markTicks, sleeve.desk.rules);

@@ -242,12 +242,14 @@ export class DeskResults implements DeskObserver {
   }
 }
 
-/** @returns undefined unless the desk has a `budget`, or each of its agents a `capital`, in the reporting asset */
+/** @returns undefined unless the desk or each of its strategies has a `budget`, or each of its agents a `capital`, in the reporting asset */
 export function capitalOf({ agents, population, desks }: Scenario, { name, path }: Desk): number | undefined {
   const { listing, valuation } = path.risk.desk;
   if (listing.markets.some(({ listed }) => listed.quoteAsset !== valuation.reportingAsset)) return undefined;
-  const budget = desks.find((desk) => desk.name === name)?.budget;
+  const { budget, strategies = [] } = desks.find((desk) => desk.name === name) ?? {};
   if (budget !== undefined) return budget;
+  const isDivided = path.risk.desk.strategyBudgets.every((own) => own !== undefined);
+  if (isDivided) return strategies.reduce((sum, { budget: own = 0 }) => sum + own, 0);
   if (population.some(({ desk }) => desk === name)) return undefined;
   const own = agents.filter(({ desk }) => desk === name);
   return own.reduce((sum, { count, capital = NaN }) => sum + count * capital, 0) || undefined;
