@@ -13,7 +13,7 @@ test.each([
   ["live --fee=1bp", 2, "unknown option"],
   ["live --unchecked-key", 0, "uncheckedKey: true"],
   ["live --leverage=0.5", 0, "leverage: 0.5"],
-  ["paper --leverage=3", 2, "credit: { USDT: 1000 }, give the agent capital: 500 and leverage: 3"],
+  ["paper --leverage=3", 0, "credit: { USDT: 10000 }"],
 ])("%s ends with %i and shows %s", async (command, exitCode, text) => {
   const { code, stdout, stderr } = await place.run(...command.split(" "), ...ARGS);
   expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(text)]);

@@ -82,11 +82,12 @@ async function tradeInOwnProcesses(start: Start): Promise<number> {
   const { mode, scenario, desks, made, options } = start;
   await checkStart(start);
   const terminal = createTerminal(options);
-  for (const { spec, folder, kept } of desks) {
+  for (const { spec, folder, kept, isNew } of desks) {
     claimFolder(folder);
     const aside = options.fresh === true ? retirePaperAccount(folder) : undefined;
     if (aside !== undefined) terminal.log(`${spec.name} begins anew; what it had is in ${aside}`);
-    if (kept !== undefined) keepTerms(folder, kept);
+    // A strategy's file gets its cash at each start, and a full disk must not keep its desk from its positions.
+    if (kept !== undefined && (isNew || made === undefined)) keepTerms(folder, kept);
     start.code.handOver(folder, made?.text);
   }
   if (made !== undefined) replaceFile(made.path, made.text);
