@@ -77,7 +77,8 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   rmSync(place.file("desks"), { recursive: true, force: true });
   const paper = await start(1);
   const [, url] = await paper.finds(/alpha: metrics at (\S+)/);
-  expect(await (await fetch(url)).text()).toContain('tradeswarm_working_orders{desk="alpha"');
+  // Between a cancel and the next order, nothing works.
+  await expect.poll(async () => (await fetch(url)).text()).toContain('tradeswarm_working_orders{desk="alpha"');
   const result = (file: string): string => readFileSync(place.file(`runs/latest/desks/alpha/${file}`), "utf8");
   await expect.poll(() => result("equity.ndjson")).toContain('"epoch":1');
   // The market's journal is written as it goes, long before a segment is full.
