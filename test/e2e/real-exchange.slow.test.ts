@@ -198,7 +198,7 @@ test.concurrent.each(["watch", "kill", "kill --scenario desk.yaml"])(
   async (line) => {
     const { deskFolder, start, writeKeys, read, whenTrading } = await setUp();
     writeKeys();
-    const desk = start(LIVE);
+    const desk = start(`${LIVE} --whole-account`);
     await whenTrading();
     await suspendDesk(desk.child, deskFolder());
     const halt = start(line);
