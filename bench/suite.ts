@@ -8,6 +8,7 @@ import { benchDeskJournal } from "./desk-journal.ts";
 import { benchExchange } from "./exchange/exchange.ts";
 import { benchFeatures } from "./features.ts";
 import { benchFix } from "./fix/fix.ts";
+import { benchIdleDesk } from "./idle-desk.ts";
 import { benchIngest } from "./ingest.ts";
 import { benchKernel } from "./kernel.ts";
 import { benchKill } from "./kill.ts";
@@ -47,6 +48,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   fix: ({ say }) => benchFix(say),
   onnx: ({ data, say }) => benchOnnx(data, say),
   kill: () => benchKill(),
+  "idle-desk": ({ say }) => benchIdleDesk(say),
   exchange: () => benchExchange(),
   "tick-to-order": () => benchTickToOrder(),
   ingest: () => benchIngest(),

@@ -1,12 +1,12 @@
 import type { Exchange as CcxtClient } from "ccxt";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
-import { withOptionalPackages } from "../../store/optional-package.ts";
 import { type Exchange, type ExchangeSpec, USUAL_EXCHANGES } from "../connector.ts";
 import { Account } from "./account.ts";
 import { readCandles, readFundingRates } from "./candles.ts";
 import { CcxtConnector } from "./ccxt-connector.ts";
-import { type ClientClass, CcxtVenue } from "./ccxt-venue.ts";
+import { CcxtVenue } from "./ccxt-venue.ts";
+import { loadClientClass } from "./client-class.ts";
 import type { Dialect } from "./dialect.ts";
 import { BinanceAccount, binanceDialect } from "./dialects/binance.ts";
 import { BYBIT, BybitAccount } from "./dialects/bybit.ts";
@@ -14,7 +14,7 @@ import { COINBASE, CoinbaseAccount } from "./dialects/coinbase.ts";
 import { KRAKEN, KrakenAccount } from "./dialects/kraken.ts";
 import { OKX, OkxAccount } from "./dialects/okx.ts";
 import { ccxtFeed } from "./feed.ts";
-import { CCXT_RELEASE, filtersOf, TICK_SIZE } from "./listing.ts";
+import { filtersOf, TICK_SIZE } from "./listing.ts";
 import { paperOnlyError, UNSUPPORTED } from "./support.ts";
 
 /** Regional entities, such as `okxus` and `bybiteu`, share their parent's protocol. */
@@ -34,15 +34,11 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
   const { name, exchange, instruments } = spec;
   const obstacle = UNSUPPORTED.get(exchange);
   if (obstacle !== undefined) throw new UserError(`${name}: ${exchange} is not supported: ${obstacle}`);
-  const { default: ccxt } = await withOptionalPackages(
-    `the exchange ${exchange}`,
-    [`ccxt@${CCXT_RELEASE.version}`],
-    () => import("ccxt"),
-  );
-  const ids = ccxt.exchanges as unknown as readonly string[];
   const id = exchange === "binance-ccxt" ? "binance" : exchange.replace(/(?<!^binance)-perp$/, "");
   const kind = exchange.endsWith("-perp") ? "swap" : "spot";
-  if (!ids.includes(id)) {
+  const loaded = await loadClientClass(id, exchange);
+  if ("knownIds" in loaded) {
+    const ids = loaded.knownIds;
     const near = nearest(exchange, [...USUAL_EXCHANGES, ...ids]) ?? nearest(id, ids);
     throw new UserError(
       `${name}: expected binance, binance-usdm or an exchange of ccxt, such as okx or okx-perp, found ${exchange}${near === undefined ? "" : `; did you mean ${near}?`}`,
@@ -55,9 +51,8 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
     spec,
     instruments.filter(({ base, quote }) => base !== "" && quote !== ""),
   );
-  const Client = (Reflect.get(ccxt.pro, id) ?? Reflect.get(ccxt, id)) as ClientClass;
   const [, dialect = {}, AccountClass = Account] = dialects().find(([known]) => known.test(id)) ?? [];
-  const venue = new CcxtVenue({ spec, kind, dialect, Client });
+  const venue = new CcxtVenue({ spec, kind, dialect, Client: loaded.Client });
   const offline = venue.client(AbortSignal.abort());
   if (offline.has[kind] !== true) {
     const hint = offline.has["swap"] === true ? `; its perpetuals are ${id}-perp` : "";

@@ -1,0 +1,129 @@
+import type { ChildProcess } from "node:child_process";
+import { fork, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { DAY_MS } from "../src/core/bar-interval.ts";
+import type { BenchRow } from "./row.ts";
+import { median } from "./row.ts";
+
+const LAUNCHER = join(import.meta.dirname, "../bin/tradeswarm.js");
+const STRATEGY = `export const bars = { interval: "1m" };\nexport default () => ({ onBar(): void {} });\n`;
+/** By then V8 has given back what the start needed. */
+const SETTLE_MS = 60_000;
+const MEASURED_MS = 120_000;
+const SAMPLES = 12;
+const MIB = 2 ** 20;
+
+const SUBJECTS = [
+  { exchange: "binance", target: "<= 200 MiB" },
+  { exchange: "binance-ccxt", target: "<= 350 MiB" },
+] as const;
+
+interface LocalExchange {
+  readonly url: string;
+  readonly apiKey: string;
+  readonly secret: string;
+}
+
+/**
+ * What `live FILE` takes with all its processes, while a strategy gets bars of one symbol and does nothing. The exchange is on
+ * loopback. It needs Linux, a fresh `npm run build`, and a TMPDIR on a disk.
+ */
+export async function benchIdleDesk(say: (text: string) => void): Promise<BenchRow[]> {
+  if (process.platform !== "linux") {
+    say("left out: it reads /proc");
+    return [];
+  }
+  const folder = mkdtempSync(join(tmpdir(), "idle-desk-"));
+  const server = fork(join(import.meta.dirname, "exchange/server.ts"), ["exchange", join(folder, "runs")]);
+  try {
+    const [exchange] = (await once(server, "message")) as [LocalExchange];
+    const rows = await Promise.all(SUBJECTS.map((subject, place) => measure(subject, exchange, folder, place)));
+    return rows.flat();
+  } finally {
+    server.disconnect();
+    await once(server, "exit");
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function measure(
+  { exchange, target }: (typeof SUBJECTS)[number],
+  { url, apiKey, secret }: LocalExchange,
+  folder: string,
+  place: number,
+): Promise<BenchRow[]> {
+  const name = `idle${place}`;
+  const desk = join(folder, name);
+  writeFileSync(`${desk}.ts`, STRATEGY);
+  const options = `--exchange ${exchange} --address ${url} --symbol ETHUSDT --cash 500 --confirm=${name}`;
+  const command = spawn(process.execPath, [LAUNCHER, "live", `${desk}.ts`, "--desk", desk, ...options.split(" ")], {
+    cwd: folder,
+    env: { ...process.env, BINANCE_API_KEY: apiKey, BINANCE_API_SECRET: secret },
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  const ended = once(command, "close");
+  try {
+    await untilTrading(command);
+    await sleep(SETTLE_MS);
+    const processes = familyOf(Number(command.pid));
+    const before = { written: sumOf(processes, writtenBytes), kept: bytesIn(join(desk, "results")) };
+    const memory: number[] = [];
+    while (memory.length < SAMPLES) {
+      await sleep(MEASURED_MS / SAMPLES);
+      memory.push(sumOf(processes, privateBytes) / MIB);
+    }
+    const megabytesADay = (bytes: number): number => (bytes / 1e6) * (DAY_MS / MEASURED_MS);
+    const written = megabytesADay(sumOf(processes, writtenBytes) - before.written);
+    const kept = megabytesADay(bytesIn(join(desk, "results")) - before.kept);
+    const each = processes.map((pid) => Math.round(privateBytes(pid) / MIB)).join(" + ");
+    const bench = "idle desk";
+    return [
+      { bench, case: `${exchange}: private memory (${each})`, value: median(memory), unit: "MiB", target },
+      { bench, case: `${exchange}: disk writes`, value: written, unit: "MB a day", target: "<= 300 MB" },
+      { bench, case: `${exchange}: growth of the results`, value: kept, unit: "MB a day" },
+    ];
+  } finally {
+    command.kill("SIGINT");
+    await ended;
+  }
+}
+
+function untilTrading(command: ChildProcess): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let said = "";
+    command.stderr?.on("data", (part: Buffer) => {
+      said += part.toString();
+      if (said.includes("trades, epoch")) resolve();
+    });
+    command.once("close", () => reject(new Error(`the desk has ended: ${said}`)));
+  });
+}
+
+function familyOf(pid: number): number[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
+  return [pid, ...children.map(Number).flatMap(familyOf)];
+}
+
+/** Pages that no other process maps, swapped ones included. Node's own program is shared, and does not count. */
+function privateBytes(pid: number): number {
+  const text = readFileSync(`/proc/${pid}/smaps_rollup`, "utf8");
+  return 1_024 * sumOf([...text.matchAll(/^(?:Private_Clean|Private_Dirty|Swap): +(\d+)/gm)], ([, kib]) => Number(kib));
+}
+
+/** Pages that the process has caused to be written. The file system's own journal comes on top. */
+function writtenBytes(pid: number): number {
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1]);
+}
+
+function bytesIn(folder: string): number {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return sumOf(files, ({ parentPath, name }) => statSync(join(parentPath, name)).size);
+}
+
+function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
+  return items.reduce((sum, item) => sum + valueOf(item), 0);
+}
