@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ChatNotices } from "../../live/alerts/chat-notices.ts";
+import { shrinkAfterStart } from "../../live/desk/small-processes.ts";
 import { openLocalExchange } from "../../live/local-exchange.ts";
 import { type DeskAccounts, PaperTrading } from "../../live/paper/paper-trading.ts";
 import { liveBooksOf } from "../../world/scenario/exchange-venues.ts";
@@ -67,6 +68,7 @@ export async function attendDesks(
     log: (text) => screen.log(withTitle(text, scenario)),
     passOn: passesOutput ? passOnLine : undefined,
   });
+  shrinkAfterStart();
   const interrupt = onInterrupt();
   const over = new AbortController();
   const shown = passesOutput ? undefined : show(trading, screen, over.signal);

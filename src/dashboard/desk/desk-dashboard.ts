@@ -2,6 +2,7 @@ import { fork } from "node:child_process";
 import { extname } from "node:path";
 import { errorText } from "../../core/errors.ts";
 import type { SessionRecorder } from "../../backtest/parity/session-recorder.ts";
+import { smallHeapFlags } from "../../live/desk/small-processes.ts";
 import type { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
 import type { DeskMessage } from "./desk-source.ts";
@@ -19,7 +20,7 @@ export function serveDesk(
   options: DeskDashboardOptions,
   log: (text: string) => void,
 ): () => Promise<void> {
-  const child = fork(MAIN, [JSON.stringify(options)], { execArgv: [], stdio: "ignore" });
+  const child = fork(MAIN, [JSON.stringify(options)], { execArgv: smallHeapFlags(), stdio: "ignore" });
   const ended = new Promise((resolve) => child.on("exit", resolve).on("error", resolve));
   child.on("exit", (code) => code && log("the dashboard has failed; the desk trades without"));
   child.on("message", (message: ServerMessage) => {

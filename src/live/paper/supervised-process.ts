@@ -7,6 +7,7 @@ import { ExitCode } from "../../core/errors.ts";
 import { RestartBudget } from "./restart-budget.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { hasLostFolder, OWNER } from "../desk/folder-owner.ts";
+import { smallHeapEnvironment, smallHeapFlags } from "../desk/small-processes.ts";
 
 /** How long a process that was asked to end may take: a desk waits for its venues. */
 const ENDED_MS = 10_000;
@@ -114,12 +115,23 @@ export class SupervisedProcess {
 
   async #start(firstArgs: readonly string[]): Promise<[code: number | null, signal: NodeJS.Signals | null]> {
     const { name, args, env, log, passOn, onMessage } = this.#options;
-    const child = spawn(process.execPath, [process.argv[1], ...args, ...firstArgs], {
-      detached: true,
-      // Its lines become records of this process.
-      env: { ...process.env, ...env, ...(passOn === undefined && { TRADESWARM_LOG: "text" }), TRADESWARM_OWNER: OWNER },
-      stdio: ["ignore", passOn === undefined ? "pipe" : "inherit", "pipe", "ipc"],
-    });
+    // A market is busy all the time.
+    const isSmall = args[0] !== "serve";
+    const child = spawn(
+      process.execPath,
+      [...(isSmall ? smallHeapFlags() : []), process.argv[1], ...args, ...firstArgs],
+      {
+        detached: true,
+        // Its lines become records of this process.
+        env: {
+          ...(isSmall ? smallHeapEnvironment() : process.env),
+          ...env,
+          ...(passOn === undefined && { TRADESWARM_LOG: "text" }),
+          TRADESWARM_OWNER: OWNER,
+        },
+        stdio: ["ignore", passOn === undefined ? "pipe" : "inherit", "pipe", "ipc"],
+      },
+    );
     this.#child = child;
     this.output = "";
     this.#lastError = "";

@@ -24,6 +24,8 @@ import type { ChartRow } from "../../runs/dashboard/trades/trade-views.ts";
 
 /** The present quote says nothing about the spread and slippage of a fill that is older than this. */
 const LATE_NS = 5 * NS_PER_SECOND;
+/** Each summary is a new file. Unless the agents have asked for something or traded, it is written only so often. */
+const SUMMARY_NS = 15 * NS_PER_SECOND;
 
 export interface DeskResultsOptions {
   readonly folder: string;
@@ -59,6 +61,7 @@ export class DeskResults implements DeskObserver {
   #last: { readonly bookedNs: number; readonly timeNs: number; readonly isKnown: boolean } | undefined;
   #thinning = Promise.resolve();
   #thinnedNs = -Infinity;
+  #summaryDueNs = -Infinity;
 
   /** @throws {UserError} if the folder cannot be used, or holds the results of another desk or market */
   constructor(desk: Desk, options: DeskResultsOptions) {
@@ -100,12 +103,18 @@ export class DeskResults implements DeskObserver {
     if (this.#earlier === undefined && this.#fillCounts.size === 0) this.onValued();
   }
 
+  onDecided(): void {
+    this.#summaryDueNs = -Infinity;
+  }
+
   onValued(): void {
     // A restarted desk has no prices yet, which would look like a jump in profit.
     if (!this.#desk.equity.isOpen || !this.#options.isLeader()) return;
     const summary = this.#summary();
     this.#addEquity(summary);
-    this.#flush(summary);
+    const isSummaryDue = summary.timeNs >= this.#summaryDueNs || this.#trouble !== undefined;
+    if (isSummaryDue) this.#summaryDueNs = summary.timeNs + SUMMARY_NS;
+    this.#flush(isSummaryDue ? summary : undefined);
     if (summary.timeNs - this.#thinnedNs < NS_PER_HOUR) return;
     this.#thinnedNs = summary.timeNs;
     this.#thinning = this.#thinning.then(() => this.#thin());
@@ -219,6 +228,7 @@ export class DeskResults implements DeskObserver {
       this.#fillCounts.set(agent, row.number);
       this.#fills.add(row);
     }
+    this.#summaryDueNs = -Infinity;
     if (this.#trouble === undefined && this.#options.isLeader()) this.#flush();
   }
 

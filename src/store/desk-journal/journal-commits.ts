@@ -7,6 +7,7 @@ import { raiseFormatFor } from "./journal-format.ts";
 
 export interface CommitThreadData {
   readonly path: string;
+  /** In pages of 4 KiB, whatever size the journal's own have. */
   readonly pagesMax: number;
 }
 
@@ -31,6 +32,8 @@ export interface Committed {
 /** Old entries pruned per entry written: few enough not to delay a commit. */
 const CLEARED_FOR_EACH = 2;
 const CLEARED_MIN = 200;
+/** The write-ahead log is folded into the journal when it has so many pages of 4 KiB. */
+const LOG_PAGES = 1_000;
 
 interface CommitProgress {
   /** The last entry, and its chain. */
@@ -68,8 +71,10 @@ export class JournalCommits {
     const kept = this.#durable.prepare("SELECT after FROM checkpoints ORDER BY after DESC LIMIT 2").all();
     const [checkpoint = 0, uselessUpTo = 0] = kept.map(({ after }) => Number(after));
     this.#progress = { number, chain, checkpoint, uselessUpTo };
-    this.#durable.exec(`PRAGMA synchronous = FULL; PRAGMA max_page_count = ${pagesMax}`);
-    this.#quick.exec("PRAGMA synchronous = NORMAL");
+    const pagesPer4KiB = 4_096 / Number(this.#durable.prepare("PRAGMA page_size").get()?.["page_size"]);
+    const logLimit = `PRAGMA wal_autocheckpoint = ${LOG_PAGES * pagesPer4KiB}`;
+    this.#durable.exec(`PRAGMA synchronous = FULL; PRAGMA max_page_count = ${pagesMax * pagesPer4KiB}; ${logLimit}`);
+    this.#quick.exec(`PRAGMA synchronous = NORMAL; ${logLimit}`);
     const beat = "UPDATE leader SET beat = beat + 1 WHERE term = ?";
     this.#statements = {
       entry: this.#durable.prepare("INSERT INTO entries VALUES (?, ?, ?, ?)"),

@@ -9,8 +9,10 @@ import { JOURNAL_FORMAT, JOURNAL_FORMAT_MAX } from "./journal-format.ts";
 const APPLICATION_ID = 0x7473646a;
 /** How long a connection waits for another one that writes. */
 const BUSY_MS = 5_000;
-/** A journal that has grown to this has lost its checkpoints: 16 GiB in pages of 4 KiB. */
+/** A journal that has grown to this has lost its checkpoints: 16 GiB, counted in pages of 4 KiB. */
 export const JOURNAL_PAGES_MAX = 4_194_304;
+/** A leader rewrites one page four times a second, so new journals have the smallest. Older ones keep their 4 KiB. */
+const PAGE_BYTES = 512;
 /** What the first entry's chain begins with. */
 export const CHAIN_START = "";
 
@@ -195,6 +197,7 @@ function create(path: string, desk: string): void {
   const aside = `${path}.${randomUUID()}.new`;
   try {
     const database = new DatabaseSync(aside);
+    database.exec(`PRAGMA page_size = ${PAGE_BYTES}`);
     // Write-ahead: readers and the writer never wait for each other. The mode stays with the file.
     database.exec("PRAGMA journal_mode = WAL");
     database.exec(TABLES);
