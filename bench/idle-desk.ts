@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { fork, spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,15 +17,22 @@ const MEASURED_MS = 120_000;
 const SAMPLES = 12;
 const MIB = 2 ** 20;
 
-const SUBJECTS = [
-  { exchange: "binance", target: "<= 200 MiB" },
-  { exchange: "binance-ccxt", target: "<= 350 MiB" },
-] as const;
+interface Subject {
+  readonly exchange: string;
+  /** What its account holds. Coins change the equity each second, as a position does, and the journal keeps that. */
+  readonly holds: readonly string[];
+  readonly target: string;
+}
 
-interface LocalExchange {
+const SUBJECTS: readonly Subject[] = [
+  { exchange: "binance", holds: ["USDT=1000"], target: "<= 200 MiB" },
+  { exchange: "binance", holds: ["USDT=1000", "ETH=1"], target: "<= 200 MiB" },
+  { exchange: "binance-ccxt", holds: ["USDT=1000"], target: "<= 350 MiB" },
+];
+
+interface NewAccount {
   readonly url: string;
-  readonly apiKey: string;
-  readonly secret: string;
+  readonly accounts: readonly { readonly account: string; readonly apiKey: string; readonly secret: string }[];
 }
 
 /**
@@ -38,25 +45,27 @@ export async function benchIdleDesk(say: (text: string) => void): Promise<BenchR
     return [];
   }
   const folder = mkdtempSync(join(tmpdir(), "idle-desk-"));
-  const server = fork(join(import.meta.dirname, "exchange/server.ts"), ["exchange", join(folder, "runs")]);
+  const server = spawn(process.execPath, [LAUNCHER, "exchange", "--json", "--port", "0", "--limits", "10"], {
+    cwd: folder,
+    stdio: ["ignore", "pipe", "ignore"],
+  });
+  const ended = once(server, "close");
   try {
-    const [exchange] = (await once(server, "message")) as [LocalExchange];
-    const rows = await Promise.all(SUBJECTS.map((subject, place) => measure(subject, exchange, folder, place)));
+    await Promise.race([once(server.stdout, "data"), ended]);
+    const rows = await Promise.all(SUBJECTS.map((subject, place) => measure(subject, `idle${place}`, folder)));
     return rows.flat();
   } finally {
-    server.disconnect();
-    await once(server, "exit");
+    server.kill("SIGINT");
+    await ended;
     rmSync(folder, { recursive: true });
   }
 }
 
-async function measure(
-  { exchange, target }: (typeof SUBJECTS)[number],
-  { url, apiKey, secret }: LocalExchange,
-  folder: string,
-  place: number,
-): Promise<BenchRow[]> {
-  const name = `idle${place}`;
+async function measure({ exchange, holds, target }: Subject, name: string, folder: string): Promise<BenchRow[]> {
+  const addAccount = ["exchange", "--json", "--account", name, ...holds.flatMap((each) => ["--holds", each])];
+  const added = execFileSync(process.execPath, [LAUNCHER, ...addAccount], { cwd: folder, encoding: "utf8" });
+  const { url, accounts } = JSON.parse(added) as NewAccount;
+  const [{ apiKey, secret }] = accounts.filter(({ account }) => account === name);
   const desk = join(folder, name);
   writeFileSync(`${desk}.ts`, STRATEGY);
   const options = `--exchange ${exchange} --address ${url} --symbol ETHUSDT --cash 500 --confirm=${name}`;
@@ -81,10 +90,11 @@ async function measure(
     const kept = megabytesADay(bytesIn(join(desk, "results")) - before.kept);
     const each = processes.map((pid) => Math.round(privateBytes(pid) / MIB)).join(" + ");
     const bench = "idle desk";
+    const subject = `${exchange}, ${holds.join(" ")}`;
     return [
-      { bench, case: `${exchange}: private memory (${each})`, value: median(memory), unit: "MiB", target },
-      { bench, case: `${exchange}: disk writes`, value: written, unit: "MB a day", target: "<= 300 MB" },
-      { bench, case: `${exchange}: growth of the results`, value: kept, unit: "MB a day" },
+      { bench, case: `${subject}: private memory (${each})`, value: median(memory), unit: "MiB", target },
+      { bench, case: `${subject}: disk writes`, value: written, unit: "MB a day", target: "<= 300 MB" },
+      { bench, case: `${subject}: growth of the results`, value: kept, unit: "MB a day" },
     ];
   } finally {
     command.kill("SIGINT");
