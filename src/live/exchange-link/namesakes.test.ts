@@ -126,3 +126,9 @@ test("on a busy account only the latest orders are looked up", async () => {
   expect(found()).toHaveLength(1);
   expect(order.mock.calls.length).toBeLessThan(210);
 });
+
+test("the first read, which asks about all symbols, goes back to the journal's end even if the desk asks for less", async () => {
+  const { snapshots, found } = lineAt({ filled: { dipt0000020: 50_000 }, books: HAS_TRADED });
+  await snapshots.request(30e9);
+  expect(found()).toHaveLength(1);
+});

@@ -62,11 +62,12 @@ export class Namesakes {
     this.#policy = policy;
   }
 
-  /** From when on the next read should list fills, if it must look into the time before the journal. */
+  /** From when on the next read should list fills, until one has looked at the past. The desk may ask for less. */
   get pastMs(): number | undefined {
-    const { connector, books } = this.#parts;
-    const isDue = this.#policy !== "off" && !this.#hasReadPast && !books.account().isOpen;
-    return isDue ? Math.floor(connector.nowMs() - RECENT_MS) : undefined;
+    const { connector, terms, books } = this.#parts;
+    if (this.#policy === "off" || this.#hasReadPast) return undefined;
+    const journalEndMs = terms.msOf(Math.max(0, books.fillsSinceNs()));
+    return books.account().isOpen ? journalEndMs : Math.floor(connector.nowMs() - RECENT_MS);
   }
 
   /** Call it before the desk hears anything of these lists. */
