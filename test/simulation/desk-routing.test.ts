@@ -107,7 +107,10 @@ test("an order that names a dead venue is denied at once, and one that names non
   const world = deskWorld({ inside: { ann }, outside: { maker, seller }, venues: VENUES, network: NETWORK });
   const [{ path }] = world.desks;
   world.kernel.run(27 * NS_PER_SECOND);
-  expect(told).toEqual(["2 denied: 0 filled, 0 left at 99000, venueOut"]);
+  expect(told).toEqual([
+    "2 denied: 0 filled, 0 left at 99000, venueOut",
+    "3 accepted: 0 filled, 1 left at 99000, none",
+  ]);
   expect(path.execution.orders.working.map(({ plan, status }) => [plan.market, status])).toEqual([
     [0, "unknown"],
     [1, "accepted"],
