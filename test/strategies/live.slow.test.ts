@@ -36,6 +36,8 @@ desks: [{ name: alpha, ${fields} }]
 agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alpha, barInterval: 5s, capital: 5000, timeout: 1m, parameters: ${parameters} }]`,
     );
     const live = ["live", scenario, "--confirm=alpha", "--desk", `${name}-desk`, "--results", name, "--no-dashboard"];
+    // One process, so that the kill hits the desk itself, and the price has little time to leave the grid.
+    live.push("--no-supervise");
     const path = place.file(`${name}/fills.ndjson`);
     const fills = (): FillRow[] =>
       (existsSync(path) ? readFileSync(path, "utf8") : "")
@@ -44,7 +46,7 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
         .map((line) => JSON.parse(line) as FillRow);
     const valuedNs = (): number =>
       (JSON.parse(readFileSync(place.file(`${name}/summary.json`), "utf8")) as { timeNs: number }).timeNs;
-    const first = place.start(...live, "--no-supervise");
+    const first = place.start(...live);
     // The tape is written each second.
     await eventually(() => expect(valuedNs()).toBeGreaterThan((fills().at(-1)?.timeNs ?? Infinity) + 1.2e9));
     first.child.kill("SIGKILL");
