@@ -1,6 +1,7 @@
 import { assert } from "../core/assert.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Rules } from "../core/rules.ts";
+import { refuseExcessBudgets } from "./scenario/check-budgets.ts";
 import { AgentActor } from "../agents/agent-actor.ts";
 import type { AgentFactory } from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
@@ -227,6 +228,7 @@ export class World {
 
   #addDesk(spec: DeskSpec, rules: Rules | undefined): Desk {
     const { markets, assets, topics, peers } = this;
+    refuseExcessBudgets(this.scenario, spec);
     const journal = new RunDeskJournal();
     const desk = createDesk(spec, this.scenario, { markets, assets, topics, peers, journal, rules });
     const actor = this.kernel.add(spec.name, new DeskActor(desk), { disk: journal });

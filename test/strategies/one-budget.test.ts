@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { UserError } from "../../src/core/errors.ts";
+import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { marketText } from "../../src/testing/strategy-hosts.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
+import { World } from "../../src/world/world.ts";
 import { type Decide, HOSTS, type Trades, backtestOf, deskOf, tradesOfBacktest, tradesOfDesk } from "./copies.ts";
 
 const flat = (price: number): number[] => Array.from({ length: 6 }, () => price);
@@ -254,7 +256,7 @@ describe("the earlier rules", () => {
 });
 
 test.each([
-  ["[{ name: a, budget: 6000 }, { name: b, budget: 9000 }]", "", "at most the desk's 10000 in all, found 15000"],
+  ["[{ name: a, budget: 6000 }, { name: b, budget: 9000 }]", "", "add up to 15000 USD, but it has only 10000 USD"],
   ["[{ name: a, budget: 10000 }]", "", "leave nothing to b"],
   ["[{ name: a, budget: 5000 }]", "capital: 100", "since a has a budget for all its agents"],
   ["[{ name: b, budget: 5000 }]", "leverage: 2", "give a a budget of its own"],
@@ -262,7 +264,7 @@ test.each([
   const text = `${marketText(FOUR)}desks: [{ name: alpha, budget: 10000, strategies: ${strategies} }]
 agents: [{ name: a, file: a.ts, desk: alpha, ${group} }, { name: b, file: b.ts, desk: alpha }]`;
   const refusal: unknown = await Promise.resolve()
-    .then(() => parseScenario(text, "two.yaml"))
+    .then(() => new World(parseScenario(text, "two.yaml"), { journal: discardingJournal, factories: new Map() }))
     .catch((error: unknown) => (error as UserError).describe());
   expect(refusal).toContain(message);
 });

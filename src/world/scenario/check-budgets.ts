@@ -1,23 +1,33 @@
+import { UserError } from "../../core/errors.ts";
 import type { DeskSpec } from "./desk-schema.ts";
 import type { Finding } from "./finding.ts";
 import type { Scenario } from "./schema.ts";
+import { evidentAsset, statedCash } from "./stated-cash.ts";
 
-/** Budgets such as 0.1 + 0.2 may exceed their sum by this share. */
-const ROUNDING = 1e-12;
+/** Budgets that take just all of the desk's would leave its other strategies idle without a word. Paths begin at the desk. */
+export function checkBudgets(desk: DeskSpec, names: readonly string[]): Finding[] {
+  const { budget = Infinity, strategies } = desk;
+  const unfunded = names.find((name) => !strategies.some((each) => each.name === name && each.budget !== undefined));
+  if (unfunded === undefined || sumOfBudgets(desk) !== budget) return [];
+  const message = `the budgets take all of the desk's ${budget}, and leave nothing to ${unfunded}`;
+  return [{ path: ["strategies"], message }];
+}
 
-/** The strategies' budgets must fit into the desk's, and leave something to the other strategies. Paths begin at the desk. */
-export function checkBudgets({ budget, strategies }: DeskSpec, names: readonly string[]): Finding[] {
-  if (budget === undefined) return [];
-  const funded = strategies.filter((strategy) => strategy.budget !== undefined);
-  const sum = funded.reduce((all, { budget: own = 0 }) => all + own, 0);
-  const path = ["strategies"];
-  if (sum > budget * (1 + ROUNDING)) {
-    const found = Number(sum.toPrecision(12));
-    return [{ path, message: `expected budgets of at most the desk's ${budget} in all, found ${found}` }];
-  }
-  const unfunded = names.find((name) => !funded.some((strategy) => strategy.name === name));
-  if (unfunded === undefined || sum < budget * (1 - ROUNDING)) return [];
-  return [{ path, message: `the budgets take all of the desk's ${budget}, and leave nothing to ${unfunded}` }];
+/** A simulated desk is always new. `paper` and `live` judge theirs at the start, since one may have traded already. @throws {UserError} */
+export function refuseExcessBudgets(scenario: Scenario, desk: DeskSpec): void {
+  const sum = sumOfBudgets(desk);
+  const asset = sum === 0 ? undefined : evidentAsset(scenario, desk);
+  if (asset === undefined) return;
+  const cash = Math.min(desk.budget ?? Infinity, statedCash(scenario, desk, asset).amount ?? Infinity);
+  if (sum <= cash) return;
+  throw new UserError(
+    `the budgets of the strategies of ${desk.name} add up to ${sum} ${asset}, but it has only ${cash} ${asset}: lower them, or give it more cash`,
+  );
+}
+
+/** Rounded, so that 0.1 and 0.2 fit into 0.3. */
+function sumOfBudgets({ strategies }: DeskSpec): number {
+  return Number(strategies.reduce((sum, { budget = 0 }) => sum + budget, 0).toPrecision(14));
 }
 
 /** The `capital` and `leverage` of a user's agents must agree with the budgets around them. */
