@@ -1,6 +1,7 @@
 import { type Caps, type Purchase, allot, costOfAll, inTurn } from "../../agents/strategy/allotment.ts";
 import { cutToFit } from "../../agents/strategy/targets.ts";
 import { bySymbol } from "../../agents/strategy/universe.ts";
+import { FEE_RESERVE_MILLIONTHS } from "../../desk/risk/given.ts";
 import { TRIM_MAX } from "../bar-desk.ts";
 import { type BarOrder, signOf, takerTicks } from "../bars/bar-order.ts";
 import type { BacktestSettings } from "../settings.ts";
@@ -31,9 +32,12 @@ export function buy(buyers: Holding[], buying: Buying): void {
   }
 }
 
-function buyInTurn(buyers: readonly Holding[], { account, awaitsSale }: Buying): void {
-  const purchases = inTurn(buyers.flatMap((holding) => pricedPurchasesOf(holding, account)));
+function buyInTurn(buyers: readonly Holding[], { account, settings, awaitsSale }: Buying): void {
+  const wanted = buyers.flatMap((holding) => pricedPurchasesOf(holding, account));
   const room = account.roomFor(buyers);
+  // Where nothing is scarce the order changes no amount, so the fills stay in the order of the files.
+  if (Object.keys(settings.limits).length === 0 && mostTakenBy(buyers, wanted) <= room) return;
+  const purchases = inTurn(wanted);
   const trimMax = TRIM_MAX * account.buyingPower;
   if (costOfAll(purchases) > Math.max(0, room) + trimMax && awaitsSale()) {
     for (const { lane } of buyers) lane.postpone();
@@ -59,6 +63,13 @@ function buyInTurn(buyers: readonly Holding[], { account, awaitsSale }: Buying):
     holding.sleeve.desk.venue.releaseThrough(order);
     account.value(holding);
   }
+}
+
+/** With the buyers' own resting orders, and what the risk stage reserves beyond a limit order's cost. */
+function mostTakenBy(buyers: readonly Holding[], purchases: readonly HeldPurchase[]): number {
+  const limitOrders = purchases.filter(({ order }) => order.request.limitTicks !== undefined);
+  const tied = buyers.reduce((sum, holding) => sum + holding.tied, 0);
+  return tied + costOfAll(purchases) + (costOfAll(limitOrders) * FEE_RESERVE_MILLIONTHS) / 1e6;
 }
 
 function capsOf(account: SharedAccount): Caps<HeldPurchase> {

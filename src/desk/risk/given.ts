@@ -4,7 +4,7 @@ import type { DeskMarket } from "../model/listing.ts";
 import { openingUnits } from "../model/instrument-terms.ts";
 
 /** Reserved beyond the price for the fee: 1 %, unless the venue takes more. Actual fees are used where known. */
-const FEE_RESERVE_MILLIONTHS = 10_000;
+export const FEE_RESERVE_MILLIONTHS = 10_000;
 
 /** An order, in what decides what it gives. */
 export interface Giving {
