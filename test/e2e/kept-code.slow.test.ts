@@ -52,4 +52,5 @@ test("a desk restarts on the confirmed code, until a person adopts an edit", asy
   await second.waitForLog("runs version 2");
   await expect.poll(told).toMatch(/LIVE dip: the code has changed since the last start.*: version\.mjs/);
   expect(await stop(second)).toContain("the code has changed since the last start");
+  expect((await place.run("parity", "desk/results")).stdout).toContain("Epoch 3 began with other code");
 });

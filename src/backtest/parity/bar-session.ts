@@ -8,6 +8,7 @@ import { powerOfTen } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import { TODAYS_RULES, without } from "../../core/rules.ts";
 import { rulesOfAgent } from "../../core/stored-rules.ts";
+import type { TapeHeader } from "./session-tape.ts";
 import { Side } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
@@ -52,6 +53,19 @@ export class BarSession {
   readonly loaders = new Map<string, () => Promise<AgentFactory>>();
   readonly #agents = new Map<string, Watched>();
   readonly #columns = new SessionColumns();
+  /** The first epoch that ran other code or parameters. One backtest cannot stand for both versions. */
+  changedEpoch: number | undefined;
+  #version: string | undefined;
+
+  /** Call it for each epoch in order. @returns whether the epoch is to be watched */
+  covers({ epoch, files, scenario }: Pick<TapeHeader, "epoch" | "files" | "scenario">): boolean {
+    const code = new Set(files.filter(({ role }) => role !== "recording").map(({ sha256 }) => sha256));
+    const parameters = new Set(scenario.agents.map((group) => JSON.stringify([group.parameters, group.barInterval])));
+    const version = JSON.stringify([[...code], [...parameters]]);
+    this.#version ??= version;
+    if (version !== this.#version) this.changedEpoch ??= epoch;
+    return this.changedEpoch === undefined;
+  }
 
   /** Call it for each epoch in order, before the desk starts. */
   watch(desk: Desk, scenario: Scenario): void {

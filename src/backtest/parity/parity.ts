@@ -57,8 +57,9 @@ export function findTapes(run: string): string[] {
 }
 
 /** Runs a session's agents on its tape. @param agents a folder with files to take instead, moved or changed */
-export async function checkParity(path: string, agents?: string, onBars?: BarSession): Promise<Parity> {
+export async function checkParity(path: string, agents?: string, candles?: BarSession): Promise<Parity> {
   const header = await checkTape(path);
+  const onBars = candles?.covers(header) === true ? candles : undefined;
   const { files, keptCode } = await codeOfTape(header, realpathSync(dirname(path)), agents);
   const changedFiles = files
     .filter((file) => !existsSync(file.path) || hash("sha256", boundedFile(file.path, BytesMax.text)) !== file.sha256)

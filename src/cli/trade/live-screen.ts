@@ -99,10 +99,16 @@ export class LiveScreen {
       const text =
         typeof status === "string"
           ? QUIET_TEXTS[status]
-          : `${moneyText(status.profit)} ${status.asset}, ${status.orders.working} orders working${heldText(status)}${status.kills.length > 0 ? ", STOPPED" : ""}`;
+          : `${moneyText(status.profit)} ${status.asset}, ${status.orders.working} orders working${heldText(status)}${stoppageText(status)}`;
       this.#stream.write(`  ${this.#options.deskTitle ?? name}: ${text}\n`);
     }
   }
+}
+
+function stoppageText({ kills, blocks }: DeskStatus): string {
+  if (kills.length > 0) return ", STOPPED";
+  const block = blocks.find(({ waitsFor }) => waitsFor === "person");
+  return block === undefined ? "" : `, HELD BACK (${block.name})`;
 }
 
 function heldText({ holdings }: DeskStatus): string {

@@ -38,6 +38,9 @@ export async function parityCommand(run: string, options: ParityCommandOptions):
       candles.push(backtest);
       print(candleLines(backtest));
     }
+    const { changedEpoch, loaders } = onBars;
+    if (changedEpoch !== undefined && loaders.size > 0)
+      print([`Epoch ${changedEpoch} began with other code or parameters, so the backtest ends before it.`]);
   }
   const differences =
     candles.filter((each) => "difference" in each && each.difference !== null).length +

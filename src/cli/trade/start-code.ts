@@ -40,7 +40,7 @@ function differenceText(code: DeskCode, folder: DeskFolder): string | undefined 
   const adopt = commandLine(["adopt", code.file, "--desk", resolve(folder.path)]);
   const verb = names.length === 1 ? "differs" : "differ";
   return printable(
-    `it trades the kept code, from which ${names.join(", ")} now ${verb}. To trade the edit, run ${adopt}, and start the desk again`,
+    `it trades the kept code, from which ${names.join(", ")} now ${verb}. To trade the edit, start the command again; a service with --kept-code first needs ${adopt}`,
   );
 }
 

@@ -225,7 +225,7 @@ const table = {
     denials: ["budget", "freeBalance"],
   },
   overLimit: {
-    cause: "The last order would have passed a risk limit",
+    cause: "The last order would have broken a risk limit",
     scope: "order",
     waitsFor: "nextOrder",
     end: "An order within the limits passes; --limit changes them",
@@ -242,9 +242,15 @@ const table = {
       "grossExposure",
       "netExposure",
       "concentration",
-      "positionCount",
       "orderRate",
     ],
+  },
+  slotsFull: {
+    cause: "The last entry found all slots taken, which is normal",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "A slot comes free when a position is closed or an entry is canceled; --limit positionsMax sets their number",
+    denials: ["positionCount"],
   },
   unfitOrder: {
     cause: "The last order could not be sent as it was",

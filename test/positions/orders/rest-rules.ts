@@ -178,6 +178,9 @@ function checkLoneCall(review: Review): void {
   const { kind, order, end, facts } = life;
   const isTaker = kind === "market" || (kind === "immediate" && review.hasCrossed(life));
   const isLargeEnough = life.settled.totalLots > 2 * leastLotsAt(close.priceTicks);
+  // Many lost answers shut the exchange out for longer than their step, and an order with one attempt is then denied.
+  const isShutOut = kind === "immediate" && end?.reason === "venueOut" && review.hasAlert("venueExcluded");
+  if (isShutOut) return;
   if (isTaker && isLargeEnough && order.size === undefined && !spell.crowded.has(life) && !meetsOwnOrder(life, review))
     demand(end?.status === "filled", "an order at the market fills", facts);
   if (order.at === "close" && life.filledLots > 0)
