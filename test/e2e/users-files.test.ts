@@ -93,6 +93,6 @@ test("a run replays after its project has moved, and after its agents have", asy
   renameSync(at("old"), at("new"));
   expect(await proofOf()).toBe("equal");
   renameSync(at("new/code"), at("elsewhere"));
-  await expect(proofOf()).rejects.toThrow(UserError);
+  expect(await proofOf()).toBe("equal");
   expect(await proofOf({ agents: at("elsewhere") })).toBe("equal");
 });

@@ -179,6 +179,23 @@ test("full slots are one note, and no warning or alert", () => {
   expect([...desk.monitor.alerts.counts]).toEqual([]);
 });
 
+test("a close does not wait with a bid for a cancel that gets no answer", () => {
+  const decide: Decide = (agent, symbol, close) => {
+    if (symbol !== "AAA") return;
+    if (close === 1) agent.buy(symbol, { qty: 100 });
+    if (close === 1) agent.buy(symbol, { qty: 1_000, price: 8 });
+    if (close !== 2) return;
+    agent.cancelAll(agent.orders[0].market);
+    agent.buy(symbol, { qty: 1_000, price: 7 });
+    agent.close(symbol);
+  };
+  const rig = deskOf(decide, { prices: FOUR, handler: "onBar" }).runTo(1.9);
+  const account = rig.accounts[3];
+  const serve = account.serve.bind(account);
+  account.serve = (request, answer) => (request.kind === "cancel" ? undefined : serve(request, answer));
+  expect(tradesOfDesk(rig.runTo(2.5))).toEqual({ AAA: ["1: buy 100", "2: sell 100"] });
+});
+
 test("the profit of all copies is still the strategy's after a crash", () => {
   const desk = deskOf(afterALoss, { prices: CRASH, handler: "onBar" }).runTo(3.3).crash().start().runTo();
   expect(tradesOfDesk(desk)["BBB"]).toEqual([nearly(4, 110)]);

@@ -158,9 +158,12 @@ export class HeldPurchases {
   #awaitsCopies(): boolean {
     if (!this.#servesInTurn) return false;
     const all = [...this.#held.values()].flat();
-    const closes = ({ agent, market, request }: Held): boolean =>
-      this.#riskOf(agent).exposure.closable(agent, market, request.side) > 0;
-    return !all.some(closes) && all.some(({ agent }) => this.#host.copies.awaitsOthers(agent)) && !this.#meetsKill();
+    if (all.some((held) => this.#mayClose(held))) return false;
+    return all.some(({ agent }) => this.#host.copies.awaitsOthers(agent)) && !this.#meetsKill();
+  }
+
+  #mayClose({ agent, market, request }: Held): boolean {
+    return this.#riskOf(agent).exposure.closable(agent, market, request.side) > 0;
   }
 
   /** Never at the cost of an order that closes a position. */
@@ -202,12 +205,14 @@ export class HeldPurchases {
     });
     const sent: Held[] = [];
     const later = new Map<string, Held[]>();
+    // An order that closes a position may be queued behind a purchase, and must not wait with it.
+    const mayWait = !all.some((held) => this.#mayClose(held));
     let isWaiting = false;
     for (const orders of Map.groupBy(inTurn(turns), ({ agent }) => this.#host.copies.sharersOf(agent)[0]).values()) {
       const funded = this.#funds.allot(orders);
-      isWaiting ||= this.#awaitsCancels(funded);
+      isWaiting ||= mayWait && this.#awaitsCancels(funded);
       for (const together of leavingTogether(funded)) {
-        isWaiting ||= this.#awaitsFills(together, sent);
+        isWaiting ||= mayWait && this.#awaitsFills(together, sent);
         if (!isWaiting) this.#funds.fitToAccount(together);
         for (const order of together) {
           const { agent, market, request } = order;
