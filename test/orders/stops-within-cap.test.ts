@@ -140,3 +140,17 @@ describe("seven stop-limits on spot", () => {
     expect([lotsOf(rig), rig.alerts]).toEqual([5_000, ["stopNotResting"]]);
   });
 });
+
+test.each(["spot", "contract"] as const)("stops at one price each report their own lots, %s", (kind) => {
+  const rig = new OrderRig(kind);
+  rig.account.feeRate = 0;
+  rig.call((agent, eth) => agent.buy(eth, { qty: 0.5 }));
+  rig.call((agent, eth) => {
+    for (const qty of [0.2, 0.3]) agent.sell(eth, { qty, triggerPrice: 2900, reduceOnly: true });
+  });
+  rig.call((agent, eth) => agent.buy(eth, { qty: 0.4, exits: { stopPrice: 2900 } }));
+  const { submits } = rig.run(10).account;
+  expect(rig.run(20).account.submits).toBe(submits);
+  rig.restart(() => rig.price(2890));
+  expect(rig.fills.slice(2).toSorted()).toEqual(["2 sell 0.2", "3 sell 0.3", "stop sell 0.4"]);
+});

@@ -1,5 +1,5 @@
 // The shipped strategies as a user runs them. examples.test.ts does the same on given prices, where nothing may differ.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { afterAll, test, vi } from "vitest";
 import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts";
 import type { Parity } from "../../src/backtest/parity/parity.ts";
@@ -44,11 +44,9 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
         .split("\n")
         .slice(0, -1)
         .map((line) => JSON.parse(line) as FillRow);
-    const valuedNs = (): number =>
-      (JSON.parse(readFileSync(place.file(`${name}/summary.json`), "utf8")) as { timeNs: number }).timeNs;
     const first = place.start(...live);
     // The tape is written each second.
-    await eventually(() => expect(valuedNs()).toBeGreaterThan((fills().at(-1)?.timeNs ?? Infinity) + 1.2e9));
+    await eventually(() => expect(fills().length > 0 ? Date.now() - statSync(path).mtimeMs : 0).toBeGreaterThan(1_200));
     first.child.kill("SIGKILL");
     await first.ended;
     const second = place.start(...live);

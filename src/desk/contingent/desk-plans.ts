@@ -202,6 +202,8 @@ export class DeskPlans {
     if (part === undefined) return order;
     if (stop === undefined) return { ...order, slices: [part.number], isTarget: !isImmediate(timeInForce) };
     if (part.merged !== undefined) return { slices: part.merged.map(({ number }) => number) };
+    // The copy of an agent's own stop order stands for nothing else, unless that order has joined the exits.
+    if (order.label !== undefined && this.#book.find(part.number) !== undefined) return {};
     // One stop at an exchange stands for all slices with its prices.
     const alike = [...this.#book.exitsOf(agent, market)].filter((exit) => standsFor(stop, restingStopOf(exit)));
     return { slices: [part.number, ...alike.map(({ number }) => number)], isTarget: !isStopFill(order, priceTicks) };

@@ -19,7 +19,7 @@ import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { mergedStops } from "./merged-stops.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
-import { membersOf, serves } from "./wanted-stop.ts";
+import { mayStandFor, membersOf, ownOrderIdOf, serves } from "./wanted-stop.ts";
 import type { WantedStop } from "./wanted-stop.ts";
 
 /** The pause after a stop was refused, or canceled by someone else. It doubles each time. */
@@ -212,8 +212,10 @@ export class RestingStops {
     const isShared = isSoleHolder(this.#desk, holder);
     const missing: WantedStop[] = [];
     let isConfirmed = true;
-    for (const wanted of this.#wanted(holder, side)) {
+    const allWanted = this.#wanted(holder, side);
+    for (const wanted of allWanted) {
       const match = [...spare]
+        .filter((order) => mayStandFor(order, wanted, allWanted))
         .toSorted((a, b) => a.plan.qtyLots - b.plan.qtyLots)
         .findLast((order) => order.plan.side === side && serves(order, wanted, nowNs - guarded.placedNs));
       if (match !== undefined) spare.delete(match);
@@ -306,11 +308,17 @@ export class RestingStops {
     if (rules === undefined || this.#obstacle(holder) !== undefined) return [];
     const hasTarget = rules.stops === "withTarget" && this.#guarded[market].get(agent)?.goesAlone !== true;
     const byPrices = new Map<string, WantedStop>();
+    const allTerms = new Set<string>();
     for (const exit of this.#book.exitsOf(agent, market)) {
       const prices = restingStopOf(exit);
       if (prices === undefined || exit.legs[0].side !== side || exit.lots === 0) continue;
       const stop = hasTarget ? prices : { ...prices, targetTicks: undefined };
-      const key = `${stop.triggerTicks} ${stop.limitTicks} ${stop.targetTicks}`;
+      // The fill of an agent's own stop order is reported under its id, so no other lots may share its copy.
+      const orderId = ownOrderIdOf(exit);
+      const terms = `${stop.triggerTicks} ${stop.limitTicks} ${stop.targetTicks}`;
+      const key = `${terms} ${orderId}`;
+      if (allTerms.has(terms) && !byPrices.has(key)) this.#host.path.met("lasting-fills");
+      allTerms.add(terms);
       const wanted: WantedStop = byPrices.get(key) ?? { exit, exits: [], stop, lots: 0 };
       wanted.exits.push(exit);
       wanted.lots += exit.lots;

@@ -39,6 +39,17 @@ export function serves(order: OrderRecord, wanted: WantedStop, ageNs: Nanos): bo
   return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || mayLag);
 }
 
+/** The agent's id, if it is a stop order of the agent's and not one of a position's exits. */
+export function ownOrderIdOf({ slice, label }: ContingentOrder): number | undefined {
+  return slice === undefined ? label?.orderId : undefined;
+}
+
+/** An agent's own stop order and its copy belong to each other, even if other stops have the same prices. */
+export function mayStandFor({ plan }: OrderRecord, wanted: WantedStop, all: readonly WantedStop[]): boolean {
+  const owner = all.find(({ exit }) => exit.number === plan.part?.number && ownOrderIdOf(exit) !== undefined);
+  return owner === undefined ? ownOrderIdOf(wanted.exit) === undefined : owner === wanted;
+}
+
 /** What the journal keeps of a merged stop's exits; undefined for any other stop. */
 export function membersOf({ exits, isMerged }: WantedStop): MergedExit[] | undefined {
   return (
