@@ -51,7 +51,11 @@ export function afterEvent(
   pendingChange: OwnOrder["change"],
 ): Outcome<OrderEvent> {
   const isWithoutGoalOnDesk = isOnDesk(scene) && own.goal === undefined;
-  const hasExpired = given.status === "canceled" && unixMsOf(scene.host) >= (own.expiresMs ?? Infinity);
+  // That an order never reached the exchange may become known only after its time has run out.
+  const neverArrived = isOnDesk(scene) && given.status === "rejected" && given.reason === "none";
+  const hasExpired =
+    (given.status === "canceled" || neverArrived) && unixMsOf(scene.host) >= (own.expiresMs ?? Infinity);
+  if (hasExpired && neverArrived) scene.host.port.met("resting-orders");
   const meant: OrderEvent = hasExpired ? { ...given, status: "expired", reason: "none" } : given;
   const event = isWithoutGoalOnDesk ? withAllFills(own, meant) : meant;
   const { status } = event;
