@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { DeskCode } from "../../live/code/desk-code.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { beginAnew, bindIfNew, marketOf, openJournalDatabase } from "../../store/desk-journal/journal-database.ts";
 import { checkScenario } from "../../world/scenario/check.ts";
@@ -42,7 +43,7 @@ function openDesk() {
     };
     const written = parseScenario(JSON.stringify(fields), "terms.yaml", undefined, { isOpenEnded: true });
     const { scenario, desks } = await settlePlan(
-      { scenario: written, desks: [{ spec: written.desks[0], folder, account }] },
+      { scenario: written, code: DeskCode.ofFiles("desk.yaml"), desks: [{ spec: written.desks[0], folder, account }] },
       flags,
     );
     const [settled] = desks;
