@@ -1,4 +1,5 @@
 import { UserError } from "../../core/errors.ts";
+import { sumOfAmounts, sumOfBudgets } from "../../world/scenario/check-budgets.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -28,7 +29,7 @@ export function divideBudget(scenario: Scenario, desk: DeskSpec, money: DeskMone
   const { budget, cash = Infinity, ofFile, isNew } = money;
   const warnings = doubtsAbout(scenario, desk, money);
   const stated = new Map(desk.strategies.flatMap(({ name, budget: own }) => (own === undefined ? [] : [[name, own]])));
-  const sum = sumOf(stated.values());
+  const sum = sumOfBudgets(desk);
   // Budgets that divide all of the scenario's cash divide `--cash` alike.
   const followsCash = sum === ofFile;
   if (sum > cash && !followsCash) {
@@ -49,15 +50,15 @@ export function divideBudget(scenario: Scenario, desk: DeskSpec, money: DeskMone
       (group) => group.desk === desk.name && (group.strategy ?? group.name) === name,
     );
     if (groups.every(({ leverage = 1 }) => leverage <= 1)) continue;
-    const capital = sumOf(groups.map(({ count, capital: own = Number.NaN }) => count * own));
+    const capital = sumOfAmounts(groups.map(({ count, capital: own = Number.NaN }) => count * own));
     budgets.set(name, capital || (sum < budget ? budget - sum : budget) / unfunded.length);
-    if (sumOf(groups.map(({ count }) => count)) > 1)
+    if (sumOfAmounts(groups.map(({ count }) => count)) > 1)
       warnings.push(
         `the agents of ${name} have leverage, so they share one budget, and each counts all of it as its equity`,
       );
   }
   const room = budgets.size < names.size ? SHARE_BESIDE_UNFUNDED * budget : budget;
-  const total = sumOf(budgets.values());
+  const total = sumOfAmounts(budgets.values());
   const factor = total >= budget || followsCash ? room / total : 1;
   return { budgets: Object.fromEntries(Array.from(budgets, ([name, own]) => [name, own * factor])), warnings };
 }
@@ -67,7 +68,7 @@ function doubtsAbout(scenario: Scenario, { name, allocation, strategies }: DeskS
   const { cash = Infinity } = money;
   const doubts: string[] = [];
   const groups = scenario.agents.filter(({ desk }) => desk === name);
-  const capitals = sumOf(groups.map(({ count, capital = 0 }) => count * capital));
+  const capitals = sumOfAmounts(groups.map(({ count, capital = 0 }) => count * capital));
   const only = `but it has only ${amountText(cash, money)}`;
   if (capitals > cash)
     doubts.push(
@@ -85,9 +86,4 @@ function doubtsAbout(scenario: Scenario, { name, allocation, strategies }: DeskS
 
 function amountText(amount: number, { asset }: DeskMoney): string {
   return asset === undefined ? String(amount) : `${amount} ${asset}`;
-}
-
-/** Rounded, so that 0.1 and 0.2 fit into 0.3. */
-function sumOf(amounts: Iterable<number>): number {
-  return Number([...amounts].reduce((sum, amount) => sum + amount, 0).toPrecision(14));
 }

@@ -25,9 +25,13 @@ export function refuseExcessBudgets(scenario: Scenario, desk: DeskSpec): void {
   );
 }
 
+export function sumOfBudgets({ strategies }: DeskSpec): number {
+  return sumOfAmounts(strategies.map(({ budget = 0 }) => budget));
+}
+
 /** Rounded, so that 0.1 and 0.2 fit into 0.3. */
-function sumOfBudgets({ strategies }: DeskSpec): number {
-  return Number(strategies.reduce((sum, { budget = 0 }) => sum + budget, 0).toPrecision(14));
+export function sumOfAmounts(amounts: Iterable<number>): number {
+  return Number([...amounts].reduce((sum, amount) => sum + amount, 0).toPrecision(14));
 }
 
 /** The `capital` and `leverage` of a user's agents must agree with the budgets around them. */
