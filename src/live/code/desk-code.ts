@@ -130,8 +130,7 @@ export class DeskCode {
   handOver(folder: DeskFolder, made?: string): void {
     const record = made === undefined ? this.record : { ...this.record, texts: [{ name: "", text: made }] };
     // A start that changes nothing needs no room on the disk.
-    const last = findCode(folder, "started");
-    const isSame = JSON.stringify({ ...last, readMs: record.readMs }) === JSON.stringify(record);
+    const isSame = isSameCode(findCode(folder, "started"), record);
     if (!isSame || findCode(folder, "adopted") !== undefined) writeCode(folder, "started", record);
   }
 
@@ -143,8 +142,7 @@ export class DeskCode {
   confirm({ folder, account }: CodePlace, desk: string): string[] {
     const before = findCode(folder, account);
     const record = { ...this.record, desk };
-    const isSame = JSON.stringify({ ...before, readMs: record.readMs }) === JSON.stringify(record);
-    if (!isSame) writeCode(folder, account, record);
+    if (!isSameCode(before, record)) writeCode(folder, account, record);
     this.#isPending = false;
     this.#isConfirmed = true;
     // What was adopted after this code was read waits for the next start.
@@ -219,4 +217,9 @@ export class DeskCode {
       throw new UserError(`the desk's code cannot be copied into ${folder.path}: ${errorText(error)}`);
     }
   }
+}
+
+/** Whether two records differ in nothing but the time at which they were read. */
+function isSameCode(kept: CodeRecord | undefined, record: CodeRecord): boolean {
+  return JSON.stringify({ ...kept, readMs: record.readMs }) === JSON.stringify(record);
 }
