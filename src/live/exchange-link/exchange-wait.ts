@@ -74,8 +74,9 @@ export async function waitForExchange<Opened>(
     for (let attempt = 0; ; attempt++) {
       const pauseMs = Math.max(Math.min(PAUSE_MS * 2 ** attempt, PAUSE_MS_MAX), down.retryAfterMs);
       const text = `waits for its exchange since ${since}: ${down.message}${down.isOfKey ? `. ${BLOCK_KINDS.keyRefused.end}` : ""}`;
-      log(`${name} ${text}; next try in ${Math.ceil(pauseMs / 1000)} s`);
+      // The note comes first, so that `status` already knows what the log says.
       replaceFile(folder.file(FILE), JSON.stringify({ text, nextTryMs: Date.now() + pauseMs, ...thisProcess() }));
+      log(`${name} ${text}; next try in ${Math.ceil(pauseMs / 1000)} s`);
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return undefined;
       refuseIfDisowned(folder);
