@@ -32,7 +32,7 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     ]);
     await expect((await named("BTCUSTD")).instruments!()).rejects.toThrow("did you mean BTCUSDT?");
 
-    const hourMs = venue.nowMs - (venue.nowMs % 3_600_000);
+    const hourMs = Math.floor(venue.nowMs / 3_600_000) * 3_600_000;
     const span = { intervalMs: 120_000, fromMs: hourMs - 36_000_000, toMs: hourMs };
     const candles = await opened.candles!(symbol, span);
     expect(candles.map(({ volume }) => volume)).toEqual(Array.from({ length: 300 }, () => 4));

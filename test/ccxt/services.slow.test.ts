@@ -39,7 +39,7 @@ test.each([
   ["1", 1],
 ])("OKX's last candle with confirm %s gives %i", async (confirm, count) => {
   const venue = await startVenue("okx");
-  const toMs = venue.nowMs - (venue.nowMs % 60_000);
+  const toMs = Math.floor(venue.nowMs / 60_000) * 60_000;
   const fromMs = toMs - 60_000;
   const row = [String(fromMs), "1", "1", "1", "1", "1", "1", "1", confirm];
   venue.answers.set("GET /api/v5/market/candles", { code: "0", data: [row] });
@@ -68,7 +68,7 @@ test("pages that are smaller than ccxt thinks, and keep the newest rows, lose no
     const list = minuteCandles(Number(start), venue.nowMs).slice(-Number(limit)).slice(0, 200);
     return { retCode: 0, result: { list } };
   });
-  const toMs = venue.nowMs - (venue.nowMs % 60_000);
+  const toMs = Math.floor(venue.nowMs / 60_000) * 60_000;
   const span = { intervalMs: 60_000, fromMs: toMs - 1_500 * 60_000, toMs };
   expect(await exchange.candles!("BTCUSDT", span)).toHaveLength(1_500);
 });
