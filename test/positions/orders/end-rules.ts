@@ -57,7 +57,15 @@ function checkEndOfTriggered(life: OrderLife, review: Review): void {
   const mayClose = ledger.onlyCloses(life) || ledger.spell.opposing.has(life);
   const mayHaveTriggered = life.isStopLimit || step.trouble !== undefined;
   const hasCause = isEndedOnPurpose(life, review) || mayClose || mayHaveTriggered || ledger.spell.isNearLimit;
-  demand(hasCause, "a stop order is not lost", facts);
+  const isRightlyDenied = life.end?.reason === "invalidIntent" && hasTargetBehindTrigger(life);
+  demand(hasCause || isRightlyDenied, "a stop order is not lost", facts);
+}
+
+/** An entry whose take-profit is on the wrong side of its price is denied. */
+function hasTargetBehindTrigger({ order, sign }: OrderLife): boolean {
+  const triggerTicks = ticksIn(order.triggerPrice, order.triggerTicks);
+  const profitTicks = ticksIn(order.exits?.profitPrice, order.exits?.profitTicks);
+  return triggerTicks !== undefined && profitTicks !== undefined && sign * (profitTicks - triggerTicks) <= 0;
 }
 
 function isEndedOnPurpose(life: OrderLife, review: Review): boolean {

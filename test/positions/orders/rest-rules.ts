@@ -55,8 +55,9 @@ function checkSent(life: OrderLife, review: Review): void {
   demand(tradedLots === life.filledLots, "an order's fills are heard under its id", facts);
   // A purchase that is refused together with its stop goes once more alone.
   const crossing = sent.filter(({ refusal, carriesStop }) => refusal === "postOnlyWouldTrade" && !carriesStop);
+  const sentInStep = sent.filter(({ atMs }) => atMs >= ledger.spell.before.atMs);
   const isRepeated = crossing.some((first) =>
-    sent.some((next) => next.priceTicks === first.priceTicks && next.atMs > first.atMs),
+    sentInStep.some((next) => next.priceTicks === first.priceTicks && next.atMs > first.atMs),
   );
   // A desk that has not heard the refusal may ask again.
   demand(!isRepeated || review.step.trouble !== undefined, "a crossing post-only order is not repeated", facts);
