@@ -269,3 +269,9 @@ test("two limit orders that trade at once, and reverse a position only together,
   rig.call((agent, eth) => [3010, 3005].map((price) => agent.buy(eth, { qty: 0.75, price })));
   expect(rig.holds).toBe(0.5);
 });
+
+test("a limit order that closes at once is not lost to a farther one that follows it", () => {
+  const rig = new OrderRig("contract").call((agent, eth) => agent.sell(eth, { qty: 1 }));
+  rig.call((agent, eth) => [3005, 2950].map((price) => agent.buy(eth, { qty: 0.75, price })));
+  expect([rig.holds, rig.rests]).toEqual([-0.25, ["0.75 at 2950"]]);
+});

@@ -128,7 +128,7 @@ export class OrderPath {
       return deniedAs("flattening");
     }
     const { orders } = this.execution;
-    const yielding = isSound ? yieldingOrders(intent, this.execution, this.risk.desk) : [];
+    const yielding = isSound ? yieldingOrders(intent, this.execution, this.risk.desk, this.#onSpared) : [];
     const filledLots = intent.replaces === undefined ? 0 : orders.find(intent.replaces)?.filledLots;
     const units = yieldedUnits(yielding, this.risk);
     const decision = this.risk.decide(intent, this.#options.host.nowNs, yieldedLots(yielding), filledLots, units);
@@ -297,6 +297,8 @@ export class OrderPath {
     observers.onFillReverted(reverted.fill, reverted.subAccount);
     takeBackClosers(this.execution, this.risk.desk, { agent: reverted.subAccount, market: reverted.fill.market });
   }
+
+  readonly #onSpared = (): void => this.met("resting-orders");
 
   /** Whether an order that has waited for others must not leave. One that its strategy is to place again is marked. */
   readonly #mustCancel = (order: OrderRecord): boolean => {

@@ -2,7 +2,7 @@ import type { Units } from "../../core/units.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
 import { fillableLots } from "../execution/replace.ts";
 import type { Intent } from "../model/intent.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
 import { closerOf, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
 import { isTaking } from "../risk/exit-price.ts";
@@ -14,8 +14,14 @@ const NONE: readonly Yielding[] = [];
 /**
  * The working orders that must be gone or smaller before an intent is sent, so that no reduce-only order can open a position. A
  * venue cannot see to that: it knows the desk's account, not the agent's share of it.
+ * @param onSpared called if a strategy's limit order keeps its rank while it is on its way
  */
-export function yieldingOrders(intent: Intent, execution: Execution, desk: RiskDesk): readonly Yielding[] {
+export function yieldingOrders(
+  intent: Intent,
+  execution: Execution,
+  desk: RiskDesk,
+  onSpared?: () => void,
+): readonly Yielding[] {
   const { orders } = execution;
   const { agent, market, side, replaces, reduceOnly = false } = intent;
   // An exit clears its own way, and is cut to what other orders leave.
@@ -29,8 +35,12 @@ export function yieldingOrders(intent: Intent, execution: Execution, desk: RiskD
   const mayYield = (order: OrderRecord): boolean => {
     if (reduceOnly && order.isUnwanted) return true;
     const kind = orders.closers.has(order) ? "reduceOnly" : "plain";
-    // A plain order may overtake one that is still on its way.
-    const reach = reduceOnly || isSettled(order) ? workingReach(order) : -Infinity;
+    // A plain order may overtake one that is still on its way. A strategy's limit order would be lost by that, so it keeps its
+    // rank unless the plain order trades at once.
+    const mayBeOvertaken = !reduceOnly && !isSettled(order);
+    const isSpared = mayBeOvertaken && kind === "reduceOnly" && isRestingOfStrategy(order.plan) && claim.takes !== true;
+    if (isSpared) onSpared?.();
+    const reach = mayBeOvertaken && !isSpared ? -Infinity : workingReach(order);
     return givesWay({ kind, reach, rests: mayRest(order.plan) }, claim);
   };
   // Orders that are being canceled anyway go first, then those that would trade last.
