@@ -239,6 +239,10 @@ export const CHANGED_RULES = {
     3,
     "a stop that fills at the exchange does not also sell the lots that entries have just added",
   ),
+  "exits-once": explained(
+    3,
+    "a contract's take-profit waits at the desk if it and its stop could both fill, and so close another entry's lots",
+  ),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
   "least-gain": explained(3, "a take-profit or stop-loss in per cent lies at least one tick from the entry"),
   "budget-facts": explained(3, "an AI trader on a desk with a budget sees that as its equity and its free money"),

@@ -30,11 +30,11 @@ test("each order has one total, is accepted and ended once, and comes to rest", 
 });
 
 // An acceptance or a cut lost in a crash, a stop that filled twice, orders given up for a cause that passed,
-// a fee that came off another entry's lots, a stop order that shared its copy with an exit, and an expiry in an outage.
-test.each([6_081, 6_209, 20_364, 20_387, 20_409, 20_789, 21_514, 21_532, 30_426, 30_849])(
-  "seed %i, in which a search found a fault",
-  async (seed) => {
-    const outcome = await tryOrderSeed(seed);
-    expect(outcome.violation && failureText(outcome)).toBeUndefined();
-  },
-);
+// a fee that came off another entry's lots, a stop order that shared its copy with an exit, an expiry in an outage,
+// a limit order that a later one overtook, and a take-profit that filled after its stop. In 33,190 and 33,329 the judge was wrong.
+test.each([
+  6_081, 6_209, 20_364, 20_387, 20_409, 20_789, 21_514, 21_532, 30_426, 30_849, 32_262, 33_190, 33_229, 33_329,
+])("seed %i, in which a search found a fault", async (seed) => {
+  const outcome = await tryOrderSeed(seed);
+  expect(outcome.violation && failureText(outcome)).toBeUndefined();
+});

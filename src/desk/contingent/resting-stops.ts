@@ -17,8 +17,10 @@ import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isAtTarget, waitsUnderHalt } from "./clear-way.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
+import { heldLots } from "./contingent-parts.ts";
 import { mergedStops } from "./merged-stops.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
+import { isOutlasted } from "./outlasted-exit.ts";
 import { mayStandFor, membersOf, ownOrderIdOf, serves } from "./wanted-stop.ts";
 import type { WantedStop } from "./wanted-stop.ts";
 
@@ -75,7 +77,8 @@ export class RestingStops {
     }
     this.heldTargets[market].delete(exit);
     if (this.#desk.rules[market] === undefined || isTriggered(exit)) return false;
-    if (exit.active === undefined || !exit.isExit || !this.#competesForLots(exit)) return false;
+    if (exit.active === undefined || !exit.isExit) return false;
+    if (!this.#competesForLots(exit) && !this.#couldCloseTwice(exit)) return false;
     const stop = restingStopOf(exit);
     if (stop === undefined && !(isWaitingLimit(exit) && this.stopLots(exit) > 0)) return false;
     const resting = this.#host.path.execution.orders.stopsOf(agent, market);
@@ -99,6 +102,15 @@ export class RestingStops {
 
   #competesForLots(holder: Holder): boolean {
     return this.#obstacle(holder) === undefined && !isSoleHolder(this.#desk, holder);
+  }
+
+  /** Whether an exit's stop and its take-profit could both fill, if they rested side by side. */
+  #couldCloseTwice(exit: ContingentOrder): boolean {
+    if (this.#obstacle(exit) !== undefined) return false;
+    const exits = this.#book.exitsOf(exit.agent, exit.market);
+    if (!isOutlasted(exit, exits, heldLots(exit, this.#host.path))) return false;
+    this.#host.path.met("exits-once");
+    return true;
   }
 
   /** Whether the orders that hold a contract's lots are being canceled, as its target is when a second agent enters. */
