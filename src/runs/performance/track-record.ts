@@ -69,12 +69,35 @@ export interface TrackDetails {
   readonly marketCalendars?: ReadonlyMap<string, CalendarOptions> | undefined;
   /** Of a portfolio. */
   readonly weights?: WeightSeries | undefined;
+  /** Of a swarm, whose other figures describe the sum. */
+  readonly members?: readonly MemberTrack[] | undefined;
   /** Labels that every view of the results must show, such as "scripted stand-in". */
   readonly stamps?: readonly string[] | undefined;
   /** Risk limits that were broken, and liquidations. */
   readonly limitsBroken?: number | undefined;
   /** The variants tried on the same data, including this one. See `countTrials`. */
   readonly trials?: Trials | undefined;
+}
+
+/** One member of a swarm. Money that was moved to or from it is no profit. */
+export interface MemberTrack {
+  readonly name: string;
+  /** Its share of all weights, from 0 to 1. */
+  readonly weight: number;
+  readonly startingCash: number;
+  /** What it has received at rebalancings, less what it has given. */
+  readonly transferred: number;
+  /** The names under which its fills and trades stand. */
+  readonly agents: readonly string[];
+  /** Its profit so far, at the times of the swarm's `daily`. */
+  readonly profit: readonly number[];
+  /** What 1 given to it at the start has grown to, at the same times. */
+  readonly growth: readonly number[];
+  /** The deepest fall of that, over every mark, as a negative fraction. */
+  readonly drawdown: number;
+  readonly fees: number;
+  /** The swarm's figures in a rerun with this member's weight at 0. */
+  readonly without?: { readonly return: number; readonly drawdown: number; readonly sharpe: number | null } | undefined;
 }
 
 /** Each instrument's value as a share of equity, negative when short, at a few hundred closes. */

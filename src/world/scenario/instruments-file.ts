@@ -1,7 +1,6 @@
 import * as z from "zod";
 import { UserError } from "../../core/errors.ts";
 import { snapToWhole } from "../../core/nearly-whole.ts";
-import { nearest } from "../../core/suggestion.ts";
 import { fractionOf, INSTRUMENT_KINDS } from "../../model/instrument-description.ts";
 import type {
   InstrumentDescription,
@@ -11,6 +10,7 @@ import type {
 } from "../../model/instrument-description.ts";
 import { positiveDecimal, ticker } from "./fields.ts";
 import { pathText, PROBLEMS_MAX } from "./finding.ts";
+import { strictFields } from "./strict-fields.ts";
 import { YamlSource } from "./yaml-source.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { type LiftedTables, liftTables } from "./dated-tables.ts";
@@ -153,13 +153,7 @@ export function checkInstruments(value: unknown, place: string, source?: YamlSou
 }
 
 function fields(shape: Readonly<Record<string, z.ZodType>>): z.ZodType {
-  const names = Object.keys(shape);
-  const error = (issue: z.core.$ZodRawIssue): string => {
-    if (issue.code !== "unrecognized_keys") return `expected fields such as ${names[0]} and ${names[1]}`;
-    const meant = nearest(issue.keys[0], names);
-    return `unknown field; ${meant === undefined ? `expected ${names.join(", ")}` : `did you mean ${meant}?`}`;
-  };
-  return z.strictObject(shape, { error }).partial();
+  return strictFields(shape).partial();
 }
 
 /** One item may stand for a list of one. */

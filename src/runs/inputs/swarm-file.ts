@@ -1,0 +1,213 @@
+// A swarm as the user states it: a list of strategies' files, or a YAML file with `members`.
+import { dirname, parse, resolve } from "node:path";
+import * as z from "zod";
+import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
+import { errorMessage, UserError } from "../../core/errors.ts";
+import { didYouMean } from "../../core/suggestion.ts";
+import { LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
+import { ALLOCATION_RULES, type AllocationRule } from "../../desk/strategies/allocation-rules.ts";
+import { pathText, PROBLEMS_MAX } from "../../world/scenario/finding.ts";
+import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
+import { strictFields } from "../../world/scenario/strict-fields.ts";
+import { YamlSource } from "../../world/scenario/yaml-source.ts";
+import { viewOf } from "../code/kept-code.ts";
+import { readText } from "./read-text.ts";
+
+/** The name of a swarm that is only a list of files. */
+export const LIST_NAME = "swarm";
+const MEMBERS_MAX = 200;
+const NAME = /^[A-Za-z][\w-]{0,39}$/;
+const A_NAME = "expected a name of up to 40 letters, digits, - and _ that begins with a letter";
+const HAS_MEMBERS = /^["']?members["']?[ \t]*:|^\s*\{\s*["']?(?:members|rebalance)["']?\s*:/m;
+
+export type LimitTexts = Readonly<Record<string, string | number | boolean>>;
+
+export interface Member {
+  readonly name: string;
+  /** An absolute path: a strategy, or a scenario with an AI trader. Where the swarm's code is kept, it is the copy's. */
+  readonly file: string;
+  /** Relative to the others'. A member with 0 opens no position. */
+  readonly weight: number;
+  readonly parameters: Readonly<Record<string, unknown>>;
+  /** Undefined if it trades what it would trade alone. */
+  readonly symbols: readonly string[] | undefined;
+  /** In place of `--interval`. */
+  readonly intervalMs: number | undefined;
+  /** They count against its own equity. */
+  readonly limits: LimitTexts;
+}
+
+export interface Rebalancing {
+  readonly everyMs: number;
+  readonly rule: AllocationRule;
+}
+
+export interface Swarm {
+  readonly name: string;
+  /** Sorted by name, so that the order in which they were given changes nothing. */
+  readonly members: readonly Member[];
+  readonly rebalancing: Rebalancing | undefined;
+}
+
+/** What a command line changes in a swarm. */
+export interface SwarmChanges {
+  /** By member. */
+  readonly weights?: Readonly<Record<string, unknown>> | undefined;
+  /** By `member.parameter`. */
+  readonly parameters?: Readonly<Record<string, unknown>> | undefined;
+}
+
+const WEIGHT = "expected a weight of 0 or more";
+const weightSchema = z.number({ error: WEIGHT }).min(0, WEIGHT).max(1e12, "expected a weight of at most 1e12");
+const PERIOD = `expected ${AN_INTERVAL}`;
+const intervalSchema = z.string({ error: PERIOD }).refine((text) => parseInterval(text) !== undefined, PERIOD);
+const LIMIT_NAMES = LIMITS.map(({ name }) => name);
+const limitSchema = z.union([z.string(), z.number(), z.boolean()], { error: "expected a value such as 20% or 500" });
+const FILE = "expected a strategy's .ts, .js or .py file, or an AI trader's .yaml file";
+const SYMBOLS = "expected a list of symbols, such as [BTCUSDT]";
+
+const memberSchema = strictFields({
+  file: z.string({ error: FILE }).regex(/\.(?:[cm]?[jt]s|py|ya?ml|json)$/i, FILE),
+  weight: weightSchema.optional(),
+  parameters: z.record(z.string(), z.unknown(), { error: "expected names with values" }).optional(),
+  symbols: z
+    .array(z.union([z.string(), z.number()], { error: "expected a symbol" }), { error: SYMBOLS })
+    .min(1, SYMBOLS)
+    .optional(),
+  interval: intervalSchema.optional(),
+  limits: strictFields(Object.fromEntries(LIMIT_NAMES.map((name) => [name, limitSchema.optional()]))).optional(),
+});
+
+const swarmSchema = strictFields({
+  members: z.record(z.string().regex(NAME), memberSchema, {
+    error: ({ code }) =>
+      code === "invalid_key" ? A_NAME : "expected members by name, such as turtle: { file: turtle.ts }",
+  }),
+  rebalance: z.preprocess((value) => (value === "never" ? undefined : value), intervalSchema.optional()),
+  rebalanceBy: z.enum(ALLOCATION_RULES, { error: `expected ${ALLOCATION_RULES.join(", ")}` }).optional(),
+});
+
+/** Whether it is a YAML or JSON file with `members`. Any other such file is a scenario. */
+export function isSwarmFile(file: string): boolean {
+  if (!/\.(?:ya?ml|json)$/i.test(file)) return false;
+  const { original, sourceOf } = viewOf(resolve(file));
+  try {
+    return HAS_MEMBERS.test(readText(sourceOf(original), SCENARIO_CHARS_MAX));
+  } catch {
+    // Whoever reads it as a scenario says what is wrong.
+    return false;
+  }
+}
+
+/** @throws {UserError} with the line of each problem */
+export function readSwarmFile(file: string): Swarm {
+  const { original, sourceOf } = viewOf(resolve(file));
+  const source = new YamlSource(textOf(sourceOf(original)), file);
+  const result = swarmSchema.safeParse(source.value, { jitless: true });
+  if (!result.success) {
+    const problems = result.error.issues.slice(0, PROBLEMS_MAX).map((issue) => {
+      const isOfKey = issue.code === "unrecognized_keys" || issue.code === "invalid_key";
+      const path = issue.code === "unrecognized_keys" ? [...issue.path, issue.keys[0]] : issue.path;
+      const found = isOfKey ? "" : `, found ${source.textAt(path) ?? "nothing"}`;
+      return { path: pathText(path), message: issue.message + found, ...source.place(path) };
+    });
+    throw new UserError(`${file} cannot be used`, { problems });
+  }
+
+  const { rebalance, rebalanceBy } = result.data;
+  const everyMs = parseInterval(rebalance ?? "");
+  if (rebalanceBy !== undefined && everyMs === undefined)
+    throw new UserError(`${file}: rebalanceBy needs a period, such as rebalance: 1mo`);
+  const members = Object.entries(result.data.members).map(([name, given]): Member => ({
+    name,
+    file: sourceOf(resolve(dirname(original), given.file)),
+    weight: given.weight ?? 1,
+    parameters: given.parameters ?? {},
+    symbols: given.symbols?.map(String),
+    intervalMs: parseInterval(given.interval ?? ""),
+    limits: withSharesNamed((given.limits ?? {}) as LimitTexts),
+  }));
+  const rebalancing = everyMs === undefined ? undefined : { everyMs, rule: rebalanceBy ?? "fixed" };
+  return checked({ name: parse(original).name, members, rebalancing }, file);
+}
+
+/** Members are named after their files. @throws {UserError} if two get the same name */
+export function swarmOfFiles(files: readonly string[]): Swarm {
+  const members = files.map((file): Member => ({
+    name: memberNameOf(file),
+    file: resolve(file),
+    weight: 1,
+    parameters: {},
+    symbols: undefined,
+    intervalMs: undefined,
+    limits: {},
+  }));
+  for (const [at, { name }] of members.entries()) {
+    const first = members.findIndex((other) => other.name === name);
+    if (first < at)
+      throw new UserError(
+        `${files[first]} and ${files[at]} would both be the member ${name}: rename one, or name them in a YAML file with members`,
+      );
+  }
+  return checked({ name: LIST_NAME, members, rebalancing: undefined }, "the list of files");
+}
+
+/** Applies `--weight` and `--set`. @throws {UserError} for an unknown member, or if no weight is left */
+export function withChanges(swarm: Swarm, { weights = {}, parameters = {} }: SwarmChanges): Swarm {
+  const names = swarm.members.map(({ name }) => name);
+  const checkName = (place: string, name: string): void => {
+    if (names.includes(name)) return;
+    const hint = didYouMean(name, names) || `; its members are ${names.join(", ")}`;
+    throw new UserError(`${place}: the swarm has no member ${name}${hint}`);
+  };
+  for (const [name, weight] of Object.entries(weights)) {
+    checkName("--weight", name);
+    const problem = weightSchema.safeParse(weight).error?.issues[0].message;
+    if (problem !== undefined) throw new UserError(`--weight ${name}: ${problem}, found ${JSON.stringify(weight)}`);
+  }
+  for (const key of Object.keys(parameters)) {
+    if (!/^[^.]+\../.test(key))
+      throw new UserError(`the parameter ${key} needs its member's name in a swarm, as in ${names[0]}.${key}`);
+    checkName(`the parameter ${key}`, key.split(".")[0]);
+  }
+
+  const members = swarm.members.map((member): Member => {
+    const prefix = `${member.name}.`;
+    const own = Object.entries(parameters)
+      .filter(([key]) => key.startsWith(prefix))
+      .map(([key, value]) => [key.slice(prefix.length), value] as const);
+    const weight = Object.hasOwn(weights, member.name) ? Number(weights[member.name]) : member.weight;
+    return { ...member, weight, parameters: { ...member.parameters, ...Object.fromEntries(own) } };
+  });
+  if (members.every(({ weight }) => weight === 0))
+    throw new UserError(`${swarm.name}: expected a member with a weight above 0, found none`);
+  return { ...swarm, members };
+}
+
+/** Whether the member's file is a scenario with an AI trader, and not code. */
+export function isTrader({ file }: Pick<Member, "file">): boolean {
+  return /\.(?:ya?ml|json)$/i.test(file);
+}
+
+function memberNameOf(file: string): string {
+  const stem = parse(file).name.replaceAll(/[^\w-]+/g, "-");
+  return (/^[A-Za-z]/.test(stem) ? stem : `s-${stem}`).slice(0, 40);
+}
+
+function checked(swarm: Swarm, place: string): Swarm {
+  const { members } = swarm;
+  if (members.length === 0 || members.length > MEMBERS_MAX)
+    throw new UserError(`${place}: expected 1 to ${MEMBERS_MAX} members, found ${members.length}`);
+  const nested = members.find(({ file }) => isSwarmFile(file));
+  if (nested !== undefined)
+    throw new UserError(`${place}: the member ${nested.name} is a swarm itself; list its members instead`);
+  return { ...swarm, members: members.toSorted((a, b) => (a.name < b.name ? -1 : 1)) };
+}
+
+function textOf(file: string): string {
+  try {
+    return readText(file, SCENARIO_CHARS_MAX);
+  } catch (error) {
+    throw new UserError(`${file} cannot be read: ${errorMessage(error)}`);
+  }
+}

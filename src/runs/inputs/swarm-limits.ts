@@ -1,0 +1,61 @@
+// Which of a swarm's limits count against the sum, and which against each member.
+import { UserError } from "../../core/errors.ts";
+import { LIMITS, type LimitName, LOSS_LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
+import { startingShares } from "../../desk/strategies/swarm-capital.ts";
+import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
+import type { LimitTexts, Swarm } from "./swarm-file.ts";
+
+const OF_SUM: readonly string[] = Object.values(LOSS_LIMITS).flatMap(({ money, share }) => [money, share]);
+const BY_WEIGHT: readonly string[] = ["grossExposureMax", "netExposureMax"] satisfies LimitName[];
+/** They count what a member holds, and cannot be divided. */
+const BY_MEMBER: readonly string[] = ["positionLotsMax", "concentrationMax", "positionsMax"] satisfies LimitName[];
+/** Enough to compare any two amounts that a person writes. */
+const DECIMALS = 8;
+
+export interface SwarmLimits {
+  /** The loss limits of the summed equity. */
+  readonly ofSum: LimitTexts;
+  /** In the order of the members: their own, and their part of the swarm's. */
+  readonly byMember: readonly LimitTexts[];
+}
+
+/** @param given the swarm's, as `--limit` has them @throws {UserError} for one that must be set by member */
+export function limitsOfSwarm({ members }: Swarm, given: LimitTexts): SwarmLimits {
+  const ofSum: Record<string, LimitTexts[string]> = {};
+  const byMember = members.map(({ limits }) => ({ ...limits }));
+  const weights = members.map(({ weight }) => weight);
+  for (const [name, value] of Object.entries(withSharesNamed(given))) {
+    if (BY_MEMBER.includes(name) && members.length > 1)
+      throw new UserError(
+        `--limit ${name}: a swarm cannot divide it; set it by member in a YAML file, as in limits: { ${name}: ${value} }`,
+      );
+    if (OF_SUM.includes(name)) {
+      ofSum[name] = value;
+      continue;
+    }
+    const parts = BY_WEIGHT.includes(name) ? startingShares(amountOf(name, value), weights) : undefined;
+    for (const [at, limits] of byMember.entries()) limits[name] = stricter(name, parts?.[at] ?? value, limits[name]);
+  }
+  return { ofSum, byMember };
+}
+
+/** Of a limit that is no maximum, the first holds. */
+export function stricter(
+  name: string,
+  first: LimitTexts[string],
+  second: LimitTexts[string] | undefined,
+): typeof first {
+  const unit = LIMITS.find((limit) => limit.name === name)?.unit;
+  if (second === undefined || unit === undefined || !name.endsWith("Max")) return first;
+  const firstValue = limitValue(unit, first, DECIMALS);
+  const secondValue = limitValue(unit, second, DECIMALS);
+  // One that cannot be read is passed on, so that its error is not lost.
+  if (firstValue === undefined) return first;
+  return secondValue === undefined || secondValue < firstValue ? second : first;
+}
+
+function amountOf(name: string, value: LimitTexts[string]): number {
+  if (limitValue("money", value, DECIMALS) === undefined)
+    throw new UserError(`--limit ${name}: ${expectedValue("money")}, found ${value}`);
+  return Number(value);
+}
