@@ -17,6 +17,7 @@ import {
   checkFees,
   checkProfit,
 } from "./findings/profit.ts";
+import { type MemberResult, membersOf } from "./member-results.ts";
 import { dailyReturns, performanceOf, periodsPerYear, excessReturns } from "./performance.ts";
 import { portfolioOf, type PortfolioResults } from "./portfolio-results.ts";
 import { estimateSharpe, sharpeError } from "./statistics/probabilistic-sharpe.ts";
@@ -33,10 +34,12 @@ export interface Results extends Evidence {
   readonly checklist: readonly ChecklistItem[];
   readonly portfolio: PortfolioResults;
   readonly tradeGroups: TradeGroups;
+  /** Of a swarm. */
+  readonly members?: readonly MemberResult[] | undefined;
 }
 
 /** What the JSON of every kind of run says about its results. */
-export type ResultFigures = Pick<Results, "performance" | "benchmarkPerformance" | "tradeGroups">;
+export type ResultFigures = Pick<Results, "performance" | "benchmarkPerformance" | "tradeGroups" | "members">;
 
 export interface ChecklistItem {
   readonly target: string;
@@ -88,11 +91,17 @@ export function resultsOf(record: TrackRecord): Results {
     checklist: checklistOf(evidence),
     portfolio: portfolioOf(record),
     tradeGroups: tradeGroupsOf(record),
+    members: membersOf(record),
   };
 }
 
-export function resultFigures({ performance, benchmarkPerformance, tradeGroups }: ResultFigures): ResultFigures {
-  return { performance, benchmarkPerformance, tradeGroups };
+export function resultFigures({
+  performance,
+  benchmarkPerformance,
+  tradeGroups,
+  members,
+}: ResultFigures): ResultFigures {
+  return { performance, benchmarkPerformance, tradeGroups, ...(members && { members }) };
 }
 
 function findingsOf(evidence: Evidence): Finding[] {

@@ -7,7 +7,7 @@ import type { ReportClock } from "./clock.ts";
 import { plot, readoutsOf, scaleOf, timeAxis, x } from "./time-charts.ts";
 
 /** After Okabe and Ito, for colour-blind readers. Further symbols share a grey band. */
-const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#d9cb2b", "#7a5fc7"];
+export const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#d9cb2b", "#7a5fc7"];
 const LISTED_MAX = 20;
 const READOUT_SYMBOLS = 3;
 

@@ -6,6 +6,7 @@ import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
 import { escapeHtml as escape, tableOf } from "../html.ts";
 import { ReportClock } from "./clock.ts";
 import { headlineRows } from "./headline.ts";
+import { membersChart, membersRemark, membersTable } from "./member-panels.ts";
 import {
   panelPage,
   tablePanel,
@@ -81,6 +82,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       html: equityChart(record, clock),
     },
     { title: "From gross to net", remark: currency, width: 2, isEssential: true, html: costsTable(record) },
+    ...memberPanels(results, clock),
     ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
     {
       title: "Monthly returns",
@@ -128,11 +130,14 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       remark: `${currency}, including open trades and dividends`,
       html: instrumentsTable(portfolio, record.interest),
     },
-    // An agent for each of many instruments would repeat that table at full length.
+    // An agent for each of many instruments would repeat that table at full length, and a swarm has its members.
     {
       title: "By agent",
       remark: "including open trades",
-      html: (weights === undefined || agents < portfolio.instruments.length) && agentsTable(record),
+      html:
+        record.members === undefined &&
+        (weights === undefined || agents < portfolio.instruments.length) &&
+        agentsTable(record),
     },
     { title: "Statistics", remark: `daily returns, ${periodsPerYear(record)} a year`, html: statisticsTables(results) },
     {
@@ -146,6 +151,24 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       html: openTrades.length > 0 && tradesTable(bestAndWorst(openTrades), clock),
     },
     { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
+  ];
+}
+
+function memberPanels({ record, members }: Results, clock: ReportClock): Panel[] {
+  if (members === undefined || record.members === undefined) return [];
+  return [
+    {
+      title: "Members",
+      remark: membersRemark(members, record.currency),
+      isEssential: true,
+      html: membersTable(members),
+    },
+    {
+      title: "Growth by member",
+      remark: "what 100 has become, after costs",
+      isEssential: true,
+      html: membersChart(record, record.members, clock),
+    },
   ];
 }
 

@@ -3,6 +3,7 @@ import { numberText, percentText, plural, amountText, moneyText } from "../../pe
 import type { Results } from "../../performance/results.ts";
 import { ReportClock } from "./clock.ts";
 import { headlineRows } from "./headline.ts";
+import { memberLines } from "./member-panels.ts";
 import { portfolioRows } from "./portfolio-panels.ts";
 import { groupLines } from "./group-tables.ts";
 
@@ -12,7 +13,7 @@ const REMARK_COLUMN = 32;
 const LINES_MAX = 21;
 
 /**
- * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades. It ends with a line break.
+ * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades or of members. It ends with a line break.
  * @param table lines that take the place of the lesser figures
  */
 export function resultsText(results: Results, table?: string): string {
@@ -37,7 +38,8 @@ export function resultsText(results: Results, table?: string): string {
         ]),
     ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
   ];
-  const groups = table === undefined ? groupLines(results) : [];
+  const ofTrades = table === undefined ? groupLines(results) : [];
+  const groups = results.members === undefined ? ofTrades : memberLines(results.members, record.startingCash);
   const lines = [
     `${record.name} on ${record.market ?? record.instrument} (${record.mode})`,
     ...wrap(new ReportClock(record).period, COLUMNS),
@@ -45,7 +47,8 @@ export function resultsText(results: Results, table?: string): string {
     "",
     ...rows.slice(0, table === undefined ? undefined : 4).flatMap(figureLines),
     "",
-    ...(table?.split("\n") ?? groups),
+    ...groups,
+    ...(table?.split("\n") ?? []),
   ];
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;

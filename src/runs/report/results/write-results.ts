@@ -5,7 +5,13 @@ import { type PlotColumns, plotColumnsOf } from "../../performance/plot-columns.
 import type { PortfolioResults } from "../../performance/portfolio-results.ts";
 import type { Results } from "../../performance/results.ts";
 import { resultsOf } from "../../performance/results.ts";
-import type { EquitySeries, TrackFill, TrackRecord, WeightSeries } from "../../performance/track-record.ts";
+import type {
+  EquitySeries,
+  MemberTrack,
+  TrackFill,
+  TrackRecord,
+  WeightSeries,
+} from "../../performance/track-record.ts";
 import { type CsvFile, writeCsv } from "./csv-file.ts";
 import { resultsPage } from "./results-page.ts";
 import { type DatedTrade, RecordDays } from "../../performance/record-days.ts";
@@ -42,7 +48,7 @@ export function writeResults(folder: string, record: TrackRecord): Results {
 }
 
 /**
- * Writes trades.csv (closed trades only), trades.json, fills.csv, equity.csv and, if there are any, plots.csv.
+ * Writes trades.csv (closed trades only), trades.json, fills.csv, equity.csv and, if there are any, plots.csv and members.csv.
  * New columns go last, because programs may read the others by their position.
  */
 export function writeResultTables(folder: string, record: TrackRecord): void {
@@ -56,6 +62,7 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
   writeEquity(join(folder, "equity.csv"), daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily, days);
   const plots = record.plotColumns ?? plotColumnsOf(record.plots ?? []);
   if (plots.blocks.length > 0) writePlots(join(folder, "plots.csv"), plots, days);
+  if (record.members !== undefined) writeMembers(join(folder, "members.csv"), record.members, record.daily, days);
 }
 
 function writeTradesJson(path: string, trades: readonly DatedTrade[]): void {
@@ -129,6 +136,17 @@ function writePlots(path: string, { lines, blocks }: PlotColumns, days: RecordDa
       for (let row = 0; row < line.length; row++) {
         const { agent, name } = lines[line[row]];
         file.time(timeMs[row]).text(agent).text(name).number(value[row]).text(days.ofClose(timeMs[row])).endRow();
+      }
+    }
+  });
+}
+
+function writeMembers(path: string, members: readonly MemberTrack[], daily: EquitySeries, days: RecordDays): void {
+  writeCsv(path, ["time", "member", "profit", "growth", "tradingDay"], (file) => {
+    for (const [point, timeMs] of daily.timeMs.entries()) {
+      for (const { name, profit, growth } of members) {
+        file.time(timeMs).text(name).number(rounded(profit[point], 9)).number(growth[point]);
+        file.text(days.ofPoint(timeMs, point)).endRow();
       }
     }
   });
