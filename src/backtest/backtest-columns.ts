@@ -1,6 +1,7 @@
 import type { AsOfColumn, Staleness } from "../agents/own-data/as-of-column.ts";
 import { unknownColumn } from "../agents/own-data/column-names.ts";
 import type { ColumnRequest, KnownValue, OpenColumn, OwnColumn } from "../agents/strategy/own-column.ts";
+import { memberColumnOf } from "../agents/strategy/member-columns.ts";
 import { UserError } from "../core/errors.ts";
 import { namesText } from "../core/names-text.ts";
 import { plural } from "../runs/performance/figure-text.ts";
@@ -17,6 +18,8 @@ export interface ColumnOptions {
   readonly openColumn?: OpenColumn | undefined;
   /** Moves a column's values to the days that they have in another history. */
   readonly moveColumn?: ((column: OwnColumn, symbol: string) => OwnColumn) | undefined;
+  /** In a swarm: opens what another member plots. */
+  readonly plottedColumn?: ((request: ColumnRequest) => AsOfColumn) | undefined;
 }
 
 /** The user's own data in one backtest: it opens the columns, and reports on those that were stale, empty or unused. */
@@ -28,8 +31,10 @@ export class BacktestColumns {
   readonly #opened = new Map<string, WatchedColumn>();
   readonly #recorded: OpenColumn | undefined;
   readonly #moveColumn: ColumnOptions["moveColumn"];
+  readonly #plottedColumn: ColumnOptions["plottedColumn"];
 
-  constructor(series: readonly Bars[], startMs: number, { openColumn, moveColumn }: ColumnOptions = {}) {
+  constructor(series: readonly Bars[], startMs: number, { openColumn, moveColumn, plottedColumn }: ColumnOptions = {}) {
+    this.#plottedColumn = plottedColumn;
     this.#recorded = openColumn;
     this.#moveColumn = moveColumn;
     this.#sources = series.flatMap(({ source }) => source ?? []);
@@ -42,12 +47,19 @@ export class BacktestColumns {
   /** The columns that were read, less those that a vendor has written beside the prices. */
   get madeByUser(): string[] {
     const extra = extraNames(this.#sources);
-    return [...this.#byName().keys()].filter((name) => extra.includes(name) || !isVendorColumn(name));
+    const ofFiles = [...this.#byName().keys()].filter((name) => !this.isOfMember(name));
+    return ofFiles.filter((name) => extra.includes(name) || !isVendorColumn(name));
+  }
+
+  /** Whether the name stands for a plot of a swarm's member. A file's column of that name comes first. */
+  isOfMember(name: string): boolean {
+    return memberColumnOf(name) !== undefined && !this.#names.includes(name);
   }
 
   /** Opens columns before the start, where reading a long file counts against no handler's time. @throws {UserError} */
   prepare(requests: readonly ColumnRequest[]): void {
-    loadColumns(this.#sources, [...new Set(requests.map(({ name }) => name))]);
+    const ofFiles = requests.map(({ name }) => name).filter((name) => !this.isOfMember(name));
+    loadColumns(this.#sources, [...new Set(ofFiles)]);
     for (const request of requests) this.open(request);
   }
 
@@ -55,18 +67,25 @@ export class BacktestColumns {
   readonly open: OpenColumn = (request) => {
     if (this.#recorded !== undefined) return this.#recorded(request);
     const { name, market, staleAfterMs } = request;
-    const source = this.#bySymbol.get(market.symbol);
-    if (source === undefined || !this.#names.includes(name))
-      throw new UserError(unknownColumn(name, this.#names).message);
     const id = JSON.stringify([name, market.symbol, staleAfterMs]);
-    const column = this.#opened.get(id) ?? new WatchedColumn(marketColumn(source, name), request, this.#startMs);
+    const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#startMs);
     this.#opened.set(id, column);
-    return this.#moveColumn?.(column, market.symbol) ?? column;
+    // A member plots on the other history itself.
+    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, market.symbol) ?? column);
   };
+
+  #valuesOf(request: ColumnRequest): AsOfColumn {
+    const { name, market } = request;
+    const source = this.#bySymbol.get(market.symbol);
+    if (source !== undefined && this.#names.includes(name)) return marketColumn(source, name);
+    if (this.isOfMember(name) && this.#plottedColumn !== undefined) return this.#plottedColumn(request);
+    const ofSwarm = this.isOfMember(name) ? `. If another strategy plots it, give that one's file too` : "";
+    throw new UserError(unknownColumn(name, this.#names).message + ofSwarm);
+  }
 
   *findings(): Generator<Finding> {
     const used = this.#byName();
-    for (const [name, columns] of used) yield* columnFindings(name, columns);
+    for (const [name, columns] of used) yield* columnFindings(name, columns, this.isOfMember(name));
 
     const further = [...new Set(this.#sources.flatMap((source) => furtherNames(source.further)))];
     const usedFurther = further.filter((name) => used.has(name));
@@ -123,15 +142,13 @@ class WatchedColumn implements OwnColumn {
   }
 }
 
-function* columnFindings(name: string, columns: readonly WatchedColumn[]): Generator<Finding> {
+function* columnFindings(name: string, columns: readonly WatchedColumn[], isOfMember: boolean): Generator<Finding> {
   const symbolsOf = (some: readonly WatchedColumn[]): string =>
     namesText([...new Set(some.map(({ request }) => request.market.symbol))]);
   const empty = columns.filter(({ closes, emptyCloses }) => closes > 0 && emptyCloses === closes);
+  const advice = isOfMember ? "check that its member plots this name" : "check its dates and symbols";
   if (empty.length > 0)
-    yield ownFinding(
-      "warning",
-      `The column ${name} never had a value for ${symbolsOf(empty)}: check its dates and symbols.`,
-    );
+    yield ownFinding("warning", `The column ${name} never had a value for ${symbolsOf(empty)}: ${advice}.`);
 
   const stale = columns.filter(({ staleCloses }) => staleCloses > 0).sort((a, b) => b.staleCloses - a.staleCloses);
   const worst = stale.at(0);

@@ -8,7 +8,9 @@ import { loadData } from "./backtest-data.ts";
 import type { BacktestData, DataSource, DataSources } from "./backtest-data.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
 import { barSettingsOf } from "../agents/strategy/declared-agent.ts";
-import { parseInterval } from "../core/bar-interval.ts";
+import { DAY_MS, isInMonths, parseInterval } from "../core/bar-interval.ts";
+import { isSwarmFile } from "../runs/inputs/swarm-file.ts";
+import { type LoadedSwarm, swarmOf } from "../runs/inputs/swarm-module.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources extends DataSources {
@@ -41,6 +43,8 @@ export async function loadInputs(
 
 /** Adds the interval and the markets that a strategy declares. Its settings are checked later, and may still be anything. */
 export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["reading"]): DataSources["reading"] {
+  const loaded = swarmOf(agent);
+  if (loaded !== undefined) return wantedBySwarm(loaded, reading);
   const { interval, symbols, watch } = barSettingsOf(agent) ?? {};
   const named = [symbols, watch].flatMap((list) => (Array.isArray(list) ? list.map(String) : []));
   return {
@@ -50,9 +54,39 @@ export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["r
   };
 }
 
+/** Rows that make the bars of all members, and the markets of all. A member that names none takes what there is. */
+function wantedBySwarm({ swarm, modules }: LoadedSwarm, reading: DataSources["reading"]): DataSources["reading"] {
+  const wishes = swarm.members.map(({ name, intervalMs, symbols }) => {
+    const create = modules.get(name)?.create;
+    const given = { ...reading, wantedIntervalMs: intervalMs ?? reading.wantedIntervalMs };
+    const own = create === undefined ? given : wantedBy(create, given);
+    const namesTraded = symbols !== undefined || (create && barSettingsOf(create)?.symbols) !== undefined;
+    return {
+      intervalMs: own.wantedIntervalMs,
+      symbols: [...(own.wantedSymbols ?? []), ...(symbols ?? [])],
+      namesTraded,
+    };
+  });
+  const lengths = wishes.flatMap(({ intervalMs }) => intervalMs ?? []);
+  const named = [...new Set(wishes.flatMap(({ symbols }) => symbols))];
+  return {
+    ...reading,
+    wantedIntervalMs: lengths.length === wishes.length ? lengths.reduce(commonRowMs) : undefined,
+    wantedSymbols: wishes.every(({ namesTraded }) => namesTraded) ? named : undefined,
+  };
+}
+
+/** The longest rows that make bars of both lengths. */
+function commonRowMs(oneMs: number, otherMs: number): number {
+  if (oneMs === otherMs) return oneMs;
+  let [divisor, rest] = [oneMs, otherMs].map((ms) => (isInMonths(ms) ? DAY_MS : ms));
+  while (rest > 0) [divisor, rest] = [rest, divisor % rest];
+  return divisor;
+}
+
 /** Each call loads the agent anew, so that no state of its module passes from one run to the next. */
 export async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {
-  if (!/^\.(?:[cm]?[jt]s|py)$/.test(extname(file)))
+  if (!/^\.(?:[cm]?[jt]s|py)$/.test(extname(file)) && !isSwarmFile(file))
     throw new UserError(`expected an agent's .ts, .js or .py file, found ${file}`);
   const timers = timersPending();
   const { create: agent, services } = await loadFreshModule(resolve(file));

@@ -4,6 +4,7 @@ import type { OrderEvent } from "../agents/port.ts";
 import type { HostedFill } from "../agents/strategy/working-orders.ts";
 import { powerOfTen } from "../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../core/units.ts";
+import type { LossKind } from "../desk/model/limits.ts";
 import type { Leg } from "../desk/model/order-leg.ts";
 import type { RiskDecision } from "../desk/risk/risk-engine.ts";
 import { SIDE_NAMES } from "../model/side.ts";
@@ -32,6 +33,13 @@ export interface Verdicts {
   readonly acceptedLots: ReadonlyMap<number, Lots>;
   /** By the replace's position among all that the agent sent, from 1. */
   readonly replaceDenials: ReadonlyMap<number, string>;
+}
+
+/** Why a swarm lets a member only reduce its positions. */
+export interface Restraint {
+  /** What its denied orders are told. */
+  readonly reason: LossKind | "reducingOnly";
+  readonly untilMs: number;
 }
 
 interface BarDeskParts extends Pick<BarDesk, "ticker" | "account" | "rules" | "risk" | "note"> {
@@ -70,6 +78,7 @@ export class BarDesk implements BarClient {
   #tooSmallAtFill = 0;
   #replaces = 0;
   #isAtLossLimit = false;
+  #restraint: Restraint | undefined;
 
   constructor({ ticker, account, rules, risk, onFill, note }: BarDeskParts) {
     this.market = ticker.market;
@@ -98,6 +107,19 @@ export class BarDesk implements BarClient {
     if (isAtLimit && !this.#isAtLossLimit) this.lossLimitsReached++;
     this.#isAtLossLimit = isAtLimit;
     if (isAtLimit) this.#cancelOpeningOrders();
+  }
+
+  /** @param restraint undefined lifts it */
+  restrain(restraint: Restraint | undefined): void {
+    const { trading, scopes } = this.risk.desk;
+    this.#restraint = restraint;
+    trading[scopes.portfolio.number] = restraint === undefined ? "active" : "reducing";
+    if (restraint !== undefined) this.#cancelOpeningOrders();
+  }
+
+  startDay(timeMs: number): void {
+    this.risk.startDay();
+    if (this.#restraint !== undefined && timeMs >= this.#restraint.untilMs) this.restrain(undefined);
   }
 
   /** Outside of the universe, nothing is held and nothing can be opened. */
@@ -232,11 +254,12 @@ export class BarDesk implements BarClient {
     const decision = this.risk.decide(order, leg, lots, marketTicks, this.nowNs);
     this.observer?.onDecided(order, leg, lots, decision);
     if (decision.kind === "denied") {
-      this.#count(decision.reason, decision.reason === "freeBalance" && this.#isTrim(order, lots, marketTicks));
-      this.onOrder(order, order.legs.includes(leg) ? "denied" : "requestRejected", decision.reason);
+      const reason = this.#reasonFor(order, decision.reason);
+      this.#count(reason, reason === "freeBalance" && this.#isTrim(order, lots, marketTicks));
+      this.onOrder(order, order.legs.includes(leg) ? "denied" : "requestRejected", reason);
       return 0;
     }
-    const { clampedBy } = decision;
+    const clampedBy = decision.clampedBy && this.#reasonFor(order, decision.clampedBy);
     // A share of equity leaves out the fee, and reduce-only asks to be cut.
     const isForFee =
       clampedBy === "freeBalance" && order.request.size !== undefined && decision.lots + 1 >= 0.98 * lots;
@@ -304,7 +327,12 @@ export class BarDesk implements BarClient {
     const beyond = this.risk.beyondLimits(fill, this.nowNs);
     for (const other of this.venue.orders.all)
       if (beyond.includes(other.reservation ?? 0)) this.venue.orders.end(other, "canceled", "positionLimit");
-    if (this.#isAtLossLimit) this.#cancelOpeningOrders();
+    if (this.#isAtLossLimit || this.#restraint !== undefined) this.#cancelOpeningOrders();
+  }
+
+  /** The risk stage does not know why a swarm restrains it. */
+  #reasonFor(order: BarOrder, reason: string): string {
+    return reason === "reducingOnly" && !onlyReduces(order) ? (this.#restraint?.reason ?? reason) : reason;
   }
 
   /** Reports an order that is not open as unknown. */

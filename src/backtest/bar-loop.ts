@@ -78,6 +78,12 @@ export class BarLoop {
 
   /** Plays a row on an account that has only this instrument. */
   step(row: Row): void {
+    this.playRow(row);
+    this.closeIfDue(this.ticker.nowMs);
+  }
+
+  /** The same up to the row's mark. The agent has not had its bar yet. */
+  playRow(row: Row): void {
     const { desk, books } = this.#parts;
     const { ticker } = this;
     if (ticker.canSleep(row)) {
@@ -90,7 +96,6 @@ export class BarLoop {
     ticker.onClose(ticker.ticksOf(row.close));
     if (desk.isWatched) desk.mark(ticker.closeTicks);
     this.isRuined = books.mark(ticker.nowMs, ticker.closeTicks, row.close) <= 0;
-    this.closeIfDue(ticker.nowMs);
   }
 
   /** Takes a row past the sleeping venue. */
@@ -255,7 +260,7 @@ export class BarLoop {
     const { calendar, desk, originMs } = this.#parts;
     if (timeMs >= this.#dayEndMs) {
       this.#dayEndMs = calendar.dayOf(timeMs).endMs;
-      desk.risk.startDay();
+      desk.startDay(timeMs);
     }
     return (this.#dayEndMs - originMs) * 1e6;
   }

@@ -7,6 +7,14 @@ import type { BarQuestion, RecordedAnswer } from "./answers.ts";
 /** A computation that pauses for the answers to its questions. */
 export type Asking<Result> = Generator<readonly BarQuestion[], Result, readonly RecordedAnswer[]>;
 
+/** How a swarm keeps a member in step with the others. */
+export interface Pace {
+  /** Rows have closed, and no agent has had its bar. @returns an empty list of questions, which the member yields */
+  pauseAt(closeMs: number): readonly BarQuestion[];
+  /** The agents have had the bars of that close. */
+  onDecided(): void;
+}
+
 /** The questions, answers and notes of a backtest's agents. They are delivered between two rows of the data. */
 export class BarMail {
   isEmpty = true;
@@ -22,6 +30,11 @@ export class BarMail {
   /** The requests of a trusted agent are not checked, copied or hashed: their answers go by number. */
   constructor({ isTrusted = false } = {}) {
     this.#isTrusted = isTrusted;
+  }
+
+  /** When the last answer was due. The agent's own clock stands at the close before that. */
+  get answeredNs(): Nanos {
+    return this.#answeredNs;
   }
 
   ask(agent: HostedAgent, service: string, request: unknown, latencyNs: Nanos | undefined): number {

@@ -144,6 +144,8 @@ export class BarPort implements StrategyPort {
   barsAhead: StrategyPort["barsAhead"];
   quietBars: StrategyPort["quietBars"];
   onHeld: HeldOrderListener["onHeld"];
+  /** Set where other members of a swarm read the plots. */
+  onPlot: StrategyPort["plot"] | undefined;
   wantsPast = false;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();
@@ -279,6 +281,7 @@ export class BarPort implements StrategyPort {
 
   plot(name: string, timeMs: number, value: number): void {
     this.#options.plots?.add(this.#options.name, name, timeMs, value);
+    this.onPlot?.(name, timeMs, value);
   }
 
   notice(text: string): void {

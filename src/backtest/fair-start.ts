@@ -85,6 +85,7 @@ export class FairStart {
 
   #markPortfolio(cursors: readonly BarCursor[], untilMs: number): void {
     const { recorder, benchmark, interest, settings } = this.#stage;
+    const cash = settings.cash + recorder.transferred;
     const openings = new Set<number>();
     const closes = new Set([untilMs]);
     const leadCloses = new Map<number, number>();
@@ -99,8 +100,8 @@ export class FairStart {
     for (const timeMs of Float64Array.from(new Set([...openings, ...closes])).sort()) {
       if (closes.has(timeMs)) {
         price = leadCloses.get(timeMs) ?? price;
-        interest?.onClose(timeMs, settings.cash);
-        recorder.mark(timeMs, settings.cash + (interest?.earned ?? 0), benchmark?.at(timeMs) ?? price, price);
+        interest?.onClose(timeMs, cash);
+        recorder.mark(timeMs, cash + (interest?.earned ?? 0), benchmark?.at(timeMs) ?? price, price);
       }
       if (openings.has(timeMs)) benchmark?.onOpen(timeMs);
     }

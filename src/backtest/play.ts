@@ -1,5 +1,5 @@
 import { BarCursor } from "./bar-cursor.ts";
-import type { Asking } from "./bar-mail.ts";
+import type { Asking, Pace } from "./bar-mail.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 import { Stretch } from "./stretch.ts";
@@ -18,6 +18,30 @@ export function* play(sleeve: Sleeve, stage: Stage): Asking<void> {
     if (cursor.openMs >= stage.toMs) return;
     loop.step(cursor);
     cursor.next();
+  }
+}
+
+/** Plays them as a member of a swarm, which may act at each close before the agent gets its bar. */
+export function* playInStep({ loop, terms }: Sleeve, stage: Stage, pace: Pace): Asking<void> {
+  const { mail, originMs, toMs } = stage;
+  const cursor = new BarCursor(terms.bars, stage.fromMs);
+  for (; cursor.openMs < Infinity && !loop.isRuined; cursor.next()) {
+    const { openMs } = cursor;
+    // A bar whose last rows are missing ends before the next row opens.
+    if (loop.barEndMs <= Math.min(openMs, toMs)) {
+      yield pace.pauseAt(loop.barEndMs);
+      loop.closeIfDue(Math.min(openMs, toMs));
+      pace.onDecided();
+    }
+    if (!mail.isEmpty && openMs <= toMs) {
+      loop.advanceTo(openMs);
+      yield* mail.deliver((openMs + cursor.intervalMs - originMs) * 1e6);
+    }
+    if (openMs >= toMs) return;
+    loop.playRow(cursor);
+    yield pace.pauseAt(loop.ticker.nowMs);
+    loop.closeIfDue(loop.ticker.nowMs);
+    pace.onDecided();
   }
 }
 

@@ -7,6 +7,8 @@ import { backtestFieldsOf } from "../core/stored-rules.ts";
 export interface BacktestSettings {
   readonly seed: number;
   readonly parameters: Readonly<Record<string, unknown>>;
+  /** For a swarm, by member, in place of its file's. */
+  readonly weights?: Readonly<Record<string, number>> | undefined;
   readonly cash: number;
   /** The taker's fee, and the maker's unless `makerFee` is given. */
   readonly fee: number;
@@ -75,6 +77,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     instruments,
     benchmark,
     cashRate: given.cashRate,
+    ...(given.weights !== undefined && { weights: given.weights }),
   };
 }
 

@@ -53,6 +53,12 @@ export class AsOfColumn implements OwnColumn {
     this.#moveTo(-1);
   }
 
+  /** Adds a value that counts from this time, or from that of the last one if that is later. */
+  append(knownMs: number, value: number): void {
+    const laterMs = Math.max(knownMs, this.#knownMs.at(-1) ?? -Infinity);
+    this.#addStep(laterMs, laterMs, value);
+  }
+
   at(closeMs: number): KnownValue | undefined {
     if (!this.#covers(this.#step, closeMs))
       this.#moveTo(this.#covers(this.#step + 1, closeMs) ? this.#step + 1 : this.#stepAt(closeMs));

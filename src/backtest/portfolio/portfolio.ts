@@ -1,7 +1,7 @@
 import type { Bar } from "../../agents/bar.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import type { WeightSeries } from "../../runs/performance/track-record.ts";
-import type { Asking } from "../bar-mail.ts";
+import type { Asking, Pace } from "../bar-mail.ts";
 import { lastingToTheEnd } from "../instruments/account-days.ts";
 import { isMemberAt, type MarketTerms } from "../instruments/market-terms.ts";
 import type { Sleeve } from "../sleeve.ts";
@@ -77,6 +77,10 @@ export class Portfolio {
     return this.#weights.finish(this.#closedMs);
   }
 
+  get account(): SharedAccount {
+    return this.#account;
+  }
+
   /** The record has started anew, after a warm-up. */
   onStart(): void {
     const { interest, recorder } = this.#stage;
@@ -97,8 +101,22 @@ export class Portfolio {
     for (const each of this.holdings) wakeUp(each);
   }
 
+  /** Plays as a member of a swarm, which may act at each close before the agents get their bars. */
+  *playInStep(pace: Pace): Asking<void> {
+    while (this.nextMs < Infinity) {
+      // A bar whose last rows are missing ends before the next row opens.
+      const untilMs = Math.min(this.nextMs, this.#stage.toMs);
+      for (let endMs = this.#nextBarEndMs(); endMs <= untilMs; endMs = this.#nextBarEndMs()) {
+        yield pace.pauseAt(endMs);
+        this.#closeBars(endMs);
+        pace.onDecided();
+      }
+      yield* this.step(pace);
+    }
+  }
+
   /** Opens the next rows, and closes all that end before any other opens. */
-  *step(): Asking<void> {
+  *step(pace?: Pace): Asking<void> {
     const { mail, originMs, toMs } = this.#stage;
     const openMs = this.nextMs;
     this.#advanceTo(Math.min(openMs, toMs));
@@ -107,6 +125,9 @@ export class Portfolio {
       this.#open(openMs);
       for (this.#findNext(); this.#nextCloseMs < Infinity && this.#nextCloseMs <= this.nextMs; this.#findNext()) {
         this.#close(this.#nextCloseMs);
+        if (pace !== undefined) yield pace.pauseAt(this.#closedMs);
+        this.#handOverBars();
+        pace?.onDecided();
         if (!this.#isOver && this.#closedMs < toMs) continue;
         this.#findNext();
         break;
@@ -141,16 +162,21 @@ export class Portfolio {
 
   /** Hands the agents their bars that have ended by a time, those of one end together. */
   #closeBars(timeMs: number): void {
-    const { holdings } = this;
     for (;;) {
-      let endMs = Infinity;
-      for (const { loop, closeMs } of holdings)
-        if (closeMs === Infinity && loop.barEndMs < endMs) endMs = loop.barEndMs;
+      let endMs = this.#nextBarEndMs();
       if (endMs > timeMs) return;
       if (!this.#hasOwnClocks) endMs = timeMs;
       this.#closeBarsOf(endMs);
       if (endMs === timeMs) return;
     }
+  }
+
+  /** Among the markets that are between two rows. */
+  #nextBarEndMs(): number {
+    let endMs = Infinity;
+    for (const { loop, closeMs } of this.holdings)
+      if (closeMs === Infinity && loop.barEndMs < endMs) endMs = loop.barEndMs;
+    return endMs;
   }
 
   #closeBarsOf(endMs: number): void {
@@ -250,7 +276,7 @@ export class Portfolio {
   #close(closeMs: number): void {
     const { holdings } = this;
     const account = this.#account;
-    const { settings, benchmark, interest, startMs, onProgress } = this.#stage;
+    const { settings, benchmark, interest } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
     // Markets without orders come last. If another's loss ends the account in this row, they are closed at their opening.
@@ -279,6 +305,12 @@ export class Portfolio {
     this.#benchmarkPrice = benchmark?.at(closeMs) ?? this.#leadPrice;
     this.#mark();
     this.#weights.onClose(closeMs);
+  }
+
+  /** Gives the agents the bars that end with the rows that have just closed. */
+  #handOverBars(): void {
+    const { startMs, onProgress } = this.#stage;
+    const closeMs = this.#closedMs;
     if (this.#areRowsBars) this.#closeBarsOf(closeMs);
     else this.#closeBars(closeMs);
     if ((++this.#closes & 63) === 0) onProgress?.((closeMs - startMs) / (this.#endMs - startMs), closeMs);

@@ -25,11 +25,15 @@ export interface PastReturns {
 
 export const NO_RETURNS: PastReturns = { sum: 0, squares: 0 };
 
+/** The decimals in which this much cash is divided. */
+export function shareDecimalsOf(cash: number): number {
+  const wholeDigits = Math.floor(cash).toFixed(0).length;
+  return Math.max(SHARE_DECIMALS_MIN, SHARE_DIGITS - wholeDigits);
+}
+
 /** The cash with which each member starts. Give the members in the order of their names. */
 export function startingShares(cash: number, weights: readonly number[]): number[] {
-  const wholeDigits = Math.floor(cash).toFixed(0).length;
-  const decimals = Math.max(SHARE_DECIMALS_MIN, SHARE_DIGITS - wholeDigits);
-  const scale = powerOfTen(decimals);
+  const scale = powerOfTen(shareDecimalsOf(cash));
   const steps = inProportion(Math.floor(cash * scale), weights);
   // The heaviest member gets what is finer than a step.
   const heaviest = weights.indexOf(Math.max(...weights));

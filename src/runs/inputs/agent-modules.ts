@@ -13,8 +13,10 @@ import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { withModels } from "../../agents/models/with-models.ts";
 import { isPythonFile, pythonModelsOf, pythonModulesOf } from "../python/python-modules.ts";
-import { viewOf } from "../code/kept-code.ts";
+import { sourceOf, viewOf } from "../code/kept-code.ts";
 import { scriptModulesOf } from "../code/script-modules.ts";
+import { isSwarmFile, isTrader, type Member, readSwarmFile, type Swarm } from "./swarm-file.ts";
+import { ofMember, swarmModuleOf } from "./swarm-module.ts";
 
 const EXPORTS_MODELS = /^[ \t]*export const models\b/m;
 const MODEL_PATH = /["'`](\.{1,2}\/[^"'`\n]+\.(?:json|onnx))["'`]/g;
@@ -98,6 +100,22 @@ export async function loadFreshAgent(path: string): Promise<AgentFactory> {
 
 /** Like `loadFreshAgent`, with the file's services. */
 export async function loadFreshModule(path: string): Promise<AgentModule> {
+  return isSwarmFile(path) ? loadSwarm(readSwarmFile(path)) : loadFreshFile(path);
+}
+
+/** Loads each member anew. @throws {UserError} */
+export async function loadSwarm(swarm: Swarm): Promise<AgentModule> {
+  const modules = new Map<string, AgentModule>();
+  for (const member of swarm.members.filter((each) => !isTrader(each))) {
+    const loaded = await loadFreshFile(member.file).catch((error: unknown) => {
+      throw ofMember(member.name, error);
+    });
+    modules.set(member.name, loaded);
+  }
+  return swarmModuleOf({ swarm, modules });
+}
+
+async function loadFreshFile(path: string): Promise<AgentModule> {
   const loaded = await loadAgent(path, 0, newCopy());
   if ("message" in loaded) throw new UserError(loaded.message.replaceAll(/\?copy=\d+|\n +at .*node:internal.*/g, ""));
   return loaded;
@@ -108,19 +126,29 @@ export async function loadFreshModule(path: string): Promise<AgentModule> {
  * @returns the files to read, which are the copies where the code is kept
  */
 export function modulesOf(path: string): readonly string[] {
+  if (isSwarmFile(path)) return [...new Set([sourceOf(path), ...readSwarmFile(path).members.flatMap(filesOf)])];
   if (isPythonFile(path)) return [...pythonModulesOf(path), ...pythonModelsOf(path)];
   const view = viewOf(path);
   return [...new Set([...scriptModulesOf(view).map(view.sourceOf), ...modelsOf(path)])];
 }
 
+/** A file that is missing is reported when it is loaded. */
+function filesOf(member: Member): readonly string[] {
+  if (!existsSync(member.file)) return [];
+  return isTrader(member) ? [member.file] : modulesOf(member.file);
+}
+
 /** The model files that an agent's file names. */
 function modelsOf(path: string): string[] {
-  const { original, sourceOf } = viewOf(path);
-  const text = boundedFile(sourceOf(original), BytesMax.text).toString();
+  const view = viewOf(path);
+  const { original } = view;
+  const text = boundedFile(view.sourceOf(original), BytesMax.text).toString();
   const start = text.search(EXPORTS_MODELS);
   if (start < 0) return [];
   // Only that statement counts: another JSON file may hold keys, and must not be copied into a run.
   const [statement] = text.slice(start).split(/;\s*\n|\n(?=\w)/, 1);
-  const paths = Array.from(statement.matchAll(MODEL_PATH), ([, file]) => sourceOf(resolve(dirname(original), file)));
+  const paths = Array.from(statement.matchAll(MODEL_PATH), ([, file]) =>
+    view.sourceOf(resolve(dirname(original), file)),
+  );
   return paths.filter((file) => existsSync(file));
 }

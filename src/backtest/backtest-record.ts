@@ -1,0 +1,28 @@
+// What a backtest takes, and what it gives.
+import type { AgentAccount } from "../agents/agent-account.ts";
+import type { TrackRecord } from "../runs/performance/track-record.ts";
+import type { BacktestCounts } from "./describe-backtest.ts";
+import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
+import type { Sleeve } from "./sleeve.ts";
+import type { OpenColumn } from "../agents/strategy/own-column.ts";
+import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
+
+export interface BacktestOptions extends StageOptions {
+  /** In place of the columns that came with the bars. */
+  readonly openColumn?: OpenColumn | undefined;
+  /** Makes `agent.desk.account` for the agent of `cast`. */
+  readonly accountOf?: ((stage: Stage, sleeves: readonly Sleeve[]) => AgentAccount) | undefined;
+}
+
+export interface BacktestRecord extends TrackRecord {
+  readonly counts: BacktestCounts;
+  readonly instruments: readonly InstrumentSummary[];
+  /** Length of the agent's bars. */
+  readonly barMs: number;
+  /** Whether the agent ran at every event. */
+  readonly hasTicks: boolean;
+  /** Whether it gets the rows before its start. */
+  readonly isWarmed?: boolean;
+  /** The columns of the user's own making that it has read. */
+  readonly ownColumns?: readonly string[];
+}

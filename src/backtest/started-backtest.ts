@@ -1,0 +1,100 @@
+// How a backtest begins, and the record with which it ends.
+import { UserError } from "../core/errors.ts";
+import { plotPointsOf } from "../runs/performance/plot-columns.ts";
+import { describeBacktest, type BacktestCounts } from "./describe-backtest.ts";
+import { FairStart } from "./fair-start.ts";
+import { summaryOf } from "./instruments/describe-instruments.ts";
+import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.ts";
+import { rulesMetBy } from "./met-rules.ts";
+import { Portfolio } from "./portfolio/portfolio.ts";
+import { rowsAheadOf } from "./rows-ahead.ts";
+import type { BacktestOptions, BacktestRecord } from "./backtest-record.ts";
+import { openSleeves, type Sleeve } from "./sleeve.ts";
+import type { Stage } from "./stage.ts";
+
+export interface Started {
+  readonly sleeves: readonly Sleeve[];
+  readonly portfolio: Portfolio | undefined;
+  readonly fairStart: FairStart;
+}
+
+/** Opens the accounts, and gives the agents their past. @throws {UserError} */
+export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
+  if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
+  const sleeves = openSleeves(stage);
+  const rowsAhead = new Map(sleeves.map((sleeve) => [sleeve.desk.market, rowsAheadOf(sleeve, stage)]));
+  for (const { host } of sleeves) {
+    host.port.openColumn = openColumn ?? stage.columns.open;
+    host.port.barsAhead = (market) => rowsAhead.get(market);
+  }
+  const portfolio = sleeves.length === 1 && stage.benchmark === undefined ? undefined : new Portfolio(sleeves, stage);
+  const account = accountOf?.(stage, sleeves);
+  if (account !== undefined) sleeves[0].host.desk = { ...sleeves[0].host.desk, account };
+  for (const agent of new Set(sleeves.map(({ host }) => host.agent))) {
+    stage.options.onAgent?.(agent);
+    agent.handlers.onStart?.(agent);
+  }
+  return { sleeves, portfolio, fairStart: new FairStart(stage, sleeves, portfolio) };
+}
+
+export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): BacktestRecord {
+  const { options, name, settings, recorder, barMs, plots, agents, benchmark } = stage;
+  const lacks = agents.map(({ universe }) => universe?.lack());
+  if (stage.toMs === Infinity && !lacks.includes(undefined))
+    throw new UserError(`${name} has too little history: ${lacks[0]}`);
+  for (const { desk } of sleeves) if (desk.holdsRemainder) desk.note("remainder");
+  const marks = new Map(
+    sleeves.map(({ desk, books }, at) => [
+      desk.market.symbol,
+      { price: portfolio?.holdings[at].price ?? desk.ticker.lastClose, pointValue: books.pointValue },
+    ]),
+  );
+  const record = recorder.finish(
+    {
+      name,
+      mode: "backtest",
+      instrument: benchmark?.name ?? sleeves[0].desk.market.symbol,
+      ...(plots &&
+        (options.plots === "columns" ? { plotColumns: plots.columns } : { plots: plotPointsOf(plots.columns) })),
+      parameters: settings.parameters,
+      warmUp: fairStart.warmUp,
+      interest: stage.interest?.earned,
+      ...(sleeves.length > 1 && {
+        weights: portfolio?.weights,
+        marketCalendars: new Map(sleeves.map(({ desk, terms }) => [desk.market.symbol, terms.days])),
+      }),
+    },
+    ({ instrument }) => marks.get(instrument),
+  );
+  const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
+  const [counts, layers] = [countsOf(sleeves), layerAssumptions(plan, options)];
+  const traded = sleeves.map(({ terms }) => terms);
+  const instruments = traded.map((terms) => summaryOf(terms, settings));
+  options.onMetRules?.(rulesMetBy(stage, sleeves));
+  return {
+    ...record,
+    // A fill bears its row's opening time, and rows of other zones open in between.
+    ...(portfolio && settings.rules["own-clocks"] && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
+    ...describeBacktest({ stage, record, traded, instruments, counts, layers }),
+    counts,
+    instruments,
+    ownColumns: stage.columns.madeByUser,
+    hasTicks: plan.hasTicks,
+    isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
+    barMs,
+  };
+}
+
+function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {
+  const sum = (count: (sleeve: Sleeve) => number): number => sleeves.reduce((total, each) => total + count(each), 0);
+  const reasons = new Set(sleeves.flatMap(({ desk }) => Object.keys(desk.refusals)));
+  return {
+    bars: sum(({ loop }) => loop.ticker.rows),
+    orders: sum(({ host, lane }) => (lane === host.port.lanes[0] ? host.ordersSent : 0)),
+    ambiguousBars: sum(({ desk }) => desk.venue.ambiguousBars),
+    refusals: Object.fromEntries([...reasons].map((reason) => [reason, sum(({ desk }) => desk.refusals[reason] ?? 0)])),
+    trims: sum(({ desk }) => desk.trims),
+    lossLimitsReached: Math.max(...sleeves.map(({ desk }) => desk.lossLimitsReached)),
+    isLiquidated: sleeves[0].loop.isRuined,
+  };
+}

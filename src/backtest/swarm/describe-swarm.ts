@@ -1,0 +1,147 @@
+// What the report says about a swarm: what all members have in common once, and the rest by name.
+import { intervalText } from "../../core/bar-interval.ts";
+import { namesText } from "../../core/names-text.ts";
+import { timeText } from "../../data/bar-time.ts";
+import { moneyText, plural } from "../../runs/performance/figure-text.ts";
+import type { Finding, TrackDetails, TrackFill } from "../../runs/performance/track-record.ts";
+import { BarCursor } from "../bar-cursor.ts";
+import { OWN_DATA } from "../extra-data.ts";
+import { rateText } from "../instruments/describe-instruments.ts";
+import type { FinishedMember, PlayedSwarm } from "./played-swarm.ts";
+
+const SYMBOLS_LISTED_MAX = 10;
+const RULE_TEXTS = {
+  fixed: "back to the weights",
+  inverseVolatility: "to the weights, tilted towards calmer members",
+  performance: "to the weights, tilted towards members that have done well",
+} as const;
+/** The checks that can matter to the plots of a member without weight. The others concern trading. */
+const CHECKS_OF_PLOTS: ReadonlySet<string> = new Set([
+  OWN_DATA,
+  "data",
+  "history",
+  "series",
+  "rules",
+  "contamination",
+  "forecasts",
+]);
+
+export function describeSwarm(
+  played: PlayedSwarm,
+  all: readonly FinishedMember[],
+): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps"> {
+  const funded = all.filter(({ run }) => run.weight > 0);
+  const symbols = [...new Set(funded.flatMap(({ run }) => run.symbols))];
+  const lengths = [...new Set(funded.map(({ record }) => record.barMs))].sort((a, b) => a - b);
+  const traded = symbols.length > SYMBOLS_LISTED_MAX ? `${symbols.length} instruments` : symbols.join(", ");
+  const stamps = [...new Set(all.flatMap(({ record }) => record.stamps ?? []))];
+  return {
+    ...(stamps.length > 0 && { stamps }),
+    market: `${traded}, ${lengths.map((ms) => intervalText(ms)).join(", ")} bars`,
+    assumptions: [...swarmRows(played), ...memberRows(funded)],
+    findings: [
+      ...idleFindings(all),
+      ...lossFindings(played),
+      ...volumeFindings(played, funded),
+      ...memberFindings(all),
+    ],
+    limitsBroken: funded.reduce((sum, { record }) => sum + (record.limitsBroken ?? 0), played.events.lossLimitsReached),
+  };
+}
+
+function swarmRows({ plan, events }: PlayedSwarm): [string, string][] {
+  const { swarm, limitsOfSum } = plan;
+  const weights = swarm.members.map(({ name, weight }) => `${name} ${weight}`).join(", ");
+  const moved = events.transfers.reduce((sum, { amount }) => sum + Math.max(0, amount), 0);
+  const rebalancing =
+    swarm.rebalancing === undefined
+      ? "Never: each member keeps its profit"
+      : `Every ${intervalText(swarm.rebalancing.everyMs)}, ${RULE_TEXTS[swarm.rebalancing.rule]}; ${plural(events.rebalancings, "time")}, which moved ${moneyText(moved)}`;
+  const limits = Object.entries(limitsOfSum).map(([name, value]) => `${name} ${value}`);
+  const rows: [string, string][] = [
+    ["Weights", weights],
+    ["Rebalancing", rebalancing],
+  ];
+  if (limits.length > 0) rows.push(["Limits of the sum", `${limits.join(", ")}, at each close`]);
+  return rows;
+}
+
+function memberRows(funded: readonly FinishedMember[]): [string, string][] {
+  const rows = funded.flatMap(({ run, record }) =>
+    (record.assumptions ?? []).map(([name, text]) => ({ member: run.name, name, text })),
+  );
+  return [...Map.groupBy(rows, ({ name }) => name)].flatMap(([name, named]) => {
+    const byText = Map.groupBy(named, ({ text }) => text);
+    return Array.from(byText, ([text, alike]): [string, string] => [
+      byText.size === 1 ? name : `${name} of ${namesText(alike.map(({ member }) => member))}`,
+      text,
+    ]);
+  });
+}
+
+function memberFindings(all: readonly FinishedMember[]): Finding[] {
+  const found = all.flatMap(({ run, record }) =>
+    (record.findings ?? [])
+      .filter(({ check }) => run.weight > 0 || CHECKS_OF_PLOTS.has(check))
+      .map((finding) => ({ member: run.name, finding })),
+  );
+  const fundedNames = all.filter(({ run }) => run.weight > 0).map(({ run }) => run.name);
+  return [...Map.groupBy(found, ({ finding }) => finding.sentence).values()].flatMap((alike): Finding[] => {
+    const [{ finding }] = alike;
+    const members = alike.map(({ member }) => member);
+    const isOfAll = members.length === all.length;
+    // Another member may have used them.
+    if (finding.sentence.startsWith("Columns that were not used")) return isOfAll ? [finding] : [];
+    const isCommon = isOfAll || (fundedNames.length > 1 && fundedNames.every((name) => members.includes(name)));
+    return [isCommon ? finding : { ...finding, sentence: `${namesText(members)}: ${finding.sentence}` }];
+  });
+}
+
+function* idleFindings(all: readonly FinishedMember[]): Iterable<Finding> {
+  for (const { run, record } of all) {
+    const { orders } = record.counts;
+    if (run.weight > 0 && orders === 0) {
+      const sentence = `${run.name} has ${moneyText(run.cash)} ${record.currency} and never sent an order: if it only plots, give it --weight ${run.name}=0.`;
+      yield { check: "members", severity: "warning", sentence };
+    }
+    if (run.weight === 0 && orders > 0) {
+      const sentence = `${run.name} has weight 0, so its ${plural(orders, "order")} opened nothing.`;
+      yield { check: "members", severity: "note", sentence };
+    }
+  }
+}
+
+function* lossFindings({ events }: PlayedSwarm): Iterable<Finding> {
+  if (events.lossLimitsReached === 0) return;
+  const sentence = `The swarm reached a loss limit ${plural(events.lossLimitsReached, "time")}, and all members could then only reduce.`;
+  yield { check: "members", severity: "warning", sentence };
+}
+
+/** Each member keeps to `--volume-share` by itself, so together they can take more. */
+function* volumeFindings({ options, plan }: PlayedSwarm, funded: readonly FinishedMember[]): Iterable<Finding> {
+  const { volumeShare } = plan.settings;
+  if (volumeShare === 0 || funded.length < 2) return;
+  const fills = funded.flatMap(({ run, record }) => record.fills.map((fill) => ({ member: run.name, fill })));
+  const crowded: { readonly symbol: string; readonly openMs: number }[] = [];
+  for (const [symbol, own] of Map.groupBy(fills, ({ fill }) => fill.instrument)) {
+    const bars = [options.bars, ...(options.others ?? [])].find((each) => each.symbol === symbol);
+    if (bars === undefined || !bars.hasVolume || bars.intervalMs === 0) continue;
+    own.sort((a, b) => a.fill.timeMs - b.fill.timeMs);
+    const cursor = new BarCursor(bars, own[0].fill.timeMs - bars.intervalMs);
+    for (let at = 0; at < own.length && cursor.openMs < Infinity; cursor.next()) {
+      const first = at;
+      while (at < own.length && own[at].fill.timeMs < cursor.closeMs) at++;
+      if (at - first > 1 && isCrowded(own.slice(first, at), volumeShare * cursor.volume))
+        crowded.push({ symbol, openMs: cursor.openMs });
+    }
+  }
+  if (crowded.length === 0) return;
+  const [{ symbol, openMs }] = crowded.sort((a, b) => a.openMs - b.openMs);
+  const sentence = `Together the members filled more than ${rateText(volumeShare)} of the volume in ${plural(crowded.length, "bar")}, first of ${symbol} at ${timeText(openMs)}: use less --cash, or a smaller --volume-share.`;
+  yield { check: "summed volume", severity: "warning", sentence };
+}
+
+function isCrowded(ofRow: readonly { member: string; fill: TrackFill }[], qtyMax: number): boolean {
+  const qty = ofRow.reduce((sum, { fill }) => sum + fill.qty, 0);
+  return qtyMax > 0 && qty > qtyMax && ofRow.some(({ member }) => member !== ofRow[0].member);
+}

@@ -1,0 +1,133 @@
+import { requestOf } from "../../agents/order-request.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import type { Lots } from "../../core/units.ts";
+import type { Restraint } from "../bar-desk.ts";
+import { signOf } from "../bars/bar-order.ts";
+import type { Portfolio } from "../portfolio/portfolio.ts";
+import type { Sleeve } from "../sleeve.ts";
+import type { Stage } from "../stage.ts";
+import type { Started } from "../started-backtest.ts";
+
+export const REBALANCE_TAG = "rebalance";
+/** No order of an agent has this id. */
+const SALE_ID = 0;
+
+/** A member's money as its swarm sees and moves it, at a close. Amounts are in the account's currency. */
+export class MemberAccount {
+  /** The share of each position that is sold once the member has decided. */
+  saleShare = 0;
+  readonly #stage: Stage;
+  readonly #sleeves: readonly Sleeve[];
+  readonly #portfolio: Portfolio | undefined;
+  /** The market in whose books transfers stand: one in the account's own currency, if there is one. */
+  readonly #home: Sleeve;
+  #restraint: Restraint | undefined;
+
+  constructor(stage: Stage, { sleeves, portfolio }: Started) {
+    this.#stage = stage;
+    this.#sleeves = sleeves;
+    this.#portfolio = portfolio;
+    this.#home = sleeves.find(({ rate }) => rate === undefined) ?? sleeves[0];
+  }
+
+  /** Of the smallest amount that it can pay. */
+  get decimals(): number {
+    return this.#home.desk.market.instrument.quoteDecimals;
+  }
+
+  get equity(): number {
+    if (this.#portfolio !== undefined) return this.#portfolio.account.equity;
+    const { books, desk } = this.#home;
+    return books.equityAt(desk.ticker.closeTicks);
+  }
+
+  /** What it has received, less what it has given. */
+  get transferred(): number {
+    return this.#stage.recorder.transferred;
+  }
+
+  get isRuined(): boolean {
+    return this.#home.loop.isRuined;
+  }
+
+  /** The part of the equity that its positions take. */
+  get invested(): number {
+    const { leverage } = this.#stage.settings;
+    if (this.#portfolio !== undefined)
+      return this.#portfolio.holdings.reduce((sum, { exposure }) => sum + exposure, 0) / leverage;
+    const { account, ticker } = this.#home.desk;
+    const exposureUnits = (Math.abs(account.lots) + account.dustLots) * account.exposureOfLot(ticker.closeTicks);
+    return exposureUnits / powerOfTen(this.decimals) / leverage;
+  }
+
+  /** What neither positions nor resting orders take. It is below 0 where a short position has outgrown the equity. */
+  get freeCash(): number {
+    const { leverage } = this.#stage.settings;
+    if (this.#portfolio !== undefined) return this.#portfolio.account.roomFor([]) / leverage;
+    const { risk, ticker } = this.#home.desk;
+    const tied = risk.tiedUnits(ticker.closeTicks) / powerOfTen(this.decimals) / leverage;
+    return this.equity - this.invested - tied;
+  }
+
+  /** Whether a sale for a rebalancing is still under way. */
+  get isSelling(): boolean {
+    return this.#sleeves.some(
+      ({ lane, desk }) =>
+        lane.outbox.some((command) => command.kind === "submit" && command.request.orderId === SALE_ID) ||
+        desk.venue.orders.all.some(
+          ({ request, state }) =>
+            request.label?.tag === REBALANCE_TAG && request.orderId === SALE_ID && state !== "done",
+        ),
+    );
+  }
+
+  /** Pays money in, or out if it is negative. It is no profit, so peaks and the day's opening equity move with it. */
+  transfer(amount: number): void {
+    const { account, ticker } = this.#home.desk;
+    const scale = powerOfTen(this.decimals);
+    const units = Math.round((amount * scale) / account.rate);
+    const moved = (units * account.rate) / scale;
+    account.pay(0 - units);
+    this.#stage.recorder.transferred += moved;
+    ticker.wake();
+    for (const { desk } of this.#sleeves) {
+      const { equity, scopes } = desk.risk.desk;
+      equity.shift(scopes.portfolio.number, Math.round(moved * powerOfTen(desk.market.instrument.quoteDecimals)));
+    }
+    const holding = this.#portfolio?.holdings.find(({ sleeve }) => sleeve === this.#home);
+    if (holding !== undefined) this.#portfolio?.account.value(holding);
+  }
+
+  restrain(restraint: Restraint | undefined): void {
+    if (restraint === this.#restraint) return;
+    this.#restraint = restraint;
+    for (const { desk } of this.#sleeves) desk.restrain(restraint);
+  }
+
+  /** They go behind the member's own orders and can only reduce, so they never turn a position around. */
+  sendSales(): void {
+    if (this.saleShare === 0) return;
+    for (const sleeve of this.#sleeves) {
+      const { lane, desk } = sleeve;
+      const qtyLots = lotsToSell(sleeve, this.saleShare);
+      if (qtyLots <= 0) continue;
+      const side = desk.account.lots > 0 ? "sell" : "buy";
+      const order = { side, orderType: "market", qtyLots, reduceOnly: true, tag: REBALANCE_TAG } as const;
+      lane.outbox.push({ kind: "submit", request: requestOf(this.#stage.name, order, SALE_ID) });
+      lane.ticker.wake();
+    }
+    this.saleShare = 0;
+  }
+}
+
+/** What the member's own market orders of this close take off the position counts towards the share. */
+function lotsToSell({ lane, desk }: Sleeve, share: number): Lots {
+  const { lots } = desk.account;
+  let ownLots = 0;
+  for (const command of lane.outbox) {
+    if (command.kind !== "submit") continue;
+    const { side, qtyLots, limitTicks, legs } = command.request;
+    if ((limitTicks ?? legs) === undefined && signOf(side) * lots < 0) ownLots += qtyLots;
+  }
+  return Math.ceil(share * Math.abs(lots)) - ownLots;
+}

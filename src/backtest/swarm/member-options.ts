@@ -1,0 +1,107 @@
+// Each member of a swarm is an ordinary backtest with its share of the cash.
+import { assert } from "../../core/assert.ts";
+import { UserError } from "../../core/errors.ts";
+import { namesText } from "../../core/names-text.ts";
+import { didYouMean } from "../../core/suggestion.ts";
+import { spellingsIn } from "../../core/symbol-spelling.ts";
+import { startingShares } from "../../desk/strategies/swarm-capital.ts";
+import { type LimitTexts, type Member, type Swarm, withChanges } from "../../runs/inputs/swarm-file.ts";
+import { limitsOfSwarm, stricter } from "../../runs/inputs/swarm-limits.ts";
+import { ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
+import type { BacktestOptions } from "../backtest-record.ts";
+import { type BacktestSettings, settingsOf } from "../settings.ts";
+
+export interface MemberOptions {
+  readonly name: string;
+  /** Its share of all weights, from 0 to 1. */
+  readonly weight: number;
+  /** Its share of the cash. A member without weight has none, and runs on a nominal account that it cannot use. */
+  readonly cash: number;
+  /** As it would run alone, but for the columns of other members. */
+  readonly options: BacktestOptions;
+}
+
+export interface SwarmPlan {
+  readonly swarm: Swarm;
+  readonly settings: BacktestSettings;
+  /** In the order of their names. */
+  readonly members: readonly MemberOptions[];
+  /** The loss limits that the swarm must watch itself. */
+  readonly limitsOfSum: LimitTexts;
+  /** Whether members affect each other's orders through money, and must therefore be played close by close. */
+  readonly isInStep: boolean;
+}
+
+/** @param options of a backtest whose agent is a swarm @throws {UserError} */
+export function memberOptions(options: BacktestOptions): readonly MemberOptions[] {
+  return planSwarm(options).members;
+}
+
+/** @throws {UserError} */
+export function planSwarm(options: BacktestOptions): SwarmPlan {
+  const loaded = swarmOf(options.agent);
+  assert(loaded !== undefined, "the agent is a swarm");
+  const settings = settingsOf(options);
+  const swarm = withChanges(loaded.swarm, settings);
+  const weights = swarm.members.map(({ weight }) => weight);
+  const allWeights = weights.reduce((sum, weight) => sum + weight, 0);
+  const shares = startingShares(settings.cash, weights);
+  const { ofSum, byMember } = limitsOfSwarm(swarm, settings.limits);
+  // The only member with money is the sum, and its own risk stage also looks between the closes.
+  const isOneFunded = weights.filter((weight) => weight > 0).length === 1;
+  const limitsOfSum = isOneFunded ? {} : ofSum;
+  const isInStep = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
+  checkLayer(options, isInStep);
+
+  const members = swarm.members.map((member, at): MemberOptions => {
+    const { name, weight } = member;
+    if (weight > 0 && shares[at] === 0)
+      throw new UserError(`the member ${name} would get nothing of ${settings.cash}: raise its weight, or --cash`);
+    const create = loaded.modules.get(name)?.create;
+    if (create === undefined)
+      throw new UserError(`the member ${name} is an AI trader, which a backtest cannot run yet`);
+    const own: BacktestOptions = {
+      ...options,
+      agent: create,
+      name,
+      weights: undefined,
+      parameters: member.parameters,
+      cash: weight > 0 ? shares[at] : settings.cash,
+      limits: isOneFunded ? withStricter(byMember[at], ofSum) : byMember[at],
+      intervalMs: member.intervalMs ?? settings.intervalMs,
+      untraded: untradedBy(member, options),
+      book: options.book && { ...options.book, isPlayedOnce: false },
+    };
+    return { name, weight: weight / allWeights, cash: shares[at], options: own };
+  });
+  return { swarm, settings, members, limitsOfSum, isInStep };
+}
+
+function withStricter(own: LimitTexts, further: LimitTexts): LimitTexts {
+  const chosen = Object.entries(further).map(([name, value]) => [name, stricter(name, value, own[name])] as const);
+  return { ...own, ...Object.fromEntries(chosen) };
+}
+
+function untradedBy({ name, symbols }: Member, { bars, others = [], untraded }: BacktestOptions): typeof untraded {
+  if (symbols === undefined) return untraded;
+  const listed = [bars, ...others].filter(({ role }) => role === undefined).map(({ symbol }) => symbol);
+  const listedAs = spellingsIn(listed);
+  const traded = symbols.map((symbol) => {
+    const found = listedAs(symbol);
+    if (found !== undefined) return found;
+    const hint = didYouMean(symbol, listed) || `; it has ${namesText(listed)}`;
+    throw ofMember(name, new UserError(`symbols: the data has no ${symbol}${hint}`));
+  });
+  return listed.filter((symbol) => !traded.includes(symbol));
+}
+
+function checkLayer(options: BacktestOptions, isInStep: boolean): void {
+  const { layer, hasImpact, hasTicks } = planOf(options.marketModel ?? DEFAULT_MODEL, options);
+  if (hasImpact || layer === "reactive")
+    throw new UserError(
+      `--market ${layer}: in a backtest the members of a swarm would not feel each other's impact; run --market has one market for all`,
+    );
+  if (hasTicks && isInStep)
+    throw new UserError(`--market ${layer}: a swarm's rebalancing and loss limits look at closes, and need plain bars`);
+}

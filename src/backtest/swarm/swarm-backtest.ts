@@ -1,0 +1,109 @@
+// A swarm's backtest: each member is an ordinary backtest, and only columns, transfers and loss limits connect them.
+import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import type { RuleName } from "../../core/changed-rules.ts";
+import { UserError } from "../../core/errors.ts";
+import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import type { BarCommand } from "../bar-command.ts";
+import type { Asking } from "../bar-mail.ts";
+import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
+import { planSwarm, type SwarmPlan } from "./member-options.ts";
+import { MemberRun } from "./member-run.ts";
+import { PlotBoard } from "./plot-board.ts";
+import { Rebalancer } from "./rebalancer.ts";
+import { SummedLosses } from "./summed-losses.ts";
+import type { SwarmEvents } from "./played-swarm.ts";
+import { swarmRecord } from "./swarm-record.ts";
+
+type SentCommand = readonly [timeMs: number, command: BarCommand, symbol: string | undefined];
+
+/** @throws {UserError} if a member cannot run, or fails */
+export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord> {
+  const commands: SentCommand[][] = [];
+  try {
+    const plan = planSwarm(options);
+    const board = new PlotBoard();
+    const metRules = new Set<RuleName>();
+    let membersDone = 0;
+    const runs = plan.members.map((member, at) => {
+      const sent: SentCommand[] = [];
+      commands.push(sent);
+      const showProgress = (share: number, timeMs: number): void =>
+        options.onProgress?.((membersDone + share) / plan.members.length, timeMs);
+      return new MemberRun(member, {
+        plottedColumn: (request) => board.open(plan.members[at].name, request),
+        plots: options.plots === "none" ? "none" : "columns",
+        onCommand:
+          options.onCommand &&
+          ((timeMs, command, symbol) => void sent.push([timeMs, structuredClone(command), symbol])),
+        onMetRules: options.onMetRules && ((rules) => rules.forEach((rule) => metRules.add(rule))),
+        onProgress: plan.isInStep ? undefined : showProgress,
+      });
+    });
+    checkCurrency(runs);
+    const ordered = board.connect(runs);
+
+    let events: SwarmEvents = { transfers: [], rebalancings: 0, lossLimitsReached: 0 };
+    if (plan.isInStep) events = yield* playInStep(plan, ordered, options.onProgress);
+    // A column answers as of a time, so a publisher can run to its end before its readers begin.
+    else
+      for (const run of ordered) {
+        yield* run.playWhole();
+        membersDone++;
+      }
+    const record = yield* swarmRecord({ options, plan, runs, events });
+    options.onMetRules?.([...metRules]);
+    return record;
+  } finally {
+    for (const { create } of swarmOf(options.agent)?.modules.values() ?? []) remoteOf(create)?.close();
+    for (const sent of commands.flat().sort(([a], [b]) => a - b)) options.onCommand?.(...sent);
+  }
+}
+
+/** At each close the swarm applies its limits and transfers, and then the members decide, each after those that it reads. */
+function* playInStep(
+  { swarm, settings, limitsOfSum }: SwarmPlan,
+  ordered: readonly MemberRun[],
+  onProgress: BacktestOptions["onProgress"],
+): Asking<SwarmEvents> {
+  const funded = ordered.filter(({ weight }) => weight > 0).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const rebalancer = swarm.rebalancing && new Rebalancer(funded, swarm.rebalancing, settings.cash);
+  const losses = new SummedLosses(limitsOfSum, settings.cash, funded[0].stage.calendar);
+  // A member may be ahead, in a row that closes later, so its last close is remembered.
+  const profits = funded.map(() => 0);
+  const startMs = Math.min(...ordered.map(({ stage }) => stage.startMs));
+  const lastMs = Math.max(...ordered.map(({ stage }) => stage.options.bars.lastMs));
+
+  for (const run of ordered) yield* run.playToNextClose();
+  for (let closes = 0, closeMs = nextCloseOf(ordered); closeMs < Infinity; closeMs = nextCloseOf(ordered)) {
+    let equity = settings.cash;
+    for (const [at, run] of funded.entries()) {
+      if (run.pausedMs === closeMs) profits[at] = run.account.equity - run.account.transferred - run.cash;
+      equity += profits[at];
+    }
+    const restraint = losses.onClose(closeMs, equity);
+    for (const run of funded) if (run.pausedMs === closeMs) run.account.restrain(restraint);
+    rebalancer?.onClose(closeMs);
+    for (const run of ordered) if (run.pausedMs === closeMs) yield* run.playToNextClose();
+    if ((++closes & 255) === 0) onProgress?.(Math.min(1, (closeMs - startMs) / (lastMs - startMs)), closeMs);
+  }
+  return {
+    transfers: rebalancer?.transfers ?? [],
+    rebalancings: rebalancer?.rebalancings ?? 0,
+    lossLimitsReached: losses.reached,
+  };
+}
+
+function nextCloseOf(runs: readonly MemberRun[]): number {
+  let closeMs = Infinity;
+  for (const { pausedMs } of runs) closeMs = Math.min(closeMs, pausedMs);
+  return closeMs;
+}
+
+function checkCurrency(runs: readonly MemberRun[]): void {
+  const [first, ...others] = runs.filter(({ weight }) => weight > 0);
+  const odd = others.find(({ stage }) => stage.rates.currency !== first.stage.rates.currency);
+  if (odd === undefined) return;
+  throw new UserError(
+    `${first.name} counts in ${first.stage.rates.currency} and ${odd.name} in ${odd.stage.rates.currency}: give the swarm one --currency`,
+  );
+}

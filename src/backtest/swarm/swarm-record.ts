@@ -1,0 +1,180 @@
+// The members' records as one, which describes their sum.
+import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import type { EquityPath } from "../../runs/performance/equity-path.ts";
+import { type PlotColumns, plotPointsOf } from "../../runs/performance/plot-columns.ts";
+import type { Costs, TrackRecord } from "../../runs/performance/track-record.ts";
+import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
+import type { Asking } from "../bar-mail.ts";
+import type { BacktestCounts } from "../describe-backtest.ts";
+import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
+import { describeSwarm } from "./describe-swarm.ts";
+import { MemberRun } from "./member-run.ts";
+import { memberTrack } from "./member-track.ts";
+import type { FinishedMember, PlayedSwarm, SwarmEvents } from "./played-swarm.ts";
+
+export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
+  const { options, plan, runs, events } = played;
+  const all = runs.map((run): FinishedMember => ({ run, record: run.finish() }));
+  const funded = all.filter(({ run }) => run.weight > 0);
+  const records = funded.map(({ record }) => record);
+  const startMs = Math.min(...records.map((record) => record.startMs));
+  const [first] = records.filter((record) => record.startMs === startMs);
+  const benchmark = yield* benchmarkOf(played, funded, startMs);
+  const sum = summedEquity(played, funded, benchmark);
+
+  const plotColumns = options.plots === "none" ? undefined : joinedPlots(all.map(({ record }) => record.plotColumns));
+  const instruments = new Map(records.flatMap((record) => record.instruments).map((each) => [each.symbol, each]));
+  const counts = summedCounts(records, events);
+  const record: TrackRecord = {
+    ...sum,
+    ...(plotColumns && (options.plots === "columns" ? { plotColumns } : { plots: plotPointsOf(plotColumns) })),
+    parameters: plan.settings.parameters,
+    warmUp: first.warmUp,
+    interest: first.interest === undefined ? undefined : sumOf(records, ({ interest = 0 }) => interest),
+    ...(records.length === 1 && first.weights && { weights: first.weights }),
+    ...(benchmark.record.marketCalendars && { marketCalendars: benchmark.record.marketCalendars }),
+    fills: merged(
+      records.map(({ fills }) => fills),
+      ({ timeMs }) => timeMs,
+    ),
+    trades: merged(
+      records.map(({ trades }) => trades),
+      ({ exitMs }) => exitMs,
+    ),
+    openTrades: records.flatMap(({ openTrades }) => openTrades),
+    overheads: new Map(records.flatMap(({ overheads }) => [...overheads])),
+    costs: summedCosts(records),
+    members: all.map((member) => {
+      const transfers = events.transfers.filter((transfer) => transfer.member === member.run.name);
+      return memberTrack({ ...member, transfers }, sum.daily.timeMs);
+    }),
+  };
+  return {
+    ...record,
+    ...describeSwarm(played, all),
+    counts,
+    instruments: [...instruments.values()],
+    ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
+    hasTicks: first.hasTicks,
+    isWarmed: records.some(({ isWarmed }) => isWarmed === true),
+    barMs: Math.min(...records.map(({ barMs }) => barMs)),
+  };
+}
+
+/** A run from the swarm's start on all of its instruments, whose prices are the benchmark's. It is a member's, if one fits. */
+function* benchmarkOf(
+  { options, plan }: PlayedSwarm,
+  funded: readonly FinishedMember[],
+  startMs: number,
+): Asking<FinishedMember> {
+  const symbols = new Set(funded.flatMap(({ run }) => run.symbols));
+  const endMs = Math.max(...funded.map(({ record }) => record.endMs));
+  const early = funded.filter(({ record }) => record.startMs === startMs);
+  const fitting = early.find(({ run, record }) => run.symbols.length === symbols.size && record.endMs === endMs);
+  if (fitting !== undefined || options.isCompared === false) return fitting ?? early[0];
+
+  const listed = [options.bars, ...(options.others ?? [])].filter(({ role }) => role === undefined);
+  const idle: BacktestOptions = {
+    ...options,
+    agent: onBarsOf(() => ({ onBar: (): void => undefined }), {}),
+    weights: undefined,
+    parameters: {},
+    limits: {},
+    intervalMs: undefined,
+    marketModel: undefined,
+    currency: early[0].record.currency,
+    untraded: listed.map(({ symbol }) => symbol).filter((symbol) => !symbols.has(symbol)),
+    fromMs: startMs,
+    plots: "none",
+  };
+  const unheard = { onAgent: undefined, onProgress: undefined, onMetRules: undefined };
+  const run = new MemberRun({ name: "benchmark", weight: 1, cash: plan.settings.cash, options: idle }, unheard);
+  yield* run.playWhole();
+  return { run, record: run.finish() };
+}
+
+/** Marks the sum of the members' equities at each close that one of them has. The record has no fills yet. */
+function summedEquity(
+  { options, plan }: PlayedSwarm,
+  funded: readonly FinishedMember[],
+  benchmark: FinishedMember,
+): TrackRecord {
+  const { currency, calendar, cashRate, startMs, instrument } = benchmark.record;
+  const prices = benchmark.run.path;
+  const recorder = new TrackRecorder({
+    currency,
+    startingCash: plan.settings.cash,
+    ...(cashRate !== undefined && { cashRate }),
+    calendar,
+    startMs,
+    startPrice: prices.price[0],
+    leadPrice: prices.leadPrice.at(0),
+    keepsCurve: options.keepsCurve,
+    path: options.equityPath,
+  });
+
+  // The first point of each path is its start, at which it has its cash.
+  const paths: readonly EquityPath[] = funded.map(({ run }) => run.path);
+  const marked = new Int32Array(paths.length);
+  let priced = 0;
+  for (;;) {
+    let timeMs = Infinity;
+    for (let at = 0; at < paths.length; at++) timeMs = Math.min(timeMs, nextMarkOf(paths[at], marked[at]));
+    if (timeMs === Infinity) break;
+    let equity = 0;
+    for (let at = 0; at < paths.length; at++) {
+      if (nextMarkOf(paths[at], marked[at]) === timeMs) marked[at]++;
+      equity += paths[at].equity[marked[at]];
+    }
+    // Single trades can share a millisecond, and each of them is a mark.
+    while (nextMarkOf(prices, priced) < timeMs) priced++;
+    if (nextMarkOf(prices, priced) === timeMs) priced++;
+    recorder.mark(timeMs, equity, prices.price[priced], prices.leadPrice.at(priced));
+  }
+  return recorder.finish({ name: options.name ?? plan.swarm.name, mode: "backtest", instrument });
+}
+
+function nextMarkOf({ timeMs }: EquityPath, mark: number): number {
+  return mark + 1 < timeMs.length ? timeMs[mark + 1] : Infinity;
+}
+
+/** Rows of one time stay in the order of the members. */
+function merged<Row>(lists: readonly (readonly Row[])[], timeOf: (row: Row) => number): readonly Row[] {
+  return lists.length === 1 ? lists[0] : lists.flat().sort((a, b) => timeOf(a) - timeOf(b));
+}
+
+function joinedPlots(all: readonly (PlotColumns | undefined)[]): PlotColumns {
+  const lines: PlotColumns["lines"][number][] = [];
+  const blocks: PlotColumns["blocks"][number][] = [];
+  for (const own of all) {
+    const offset = lines.length;
+    lines.push(...(own?.lines ?? []));
+    for (const block of own?.blocks ?? []) blocks.push({ ...block, line: block.line.map((index) => index + offset) });
+  }
+  return { lines, blocks };
+}
+
+function summedCosts(records: readonly BacktestRecord[]): Costs {
+  const kinds = Object.keys(records[0].costs) as (keyof Costs)[];
+  return Object.fromEntries(kinds.map((kind) => [kind, sumOf(records, ({ costs }) => costs[kind])])) as Costs;
+}
+
+function summedCounts(records: readonly BacktestRecord[], events: SwarmEvents): BacktestCounts {
+  const all = records.map(({ counts }) => counts);
+  const reasons = new Set(all.flatMap(({ refusals }) => Object.keys(refusals)));
+  return {
+    bars: sumOf(all, ({ bars }) => bars),
+    orders: sumOf(all, ({ orders }) => orders),
+    ambiguousBars: sumOf(all, ({ ambiguousBars }) => ambiguousBars),
+    refusals: Object.fromEntries(
+      [...reasons].map((reason) => [reason, sumOf(all, ({ refusals }) => refusals[reason] ?? 0)]),
+    ),
+    trims: sumOf(all, ({ trims }) => trims),
+    lossLimitsReached: events.lossLimitsReached + sumOf(all, ({ lossLimitsReached }) => lossLimitsReached),
+    isLiquidated: all.every(({ isLiquidated }) => isLiquidated),
+  };
+}
+
+function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
+  return items.reduce((sum, item) => sum + valueOf(item), 0);
+}
