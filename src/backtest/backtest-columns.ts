@@ -56,6 +56,11 @@ export class BacktestColumns {
     return memberColumnOf(name) !== undefined && !this.#names.includes(name);
   }
 
+  /** Whether a column of a swarm's member has never had a value. */
+  get lacksPlot(): boolean {
+    return [...this.#opened.values()].some((column) => this.isOfMember(column.request.name) && isEmpty(column));
+  }
+
   /** Opens columns before the start, where reading a long file counts against no handler's time. @throws {UserError} */
   prepare(requests: readonly ColumnRequest[]): void {
     const ofFiles = requests.map(({ name }) => name).filter((name) => !this.isOfMember(name));
@@ -142,10 +147,14 @@ class WatchedColumn implements OwnColumn {
   }
 }
 
+function isEmpty({ closes, emptyCloses }: WatchedColumn): boolean {
+  return closes > 0 && emptyCloses === closes;
+}
+
 function* columnFindings(name: string, columns: readonly WatchedColumn[], isOfMember: boolean): Generator<Finding> {
   const symbolsOf = (some: readonly WatchedColumn[]): string =>
     namesText([...new Set(some.map(({ request }) => request.market.symbol))]);
-  const empty = columns.filter(({ closes, emptyCloses }) => closes > 0 && emptyCloses === closes);
+  const empty = columns.filter((column) => isEmpty(column));
   const advice = isOfMember ? "check that its member plots this name" : "check its dates and symbols";
   if (empty.length > 0)
     yield ownFinding("warning", `The column ${name} never had a value for ${symbolsOf(empty)}: ${advice}.`);

@@ -40,7 +40,8 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
 export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): BacktestRecord {
   const { options, name, settings, recorder, barMs, plots, agents, benchmark } = stage;
   const lacks = agents.map(({ universe }) => universe?.lack());
-  if (stage.toMs === Infinity && !lacks.includes(undefined))
+  // A column that no member has plotted has a finding of its own.
+  if (stage.toMs === Infinity && !lacks.includes(undefined) && !stage.columns.lacksPlot)
     throw new UserError(`${name} has too little history: ${lacks[0]}`);
   for (const { desk } of sleeves) if (desk.holdsRemainder) desk.note("remainder");
   const marks = new Map(

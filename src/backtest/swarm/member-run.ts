@@ -3,6 +3,7 @@ import { EquityPath } from "../../runs/performance/equity-path.ts";
 import { ofMember, serviceOfMember } from "../../runs/inputs/swarm-module.ts";
 import type { BarQuestion } from "../answers.ts";
 import type { Asking, Pace } from "../bar-mail.ts";
+import type { MarketTerms } from "../instruments/market-terms.ts";
 import { play, playInStep } from "../play.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
 import { speltAsBars } from "../spellings.ts";
@@ -46,6 +47,13 @@ export class MemberRun implements Pace {
 
   get symbols(): string[] {
     return [...this.stage.markets.keys()].map(({ symbol }) => symbol);
+  }
+
+  /** Whether it is ruined, or its data has ended. A period that ends while its market is shut is neither. */
+  isOverAt(closeMs: number): boolean {
+    if (this.pausedMs < Infinity) return false;
+    const hasEnded = ({ survey, bars }: MarketTerms): boolean => survey.lastMs + bars.intervalMs < closeMs;
+    return this.account.isRuined || [...this.stage.markets.values()].every((terms) => hasEnded(terms));
   }
 
   /** Plays all of its rows. */

@@ -1,0 +1,180 @@
+import { expect, test } from "vitest";
+import { defineAgent } from "../../../src/agents/define-agent.ts";
+import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
+import type { OpenColumn } from "../../../src/agents/strategy/own-column.ts";
+import { otherHistory } from "../../../src/backtest/histories/other-history.ts";
+import { runBacktest } from "../../../src/backtest/run-backtest.ts";
+import { HOUR_MS } from "../../../src/core/bar-interval.ts";
+import { RandomStream } from "../../../src/core/random.ts";
+import { ALLOCATION_RULES } from "../../../src/desk/strategies/allocation-rules.ts";
+import { EquityPath } from "../../../src/runs/performance/equity-path.ts";
+import { extent } from "../../../src/testing/extent.ts";
+import { randomBacktest } from "../../../src/testing/random-backtest.ts";
+import { HISTORY_START_MS, randomBars } from "../../../src/testing/random-history.ts";
+import { randomStrategy } from "../../../src/testing/random-strategy.ts";
+import { IN_STEP, swarm } from "./swarms.ts";
+
+const SEEDS = Array.from({ length: extent({ quick: 8, suite: 30, soak: 1_500 }) }, (_, at) => at + 1);
+
+/** Three random strategies on random markets, which differ in weight, interval and symbols. */
+function randomSwarm(seed: number) {
+  const { options } = randomBacktest(seed);
+  const random = RandomStream.named(seed, "testing", "swarm");
+  const pick = <Item>(...items: Item[]): Item => items[random.integer(0, items.length - 1)];
+  const all = [options.bars, ...(options.others ?? [])];
+  const isAligned = all.every(({ firstMs }) => firstMs % HOUR_MS === 0);
+  const members = Object.fromEntries(
+    ["a", "b", "c"].map((name) => {
+      const intervalMs = options.bars.intervalMs * (isAligned ? pick(1, 1, 2) : 1);
+      const { agent, seen } = randomStrategy({
+        activity: pick(0.03, 0.2),
+        curiosity: 1,
+        reach: 0.05,
+        size: pick(0.5, 1) * (options.leverage ?? 1),
+        kind: pick("strategy", "portfolio"),
+        series: "none",
+        hours: intervalMs / HOUR_MS,
+      });
+      const symbols = pick(undefined, [pick(...all).symbol]);
+      return [name, { create: agent, seen, weight: pick(1, 2, 0.3), intervalMs, symbols }];
+    }),
+  );
+  const rebalancing = { everyMs: options.bars.intervalMs * pick(3, 24), rule: pick(...ALLOCATION_RULES) };
+  return { options: { ...options, limits: {} }, members, rebalancing, symbols: all.map(({ symbol }) => symbol) };
+}
+
+test.each(SEEDS)("without connections a member trades and sees what it would alone, seed %i", (seed) => {
+  for (const limits of [{}, IN_STEP]) {
+    const together = randomSwarm(seed);
+    const record = runBacktest({ ...together.options, limits, agent: swarm(together.members) });
+    const apart = randomSwarm(seed);
+    let profit = 0;
+    for (const track of record.members ?? []) {
+      const { create, seen, intervalMs, symbols } = apart.members[track.name];
+      const untraded = apart.symbols.filter((symbol) => symbols?.includes(symbol) === false);
+      const cash = track.startingCash;
+      const alone = runBacktest({ ...apart.options, agent: create, name: track.name, cash, intervalMs, untraded });
+      expect(record.fills.filter(({ agent }) => track.agents.includes(agent))).toEqual(alone.fills);
+      expect(together.members[track.name].seen()).toBe(seen());
+      // The last point of a member that ends earlier lies within one of the swarm's days.
+      for (const [day, timeMs] of alone.daily.timeMs.slice(1, -1).entries())
+        expect(track.profit[record.daily.timeMs.indexOf(timeMs)]).toBe(alone.daily.equity[day + 1] - cash);
+      expect(track.drawdown).toBeCloseTo(alone.drawdowns.at(0)?.depth ?? 0, 9);
+      profit += (alone.daily.equity.at(-1) ?? NaN) - cash;
+    }
+    expect(record.members).toHaveLength(3);
+    expect(record.daily.equity.at(-1)).toBeCloseTo(record.startingCash + profit, 6);
+  }
+});
+
+test.each(SEEDS)("a swarm of one equals its file, with limits and on another history too, seed %i", (seed) => {
+  const recordOf = (wrap: boolean) => {
+    const { options } = randomBacktest(seed);
+    const history =
+      seed % 2 === 0 && otherHistory(options, { kind: "flipped", seed, number: 1, fromMs: options.bars.firstMs });
+    const limits = seed % 3 === 0 ? { drawdownMax: "3%", positionsMax: 1 } : options.limits;
+    const agent = wrap ? swarm({ one: options.agent }, { everyMs: HOUR_MS, rule: "fixed" }) : options.agent;
+    const equityPath = new EquityPath();
+    const record = runBacktest({ ...options, ...history, limits, agent, name: "one", equityPath });
+    const { members: _members, assumptions: _rows, findings: _findings, market: _market, ...rest } = record;
+    return { ...rest, equityPath };
+  };
+  expect(recordOf(true)).toEqual(recordOf(false));
+});
+
+test.each(SEEDS)("transfers make no money and lose none, seed %i", (seed) => {
+  const { options, members, rebalancing } = randomSwarm(seed);
+  const record = runBacktest({
+    ...options,
+    agent: swarm(members, rebalancing),
+  });
+  const tracks = record.members ?? [];
+  const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
+  // Money for a member whose data has ended is never booked, so less may arrive than has left.
+  const endsTogether = new Set([options.bars, ...(options.others ?? [])].map(({ lastMs }) => lastMs)).size === 1;
+  const unbooked = 0 - sum(tracks.map(({ transferred }) => transferred));
+  expect(unbooked).toBeGreaterThan(-0.01);
+  if (endsTogether && !record.findings?.some(({ check }) => check === "liquidation"))
+    expect(unbooked).toBeCloseTo(0, 2);
+  // The trades know nothing of transfers, so they are a witness for each member's profit.
+  for (const { agents, profit } of tracks) {
+    const trades = [...record.trades, ...record.openTrades].filter(({ agent }) => agents.includes(agent));
+    const overheads = sum(agents.map((agent) => record.overheads.get(agent) ?? 0));
+    if (options.cashRate === undefined && record.limitsBroken === 0)
+      expect(profit.at(-1)).toBeCloseTo(sum(trades.map((trade) => trade.profit)) - overheads, 1);
+  }
+  expect(record.daily.equity.at(-1)).toBeCloseTo(
+    record.startingCash + sum(tracks.map(({ profit }) => profit.at(-1) ?? NaN)),
+    6,
+  );
+});
+
+test.each(SEEDS)("an earlier end changes nothing before it, with transfers and a loss limit, seed %i", (seed) => {
+  const until = (toMs: number | undefined) => {
+    const { options, members, rebalancing } = randomSwarm(seed);
+    const equityPath = new EquityPath();
+    const agent = swarm(members, rebalancing);
+    const { fills } = runBacktest({ ...options, agent, limits: { dailyLossMax: "1%" }, toMs, equityPath });
+    const endMs = HISTORY_START_MS + 150 * options.bars.intervalMs;
+    const equity = equityPath.equity.filter((_, at) => equityPath.timeMs[at] < endMs);
+    return { endMs, fills: fills.filter(({ timeMs }) => timeMs < endMs - 1), equity };
+  };
+  const whole = until(undefined);
+  expect(until(whole.endMs)).toEqual(whole);
+});
+
+test.each(SEEDS)("reading a column equals computing it inline, whichever name comes first, seed %i", (seed) => {
+  const random = RandomStream.named(seed, "testing", "columns");
+  const shape = {
+    intervalMs: HOUR_MS,
+    rows: 300,
+    step: 0.01,
+    isRagged: seed % 2 === 0,
+    hasActions: false,
+    offsetMs: 0,
+  };
+  const [bars, ...others] = ["S0", "S1"]
+    .slice(0, 1 + (seed % 3 === 0 ? 1 : 0))
+    .map((symbol) => randomBars(random, { ...shape, symbol }));
+  const interval = `${[1, 4, 6][random.integer(0, 2)]}h`;
+  const publisher = defineAgent(() => ({ onBar: (agent, { close }) => agent.plot("level", close) }));
+  const reader = (column: string | undefined) =>
+    defineAgent(({ market, indicators }) => {
+      const level = column === undefined ? indicators.price({ interval }) : indicators.column(column);
+      return {
+        onBar(agent) {
+          const lots = (Math.round(100 * level.value) % 5) - agent.holding(market).qty;
+          if (lots !== 0)
+            agent.submit(market, { side: lots > 0 ? "buy" : "sell", orderType: "market", qty: Math.abs(lots) });
+        },
+      };
+    });
+  const fillsOf = (name: string, isInline: boolean, limits: object) => {
+    const members = {
+      [name]: { create: onBarsOf(publisher, { interval }), weight: 1 },
+      reader: onBarsOf(reader(isInline ? undefined : `${name}.level`), { interval: "1h" }),
+    };
+    return runBacktest({ agent: swarm(members), bars, others, limits: { ...limits } }).fills;
+  };
+  const fills = fillsOf("early", false, {});
+  expect(fills.length).toBeGreaterThan(10);
+  // Where a period lacks its first rows, a series of longer bars leaves it out, and a member on those bars does not.
+  if (!shape.isRagged) expect(fillsOf("early", true, {})).toEqual(fills);
+
+  const plotted = new Map(
+    [bars, ...others].map((each) => [
+      each.symbol,
+      runBacktest({ agent: onBarsOf(publisher, { interval }), bars: each }).plots,
+    ]),
+  );
+  const openColumn: OpenColumn = ({ market }) => ({
+    at(closeMs) {
+      const point = plotted.get(market.symbol)?.findLast(({ timeMs }) => timeMs <= closeMs);
+      return point && { value: point.value, sinceMs: point.timeMs };
+    },
+  });
+  const agent = onBarsOf(reader("level"), { interval: "1h" });
+  expect(runBacktest({ agent, name: "reader", cash: 5_000, bars, others, openColumn }).fills).toEqual(fills);
+  for (const name of ["early", "zlate"])
+    for (const limits of [{}, IN_STEP]) expect(fillsOf(name, false, limits)).toEqual(fills);
+});
