@@ -7,6 +7,7 @@ import { timeText } from "../../data/bar-time.ts";
 import { openSeries } from "../../data/bars.ts";
 import { downloadArchive, type ArchiveRequest } from "../../data/binance-archive.ts";
 import { TABLE_FORMATS } from "../../data/write-bars.ts";
+import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { isLocal } from "../../connectors/local.ts";
@@ -141,16 +142,16 @@ function makeFolder(path: string): void {
   }
 }
 
-/** Backtests the strategy of the current folder that was changed last. */
+/** Backtests the strategy or swarm of the current folder that was changed last. */
 function stepAfter(paths: readonly string[]): string {
   const [strategy] = readdirSync(".", { withFileTypes: true })
-    .filter((entry) => entry.isFile() && isStrategyFile(entry.name))
-    .map(({ name }) => ({ name, stats: statSync(name) }))
+    .filter((entry) => entry.isFile() && (isStrategyFile(entry.name) || isSwarmFile(entry.name)))
+    .map(({ name }) => ({ name, stats: statSync(name), isSwarm: isSwarmFile(name) }))
     .filter(
-      ({ name, stats }) =>
-        stats.size < BytesMax.note && DEFINES_STRATEGY.test(boundedFile(name, BytesMax.note).toString()),
+      ({ name, stats, isSwarm }) =>
+        isSwarm || (stats.size < BytesMax.note && DEFINES_STRATEGY.test(boundedFile(name, BytesMax.note).toString())),
     )
-    .toSorted((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
+    .toSorted((a, b) => b.stats.mtimeMs - a.stats.mtimeMs || Number(b.isSwarm) - Number(a.isSwarm));
   return nextStep(
     strategy === undefined
       ? ["new", "strategy", "dip"]

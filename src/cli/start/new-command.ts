@@ -1,10 +1,12 @@
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { pythonCommand } from "../../runs/python/python-process.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { agentTemplate, scenarioTemplate, STRATEGY_SYMBOLS, testTemplate, traderTemplate } from "./new-templates.ts";
-import { shellWord } from "../shell/shell-word.ts";
+import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { deskNameOf } from "../trade/desk-name.ts";
 import { parseInterval } from "../../core/bar-interval.ts";
@@ -12,6 +14,8 @@ import { downloadArgs, nextStep } from "../shell/next-step.ts";
 import { IS_IN_WHEEL, PACKAGE_ROOT } from "../../store/installation.ts";
 
 const COMMAND = IS_IN_WHEEL ? "tradeswarm" : "npx tradeswarm";
+const SWARM_EXAMPLE = join(import.meta.dirname, "../../../examples/swarm");
+const PYTHON_START_MS_MAX = 30_000;
 const REGISTER_URL = pathToFileURL(join(PACKAGE_ROOT, "bin", "register.js")).href;
 const NODE = IS_IN_WHEEL ? `node --import ${shellWord(REGISTER_URL)}` : "node";
 
@@ -34,6 +38,38 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
     `Wrote ${shellWord(file)}. It needs candles for a backtest; without a network, add --exchange local.${other}\n${nextStep(download)}`,
   );
   return ExitCode.ok;
+}
+
+/** `tradeswarm new swarm` @returns the exit code */
+export function newSwarmCommand(path: string): number {
+  const usesPython = hasPython();
+  const connors = usesPython ? "connors.py" : "connors.ts";
+  const members = ["turtle.ts", "faber.ts", "carver.ts", connors];
+  const exampleOf = (file: string): string => boundedFile(join(SWARM_EXAMPLE, file), BytesMax.note).toString();
+  // The swarm's file comes last, because `data download` suggests the newest file.
+  const filesOf = (name: string): Record<string, string> => ({
+    ...Object.fromEntries(members.map((file) => [file, exampleOf(file)])),
+    [`${name}.yaml`]: exampleOf("book.yaml").replace("connors.py", connors),
+  });
+  const remedy = "name a new folder, as in tradeswarm new swarm textbook/book";
+  const book = writeFiles(path.replace(/\.ya?ml$/, ""), filesOf, remedy)[members.length];
+  const download = downloadArgs(STRATEGY_SYMBOLS["dip"]);
+  const backtest = commandLine(["backtest", book, "--data", download[download.length - 1]]);
+  const lines = [
+    `Wrote ${shellWord(book)} and its members ${members.join(", ")}.`,
+    "They are textbook rules, not tuned, and not known to make money.",
+    ...(usesPython ? [] : ["Python 3.10 or newer was not found, so connors is in TypeScript too."]),
+    "It needs candles; without a network, add --exchange local to the next step.",
+    `After that: ${backtest}`,
+    nextStep(download),
+  ];
+  createTerminal({}).out(lines.join("\n"));
+  return ExitCode.ok;
+}
+
+function hasPython(): boolean {
+  const { program, args, env } = pythonCommand("", process.env, "");
+  return spawnSync(program, args, { env, stdio: "ignore", timeout: PYTHON_START_MS_MAX }).status === 0;
 }
 
 /** `tradeswarm new trader` @returns the exit code */
@@ -68,7 +104,11 @@ export function newAgentCommand(path: string): number {
 }
 
 /** Writes all files or none, and overwrites nothing. @returns their paths */
-function writeFiles(path: string, filesOf: (name: string) => Record<string, string>): string[] {
+function writeFiles(
+  path: string,
+  filesOf: (name: string) => Record<string, string>,
+  remedy = "choose another name",
+): string[] {
   const [folder, name] = [dirname(path), basename(path).replace(/\.m?ts$/, "")];
   if (!/^[A-Za-z][\w-]{0,47}$/.test(name))
     throw new UserError(
@@ -86,9 +126,7 @@ function writeFiles(path: string, filesOf: (name: string) => Record<string, stri
   } catch (error) {
     for (const file of written) rmSync(file);
     const { code, message, path: refused } = error as NodeJS.ErrnoException;
-    throw new UserError(
-      `nothing was written: ${code === "EEXIST" ? `${refused} exists; choose another name` : message}`,
-    );
+    throw new UserError(`nothing was written: ${code === "EEXIST" ? `${refused} exists; ${remedy}` : message}`);
   }
 }
 

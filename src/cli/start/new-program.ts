@@ -6,14 +6,17 @@ import { STRATEGY_SYMBOLS } from "./new-templates.ts";
 export const NEW_EXAMPLES = [
   ["tradeswarm new strategy dip", "writes dip.ts, a strategy on bars"],
   ["tradeswarm new strategy spread --from pairs", "one that trades two symbols"],
+  ["tradeswarm new swarm book", "writes book.yaml, and four textbook strategies as its members"],
   ["tradeswarm new agent my-agent", "writes an agent on quotes, a scenario that runs it, and its test"],
   ["tradeswarm new trader mine", "writes mine.yaml, an AI trader for backtest and paper"],
 ] as const;
 
 export function addNewCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("create a strategy, an agent or an AI trader from a template")
-    .addArgument(new Argument("<what>", "strategy, agent or trader").choices(["strategy", "agent", "trader"]))
+    .description("create a strategy, a swarm, an agent or an AI trader from a template")
+    .addArgument(
+      new Argument("<what>", "strategy, swarm, agent or trader").choices(["strategy", "swarm", "agent", "trader"]),
+    )
     .argument("<name>", "its name, optionally with a folder, such as agents/my-agent")
     .addOption(
       new Option("--from <template>", "the strategy to start from (default: dip)").choices(
@@ -25,8 +28,10 @@ export function addNewCommand(command: Command, exitWith: (code: number) => void
       const extension = python || name.endsWith(".py") ? "py" : "ts";
       if (what !== "strategy" && python) throw new UserError("--python is for new strategy");
       if (what !== "strategy" && from !== undefined) throw new UserError("--from is for new strategy");
-      const { newAgentCommand, newStrategyCommand, newTraderCommand } = await import("./new-command.ts");
+      const { newAgentCommand, newStrategyCommand, newSwarmCommand, newTraderCommand } =
+        await import("./new-command.ts");
       if (what === "trader") exitWith(newTraderCommand(name));
+      else if (what === "swarm") exitWith(newSwarmCommand(name));
       else exitWith(what === "agent" ? newAgentCommand(name) : newStrategyCommand(name, from, extension));
     });
 }
