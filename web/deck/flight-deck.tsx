@@ -38,6 +38,7 @@ const WITH_DESK: Layout = [
   tile(36, [19, "positions"], [15, "decisions"], [6, "alerts"]),
 ];
 const ON_BARS: Layout = [tile(102, [37, "price"], AGENTS_AND_ORDERS), tile(36, [7, "positions"], [12, "decisions"])];
+const SWARM_ON_BARS: Layout = [tile(1, [22, "price"], AGENTS_AND_ORDERS)];
 const withoutDesk = (middle: "orders" | "market" | "swarm"): Layout => [
   tile(1, tile(22, [110, "price"], [28, "book"]), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
 ];
@@ -51,7 +52,8 @@ export function FlightDeck(): ReactNode {
       </Empty>
     );
   const onBook = desk ? WITH_DESK : withoutDesk(history.fills.length > 0 ? "orders" : now.swarm ? "swarm" : "market");
-  return <Tiles layout={run.isOnBars === true ? ON_BARS : onBook} panels={PANELS} />;
+  const onBars = desk ? ON_BARS : SWARM_ON_BARS;
+  return <Tiles layout={run.isOnBars === true ? onBars : onBook} panels={PANELS} />;
 }
 
 function PricePanel(): ReactNode {

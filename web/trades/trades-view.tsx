@@ -56,6 +56,7 @@ export function TradesView(): ReactNode {
     return dateText(date.getTime()) + date.toISOString().slice(16, 19).replace(":00", "");
   };
   const curve = list?.curve;
+  const curveTitle = run.isOnBars === true ? "P&L of the swarm" : "P&L over all starts";
   return (
     <>
       {list?.problems.map((problem) => (
@@ -94,7 +95,7 @@ export function TradesView(): ReactNode {
                         <Profit value={String(profit)} />
                       </span>
                       <small className="clip">
-                        {timeText(entryMs)} {run.isOnBars !== true && agent}{" "}
+                        {timeText(entryMs)} {(run.isOnBars !== true || run.agents > 1) && agent}{" "}
                         <span className="muted">
                           {tag} {exitReason === undefined ? "(open)" : `→ ${exitReason}`}
                         </span>
@@ -106,7 +107,7 @@ export function TradesView(): ReactNode {
             </div>
           </div>
         </Panel>
-        <Panel title={curve ? "P&L over all starts" : desk ? "Equity" : "Price"}>
+        <Panel title={curve ? curveTitle : desk ? "Equity" : "Price"}>
           {list && (
             <SeriesChart
               label="The whole run"
@@ -143,7 +144,8 @@ function tradeOfFill(trades: readonly TradeView[], { run, address }: Flight): Tr
     .filter(
       (each) =>
         each.instrument === symbol &&
-        (run.isOnBars === true || (each.venue === venue && each.agent === agent.join(" "))),
+        (run.isOnBars === true || each.venue === venue) &&
+        ((run.isOnBars === true && run.agents === 1) || each.agent === agent.join(" ")),
     )
     .sort((a, b) => distanceOf(a) - distanceOf(b))
     .at(0);

@@ -85,7 +85,7 @@ function heldAt(run: TradedRun, mark: number, counting: Counting): HeldPosition[
   return held.sort((a, b) => Math.abs(b.share) - Math.abs(a.share));
 }
 
-function positionsOf({ fills, instruments, rates }: TradedRun, counting: Counting): Position[] {
+export function positionsOf({ fills, instruments, rates }: Omit<TradedRun, "path">, counting: Counting): Position[] {
   const bySymbol = Map.groupBy(fills, ({ instrument }) => instrument);
   return instruments.flatMap((terms) => {
     const own = bySymbol.get(terms.bars.symbol);
@@ -100,7 +100,7 @@ export function ownRateOf(terms: MarketTerms, rates: Rates): Rate | undefined {
 }
 
 /** One instrument's position, followed through its fills and splits. */
-class Position {
+export class Position {
   readonly symbol: string;
   qty = 0;
   price = 0;

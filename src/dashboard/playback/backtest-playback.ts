@@ -3,9 +3,11 @@ import { setImmediate } from "node:timers/promises";
 import { readBacktestManifest } from "../../backtest/backtest-manifest.ts";
 import { resultHash } from "../../backtest/order-tape.ts";
 import { reloadInputs } from "../../backtest/reload-inputs.ts";
-import { openBacktest } from "../../backtest/run-backtest.ts";
+import { type BacktestRecord, openBacktest, runBacktest } from "../../backtest/run-backtest.ts";
+import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { BacktestFeed } from "./backtest-feed.ts";
 import type { Playback, RunLocation } from "./playback.ts";
+import { SwarmFeed } from "./swarm-feed.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
@@ -13,47 +15,42 @@ import { BacktestTrades } from "../trades/backtest-trades.ts";
 
 /** Rows between two chances for the server to answer. */
 const SLICE_ROWS = 10_000;
+const DIFFERS =
+  "This replay differs from the recorded backtest, which only the report shows. tradeswarm replay says where.";
+const OF_SWARM =
+  "A swarm’s members run one after another, so their working orders, denials and limits are not shown here. Backtest one member to see them.";
+
+type Loaded = BacktestSettings & BacktestInputs;
+
+/** A feed, and the steps that fill it. Each yields the time of its rows before it shows them. */
+interface Played {
+  readonly feed: Playback["feed"] & Pick<Playback, "clock">;
+  readonly rows: Generator<number, void>;
+}
+
+interface Rerun {
+  readonly options: Loaded;
+  /** Gives a fresh copy of the agent each time. */
+  readonly load: () => Promise<Loaded>;
+  readonly onFinished: (record: BacktestRecord) => void;
+}
 
 /** Repeats a backtest on bars, one row of its data at a time. @throws {UserError} if its files cannot be found as they were */
 export async function backtestPlayback(location: RunLocation): Promise<Playback> {
   const manifest = readBacktestManifest(location.folder);
   const problems: string[] = [];
   const onKept = (sentence: string): void => void (problems.includes(sentence) || problems.push(sentence));
-  const load = async (): Promise<BacktestSettings & BacktestInputs> => ({
+  const load = async (): Promise<Loaded> => ({
     ...manifest.settings,
     ...(await reloadInputs(manifest, realpathSync(location.folder), { ...location, onKept })),
   });
-  const agents: HostedAgent[] = [];
-  const options = { ...(await load()), onAgent: (agent: HostedAgent): void => void agents.push(agent) };
-  const { desks, cursors, originMs, currency, nextMs, step, finish } = openBacktest({
-    ...options,
-    onDecision: (event) => feed.onDecision(event),
-  });
-  const lastMs = Math.max(
-    ...[options.bars, ...options.others].filter(({ role }) => role === undefined).map((bars) => bars.lastMs),
-  );
-  const feed: BacktestFeed = new BacktestFeed(desks, {
-    ...options,
-    currency,
-    bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, manifest.period?.toMs ?? Infinity) },
-  });
-  feed.agents = agents;
-  const rows = (function* (): Generator<number, void> {
-    for (let openMs = nextMs(); openMs < Infinity; openMs = nextMs()) {
-      const timeNs = (openMs - originMs) * 1e6;
-      yield timeNs;
-      feed.beginRow(timeNs);
-      for (const [market, cursor] of cursors.entries()) if (cursor.openMs === openMs) feed.addBar(market, cursor);
-      step();
-      feed.endRow();
-    }
-    const record = finish();
-    feed.trades = new BacktestTrades(record, originMs, load);
-    if (resultHash(record) !== manifest.result)
-      problems.push(
-        "This replay differs from the recorded backtest, which only the report shows. tradeswarm replay says where.",
-      );
-  })();
+  const onFinished = (record: BacktestRecord): void => {
+    if (resultHash(record) !== manifest.result) problems.push(DIFFERS);
+  };
+  const rerun = { options: await load(), load, onFinished };
+  const isSwarm = swarmOf(rerun.options.agent) !== undefined;
+  if (isSwarm) problems.push(OF_SWARM);
+  const { feed, rows } = isSwarm ? playSwarm(rerun) : playStrategy(rerun, manifest.period?.toMs);
   let next = rows.next();
   return {
     clock: feed.clock,
@@ -67,4 +64,50 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
       }
     },
   };
+}
+
+function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Played {
+  const agents: HostedAgent[] = [];
+  const { desks, cursors, originMs, currency, nextMs, step, finish } = openBacktest({
+    ...options,
+    onAgent: (agent) => void agents.push(agent),
+    onDecision: (event) => feed.onDecision(event),
+  });
+  const lastMs = Math.max(
+    ...[options.bars, ...options.others].filter(({ role }) => role === undefined).map((bars) => bars.lastMs),
+  );
+  const feed: BacktestFeed = new BacktestFeed(desks, {
+    ...options,
+    currency,
+    bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, toMs) },
+  });
+  feed.agents = agents;
+  const rows = (function* (): Generator<number, void> {
+    for (let openMs = nextMs(); openMs < Infinity; openMs = nextMs()) {
+      const timeNs = (openMs - originMs) * 1e6;
+      yield timeNs;
+      feed.beginRow(timeNs);
+      for (const [market, cursor] of cursors.entries()) if (cursor.openMs === openMs) feed.addBar(market, cursor);
+      step();
+      feed.endRow();
+    }
+    const record = finish();
+    feed.trades = new BacktestTrades(record, originMs, load);
+    onFinished(record);
+  })();
+  return { feed, rows };
+}
+
+function playSwarm({ options, load, onFinished }: Rerun): Played {
+  const record = runBacktest({ ...options, plots: "none" });
+  onFinished(record);
+  const feed = new SwarmFeed(record, options);
+  feed.trades = new BacktestTrades(record, feed.originMs, load);
+  const rows = (function* (): Generator<number, void> {
+    while (feed.nextMs < Infinity) {
+      yield (feed.nextMs - feed.originMs) * 1e6;
+      feed.step();
+    }
+  })();
+  return { feed, rows };
 }

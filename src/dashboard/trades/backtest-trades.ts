@@ -2,6 +2,8 @@ import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
+import type { BarCommand } from "../../backtest/bar-command.ts";
+import { BarHost } from "../../backtest/bar-host.ts";
 import { termsOf } from "../../backtest/instruments/market-terms.ts";
 import { pastBars } from "../../backtest/past-bars.ts";
 import { runBacktest } from "../../backtest/run-backtest.ts";
@@ -42,7 +44,11 @@ export class BacktestTrades implements TradeSource {
     const trades = tradeViews(
       trips.map((trip) => ({ ...trip, entryMs: trip.entryMs - originMs, exitMs: trip.exitMs - originMs })),
     );
-    return { originMs, trades, problems: [] };
+    const { members, curve, startingCash } = this.#record;
+    // A swarm's playback has no desk whose equity could be drawn.
+    const profits =
+      members && curve.timeMs.map((timeMs, at) => [timeMs - originMs, curve.equity[at] - startingCash] as const);
+    return { originMs, trades, ...(profits && { curve: profits }), problems: [] };
   }
 
   async chart(trade: TradeView): Promise<TradeChart> {
@@ -73,12 +79,19 @@ export class BacktestTrades implements TradeSource {
     let market: Market | undefined;
     // What the agent has just asked for. It may be reached before the next close.
     let asked: Levels = {};
+    const take = (command: BarCommand): void => {
+      if (command.kind === "setExits") Object.assign(asked, command.exits);
+      else if (command.kind === "submit") Object.assign(asked, command.request.exits);
+    };
+    // A swarm tells of its commands only at its end, and not whose they were.
+    const isSwarm = this.#record.members !== undefined;
     const onAgent = (agent: HostedAgent): void => {
       if (agent.name !== trade.agent) return;
       market = agent.host.port.markets.find(({ symbol }) => symbol === trade.instrument);
       agent.onSight = (sight) => {
         const bar = sight.bars.find((each) => each.market === market);
         if (bar === undefined) return;
+        if (isSwarm) for (const command of unsentBy(agent, bar.market)) take(command);
         if (isNear(bar.openMs)) {
           const { stopTicks, profitTicks } = { ...agent.host.port.holding(bar.market), ...asked };
           const [stop, target] = [stopTicks, profitTicks].map((ticks) =>
@@ -93,9 +106,7 @@ export class BacktestTrades implements TradeSource {
       };
     };
     const onCommand: BacktestOptions["onCommand"] = (_timeMs, command, symbol) => {
-      if (symbol !== trade.instrument) return;
-      if (command.kind === "setExits") Object.assign(asked, command.exits);
-      else if (command.kind === "submit") Object.assign(asked, command.request.exits);
+      if (!isSwarm && symbol === trade.instrument) take(command);
     };
     const toMs = originMs + trade.exitMs + REACH_BARS * barMs;
     await withConsole("nowhere", () => runBacktest({ ...options, onAgent, onCommand, toMs }));
@@ -109,6 +120,10 @@ export class BacktestTrades implements TradeSource {
     });
     return bars.map((bar) => Object.assign(candleOf(bar, originMs, {}), owner));
   }
+}
+
+function unsentBy({ host }: HostedAgent, market: Market): readonly BarCommand[] {
+  return host instanceof BarHost ? (host.port.lanes.find(({ desk }) => desk.market === market)?.outbox ?? []) : [];
 }
 
 /** The open positions of a backtest's agents. */

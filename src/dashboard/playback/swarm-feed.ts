@@ -1,0 +1,167 @@
+import { BarCursor } from "../../backtest/bar-cursor.ts";
+import { instrumentsOf } from "../../backtest/histories/other-history.ts";
+import { Rates } from "../../backtest/instruments/rates.ts";
+import type { BacktestOptions, BacktestRecord } from "../../backtest/run-backtest.ts";
+import { type Position, positionsOf } from "../../backtest/stress/positions.ts";
+import { type Draft, HistoryTables } from "../../runs/dashboard/history-tables.ts";
+import type { Update } from "../../runs/dashboard/protocol.ts";
+import { BACKTEST_BARS_MAX, ROWS_MAX } from "../../runs/dashboard/reduce.ts";
+import type { AgentView, PointRow, RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
+import type { TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
+import { percentText } from "../../runs/performance/figure-text.ts";
+import type { MemberTrack } from "../../runs/performance/track-record.ts";
+
+const VENUE = "backtest";
+
+interface ShownMarket {
+  readonly symbol: string;
+  readonly tick: number;
+  readonly lot: number;
+  readonly cursor: BarCursor;
+  closeTicks: number | null;
+}
+
+interface ShownMember {
+  readonly track: MemberTrack;
+  readonly positions: readonly Position[];
+  fills: number;
+}
+
+/**
+ * Produces a dashboard's updates from a swarm's finished backtest, as its members do not run row by row together.
+ * A moment is a whole row, dated by its opening. A member's profit is that of the last day that has closed.
+ */
+export class SwarmFeed {
+  trades: TradeSource | undefined;
+  readonly clock = { events: 0, nowNs: 0 };
+  readonly originMs: number;
+  readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
+  readonly #record: BacktestRecord;
+  readonly #run: RunInfo;
+  readonly #markets: readonly ShownMarket[];
+  readonly #members: readonly ShownMember[];
+  readonly #memberOfAgent: ReadonlyMap<string, ShownMember>;
+  #point: Draft<PointRow> | undefined;
+  #closeMs = -Infinity;
+  #fillsShown = 0;
+  #day = 0;
+
+  constructor(record: BacktestRecord, options: BacktestOptions) {
+    const instruments = instrumentsOf(options);
+    const traded = instruments.filter(({ bars }) => bars.role === undefined);
+    const rates = new Rates(record.currency, instruments, options.fixedRates);
+    this.#record = record;
+    this.originMs = Math.min(...traded.map(({ bars }) => bars.firstMs));
+    this.#markets = traded.map(({ bars, tick, lot }) => ({
+      symbol: bars.symbol,
+      tick: Number(tick),
+      lot: Number(lot),
+      cursor: new BarCursor(bars, -Infinity),
+      closeTicks: null,
+    }));
+    this.#members = (record.members ?? []).map((track) => {
+      const agents = new Set(track.agents);
+      const fills = record.fills.filter(({ agent }) => agents.has(agent));
+      return { track, positions: positionsOf({ fills, instruments, rates }, "held"), fills: 0 };
+    });
+    this.#memberOfAgent = new Map(this.#members.flatMap((member) => member.track.agents.map((name) => [name, member])));
+
+    const spanMs = Math.max(...traded.map(({ bars }) => bars.lastMs)) - this.originMs;
+    const stepMs = Math.max(1_000, options.bars.intervalMs);
+    const barsMax = Math.min(ROWS_MAX.points, Math.floor(BACKTEST_BARS_MAX / traded.length));
+    this.#run = {
+      name: record.name,
+      mode: "BACKTEST",
+      isOnBars: true,
+      seed: options.seed ?? 1,
+      agents: this.#members.length,
+      startNs: this.originMs * 1e6,
+      durationNs: spanMs * 1e6,
+      barNs: Math.ceil((spanMs + stepMs) / barsMax / stepMs) * stepMs * 1e6,
+      markets: traded.map(({ bars, currency, tick, lot }) => ({
+        venue: VENUE,
+        symbol: bars.symbol,
+        quote: currency,
+        tick,
+        lot,
+      })),
+      parameters: {},
+    };
+  }
+
+  /** When the next rows open; Infinity at the end. */
+  get nextMs(): number {
+    return Math.min(...this.#markets.map(({ cursor }) => cursor.openMs));
+  }
+
+  /** Shows the next rows, with their fills. */
+  step(): void {
+    const openMs = this.nextMs;
+    const { barNs } = this.#run;
+    const timeNs = (openMs - this.originMs) * 1e6;
+    this.clock.events++;
+    this.clock.nowNs = timeNs;
+    if (this.#point === undefined || timeNs >= this.#point.timeNs + barNs) {
+      const empty = { equity: [], profits: [], positionLots: [], buys: 0, sells: 0 };
+      this.#point = this.#tables.points.add(empty, timeNs - (timeNs % barNs));
+    }
+
+    for (const [at, market] of this.#markets.entries()) {
+      const { cursor, tick } = market;
+      if (cursor.openMs !== openMs) continue;
+      for (const price of [cursor.open, cursor.high, cursor.low, cursor.close])
+        this.#tables.addPrice(at, Math.round(price / tick), 0, barNs);
+      market.closeTicks = Math.round(cursor.close / tick);
+      this.#closeMs = Math.max(this.#closeMs, cursor.closeMs);
+      cursor.next();
+    }
+    this.#addFills(this.#point);
+    while (this.#record.daily.timeMs[this.#day + 1] <= this.#closeMs) this.#day++;
+    this.#point.profits = this.#members.map(({ track }) => track.profit[this.#day]);
+    this.#tables.points.touch(this.#point);
+  }
+
+  update(status: RunStatus, after?: number): Update {
+    const markets = this.#markets.map(({ closeTicks }) => ({
+      phase: "continuous",
+      lastTicks: closeTicks,
+      bids: [],
+      asks: [],
+    }));
+    const agents = this.#members.map((member) => this.#viewOf(member));
+    const now = { timeNs: this.clock.nowNs, event: this.clock.events, markets, desks: [], agents };
+    return this.#tables.update({ run: this.#run, status, now }, after);
+  }
+
+  #addFills(point: Draft<PointRow>): void {
+    const { fills } = this.#record;
+    const { nextMs } = this;
+    while (this.#fillsShown < fills.length && fills[this.#fillsShown].timeMs < nextMs) {
+      const { agent, instrument, side, price, qty } = fills[this.#fillsShown++];
+      const market = this.#markets.findIndex(({ symbol }) => symbol === instrument);
+      const { tick, lot } = this.#markets[market];
+      const amounts = { priceTicks: Math.round(price / tick), lots: Math.round(qty / lot) };
+      this.#tables.fills.add({ desk: null, agent, market, side, ...amounts, intent: null });
+      point[side === "buy" ? "buys" : "sells"]++;
+      const member = this.#memberOfAgent.get(agent);
+      if (member !== undefined) member.fills++;
+    }
+  }
+
+  #viewOf({ track, positions, fills }: ShownMember): AgentView {
+    for (const position of positions) position.moveTo(this.#closeMs);
+    const held = new Map(positions.map(({ symbol, qty }) => [symbol, qty]));
+    return {
+      name: track.name,
+      desk: null,
+      strategy: `weight ${percentText(track.weight)}`,
+      count: 1,
+      isAi: false,
+      profit: track.profit[this.#day].toFixed(8),
+      positionLots: this.#markets.map(({ symbol, lot }) => Math.round((held.get(symbol) ?? 0) / lot)),
+      fills,
+      denied: null,
+      state: "trading",
+    };
+  }
+}
