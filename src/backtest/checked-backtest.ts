@@ -7,6 +7,7 @@ import { withConsole } from "./agent-console.ts";
 import { type RecordedAnswer, serviceFindings } from "./answers.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
 import { rerunChecks } from "./checks/rerun-checks.ts";
+import { compareWithout } from "./checks/without-members.ts";
 import { compareLayers, type LayerRow, layersFinding } from "./layers/compare-layers.ts";
 import { type Checkpoint, OrderTape } from "./order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
@@ -104,6 +105,9 @@ async function run(job: Job): Promise<CheckedBacktest> {
           sentence: `Look-ahead, warm-up and delay were not checked: ${remedy}.`,
         } as const,
       ];
+  const without = isChecked
+    ? await withConsole("nowhere", () => compareWithout(subject, (member) => void (phase = `without ${member}`)))
+    : undefined;
   const layers = isCompared
     ? await withConsole("nowhere", () => compareLayers(subject, inputs, (layer) => void (phase = `comparing ${layer}`)))
     : undefined;
@@ -113,11 +117,13 @@ async function run(job: Job): Promise<CheckedBacktest> {
     answers,
     record: {
       ...record,
+      ...(without && { members: without.members }),
       findings: [
         ...(record.findings ?? []),
         ...liveLimitFindings(record),
         ...compared,
         ...withOutsideTests(findings, outsideTests),
+        ...(without?.findings ?? []),
         ...serviceFindings(answers),
       ],
     },

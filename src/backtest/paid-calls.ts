@@ -1,6 +1,8 @@
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../core/errors.ts";
 import { namesText } from "../core/names-text.ts";
+import { isSwarmFile, isTrader, readSwarmFile } from "../runs/inputs/swarm-file.ts";
+import { swarmOf } from "../runs/inputs/swarm-module.ts";
 import { plural } from "../runs/performance/figure-text.ts";
 import { isPythonFile } from "../runs/python/python-modules.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
@@ -28,22 +30,46 @@ interface Reruns {
   readonly option: string;
 }
 
+/** A strategy, or a member of a swarm that is code. */
+interface Caller {
+  readonly subject: string;
+  readonly file: string | undefined;
+  readonly loaded: Pick<BacktestInputs, "agent" | "services"> | undefined;
+}
+
 /** Other runs raise other questions, so no recorded answer can spare their cost. @throws {UserError} */
 export function checkCostConfirmed({ file, inputs, runs, isConfirmed, option }: Reruns): void {
   if (isConfirmed) return;
-  const called = [...importsOf(file, MODEL_CLIENTS), ...(inputs === undefined ? [] : otherCallsOf(file, inputs))];
-  if (called.length === 0) return;
-  throw new UserError(
-    `the strategy calls ${namesText(called)}, which may cost money, and this takes up to ${plural(runs, "run")} that each pay anew. Nothing has been run: add ${option} to go ahead`,
-  );
+  for (const { subject, file: own, loaded } of callersOf(file, inputs)) {
+    const called = [...importsOf(own, MODEL_CLIENTS), ...(loaded === undefined ? [] : otherCallsOf(own, loaded))];
+    if (called.length === 0) continue;
+    throw new UserError(
+      `${subject} calls ${namesText(called)}, which may cost money, and this takes up to ${plural(runs, "run")} that each pay anew. Nothing has been run: add ${option} to go ahead`,
+    );
+  }
 }
 
 /** The client of a language model whose answers a backtest does not record, so that each of its checks would pay anew. */
 export function unrecordedModelOf(file: string | undefined): string | undefined {
-  return file !== undefined && isPythonFile(file) ? importsOf(file, MODEL_CLIENTS).at(0) : undefined;
+  const inPython = callersOf(file).filter((caller) => caller.file !== undefined && isPythonFile(caller.file));
+  return inPython.flatMap((caller) => importsOf(caller.file, MODEL_CLIENTS)).at(0);
 }
 
-function otherCallsOf(file: string | undefined, { services, agent }: BacktestInputs): string[] {
+function callersOf(file: string | undefined, inputs?: BacktestInputs): Caller[] {
+  if (file === undefined || !isSwarmFile(file)) return [{ subject: "the strategy", file, loaded: inputs }];
+  const modules = inputs && swarmOf(inputs.agent)?.modules;
+  const coded = readSwarmFile(file).members.filter((member) => !isTrader(member));
+  return coded.map(({ name, file: own }) => {
+    const module = modules?.get(name);
+    return {
+      subject: `the member ${name}`,
+      file: own,
+      loaded: module && { agent: module.create, services: module.services },
+    };
+  });
+}
+
+function otherCallsOf(file: string | undefined, { services, agent }: NonNullable<Caller["loaded"]>): string[] {
   const names = Object.keys(services).filter((name) => name !== remoteOf(agent)?.service);
   if (names.length > 0) return names.map((name) => `the service ${name}`);
   return [...importsOf(file, WEB_CLIENTS), ...(/(?<![\w.])fetch\(/.test(codeOf(file)) ? ["fetch"] : [])];

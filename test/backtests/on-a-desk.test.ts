@@ -285,7 +285,7 @@ test.each([
 
 test("the step after a backtest takes the descriptions to a made-up market", () => {
   const flags = { instruments: "i.yaml", cash: 30_000, hasShorts: false, suitsExchange: false, namesSymbols: false };
-  expect(stepAfterBacktest("a.ts", ["BTCUSDT"], flags)).toContain(
+  expect(stepAfterBacktest(["a.ts"], ["BTCUSDT"], flags)).toContain(
     "run a.ts --symbol BTCUSDT --cash 30000 --instruments i.yaml",
   );
   const layers = [parseInstruments(FILE, "i.yaml"), { ES: { lastDay: "2024-03-15" } }];

@@ -64,6 +64,16 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     expect(JSON.stringify(expected)).toContain("the making of mood, score");
   });
 
+  test("a worker gets all members of a swarm", async () => {
+    const { home, local, worker, submit } = await setUp();
+    home.write("more/b.ts", readFileSync(home.file("agents/a.ts")));
+    const line = "backtest agents/a.ts more/b.ts --weight b=3 --set b.day=2 --data days.csv --luck 3 --json";
+    const expected = await local(line);
+    worker();
+    expect(await resultOf(submit(line))).toEqual(expected);
+    expect(expected).toMatchObject({ members: [{ weight: 0.25 }, { weight: 0.75 }] });
+  });
+
   test.each([
     "backtest agents/a.ts --data days.csv --luck 19 --json",
     "sweep agents/a.ts --data days.csv --vary day=1..2 --luck 3 --json",

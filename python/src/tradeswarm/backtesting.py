@@ -3,7 +3,7 @@
 import json
 import os
 import uuid
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from pathlib import Path
 from typing import Any
@@ -24,10 +24,11 @@ __all__ = ["BacktestResult", "SweepResult", "TrainingResult", "backtest", "sweep
 
 
 def backtest(
-    strategy: StrategySource,
+    strategy: StrategySource | Sequence[StrategySource],
     data: Data,
     *,
     parameters: Mapping[str, object] | None = None,
+    weights: Mapping[str, float] | None = None,
     series: SeriesFunction | None = None,
     start: str | date | None = None,
     end: str | date | None = None,
@@ -37,10 +38,13 @@ def backtest(
     """Test a strategy on candles, with the checks of the command line.
 
     Args:
-        strategy: a class, which may be defined in a notebook's cell, or a .py or .ts file.
+        strategy: a class, which may be defined in a notebook's cell, or a .py or .ts file. A swarm is a list of
+            them, whose members are named after the classes and files, or a YAML file with `members`.
         data: a frame of candles, a dict of frames by symbol, or paths. A frame has its opening times in its index or
             in a column, and its columns are recognised like those of a file.
-        parameters: the arguments of the strategy's `__init__`.
+        parameters: the arguments of the strategy's `__init__`. In a swarm, each has its member's name before it,
+            as in `{"Dip.oversold": 30}`.
+        weights: each member's share of the cash, relative to the others. It is 1 by default.
         series: a function from one symbol's candles to new columns, which the strategy reads with
             `self.indicators.column(name)`. It is tested for look-ahead on cut frames.
         start: the first day or time. Earlier rows warm the strategy up.
@@ -54,15 +58,16 @@ def backtest(
     """
     own = {"data": data, "series": series, "from": start, "to": end, "runs": Path(runs).absolute()}
     settings = _settings(parameters or {}, options.pop("set", None))
-    return backtest_result(_run("backtest", strategy, {**own, **options, "set": settings}, runs))
+    return backtest_result(_run("backtest", strategy, {"weight": weights, **own, **options, "set": settings}, runs))
 
 
 def sweep(
-    strategy: StrategySource,
+    strategy: StrategySource | Sequence[StrategySource],
     data: Data,
     *,
     vary: Mapping[str, str | Iterable[object]] | None = None,
     parameters: Mapping[str, object] | None = None,
+    weights: Mapping[str, float] | None = None,
     walk_forward: tuple[int, int] | str | None = None,
     series: SeriesFunction | None = None,
     start: str | date | None = None,
@@ -101,10 +106,10 @@ def sweep(
         "vary": axes,
         "walk_forward": ":".join(map(str, walk_forward)) if isinstance(walk_forward, tuple | list) else walk_forward,
         # The cache would miss an edit of a module that a pickled class refers to.
-        "cache": not isinstance(strategy, type),
+        "cache": not any(isinstance(each, type) for each in _listed(strategy)),
     }
     settings = _settings(fixed, options.pop("set", None))
-    return sweep_result(_run("sweep", strategy, {**own, **options, "set": settings}, runs), fixed)
+    return sweep_result(_run("sweep", strategy, {"weight": weights, **own, **options, "set": settings}, runs), fixed)
 
 
 def train(
@@ -133,13 +138,29 @@ def train(
     return training_result(_run("train", strategy, {**own, **options}, runs))
 
 
-def _run(command: str, strategy: StrategySource | None, options: dict[str, Any], runs: str | os.PathLike[str]) -> Any:
+def _listed(strategy: StrategySource | Sequence[StrategySource]) -> list[StrategySource]:
+    if isinstance(strategy, str) or not isinstance(strategy, Sequence):
+        return [strategy]
+    if not strategy:
+        raise ValueError("strategy: expected classes or files, found an empty list")
+    return list(strategy)
+
+
+def _run(
+    command: str,
+    strategy: StrategySource | Sequence[StrategySource] | None,
+    options: dict[str, Any],
+    runs: str | os.PathLike[str],
+) -> Any:
     folder = inputs_folder(runs)
     series = options.pop("series")
     stored = with_files(options, folder)
     is_training = command == "train"
+    strategies = [] if strategy is None else _listed(strategy)
+    if is_training and len(strategies) > 1:
+        raise TypeError("strategy: expected one class or file, since a model learns from one strategy's features")
     # A model that is being trained need not exist yet.
-    files = [] if strategy is None else [str(strategy_path(strategy, folder, has_models=not is_training))]
+    files = [str(strategy_path(each, folder, has_models=not is_training)) for each in strategies]
     supply = None if series is None else supply_series(series, stored, options["data"], folder)
 
     tests: list[str] = []
@@ -147,10 +168,11 @@ def _run(command: str, strategy: StrategySource | None, options: dict[str, Any],
         stored.update(supply.options)
         first, *others = supply.outcomes
         tests += [_test_text(first, columns=supply.columns), *map(_test_text, others)]
-        if strategy is not None and not is_training:
-            check_columns(model_paths(strategy), series, supply.sample)
-    if isinstance(strategy, type) and not is_training:
-        tests.append(_test_text(check_variables(strategy), coversVariables=True))
+        if not is_training:
+            check_columns([path for each in strategies for path in model_paths(each)], series, supply.sample)
+    if not is_training:
+        classes = [each for each in strategies if isinstance(each, type)]
+        tests += [_test_text(check_variables(each), coversVariables=True) for each in classes]
     if command != "backtest":
         # These commands make no reruns, so `check` was for the function alone.
         stored.pop("check", None)

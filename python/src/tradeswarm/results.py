@@ -9,8 +9,9 @@ import pandas as pd
 
 from . import display
 
-_TEXTS = ("agent", "instrument", "name", "tag", "exitReason")
+_TEXTS = ("agent", "instrument", "member", "name", "tag", "exitReason")
 _VARIANTS_SHOWN = 5
+_MEMBER_COLUMNS_SHOWN = ["weight", "profit", "return", "drawdown", "fees", "correlation", "without_sharpe"]
 
 
 @dataclass(frozen=True, repr=False)
@@ -35,6 +36,18 @@ class BacktestResult:
         return figures.set_axis(_snake(figures.index))
 
     @property
+    def members(self) -> pd.DataFrame:
+        """A row for each member of a swarm. The `without_` columns describe the swarm with that weight at 0."""
+        rows = [_member(each) for each in self.summary.get("members", [])]
+        return _records(rows).set_index("name").astype(float) if rows else pd.DataFrame()
+
+    @property
+    def member_growth(self) -> pd.DataFrame:
+        """What 1 has grown to in each member of a swarm, at the end of each day."""
+        path = self.run / "members.csv"
+        return _table(path).pivot_table("growth", "time", "member", aggfunc="last") if path.exists() else pd.DataFrame()
+
+    @property
     def by_exit_reason(self) -> pd.DataFrame:
         return self._groups("byExitReason")
 
@@ -52,10 +65,13 @@ class BacktestResult:
         return frame.set_axis(_snake(frame.columns), axis="columns")
 
     def __repr__(self) -> str:
-        return display.text(self.performance.to_string(), self.findings, self.run / "report.html")
+        members = "" if self.members.empty else f"\n\n{self.members[_MEMBER_COLUMNS_SHOWN].to_string()}"
+        return display.text(self.performance.to_string() + members, self.findings, self.run / "report.html")
 
     def _repr_html_(self) -> str:
         parts = [display.performance(self.performance), display.curve(self.equity["equity"])]
+        if not self.members.empty:
+            parts.append(display.table(self.members[_MEMBER_COLUMNS_SHOWN]))
         return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
 
 
@@ -147,6 +163,8 @@ def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepR
     variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
     varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
     of_best = {name: summary[name] for name in ("findings", "benchmarkPerformance", "tradeGroups")}
+    if "members" in summary:
+        of_best["members"] = summary["members"]
     return SweepResult(
         parameters={**fixed, **summary["best"]["parameters"]},
         best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}),
@@ -170,6 +188,11 @@ def training_result(summary: dict[str, Any]) -> TrainingResult:
         report=Path(summary["files"]["report"]).absolute(),
         summary=summary,
     )
+
+
+def _member(member: dict[str, Any]) -> dict[str, object]:
+    rerun = {f"without_{name}": (member["without"] or {}).get(name) for name in ("return", "drawdown", "sharpe")}
+    return {**{name: value for name, value in member.items() if name != "without"}, **rerun}
 
 
 def _fold(fold: dict[str, Any]) -> dict[str, object]:

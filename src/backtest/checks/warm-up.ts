@@ -1,3 +1,4 @@
+import { namesText } from "../../core/names-text.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
@@ -14,24 +15,24 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
   const { barMs } = record;
   const { timeMs: marks } = record.curve;
   if (marks.length < 4 * STARTS) return undefined;
-  const warm = Map.groupBy(record.fills, ({ instrument }) => instrument);
-  const flatSpells = flatSpellsOf(record.fills);
+  const traders = tradersOf(record);
+  const strayed = new Set<string>();
   const lags: number[] = [];
   let traded = 0;
   for (let start = 1; start <= STARTS; start++) {
     const earliest = Math.floor((marks.length * start) / (STARTS + 2));
     const latest = Math.floor((marks.length * (start + 1)) / (STARTS + 2));
-    const fromMs = startAmong(marks.slice(earliest, latest), flatSpells, record);
+    // The members of a swarm are rarely flat together, so the starts suit them in turn.
+    const suited = traders[(start - 1) % traders.length];
+    const fromMs = startAmong(marks.slice(earliest, latest), suited, barMs);
+    const judged = traders.filter((each) => each === suited || isFlatAround(each.flatSpells, fromMs, barMs));
     // Up to the next mark at least, so that a gap cannot leave the period empty.
     const nextMarkMs = marks.find((ms) => ms > fromMs) ?? record.endMs;
     const toMs = Math.min(record.endMs, Math.max(fromMs + BARS_PER_START * barMs, nextMarkMs));
     const { fills } = await rerun({ fromMs, toMs });
-    const lastMs = Math.max(
-      ...Array.from(
-        Map.groupBy(fills, ({ instrument }) => instrument),
-        ([instrument, cold]) => lastDisagreement(cold, warm.get(instrument) ?? []) ?? -Infinity,
-      ),
-    );
+    const straysMs = judged.map((trader) => lastStrayOf(trader, fills));
+    for (const [at, { name }] of judged.entries()) if (straysMs[at] > -Infinity) strayed.add(name);
+    const lastMs = Math.max(...straysMs);
     if (fills.length > 0) traded++;
     if (lastMs > -Infinity) lags.push(Math.ceil((lastMs - fromMs) / barMs));
   }
@@ -40,15 +41,49 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
     record.isWarmed === true
       ? ["later starts", "in the full run", "raise bars.warmUp, unless its rule depends on when it began"]
       : ["starts without history", "with it", "let its indicators warm up before it trades"];
+  const isSwarm = record.members !== undefined;
   if (lags.length === 0)
     return {
       severity: "passed",
-      sentence: `In ${STARTS} ${starts}, the agent took no position that it would not take ${otherwise}.`,
+      sentence: `In ${STARTS} ${starts}, ${isSwarm ? "the members took no position that they" : "the agent took no position that it"} would not take ${otherwise}.`,
     };
   return {
     severity: "warning",
-    sentence: `In ${lags.length} of ${STARTS} ${starts}, the agent took other positions for up to ${plural(Math.max(...lags), "bar")}: ${advice}.`,
+    sentence: `In ${lags.length} of ${STARTS} ${starts}, ${namesText([...strayed])} took other positions for up to ${plural(Math.max(...lags), "bar")}: ${advice}.`,
   };
+}
+
+/** The strategy, or one member of a swarm, in the full run. */
+interface Trader {
+  readonly name: string;
+  readonly owns: (fill: TrackFill) => boolean;
+  readonly fills: readonly TrackFill[];
+  readonly flatSpells: readonly Spell[];
+}
+
+function tradersOf({ members, fills: all }: CheckSubject["record"]): Trader[] {
+  const traderOf = (name: string, owns: Trader["owns"]): Trader => {
+    const fills = all.filter((fill) => owns(fill));
+    return { name, owns, fills, flatSpells: flatSpellsOf(fills) };
+  };
+  if (members === undefined) return [traderOf("the agent", () => true)];
+  const traders = members.map(({ name, agents }) => {
+    const own = new Set(agents);
+    return traderOf(name, ({ agent }) => own.has(agent));
+  });
+  return traders.filter(({ fills }) => fills.length > 0);
+}
+
+/** When a trader last held, after a later start, what it did not in the full run. -Infinity if it never did. */
+function lastStrayOf({ owns, fills }: Trader, coldFills: readonly TrackFill[]): number {
+  const warm = Map.groupBy(fills, ({ instrument }) => instrument);
+  const own = coldFills.filter((fill) => owns(fill));
+  return Math.max(
+    ...Array.from(
+      Map.groupBy(own, ({ instrument }) => instrument),
+      ([instrument, cold]) => lastDisagreement(cold, warm.get(instrument) ?? []) ?? -Infinity,
+    ),
+  );
 }
 
 interface Spell {
@@ -60,11 +95,7 @@ interface Spell {
  * A start from which a well warmed agent follows the full run: while that is flat, or else in the bar at whose close it
  * trades. From any other, a position that only one of them holds would part their ways.
  */
-function startAmong(
-  marks: readonly number[],
-  flatSpells: readonly Spell[],
-  { fills, barMs }: CheckSubject["record"],
-): number {
+function startAmong(marks: readonly number[], { fills, flatSpells }: Trader, barMs: number): number {
   const flatMs = marks.find((ms) => isFlatAround(flatSpells, ms, barMs));
   if (flatMs !== undefined) return flatMs;
   const closes = new Set(marks);

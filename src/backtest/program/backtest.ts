@@ -2,7 +2,7 @@ import * as z from "zod";
 import { throwDescribed, UserError } from "../../core/errors.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import { resultsOf } from "../../runs/performance/results.ts";
-import type { TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { MemberTrack, TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
 import { codeFiles } from "../backtest-manifest.ts";
 import { backtestSummary, storeBacktest } from "../backtest-output.ts";
 import type { BacktestSummary } from "../backtest-output.ts";
@@ -31,6 +31,8 @@ export interface Trading extends Pick<TrackRecord, "weights"> {
     readonly benchmark: number;
     readonly tradingDay: string;
   }[];
+  /** Of a swarm, by member and at the times of `equity`: its profit so far, and what 1 given to it has grown to. */
+  readonly memberCurves?: Readonly<Record<string, Pick<MemberTrack, "profit" | "growth">>>;
 }
 
 export type BacktestResult = BacktestSummary & Trading;
@@ -46,9 +48,9 @@ export function backtest(options: BacktestCall): Promise<BacktestResult> {
 
 async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   const started = new Date();
-  const { sources, inputs, settings } = await prepare("backtest", options, { check: z.boolean(), ...LUCK_SHAPE });
-  const { strategy, runs, check, luck } = options;
-  const file = typeof strategy === "string" ? strategy : undefined;
+  using prepared = await prepare("backtest", options, { check: z.boolean(), ...LUCK_SHAPE });
+  const { file, sources, inputs, settings } = prepared;
+  const { runs, check, luck } = options;
   const data = sources.data.filter((source) => typeof source === "string");
   const hasArrays =
     data.length < sources.data.length || (sources.extraData ?? []).some((each) => each.data !== undefined);
@@ -95,5 +97,6 @@ export function tradingOf(record: TrackRecord): Trading {
   const trades = record.trades.map((trade) => days.dated(trade));
   const openTrades = record.openTrades.map((trade) => days.dated(trade));
   const fills = record.fills.map((fill) => ({ ...fill, tradingDay: days.ofFill(fill) }));
-  return { trades, openTrades, fills, weights, equity };
+  const curves = record.members?.map(({ name, profit, growth }) => [name, { profit, growth }] as const);
+  return { trades, openTrades, fills, weights, equity, ...(curves && { memberCurves: Object.fromEntries(curves) }) };
 }

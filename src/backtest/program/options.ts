@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import * as z from "zod";
 import { isObject } from "../../agents/guard/shape.ts";
 import type { AgentFactory } from "../../agents/port.ts";
@@ -7,6 +10,9 @@ import { errorMessage, UserError } from "../../core/errors.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 import { nearest } from "../../core/suggestion.ts";
 import { fractionOf, type InstrumentDescriptions, type RateText } from "../../model/instrument-description.ts";
+import type { Swarm } from "../../runs/inputs/swarm-file.ts";
+import { fileOfList } from "../../runs/inputs/swarm-list.ts";
+import { askedSwarm } from "../asked-swarm.ts";
 import { QUEUE_MODELS } from "../ticks/queue-models.ts";
 import type { DataSource, DataSources } from "../backtest-data.ts";
 import { loadInputs, type BacktestInputs } from "../backtest-inputs.ts";
@@ -26,8 +32,10 @@ export type Data = string | readonly string[] | Readonly<Record<string, BarArray
 
 /** What `backtest` and `sweep` share. Each option means what the flag of that name does (docs/reference/cli.md). */
 export interface LabOptions extends Overrules {
-  /** A strategy's file, or its default export. */
-  readonly strategy: string | AgentFactory<never>;
+  /** A strategy's file, or its default export. For a swarm: a list of files, or a YAML file with `members`. */
+  readonly strategy: string | readonly string[] | AgentFactory<never>;
+  /** `--weight`: by member of a swarm, its share of the cash relative to the others. */
+  readonly weights?: Readonly<Record<string, number>>;
   /** For a strategy that is a function: what its file would export as `bars`. */
   readonly bars?: BarSettings;
   readonly data: Data;
@@ -101,10 +109,11 @@ const model = z.strictObject({
 });
 
 const SHAPE: Record<keyof LabOptions, z.ZodType> = {
-  strategy: z.custom(
-    (value) => typeof value === "string" || typeof value === "function",
-    "expected a file or a function",
-  ),
+  strategy: z.unknown().superRefine((value, context) => {
+    const problem = strategyProblem(value);
+    if (problem !== undefined) context.addIssue(problem);
+  }),
+  weights: z.record(text, z.number().min(0)),
   bars: bySymbol,
   data,
   parameters: bySymbol,
@@ -156,16 +165,42 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   runs: text,
 };
 
+/** A call's strategy and data, loaded. Disposing of it removes what was written only for the call. */
+export interface Prepared extends Disposable {
+  /** Undefined for a function. */
+  readonly file: string | undefined;
+  readonly swarm: Swarm | undefined;
+  readonly sources: DataSources<DataSource>;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+}
+
 /** Checks a program's options, and loads what they name. @param more the call's own options @throws {UserError} */
 export async function prepare(
   call: string,
   options: LabOptions,
   more: Readonly<Record<string, z.ZodType>>,
-): Promise<{ sources: DataSources<DataSource>; inputs: BacktestInputs; settings: BacktestSettings }> {
+): Promise<Prepared> {
   checkOptions(call, options, { ...SHAPE, ...more });
-  const { strategy, bars, market } = options;
-  if (typeof strategy === "string" && bars !== undefined)
+  const { strategy, bars, runs } = options;
+  if (typeof strategy !== "function" && bars !== undefined)
     throw new UserError(`${call}: bars: a strategy's file exports its own`);
+  using written = new DisposableStack();
+  const scratchFolder = (): string =>
+    written.adopt(mkdtempSync(join(tmpdir(), "tradeswarm-list-")), (path) => rmSync(path, { recursive: true }));
+  const loaded = await load(
+    typeof strategy === "object" ? fileOfList(strategy, runs ?? scratchFolder()) : strategy,
+    options,
+  );
+  const kept = written.move();
+  return { ...loaded, [Symbol.dispose]: () => kept.dispose() };
+}
+
+async function load(
+  strategy: string | AgentFactory<never>,
+  options: LabOptions,
+): Promise<Omit<Prepared, keyof Disposable>> {
+  const { bars, market } = options;
   const [from, to] = [options.from, options.to].map((time) => (time instanceof Date ? time.toISOString() : time));
   const [tick, lot, minNotional] = [options.tick, options.lot, options.minNotional].map((step) =>
     typeof step === "number" ? plainDecimal(String(step)) : step,
@@ -194,12 +229,27 @@ export async function prepare(
     delayBars: options.delay,
     marketModel: market && { ...DEFAULT_MODEL, ...(typeof market === "string" ? { layer: market } : market) },
   });
+  const file = typeof strategy === "string" ? strategy : undefined;
+  const swarm = askedSwarm(file, settings);
   // A wrapper, so that `bars` does not stick to the caller's function.
   const agent =
     typeof strategy === "string" || bars === undefined
       ? strategy
       : onBarsOf<AgentFactory<never>>((setup) => strategy(setup), bars);
-  return { sources, settings, inputs: await loadInputs({ ...sources, agent, readsBook: market !== undefined }) };
+  return {
+    file,
+    swarm,
+    sources,
+    settings,
+    inputs: await loadInputs({ ...sources, agent, readsBook: market !== undefined }),
+  };
+}
+
+function strategyProblem(strategy: unknown): string | undefined {
+  if (typeof strategy === "string" || typeof strategy === "function") return undefined;
+  if (!Array.isArray(strategy) || strategy.length === 0) return "expected a file or a function, or a list of files";
+  if (strategy.every((each) => typeof each === "string")) return undefined;
+  return "expected only files in a list: a member takes its name and its bars from its file, so export each function from one";
 }
 
 function checkOptions(call: string, options: unknown, shape: Readonly<Record<string, z.ZodType>>): void {

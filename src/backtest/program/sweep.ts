@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as z from "zod";
+import { checkSweptSwarm } from "../asked-swarm.ts";
 import { checkRequest, type LuckRequest } from "../luck/luck-request.ts";
 import { judgeSweep } from "../sweep/judge-sweep.ts";
 import { checkSearch, runsOfSearch, runSweep } from "../sweep/run-sweep.ts";
@@ -68,22 +69,15 @@ export function sweep(options: SweepCall): Promise<SweepResult> {
 }
 
 async function runSweepCall(options: SweepCall): Promise<SweepResult> {
-  const { inputs, settings } = await prepare("sweep", options, SHAPE);
-  const {
-    strategy,
-    where = [],
-    search = "grid",
-    seeds = 1,
-    objective = "sharpe",
-    cache = true,
-    trials = 100,
-  } = options;
+  using prepared = await prepare("sweep", options, SHAPE);
+  const { file, swarm, inputs, settings } = prepared;
+  const { where = [], search = "grid", seeds = 1, objective = "sharpe", cache = true, trials = 100 } = options;
   const vary = Object.entries({ ...options.vary }).map(([name, values]) =>
     typeof values === "string" ? `${name}=${values}` : { name, values: [...new Set(values)] },
   );
   const space = parseSpace({ vary, where: [where].flat() });
   checkSearch({ ...options, search, seeds }, space, Object.keys(settings.parameters));
-  const file = typeof strategy === "string" ? strategy : undefined;
+  if (swarm !== undefined) checkSweptSwarm(swarm, space);
   checkRequest(options, { file, inputs, runs: runsOfSearch({ space, search, trials, seeds }), option: CONFIRM_COST });
   const runs = options.runs ?? mkdtempSync(join(tmpdir(), "tradeswarm-sweep-"));
   try {

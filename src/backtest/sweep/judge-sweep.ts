@@ -89,8 +89,9 @@ function* searchFindings({ plan, variants, failures, walkForward, start, best, l
     const value = variants[0].parameters[name];
     const size = sizeOf(value);
     const isEdge = values.every((other) => sizeOf(other) >= size) || values.every((other) => sizeOf(other) <= size);
-    if (isIdle)
-      yield warning("no effect", `Varying ${name} changed nothing: check that the agent reads parameters.${name}.`);
+    const dot = best.members === undefined ? -1 : name.indexOf(".");
+    const reading = `${dot < 0 ? "the agent" : name.slice(0, dot)} reads parameters.${name.slice(dot + 1)}`;
+    if (isIdle) yield warning("no effect", `Varying ${name} changed nothing: check that ${reading}.`);
     else if (typeof size === "number" && values.length > 2 && isEdge) {
       yield {
         check: "range",

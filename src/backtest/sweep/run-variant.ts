@@ -3,6 +3,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { rulesOf } from "../../core/rules.ts";
 import type { Services } from "../../kernel/outside.ts";
+import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { EquityPath } from "../../runs/performance/equity-path.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import type { Performance } from "../../runs/performance/performance.ts";
@@ -96,7 +97,11 @@ export function factsOf({ bars, others = [] }: SweepInputs): BarFacts[] {
 
 /** A run that is ruined ends earlier. */
 export function endOfData(inputs: SweepInputs): number {
-  return Math.max(...factsOf(inputs).map(({ lastMs, intervalMs }) => lastMs + intervalMs));
+  return endOfSeries(factsOf(inputs));
+}
+
+function endOfSeries(series: readonly BarFacts[]): number {
+  return Math.max(...series.map(({ lastMs, intervalMs }) => lastMs + intervalMs));
 }
 
 export async function runVariant(
@@ -107,7 +112,10 @@ export async function runVariant(
   try {
     return await runTask(task, shared, async (variant) => {
       const { create: agent, services } = await load();
-      return (await runWithServices({ ...variant, agent }, services)).record;
+      const isCutShort = task.history?.kind === "struck" && swarmOf(agent) !== undefined;
+      // A struck history can end before a slow member has warmed up. With a stated end, that is no error.
+      const end = isCutShort ? { toMs: endOfSeries([variant.bars, ...(variant.others ?? [])]) } : {};
+      return (await runWithServices({ ...variant, ...end, agent }, services)).record;
     });
   } catch (error) {
     if (error instanceof UserError) return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };

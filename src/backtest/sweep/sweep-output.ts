@@ -25,6 +25,8 @@ export interface SweepSummary extends Pick<
   readonly benchmarkPerformance: ResultFigures["benchmarkPerformance"];
   /** Of the best variant. */
   readonly tradeGroups: ResultFigures["tradeGroups"];
+  /** Of the best variant, if it is a swarm. */
+  readonly members?: ResultFigures["members"];
   readonly objective: Objective;
   readonly walkForward: (Omit<WalkForward, "record"> & { readonly record?: undefined }) | null;
   readonly findings: readonly Finding[];
@@ -59,6 +61,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     ...(sweep.start && { from: sweep.start.from }),
     benchmarkPerformance: sweep.results.benchmarkPerformance,
     tradeGroups: sweep.results.tradeGroups,
+    ...(sweep.results.members && { members: sweep.results.members }),
     objective: plan.objective,
     runs,
     cached,

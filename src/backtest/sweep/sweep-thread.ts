@@ -7,6 +7,7 @@ import { Worker } from "node:worker_threads";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
 import { isStateless } from "../../runs/inputs/stateless-module.ts";
+import { strategyFilesOf } from "../../runs/inputs/swarm-list.ts";
 import {
   bufferBytesOf,
   heapBytesOf,
@@ -157,7 +158,9 @@ export class SweepThread {
 function environmentFor({ agentPath }: SweepInputs): NodeJS.ProcessEnv {
   const folder = getCompileCacheDir();
   if (folder === undefined || agentPath === undefined) return { ...process.env };
-  const isLoadedOnce = isStateless(boundedFile(agentPath, BytesMax.text).toString());
+  const isLoadedOnce = strategyFilesOf(agentPath).every((file) =>
+    isStateless(boundedFile(file, BytesMax.text).toString()),
+  );
   return { ...process.env, NODE_COMPILE_CACHE: isLoadedOnce ? folder : "" };
 }
 

@@ -131,22 +131,26 @@ export function joinFolds(
 
 type BySymbol = ReadonlyMap<string, number>;
 
-/** The positions at the end of a day, as multiples of the equity. A single instrument is its own benchmark. */
+/**
+ * The positions at the end of a day, as multiples of the equity. A single instrument is its own benchmark. The members of a swarm
+ * do not net their orders, so each has its own positions.
+ */
 function exposureOf(
-  { fills, daily }: TrackRecord,
+  { fills, daily, members }: TrackRecord,
   day: number,
   pricesAt?: (timeMs: number) => BySymbol,
 ): Map<string, number> {
   const prices = pricesAt?.(daily.timeMs[day]);
   const exposure = new Map<string, number>();
   const pointValues = new Map<string, number>();
-  for (const { timeMs, instrument, side, qty, splitFactor = 1, pointValue = 1 } of fills) {
+  for (const { timeMs, agent, instrument, side, qty, splitFactor = 1, pointValue = 1 } of fills) {
     if (timeMs >= daily.timeMs[day]) continue;
-    pointValues.set(instrument, pointValue);
+    const position = members === undefined ? instrument : `${agent} ${instrument}`;
+    pointValues.set(position, pointValue);
     const share = ((qty / splitFactor) * (prices?.get(instrument) ?? daily.price[day])) / daily.equity[day];
-    exposure.set(instrument, (exposure.get(instrument) ?? 0) + (side === "buy" ? share : -share));
+    exposure.set(position, (exposure.get(position) ?? 0) + (side === "buy" ? share : -share));
   }
-  return new Map(Array.from(exposure, ([symbol, share]) => [symbol, share * (pointValues.get(symbol) ?? 1)]));
+  return new Map(Array.from(exposure, ([position, share]) => [position, share * (pointValues.get(position) ?? 1)]));
 }
 
 function distance(one: BySymbol, other: BySymbol): number {

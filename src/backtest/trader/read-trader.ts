@@ -14,6 +14,9 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { UNSUPPORTED } from "../bar-risk.ts";
 import type { BacktestSettings } from "../settings.ts";
 
+const TO_SWARM =
+  "To test a scenario's agents together, name their files, or list them under members in a swarm's file, as tradeswarm new swarm does";
+
 type Tree = Record<string, unknown>;
 type Group = Scenario["population"][number];
 type Limit = Scenario["desks"][number]["limits"][number];
@@ -38,7 +41,9 @@ export function readTrader(
   const scenario = readScenarioFile(file);
   const traders = scenario.population.filter((each) => traderSettingsOf(each) !== undefined);
   if (traders.length === 0)
-    throw new UserError(`expected an agent's .ts, .js or .py file, or a scenario with an aiTrader, found ${file}`);
+    throw new UserError(
+      `expected an agent's .ts, .js or .py file, or a scenario with an aiTrader, found ${file}${scenario.agents.length > 1 ? `. ${TO_SWARM}` : ""}`,
+    );
   const group = traders.find((each) => (name === undefined ? traders.length === 1 : each.name === name));
   if (group === undefined)
     throw new UserError(
@@ -59,6 +64,8 @@ export function readTrader(
     if (reason !== undefined) leftOut.push(`${limit} ${value} (${reason})`);
     else if (looseness(value) < looseness(limits[limit] ?? "none")) limits[limit] = value;
   }
+  if (scenario.agents.length + traders.length > 1)
+    leftOut.push(`its other strategies (to test them together, list them under members in a swarm's file)`);
   leftOut.push("the scenario's venues, fees, credit, other agents and other desk settings");
   return {
     name: group.name,

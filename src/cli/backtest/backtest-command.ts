@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
-import { ExitCode } from "../../core/errors.ts";
+import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/backtest-inputs.ts";
 import { codeFiles } from "../../backtest/backtest-manifest.ts";
@@ -15,6 +15,8 @@ import type { BacktestSettings } from "../../backtest/settings.ts";
 import { DAY_MS, timeText } from "../../data/bar-time.ts";
 import type { Parcel } from "../../lab/fleet/work.ts";
 import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
+import { isTrader, type Member, type Swarm } from "../../runs/inputs/swarm-file.ts";
+import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
@@ -49,14 +51,23 @@ export interface BacktestCommandOptions extends BacktestFlags, LuckRequest, Mark
   readonly quiet?: boolean;
 }
 
-/** `tradeswarm backtest <agent>`. Nothing is written until the run has succeeded. @returns the exit code */
+/**
+ * `tradeswarm backtest <agent>`. No run is stored until it has succeeded.
+ * @param named the files as the user has listed them
+ * @returns the exit code
+ */
 export async function backtestCommand(
   file: string,
   options: BacktestCommandOptions,
   args: readonly string[],
+  named: readonly string[] = [file],
 ): Promise<number> {
   const terminal = createTerminal(options);
-  const { sources: files, settings: given } = await requestOfFlags(file, options);
+  const { sources: files, settings: given, swarm } = await requestOfFlags(file, options);
+  if (swarm !== undefined && options.compare === true)
+    throw new UserError(
+      "--compare measures market impact, and a swarm's members would not feel each other's: compare each alone, or use run --market",
+    );
   const sources = {
     ...files,
     readsBook: hasMarketModel(options) || options.queue !== undefined,
@@ -69,7 +80,7 @@ export async function backtestCommand(
     const settings = { ...given, marketModel: marketModelOf(options, inputs) };
     bar.clear();
     const notices = new DataNotices(terminal, options);
-    notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)]);
+    notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings, swarm)]);
     const paysForLayers = options.compare === true && unrecordedModelOf(file) !== undefined;
     checkRequest(options, { file, inputs, runs: paysForLayers ? 1 + MARKET_LAYERS.length : 1, option: CONFIRM_COST });
     const checks = {
@@ -124,8 +135,12 @@ export async function backtestCommand(
       terminal.out(`${summary}${luckLines(checked.luck, results)}Report: ${directory.report}`);
     }
     const symbols = record.instruments.map(({ symbol }) => symbol);
-    const ofData =
-      barSettingsOf(inputs.agent)?.interval === undefined ? inputs.bars.intervalMs || undefined : undefined;
+    const modules = swarmOf(inputs.agent)?.modules.values() ?? [{ create: inputs.agent }];
+    const declared = Array.from(modules, ({ create }) => barSettingsOf(create));
+    // An --interval would replace those that other members declare.
+    const ofData = declared.every((bars) => bars?.interval === undefined)
+      ? inputs.bars.intervalMs || undefined
+      : undefined;
     const described = respeltDescriptions(settings.instruments ?? [], symbols);
     const carried = {
       ...options,
@@ -137,10 +152,10 @@ export async function backtestCommand(
       suitsExchange: record.instruments.every(
         ({ kind, symbol }) => kind === "coin" && foreignFields(descriptionOf(described, symbol)).length === 0,
       ),
-      namesSymbols: barSettingsOf(inputs.agent)?.symbols !== undefined,
+      namesSymbols: declared.every((bars) => bars?.symbols !== undefined),
       hasShorts: record.trades.some(({ side }) => side === "short"),
     };
-    if (options.json !== true && !terminal.isQuiet) terminal.out(stepAfterBacktest(file, symbols, carried));
+    if (options.json !== true && !terminal.isQuiet) terminal.out(stepAfterBacktest(named, symbols, carried));
     if (options.dashboard === true)
       return await (await import("../start/dashboard-command.ts")).showBacktest(directory.path, options);
     return ExitCode.ok;
@@ -192,10 +207,17 @@ export function warningsOf(
   { warnings, funding }: BacktestInputs,
   code: readonly ManifestFile[],
   settings: BacktestSettings,
+  swarm?: Swarm,
 ): string[] {
-  const source = code.map(({ path }) => boundedFile(path, BytesMax.text).toString()).join("\n");
-  const doubts = parameterDoubts(settings.parameters, source, code[0].name);
-  if (funding === undefined && readsFundingRate(source))
-    doubts.push(`${code[0].name} reads the funding rate, and there is none without --funding`);
-  return [...doubts, ...warnings];
+  const doubtsOf = (files: readonly ManifestFile[], parameters: Member["parameters"], member?: string): string[] => {
+    const source = files.map(({ path }) => boundedFile(path, BytesMax.text).toString()).join("\n");
+    const doubts = parameterDoubts(parameters, source, files[0].name, member);
+    if (funding === undefined && readsFundingRate(source))
+      doubts.push(`${files[0].name} reads the funding rate, and there is none without --funding`);
+    return doubts;
+  };
+  if (swarm === undefined) return [...doubtsOf(code, settings.parameters), ...warnings];
+  const coded = swarm.members.filter((member) => !isTrader(member));
+  const doubts = coded.flatMap(({ name, file, parameters }) => doubtsOf(codeFiles(file), parameters, name));
+  return [...new Set(doubts), ...warnings];
 }

@@ -10,15 +10,17 @@ import { AN_INTERVAL, parseFixedInterval, parseInterval } from "../../core/bar-i
 import { type Rules, rulesOf } from "../../core/rules.ts";
 import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
+import type { Swarm } from "../../runs/inputs/swarm-file.ts";
 import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
-export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData"> {
+export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData" | "weights"> {
   readonly extraData?: readonly string[];
   readonly extraDelay?: readonly string[];
   readonly columns?: string;
   readonly rate: readonly string[];
   readonly set: readonly string[];
+  readonly weight?: readonly string[] | undefined;
   readonly limit: readonly string[];
   readonly interval?: number;
   readonly delay?: number;
@@ -128,6 +130,14 @@ export function isScenarioFile(path: string): boolean {
   return /\.(?:ya?ml|json)$/i.test(path);
 }
 
+export function weightOption(): Option {
+  const option = new Option(
+    "--weight <member=number>",
+    "a swarm member's share of the cash, relative to the others (default: 1); may be repeated",
+  );
+  return option.argParser((weight, weights?: string[]) => collect(weight, weights ?? []));
+}
+
 export function extraDataOption(): Option {
   const option = new Option("--extra-data <file>", "a table of your own, for indicators.column; may be repeated");
   return usedAs("input", option).argParser((file, files?: string[]) => collect(file, files ?? []));
@@ -145,11 +155,12 @@ export function extraDelayOption(): Option {
 export async function requestOfFlags(
   agent: string,
   flags: BacktestFlags,
-): Promise<{ sources: BacktestSources; settings: BacktestSettings }> {
+): Promise<{ sources: BacktestSources; settings: BacktestSettings; swarm: Swarm | undefined }> {
   // Loaded late, because every command reads this file.
-  const [{ settleRequest }, { parseColumns }] = await Promise.all([
+  const [{ settleRequest }, { parseColumns }, { askedSwarm }] = await Promise.all([
     import("../../backtest/backtest-request.ts"),
     import("../../data/named-columns.ts"),
+    import("../../backtest/asked-swarm.ts"),
   ]);
   const fixedRates = pairs("--rate", flags.rate) as Record<string, number>;
   const wrong = Object.entries(fixedRates).find(([, value]) => !(Number.isFinite(value) && value > 0));
@@ -157,6 +168,7 @@ export async function requestOfFlags(
   const { sources, settings } = await settleRequest({
     ...flags,
     parameters: pairs("--set", flags.set),
+    weights: flags.weight && (pairs("--weight", flags.weight) as BacktestSettings["weights"]),
     limits: pairs("--limit", flags.limit) as BacktestSettings["limits"],
     fixedRates,
     extraData: extraFiles(flags.extraData, flags.extraDelay),
@@ -165,7 +177,7 @@ export async function requestOfFlags(
     delayBars: flags.delay,
     timeoutMs: flags.timeout,
   });
-  return { sources: { ...sources, agent }, settings };
+  return { sources: { ...sources, agent }, settings, swarm: askedSwarm(agent, settings) };
 }
 
 /** A bare number is refused: 0.05 could be a fraction or per cent. */

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { aboveZero, collect } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
-import { addBacktestFlags, addTraderFlags, isScenarioFile } from "./backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, isScenarioFile, weightOption } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
@@ -19,6 +19,7 @@ export const BACKTEST_EXAMPLES = [
     "another parameter, behind a risk limit",
   ],
   ["tradeswarm backtest my-agent.ts --data btc-1h.csv --luck 99", "how often luck alone does as well"],
+  ["tradeswarm backtest turtle.ts connors.py --data btc-1h.csv --weight turtle=2", "a swarm: two on one capital"],
   ["tradeswarm backtest my-agent.ts --data btcusdt.tsd --compare", "what spread, queue and impact cost"],
   ["tradeswarm backtest scenarios/ai/trader.yaml --data btc-1h.csv --max-cost 50", "tests an AI trader"],
 ] as const;
@@ -39,7 +40,11 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
   addMarketFlags(addBacktestFlags(addPythonFlags(command)));
   addTraderFlags(addLuckFlags(command, "the strategy"))
     .description("test a strategy on candles or trades, and report how far the result can be trusted")
-    .argument("<agent>", "file with the agent as default export, or a scenario with an AI trader")
+    .argument(
+      "<agent...>",
+      "a strategy's file, a scenario with an AI trader, or a swarm: several files, or a YAML file with members",
+    )
+    .addOption(weightOption())
     .option("--dashboard", "show the finished run and its trades in a browser, until Ctrl-C")
     .addOption(portOption().implies({ dashboard: true }))
     .option("--compare", "show how much profit is lost at each level of market realism")
@@ -54,19 +59,20 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     )
     .option("--anonymise", "compare the AI trader with a copy that sees disguised names, dates and prices")
     .option("--dry-run", "print the AI trader's settings and expected cost, without calling the model")
-    .action(async (file: string, options: TraderCommandOptions) => {
+    .action(async (files: string[], options: TraderCommandOptions) => {
       const args = command.parent?.args ?? [];
-      const isScenario = isScenarioFile(file);
+      const { fileOfList } = await import("../../runs/inputs/swarm-list.ts");
+      const { isSwarmFile } = await import("../../runs/inputs/swarm-file.ts");
+      const file = fileOfList(files, options.runs);
+      const isScenario = isScenarioFile(file) && !isSwarmFile(file);
       const foreign = (isScenario ? STRATEGY_FLAGS : TRADER_FLAGS).find((flag) =>
         args.some((arg) => arg.split("=")[0] === flag),
       );
       if (foreign !== undefined)
         throw new UserError(
-          `${foreign} needs ${isScenario ? "a strategy's file" : "a scenario with an AI trader"}, found ${file}${foreign === "--compare" ? ": compare AI traders with --against" : ""}`,
+          `${foreign} needs ${isScenario ? "a strategy's file" : "a scenario with an AI trader"}, found ${files.join(" ")}${foreign === "--compare" ? ": compare AI traders with --against" : ""}`,
         );
-      const run = isScenario
-        ? (await import("./trader-command.ts")).traderCommand
-        : (await import("./backtest-command.ts")).backtestCommand;
-      exitWith(await run(file, options, args));
+      if (isScenario) return exitWith(await (await import("./trader-command.ts")).traderCommand(file, options, args));
+      return exitWith(await (await import("./backtest-command.ts")).backtestCommand(file, options, args, files));
     });
 }

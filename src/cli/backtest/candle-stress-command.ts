@@ -27,6 +27,7 @@ import { marketModelOf } from "./market-options.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
 import { withWorkers } from "./with-workers.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
+import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 
 const COLUMNS = 80;
 const DRAWN_COLUMNS = 60;
@@ -49,8 +50,9 @@ export async function candleStressCommand(
   const notices = new DataNotices(terminal, {});
   const shocks = Array.from(new Set(options.stress ?? DEFAULT_SHOCKS), (text) => shockOf(text));
   const extent = { histories: options.histories, shocks };
-  const code = isScenarioFile(file) ? [] : codeFiles(file);
-  const stress = await (isScenarioFile(file) ? stressTrader : stressStrategy)(file, options, extent, notices);
+  const isScenario = isScenarioFile(file) && !isSwarmFile(file);
+  const code = isScenario ? [] : codeFiles(file);
+  const stress = await (isScenario ? stressTrader : stressStrategy)(file, options, extent, notices);
 
   const command = commandLine(args);
   const { record, ...figures } = stress;
@@ -88,7 +90,7 @@ async function stressStrategy(
 ): Promise<CandleStress> {
   if ((options.trader ?? options.maxCost ?? options.maxTokens) !== undefined)
     throw new UserError(`--trader, --max-cost and --max-tokens need a scenario with an AI trader, found ${file}`);
-  const { sources, settings: given } = await requestOfFlags(file, options);
+  const { sources, settings: given, swarm } = await requestOfFlags(file, options);
   const bar = new ProgressBar(createTerminal(options));
   const inputs = await withConsole("stderr", () =>
     loadInputs(sources, (share) => bar.update(share, "reading")),
@@ -97,7 +99,10 @@ async function stressStrategy(
   const isConfirmed = options.confirmCost === true;
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
   const settings = { ...given, marketModel: marketModelOf(options, inputs) };
-  notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, codeFiles(file), settings)]);
+  notices.beforeRun(inputs, [
+    ...periodWarnings(inputs, sources),
+    ...warningsOf(inputs, codeFiles(file), settings, swarm),
+  ]);
   return withWorkers({ sources, inputs, settings, bar }, options, (workers) => runStress({ ...workers, ...extent }));
 }
 

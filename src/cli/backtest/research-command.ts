@@ -139,7 +139,7 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
   terminal.out([printable(state.verdict?.sentence ?? ""), ...cautions, ...cost, `Report: ${files.report}`].join("\n"));
   if (files.strategy === undefined) return;
   const symbols = training.map(({ symbol }) => symbol);
-  const next = stepAfterBacktest(files.strategy, symbols, {
+  const next = stepAfterBacktest([files.strategy], symbols, {
     ...options,
     instruments:
       typeof options.instruments === "string"

@@ -1,6 +1,7 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
+import { checkSweptSwarm } from "../../backtest/asked-swarm.ts";
 import { loadInputs } from "../../backtest/backtest-inputs.ts";
 import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.ts";
 import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
@@ -10,7 +11,7 @@ import { rankingRows, sweepHeadline, sweepSubtitle } from "../../backtest/sweep/
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
-import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
+import { isScenarioFile, requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
@@ -21,6 +22,8 @@ import { OWN_DATA } from "../../backtest/extra-data.ts";
 import { DataNotices } from "./data-notices.ts";
 import { codeFiles } from "../../backtest/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
+import { fileOfList } from "../../runs/inputs/swarm-list.ts";
+import { memberLines } from "../../runs/report/results/member-panels.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
@@ -52,12 +55,19 @@ export interface SweepCommandOptions
 
 /** `tradeswarm sweep <agent>` @returns the exit code */
 export async function sweepCommand(
-  file: string,
+  files: readonly string[],
   options: SweepCommandOptions,
   args: readonly string[],
 ): Promise<number> {
-  const [{ settings: given, sources }, space] = [await requestOfFlags(file, options), parseSpace(options)];
+  const file = fileOfList(files, options.runs);
+  const { settings: given, sources, swarm } = await requestOfFlags(file, options);
+  const space = parseSpace(options);
   checkSearch(options, space, Object.keys(given.parameters));
+  if (swarm !== undefined) checkSweptSwarm(swarm, space);
+  else if (isScenarioFile(file))
+    throw new UserError(
+      `expected an agent's .ts, .js or .py file, or a swarm, found ${file}. To sweep a scenario's agents together, name their files, or list them under members in a YAML file`,
+    );
   const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
@@ -108,6 +118,7 @@ function sweepText(sweep: JudgedSweep): string {
   const doubts = withoutLuck(sweep.results).findings.filter(
     ({ severity, check }) => check === "history" || (severity !== "note" && severity !== "passed"),
   );
+  const { members } = sweep.results;
   const wrapped = (text: string): string =>
     printable(text)
       .replaceAll(/(.{1,76})(?: |$)/g, "$1\n  ")
@@ -116,6 +127,9 @@ function sweepText(sweep: JudgedSweep): string {
     styled("bold", `${sweep.best.name} on ${sweepSubtitle(sweep)}`),
     table(rankingRows(sweep, 5), { indent: "  " }),
     table(sweepHeadline(sweep), { align: "left" }),
+    ...(members === undefined
+      ? []
+      : [["The best variant's members", ...memberLines(members, sweep.best.startingCash)].join("\n").trimEnd()]),
     doubts
       .filter(({ check }, at) => at < 2 || check === "history" || check === "failures" || check === OWN_DATA)
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Windows } from "../../backtest/sweep/walk-forward.ts";
-import { addBacktestFlags } from "./backtest-options.ts";
+import { addBacktestFlags, weightOption } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
@@ -13,12 +13,17 @@ export const SWEEP_EXAMPLES = [
     "tradeswarm sweep my-agent.ts --data btc-1h.csv --vary fast=5..50 --walk-forward 365:90",
     "and tests the choice on unseen days",
   ],
+  [
+    "tradeswarm sweep turtle.ts dip.ts --data btc-1h.csv --vary dip.oversold=25..35:5",
+    "one member's, judged by the swarm",
+  ],
 ] as const;
 
 export function addSweepCommand(command: Command, exitWith: (code: number) => void): void {
   command
     .description("backtest many parameters and seeds, and report how much of the best result is luck")
-    .argument("<agent>", "file with the agent as default export")
+    .argument("<agent...>", "a strategy's file, or a swarm: several files, or a YAML file with members")
+    .addOption(weightOption())
     .option(
       "--vary <parameter=values>",
       "a range (5..50), with a step (5..50:5), or a list (5,10,20); may be repeated",
@@ -51,9 +56,9 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
     .option("--workers <count>", "number of threads (default and maximum: one per core)", aboveZero)
     .option("--no-cache", "repeat runs that are already in the cache");
   addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search")))).action(
-    async (file: string, options: SweepCommandOptions) => {
+    async (files: string[], options: SweepCommandOptions) => {
       const { sweepCommand } = await import("./sweep-command.ts");
-      exitWith(await sweepCommand(file, options, command.parent?.args ?? []));
+      exitWith(await sweepCommand(files, options, command.parent?.args ?? []));
     },
   );
 }

@@ -43,6 +43,7 @@ export function arePairsOfCoins(symbols: readonly string[]): boolean {
 }
 
 interface Backtested extends CarriedFlags {
+  readonly weight?: readonly string[] | undefined;
   readonly cash?: number | undefined;
   readonly limit?: readonly string[] | undefined;
   readonly extraData?: readonly string[] | undefined;
@@ -80,9 +81,10 @@ function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder, decimalMar
 }
 
 /** Pairs of coins go on to an exchange's market data. For anything else there is only a simulated market. */
-export function stepAfterBacktest(file: string, symbols: readonly string[], flags: Backtested): string {
+export function stepAfterBacktest(files: readonly string[], symbols: readonly string[], flags: Backtested): string {
+  const subject = [...files, ...repeated("--weight", flags.weight ?? [])];
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
-    return nextStep(["run", file, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
+    return nextStep(["run", ...subject, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
   const pairs = symbols.map((symbol) => joinedPair(symbol));
   const where = ["--exchange", flags.hasShorts ? "binance-usdm" : "binance", "--symbol", pairs.join(",")];
   const { limit = [], cash } = flags;
@@ -91,5 +93,5 @@ export function stepAfterBacktest(file: string, symbols: readonly string[], flag
     ...repeated("--limit", limit),
     ...(limit.length > 0 && cash !== undefined ? ["--cash", String(cash)] : []),
   ];
-  return nextStep(["paper", file, ...where, ...carriedArgs(flags), ...extraArgs(flags), ...limits]);
+  return nextStep(["paper", ...subject, ...where, ...carriedArgs(flags), ...extraArgs(flags), ...limits]);
 }

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import { DEFAULT_HISTORIES } from "../../backtest/histories/history-counts.ts";
-import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, weightOption } from "../backtest/backtest-options.ts";
 import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
 import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";
 import { addMarketFlags } from "../backtest/market-options.ts";
@@ -36,7 +36,10 @@ type StressFlags = Partial<StressCommandOptions> & { readonly data?: readonly st
 export function addStressCommand(command: Command, exitWith: (code: number) => void): void {
   addStrategyFlags(command)
     .description("find out how much a strategy can lose, on your candles or on a market's twin")
-    .argument("<strategy>", "a strategy's file (.ts, .js or .py); with --data, also a scenario with an AI trader")
+    .argument(
+      "<strategy...>",
+      "a strategy's file (.ts, .js or .py), or a swarm: several, or a YAML file with members; with --data, also a scenario with an AI trader",
+    )
     .option("--days <count>", "on a twin: how many days under each condition", aboveZero, 10)
     .option("--seed <number>", "random seed for the resampled histories, or for a twin's first day", wholeNumber, 1)
     .option("--workers <count>", "number of parallel runs (default: one per core)", aboveZero)
@@ -45,7 +48,8 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
   const dataOnly = addDataFlags(command);
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) === "cli";
 
-  command.action(async (file: string, flags: StressFlags) => {
+  command.action(async (files: string[], flags: StressFlags & { readonly runs: string }) => {
+    const file = (await import("../../runs/inputs/swarm-list.ts")).fileOfList(files, flags.runs);
     if (flags.data !== undefined) {
       const foreign = TWIN_ONLY.find((name) => isGiven(name));
       if (foreign !== undefined)
@@ -69,6 +73,7 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
 function addDataFlags(command: Command): Option[] {
   const [data, ...ofBacktest] = addTraderFlags(addMarketFlags(addBacktestFlags(new Command()))).options;
   const own = [
+    weightOption(),
     new Option("--histories <count>", "number of resampled histories")
       .argParser(historyCount)
       .default(DEFAULT_HISTORIES),
