@@ -243,6 +243,14 @@ export const CHANGED_RULES = {
     3,
     "a contract's take-profit waits at the desk if it and its stop could both fill, and so close another entry's lots",
   ),
+  "net-stops": explained(
+    3,
+    "with agents on both sides of a contract, stops rest for the net position, and a stop's fill closes all lots that it stood for",
+  ),
+  "opposite-orders": explained(
+    3,
+    "a strategy's order waits for another agent's opposite order that trades at once, instead of being denied",
+  ),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
   "least-gain": explained(3, "a take-profit or stop-loss in per cent lies at least one tick from the entry"),
   "budget-facts": explained(3, "an AI trader on a desk with a budget sees that as its equity and its free money"),

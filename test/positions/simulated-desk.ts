@@ -22,13 +22,13 @@ import { puppet } from "./puppet.ts";
 import { isForeign } from "./shared-account.ts";
 import type { TroubledAccount } from "./troubled-account.ts";
 
-const DATE = "2024-02-29";
+export const DATE = "2024-02-29";
 const START_MS = Date.parse(DATE);
 export const TICK_MS = 20;
 export const BAR_MS = 5_000;
 const THIN_LOTS = 700;
 
-interface DeskOptions extends Pick<UnattendedOptions, "kind" | "openAccount"> {
+interface DeskOptions extends Pick<UnattendedOptions, "kind" | "openAccount" | "scenario"> {
   /** Takes the puppet's place. */
   readonly strategy?: AgentFactory;
   readonly name: string;
@@ -54,7 +54,7 @@ export class SimulatedDesk extends UnattendedDesk {
   constructor({ name, symbols, pass, strategy, ...exchange }: DeskOptions) {
     super({
       ...exchange,
-      scenario: liveScenario(name, symbols),
+      scenario: exchange.scenario ?? liveScenario(name, symbols),
       agent: onBarsOf(
         strategy ?? puppet({ onRefusal: (text) => this.said.push(text), callsAt: (view) => this.#callsAt(view) }),
         {

@@ -19,7 +19,7 @@ const EXCHANGES: readonly Omit<Case, "steps">[] = [
 ];
 /** Fields without which a step is still one. */
 const OPTIONAL = new Set(
-  "linksOrders lagsQuotes trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax lasts postOnly selfTradePrevention reduceOnly at ETHUSDT BNBUSDT".split(
+  "linksOrders cancelsExcess lagsQuotes trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax lasts postOnly selfTradePrevention reduceOnly at ETHUSDT BNBUSDT".split(
     " ",
   ),
 );
@@ -89,7 +89,7 @@ export function failureText({
   const text = (value: object): string => inspect(value, { depth: null, breakLength: Infinity, compact: true });
   return [
     violation?.message,
-    `${text(exchange).slice(0, -2)}, steps: [`,
+    Object.keys(exchange).length === 0 ? "{ steps: [" : `${text(exchange).slice(0, -2)}, steps: [`,
     ...steps.map((step) => `  ${text(step)},`),
     "] }",
     ...said.flatMap((lines, desk) =>

@@ -172,7 +172,7 @@ test("a contract is sold short without credit, up to the equity, and opposite po
     .run(2);
   expect(rig.held(2) * 0.3).toBeCloseTo(-99_000, -2);
   expect(holdingsOf(rig.desk).map(({ problem }) => problem)).toEqual(
-    ["a-2", "a-1"].map((name) => `${name} is on the other side of the account`),
+    ["a-2", "a-1"].map((name) => expect.stringContaining(`${name} is on the other side`) as string),
   );
 });
 

@@ -114,11 +114,12 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
       const bareLots = stops.reduce((left, stop) => left - stop.qtyLots + stop.filledLots, Math.abs(rig.held(agent)));
       expect(bareLots, "no stop exceeds its position").toBeGreaterThanOrEqual(0);
       if (bareLots < account.rules.stepLots) continue;
-      const { problem } = holdingsOf(rig.desk).find((each) => each.agent === `a-${agent}`) ?? {};
+      const { problem, waitingQty } = holdingsOf(rig.desk).find((each) => each.agent === `a-${agent}`) ?? {};
       expect(String(problem), `${bareLots} lots without a stop are named`).toMatch(
         bareLots <= 3 * DUST_LOTS ? /no such|other side|other orders|too few/ : /no such|other side|other orders/,
       );
-      expect(rig.alerts).toContain("stopNotResting");
+      if (waitingQty === undefined) expect(rig.alerts).toContain("stopNotResting");
+      else expect(rig.desk.monitor.alerts.counts.has("stopWaits")).toBe(true);
     }
   };
 

@@ -15,6 +15,7 @@ import {
   givenUp,
   isOnDesk,
   reduces,
+  waitsForOtherAgent,
 } from "./order-scene.ts";
 import { isAtMarket, isOnce, isPaused, isPlainLimit, isResting, isStopOrder } from "./position-orders.ts";
 import { unixMsOf } from "./strategy-port.ts";
@@ -135,7 +136,8 @@ function asOwed(scene: Scene, own: OwnOrder, event: OrderEvent): Pick<OwnOrder, 
   const hasStop = host.port.holding(market).stopTicks !== undefined;
   const isBehindStop = isAtMarket(own) && event.reason === "insufficientFunds" && hasStop && reduces(scene, own);
   const isTriggered = isStopOrder(own) && own.isAccepted === true && order.oco === undefined && !isOnce(own);
-  const isTriggeredEntry = isTriggered && order.reduceOnly !== true && isOfTheMoment(event.reason);
+  const passes = (): boolean => isOfTheMoment(event.reason) || waitsForOtherAgent(scene, own, event.reason);
+  const isTriggeredEntry = isTriggered && order.reduceOnly !== true && passes();
   if (!isBehindStop && !isTriggeredEntry) return undefined;
 
   host.port.met("resting-orders");
@@ -245,9 +247,10 @@ function afterAttempt(
   const isWorthAnOrder = goal.leavesLots >= host.port.leastLots(own.market);
   // The desk finds no funds while it cannot value something.
   const lacksPrices = (reason === "freeBalance" || reason === "budget") && store?.canValue(own.market) === false;
+  const passes = isPassing(status, reason) || waitsForOtherAgent(scene, own, reason);
   const goesOn = isSale
     ? reduces(scene, own) && (isWorthAnOrder || goal.leavesLots >= closableLots(scene, own))
-    : isWorthAnOrder && (goal.awaitsSale || isPassing(status, reason) || lacksPrices);
+    : isWorthAnOrder && (goal.awaitsSale || passes || lacksPrices);
   if (!goesOn) {
     const why = status === "filled" ? "a limit or the free cash has cut it" : `it was ${status} as ${reason}`;
     const isShort = own.filledLots < (1 - TRIM_MAX) * goal.qtyLots && (!isSale || reduces(scene, own));
@@ -255,7 +258,7 @@ function afterAttempt(
   }
   const failed = afterFailure(goal, reason, unixMsOf(host));
   // A purchase that lacked cash is tried again when the sales are done, and not before.
-  const lacksCash = !isSale && !isPassing(status, reason);
+  const lacksCash = !isSale && !passes;
   const next = lacksCash ? { ...failed, reason: "freeBalance" } : failed;
   return { changes: { goal: next, leavesLots: goal.leavesLots }, pause: "retry" };
 }

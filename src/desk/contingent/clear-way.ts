@@ -2,6 +2,7 @@ import type { Lots } from "../../core/units.ts";
 import { oppositeOf } from "../../model/side.ts";
 import { activeLeg, claimOf, isPartOf, isTakeProfit, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
+import { hasReduceOnly } from "../model/market-rules.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../model/right-of-way.ts";
 import type { Closer } from "../model/right-of-way.ts";
@@ -84,7 +85,10 @@ export function recallCopies(stop: ContingentOrder, book: ContingentBook, { path
   const closingLots = [...book.exitsOf(agent, market)].filter(isTriggered).reduce((sum, { lots }) => sum + lots, 0);
   const closesAll = closingLots >= heldLots(stop, path);
   // Entries may have filled unseen, as in an outage. The stop is then for a part after all.
-  const mayHaveGrown = path.risk.desk.exposure.working(agent, market, oppositeOf(activeLeg(stop).side)) > 0;
+  // Reduce-only goes by the account's position, so there the entries of all agents count.
+  const { exposure, rules, scopes } = path.risk.desk;
+  const row = hasReduceOnly(rules[market]) ? scopes.portfolio.row : agent;
+  const mayHaveGrown = exposure.working(row, market, oppositeOf(activeLeg(stop).side)) > 0;
   if (closesAll && !mayHaveGrown) return true;
   if (closesAll) path.met("stops-once");
   for (const { plan } of copies) path.execution.cancel(plan.number);

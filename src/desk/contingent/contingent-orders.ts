@@ -1,6 +1,16 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots } from "../../core/units.ts";
-import { claimOf, copyOf, isRetried, isStopFill, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
+import {
+  claimOf,
+  copyOf,
+  isPartOf,
+  isRetried,
+  isStopFill,
+  isTriggered,
+  isWaitingLimit,
+  restingStopOf,
+  standsFor,
+} from "../model/contingent-order.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
@@ -9,7 +19,7 @@ import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { clearWay, clearWayForTarget, isAtTarget, mustStandBack, recallCopies } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
@@ -174,8 +184,24 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       this.#trigger(filled, part.leg);
       clearWay(filled, this.#book, this.plans, this.#host);
     }
+    this.#triggerRemainder(order.plan);
     if (order.plan.stop !== undefined && part !== undefined) this.#takeBackOvertaken(part);
     this.#exitsMayChange(order.plan.agent, fill.market);
+  }
+
+  /**
+   * A stop may rest for only a part of the lots that it stands for. Its fill proves that the price was there, so the
+   * others leave too, even if the price has come back.
+   */
+  #triggerRemainder({ agent, market, side, stop, part }: OrderPlan): void {
+    if (stop === undefined || stop.targetTicks !== undefined) return;
+    for (const exit of this.#book.exitsOf(agent, market)) {
+      const isMeant = isPartOf(part, exit) || (exit.legs[0].side === side && standsFor(stop, restingStopOf(exit)));
+      const leg = exit.legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined);
+      if (!isMeant || leg < 0 || exit.lots === 0 || isTriggered(exit)) continue;
+      this.#host.path.met("net-stops");
+      this.#trigger(exit, leg);
+    }
   }
 
   /**
@@ -206,6 +232,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   onFinal(record: OrderRecord): void {
     const { agent, market, part } = record.plan;
     this.stops.onFinal(record);
+    // The journal of the last epoch may end right after the stop's fill.
+    if (record.status === "filled") this.#triggerRemainder(record.plan);
     if (record.plan.stop === undefined && part !== undefined) this.#onPartDone(record, part);
     this.#exitsMayChange(agent, market);
   }
@@ -346,6 +374,11 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #exitsMayChange(agent: number, market: number): void {
+    this.#reviewExits(agent, market);
+    for (const sharer of this.stops.sharersAfterChange(market)) this.#reviewExits(sharer, market);
+  }
+
+  #reviewExits(agent: number, market: number): void {
     for (const order of this.#book.exitsOf(agent, market)) this.#soon(order);
     if (this.#host.path.execution.orders.stops.size > 0) this.stops.reviewSoon({ agent, market });
   }

@@ -1,8 +1,11 @@
+import { formatOnGrid } from "../../core/decimal.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { nearestOf } from "../model/exit-prices.ts";
 import type { ExitPrices } from "../model/exit-prices.ts";
+import type { Holder } from "../order-path/closing-orders.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentOrders } from "./contingent-orders.ts";
 import { exitsOf, pricesOf } from "./position-exits.ts";
 
@@ -18,8 +21,12 @@ export interface Protection {
   readonly restingLots: Lots;
   /** The stops that rest, nearest first. */
   readonly resting: readonly { readonly triggerTicks: Ticks; readonly lots: Lots }[];
-  /** Why the two amounts differ. */
+  /** The lots whose stop waits at the desk because agents are on both sides of the contract. That is no fault. */
+  readonly waitingLots: Lots;
+  /** Why `stopLots` and `restingLots` differ. */
   readonly problem: string | undefined;
+  /** Whether the waiting lots are all of that difference. */
+  readonly onlyWaits: boolean;
 }
 
 /** Of every open position. */
@@ -36,13 +43,28 @@ export function protectionOf(contingent: ContingentOrders, { risk, execution }: 
         .stopsOf(agent, market)
         .filter(({ isAcknowledged, isUnwanted }) => isAcknowledged && !isUnwanted);
       const restingLots = Math.min(stopLots, openLotsOf(stops));
-      const isCovered = stopLots - restingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
-      const problem = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
+      const waitingLots = Math.min(stopLots - restingLots, contingent.stops.lotsBeyondNet({ agent, market }));
+      const missingLots = stopLots - restingLots - waitingLots;
+      const isCovered = missingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
+      const onlyWaits = isCovered && waitingLots > 0;
+      const fault = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
+      const problem = onlyWaits ? whyWaiting(risk.desk, { agent, market }) : fault;
       const resting = stops
         .map((stop) => ({ triggerTicks: stop.plan.stop?.triggerTicks ?? 0, lots: openLotsOf([stop]) }))
         .toSorted((a, b) => Math.sign(lots) * (b.triggerTicks - a.triggerTicks));
-      found.push({ agent, market, lots, exits, stopLots, restingLots, resting, problem });
+      found.push({ agent, market, lots, exits, stopLots, restingLots, resting, waitingLots, problem, onlyWaits });
     }
   }
   return found;
+}
+
+function whyWaiting({ roster, exposure, scopes, listing }: RiskDesk, { agent, market }: Holder): string {
+  const heldLots = exposure.held(agent, market);
+  const netLots = exposure.held(scopes.portfolio.row, market);
+  const opposite = roster.agents.filter((_, other) => exposure.held(other, market) * heldLots < 0);
+  const who = `${opposite.join(" and ")} ${opposite.length === 1 ? "is" : "are"} on the other side`;
+  const net = formatOnGrid(netLots, listing.markets[market].listed.instrument.lot);
+  if (netLots === 0) return `${who}, and the account is flat`;
+  if (netLots * heldLots < 0) return `${who}, and this stop would enlarge the account's position of ${net}`;
+  return `${who}, and stops rest only for the account's position of ${net}, the nearest first`;
 }

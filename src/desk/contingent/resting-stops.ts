@@ -1,6 +1,5 @@
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
-import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import { doubled } from "../execution/order-timers.ts";
 import { claimOf, isStopped, isTriggered, isWaitingLimit, partOf, restingStopOf } from "../model/contingent-order.ts";
@@ -12,6 +11,7 @@ import { RESTING_STOP, givesWay, mayRest, reachAt } from "../model/right-of-way.
 import { leastLotsOf } from "../order-path/carried-stops.ts";
 import { accountLots, isSoleHolder, lotsForStops } from "../order-path/closing-orders.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
+import { hasBothSides, netLots } from "../order-path/opposite-holders.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isAtTarget, waitsUnderHalt } from "./clear-way.ts";
@@ -20,8 +20,9 @@ import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { heldLots } from "./contingent-parts.ts";
 import { mergedStops } from "./merged-stops.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
+import { stopsWithinNet } from "./net-shares.ts";
 import { isOutlasted } from "./outlasted-exit.ts";
-import { mayStandFor, membersOf, ownOrderIdOf, serves } from "./wanted-stop.ts";
+import { mayStandFor, membersOf, ownOrderIdOf, rankOf, serves } from "./wanted-stop.ts";
 import type { WantedStop } from "./wanted-stop.ts";
 
 /** The pause after a stop was refused, or canceled by someone else. It doubles each time. */
@@ -58,6 +59,8 @@ export class RestingStops {
   readonly #desk: RiskDesk;
   /** By market and agent. */
   readonly #guarded: readonly Map<number, Guarded>[];
+  /** The contracts that had agents on both sides when one of them last changed. */
+  readonly #twoSided = new Set<number>();
 
   constructor(host: ContingentOrdersHost, book: ContingentBook) {
     this.#host = host;
@@ -128,11 +131,29 @@ export class RestingStops {
     return lots;
   }
 
+  /** The agents whose stops share a contract's net position, or have done so until this change. */
+  sharersAfterChange(market: number): readonly number[] {
+    const wasTwoSided = this.#twoSided.delete(market);
+    if (hasBothSides(this.#desk, market)) this.#twoSided.add(market);
+    else if (!wasTwoSided) return [];
+    this.#host.path.met("net-stops");
+    return [...this.#desk.roster.agents.keys()];
+  }
+
+  /** The lots whose stop waits at the desk only because the net position is too small for it, or on the other side. */
+  lotsBeyondNet(holder: Holder): Lots {
+    if (!hasBothSides(this.#desk, holder.market) || this.#isHeldBack(holder)) return 0;
+    const side = this.#closingSide(holder);
+    const untriggeredLots = (stops: readonly WantedStop[]): Lots =>
+      stops.reduce((sum, { exit, lots }) => sum + (isTriggered(exit) ? 0 : lots), 0);
+    return untriggeredLots(this.#askedFor(holder, side)) - untriggeredLots(this.#wanted(holder, side));
+  }
+
   /** Why some of a position's stops do not rest, if that is so. */
   whyNotResting(holder: Holder): string {
     const { agent, market } = holder;
     const { exposure } = this.#desk;
-    const side = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
+    const side = this.#closingSide(holder);
     const exits = [...this.#book.exitsOf(agent, market)];
     const { refusal } = this.#guarded[market].get(agent) ?? {};
     const obstacle = this.#obstacle(holder);
@@ -163,6 +184,12 @@ export class RestingStops {
     if (plan.carriedBy !== undefined) return;
     if (isUnwanted || filledLots > 0 || successorOf(order, others) !== undefined) return;
     const guarded = this.#guardedOf(plan);
+    if (this.#mayBeCutForNet(order)) {
+      this.#host.path.met("net-stops");
+      guarded.pausedUntilNs = this.#host.nowNs + PAUSE_NS;
+      this.#host.after(PAUSE_NS, () => this.reviewSoon(plan));
+      return;
+    }
     guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
     if (reason === "tooManyOrders" && others.length > 0) {
       // The exchange has not told its cap, or other people's stops take up a part of it.
@@ -175,6 +202,17 @@ export class RestingStops {
     else
       guarded.pausedUntilNs =
         this.#host.nowNs + Math.min(doubled(PAUSE_NS, PASSING.has(reason) ? 0 : guarded.failures++), PAUSE_NS_MAX);
+  }
+
+  /**
+   * Whether an exchange may have ended a stop because another agent has made the net position smaller. The report of that can
+   * arrive before the other agent's fill.
+   */
+  #mayBeCutForNet({ plan: { agent, market, side }, status, reason }: OrderRecord): boolean {
+    const { rules, exposure, scopes } = this.#desk;
+    if (!hasReduceOnly(rules[market]) || (status === "rejected" && reason !== "reduceOnlyWouldIncrease")) return false;
+    const othersLots = exposure.working(scopes.portfolio.row, market, side) - exposure.working(agent, market, side);
+    return othersLots > 0 || hasBothSides(this.#desk, market);
   }
 
   /** An exchange may free a canceled stop's coins late. A new stop would lock them again before the sale's next attempt. */
@@ -203,7 +241,7 @@ export class RestingStops {
     const { path, nowNs } = this.#host;
     const { agent, market } = holder;
     const { exposure, listing, arePositionsKnown } = this.#desk;
-    const side = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
+    const side = this.#closingSide(holder);
     const resting = this.#currentStops(holder);
     const spare = new Set(resting.filter(({ isUnwanted }) => !isUnwanted));
     const guarded = this.#guardedOf(holder);
@@ -239,7 +277,8 @@ export class RestingStops {
     const [old] = spare;
     const isLoneChange = spare.size === 1 && missing.length === 1 && resting.every(({ isUnwanted }) => !isUnwanted);
     // After a refusal the stop is canceled first, in case the exchange objects to the request and not to the stop.
-    const mayReplace = this.#desk.rules[market]?.replacesStops === true && guarded.failures === 0;
+    const canReplace = this.#desk.rules[market]?.replacesStops === true && !hasBothSides(this.#desk, market);
+    const mayReplace = canReplace && guarded.failures === 0;
     if (mayPlace && mayReplace && isLoneChange && canSupersede(old, missing[0].stop)) {
       if (isSettled(old)) return this.#place(guarded, missing[0], old.clientOrderId);
       // The next review comes once it is known whether the old stop rests.
@@ -259,7 +298,18 @@ export class RestingStops {
       ? resting.every(({ isAcknowledged }) => isAcknowledged)
       : resting.every(({ isUnwanted }) => !isUnwanted);
     if (room < missing.length) this.#host.path.met("merged-stops");
-    if (mayPlace && isClear) for (const wanted of missing.slice(0, room)) this.#place(guarded, wanted);
+    if (!mayPlace || !isClear) return;
+    // The stops of other agents may still hold a part of the net position. The end of each brings another review.
+    for (const wanted of missing.slice(0, room)) if (this.#fitsNet(wanted)) this.#place(guarded, wanted);
+  }
+
+  /** Whether the net position has room for one more stop. Those that are being canceled still count. */
+  #fitsNet({ exit: { market, legs }, lots }: WantedStop): boolean {
+    if (!hasBothSides(this.#desk, market)) return true;
+    const { side } = legs[0];
+    const { stops } = this.#host.path.execution.orders;
+    const resting = [...stops].filter(({ plan }) => plan.market === market && plan.side === side);
+    return openLotsOf(resting) + lots <= netLots(this.#desk, market, side);
   }
 
   /** How many more stops the exchange takes for a position now. Those that are being canceled still count. */
@@ -280,7 +330,11 @@ export class RestingStops {
     const carried = [...orders.stops].filter(
       (stop) => stop.plan.market === market && orders.carrierOf(stop) !== undefined,
     );
-    const holders = this.#desk.roster.agents.filter((_, other) => this.stopLots({ agent: other, market }) > 0);
+    const { roster, exposure } = this.#desk;
+    const isOpposite = (other: number): boolean => exposure.held(other, market) * exposure.held(agent, market) < 0;
+    const holders = roster.agents.filter(
+      (_, other) => this.stopLots({ agent: other, market }) > 0 && !isOpposite(other),
+    );
     const share = Math.floor((stopsMax - carried.length) / Math.max(1, holders.length));
     return Math.min(ownMax, Math.max(1, share));
   }
@@ -314,7 +368,20 @@ export class RestingStops {
     this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label, supersedes });
   }
 
+  /** The stops that are to rest for a position. With agents on both sides of a contract, they get a share of the net position. */
   #wanted(holder: Holder, side: Side): readonly WantedStop[] {
+    const { market } = holder;
+    const rules = this.#desk.rules[market];
+    if (rules === undefined || !hasBothSides(this.#desk, market)) return this.#askedFor(holder, side);
+    this.#host.path.met("net-stops");
+    const { roster, listing } = this.#desk;
+    const asked = roster.agents.flatMap((_, agent) => this.#askedFor({ agent, market }, side));
+    const net = { lots: netLots(this.#desk, market, side), rules, listed: listing.markets[market].listed };
+    return stopsWithinNet(asked, net, roster.agents).filter(({ exit }) => exit.agent === holder.agent);
+  }
+
+  /** The stops that a position's exits ask for, as far as the exchange takes them and its other orders leave lots. */
+  #askedFor(holder: Holder, side: Side): readonly WantedStop[] {
     const { agent, market } = holder;
     const rules = this.#desk.rules[market];
     if (rules === undefined || this.#obstacle(holder) !== undefined) return [];
@@ -337,23 +404,21 @@ export class RestingStops {
       byPrices.set(key, wanted);
     }
     const { tickLotUnits } = this.#desk.listing.markets[market].listed;
-    let roomLots = Math.min(
-      lotsForStops(this.#host.path.execution, this.#desk, holder, side),
-      // What rests proves that its coins are there, whatever the last snapshot said.
-      Math.max(
-        accountLots(this.#desk, market, side),
-        openLotsOf(this.#host.path.execution.orders.stopsOf(agent, market)),
-      ),
+    const { execution } = this.#host.path;
+    // A resting stop has locked its coins, so count them even if the balance is stale.
+    const inAccountLots = Math.max(
+      accountLots(this.#desk, market, side),
+      openLotsOf(execution.orders.stopsOf(agent, market)),
     );
-    // Where the lots do not suffice for all, the stop that the price meets first gets them. One that it has met has its own order.
-    const distanceOf = ({ exit, stop }: WantedStop): number =>
-      isTriggered(exit) ? PRICE_TICKS_MAX : reachAt(side, stop.triggerTicks);
+    let roomLots = lotsForStops(execution, this.#desk, holder, side);
+    // With agents on both sides, the account's lots are divided among all of them afterwards.
+    if (!hasBothSides(this.#desk, market)) roomLots = Math.min(roomLots, inAccountLots);
     const nearestFirst = [...byPrices.values()].toSorted(
       (a, b) => reachAt(side, a.stop.triggerTicks) - reachAt(side, b.stop.triggerTicks),
     );
     const stopsMax = this.#shareOfStops(holder);
     const fitting = byPrices.size > stopsMax ? mergedStops(nearestFirst, stopsMax) : [...byPrices.values()];
-    const all = fitting.toSorted((a, b) => distanceOf(a) - distanceOf(b));
+    const all = fitting.toSorted((a, b) => rankOf(a) - rankOf(b));
     // What is too little for one stop goes with the next.
     let oddLots = 0;
     for (const wanted of all) {
@@ -377,8 +442,13 @@ export class RestingStops {
     if (this.#host.restsStops !== true) return "the scenario keeps stops at the desk";
     const lots = exposure.held(agent, market);
     if (kind === "spot") return lots < 0 ? "the agent is short of a spot market" : undefined;
+    if (hasReduceOnly(rules[market])) return undefined;
     const opposite = roster.agents.find((_, other) => exposure.held(other, market) * lots < 0);
     return opposite === undefined ? undefined : `${opposite} is on the other side of the account`;
+  }
+
+  #closingSide({ agent, market }: Holder): Side {
+    return this.#desk.exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
   }
 
   #isHeldBack({ agent, market }: Holder): boolean {

@@ -1,8 +1,10 @@
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { isTriggered, standsFor } from "../model/contingent-order.ts";
 import type { ContingentOrder, MergedExit } from "../model/contingent-order.ts";
 import type { OrderRecord } from "../model/order-record.ts";
+import { reachAt } from "../model/right-of-way.ts";
 import type { RestingStop } from "../model/venue-port.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 
@@ -18,6 +20,14 @@ export interface WantedStop {
   readonly isMerged?: true;
   readonly stop: RestingStop;
   lots: Lots;
+}
+
+/**
+ * Where the lots do not suffice for all stops, the lowest rank gets them: the stop that the price meets first. One that has been
+ * triggered comes last, because it has its own order.
+ */
+export function rankOf({ exit, stop }: WantedStop): number {
+  return isTriggered(exit) ? PRICE_TICKS_MAX : reachAt(exit.legs[0].side, stop.triggerTicks);
 }
 
 /** Whether a resting stop will do for now, so long after the last one was placed. */

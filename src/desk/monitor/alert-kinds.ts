@@ -14,6 +14,7 @@ const table = {
   agentFailed: ["critical", "An agent has thrown: its orders are canceled, and it is restarted, or stays out."],
   exitBlocked: ["critical", "A stop, a flatten or a reduce-only order cannot close a position."],
   stopNotResting: ["warning", "A position's stop does not rest at the exchange, so it holds only while the desk runs."],
+  stopWaits: ["notice", "Agents are on both sides of a contract, so a stop waits at the desk, wholly or in part."],
   lotsWithoutStop: ["warning", "A position's stop covers only a part of it."],
   orderGivenUp: ["warning", "A strategy's order was not carried out in full, and is not tried again."],
   accountChanged: ["warning", "A trade by hand, a withdrawal or the exchange has closed lots of an agent."],

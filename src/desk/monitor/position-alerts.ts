@@ -29,6 +29,8 @@ export class PositionAlerts implements DeskObserver {
   readonly #raise: (cause: AlertCause) => void;
   /** By alert and position: since when its cause lasts. */
   #sinceNs = new Map<string, Nanos>();
+  /** The agents and markets of which `stopWaits` has told. */
+  readonly #toldWaiting = new Set<string>();
 
   constructor(path: OrderPath, contingent: ContingentOrders, raise: (cause: AlertCause) => void) {
     this.#path = path;
@@ -46,17 +48,28 @@ export class PositionAlerts implements DeskObserver {
         const key = `${name} ${subject}`;
         const sinceNs = before.get(key) ?? nowNs;
         this.#sinceNs.set(key, sinceNs);
-        if (nowNs - sinceNs >= GRACE_NS) this.#raise({ name, subject, detail, isOver: () => !this.#sinceNs.has(key) });
+        if (nowNs - sinceNs < GRACE_NS) continue;
+        if (name === "stopWaits") this.#tellOnce({ name, subject, detail });
+        else this.#raise({ name, subject, detail, isOver: () => !this.#sinceNs.has(key) });
       }
     }
   }
 
+  /** In a swarm, stops begin and cease to wait with every other trade. */
+  #tellOnce(cause: AlertCause): void {
+    if (!this.#toldWaiting.has(cause.subject)) this.#raise(cause);
+    this.#toldWaiting.add(cause.subject);
+  }
+
   *#problemsOf(protection: Protection): Iterable<Pick<AlertCause, "name" | "detail">> {
-    const { market, lots, problem, stopLots, restingLots } = protection;
+    const { market, lots, problem, stopLots, restingLots, onlyWaits } = protection;
     if (this.#contingent.stops.isJumped(protection))
       yield { name: "exitBlocked", detail: `${this.#qtyText(market, lots)} are open: ${JUMPED}` };
     else if (problem !== undefined)
-      yield { name: "stopNotResting", detail: `${this.#qtyText(market, stopLots - restingLots)}: ${problem}` };
+      yield {
+        name: onlyWaits ? "stopWaits" : "stopNotResting",
+        detail: `${this.#qtyText(market, stopLots - restingLots)}: ${problem}`,
+      };
     const { desk } = this.#path.risk;
     const bareLots = Math.abs(lots) - stopLots;
     // A rest that no order could sell is dust once the stop has filled.

@@ -1,6 +1,7 @@
 import type { Lots } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
+import type { Orders } from "../execution/orders.ts";
 import { isPartOf } from "../model/contingent-order.ts";
 import type { Exits } from "../model/exits.ts";
 import type { Intent } from "../model/intent.ts";
@@ -8,8 +9,9 @@ import { hasReduceOnly } from "../model/market-rules.ts";
 import { type OrderPlan, type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import { RESTING_STOP, closerOf, givesWay, mayRest } from "../model/right-of-way.ts";
 import { isTaking } from "../risk/exit-price.ts";
-import { sellsOwnCoinsOnly } from "../risk/risk-desk.ts";
+import { lastMidTicks, sellsOwnCoinsOnly } from "../risk/risk-desk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import { hasBothSides, leastPlainLots, netLots } from "./opposite-holders.ts";
 import { openLotsOf, yieldedLots, yieldingOrders } from "./yielding-orders.ts";
 
 /**
@@ -34,8 +36,10 @@ export type Holder = Pick<Intent, "agent" | "market">;
  * Whether an agent's position in a contract is the account's, and the exchange keeps reduce-only orders within it. Only
  * then can a stop rest beside other orders for the same lots.
  */
-export function isSoleHolder({ rules, exposure, scopes }: RiskDesk, { agent, market }: Holder): boolean {
-  return hasReduceOnly(rules[market]) && exposure.held(agent, market) === exposure.held(scopes.portfolio.row, market);
+export function isSoleHolder(desk: RiskDesk, { agent, market }: Holder): boolean {
+  const { rules, exposure, scopes } = desk;
+  const holdsNet = exposure.held(agent, market) === exposure.held(scopes.portfolio.row, market);
+  return hasReduceOnly(rules[market]) && holdsNet && !hasBothSides(desk, market);
 }
 
 /** The lots that the desk can close at a real exchange, for all of its agents together. */
@@ -55,11 +59,26 @@ export function accountLots(desk: RiskDesk, market: number, side: Side): Lots {
 export function reducesAccount(intent: Intent, lots: Lots, { orders }: Execution, desk: RiskDesk): boolean {
   const { agent, market, side } = intent;
   if (desk.rules[market] === undefined || lots > accountLots(desk, market, side)) return false;
+  if (hasBothSides(desk, market) && mayLoseNet(intent, lots, orders, desk)) return false;
   // A plain order beside a stop serves as its target.
   return (
     intent.reduceOnly === true ||
     (desk.exposure.worst(agent, market, side) <= 0 && orders.stopsOf(agent, market).length > 0)
   );
+}
+
+/**
+ * Whether the orders and stops of other agents could use up the net position first. The exchange would then cut a reduce-only
+ * order, although its agent still holds the lots. One that is too small to be anything else takes that risk.
+ */
+function mayLoseNet({ agent, market, side }: Intent, lots: Lots, orders: Orders, desk: RiskDesk): boolean {
+  const rules = desk.rules[market];
+  const unitsOfLot = lastMidTicks(desk, market) * desk.listing.markets[market].listed.tickLotUnits;
+  if (rules === undefined || lots < leastPlainLots(rules, unitsOfLot)) return false;
+  const rivals = orders.unfinished.filter(
+    ({ plan }) => plan.agent !== agent && plan.market === market && plan.side === side,
+  );
+  return lots + openLotsOf(rivals) > netLots(desk, market, side);
 }
 
 /** The lots of a position that its other orders leave to resting stops. */

@@ -11,6 +11,8 @@ type Exit = Pick<Intent, "agent" | "market" | "side">;
 
 /** Inside the narrowest price band of the exchanges that we connect to. */
 const NARROW_BAND = 0.003;
+/** After a start, an exit may be due before the market's first quote. So many attempts take about two seconds. */
+const EARLY_ATTEMPTS_MAX = 5;
 
 /** An exit's failures since its agent last traded in the market. */
 interface Failures {
@@ -26,6 +28,7 @@ export class ExitWatch {
   readonly #desk: RiskDesk;
   readonly #alarm: (alarm: ExecutionAlarm) => void;
   readonly #failures = new Map<number, Failures>();
+  readonly #earlyAttempts = new Map<number, number>();
 
   constructor(desk: RiskDesk, alarm: (alarm: ExecutionAlarm) => void) {
     this.#desk = desk;
@@ -38,6 +41,7 @@ export class ExitWatch {
     this.attempts++;
     const [name, touch] = [side === Side.buy ? "ask" : "bid", touchTicks(this.#desk, exit)];
     const worstTicks = exitTicks(this.#desk, exit);
+    if (worstTicks === undefined && this.#awaitsFirstQuote(exit)) return undefined;
     if (worstTicks === undefined) this.#fail(exit, `there is no ${name}`);
     else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)
       this.#fail(exit, `the best ${name} is beyond collarMax`);
@@ -69,6 +73,15 @@ export class ExitWatch {
       const closes = plan.side === Side.sell ? heldLots > 0 : heldLots < 0;
       if (closes && plan.reduceOnly) this.#fail(plan, `${status} as ${reason}`);
     }
+  }
+
+  /** Whether a real exchange's first quote may still come in time. That is no failure. */
+  #awaitsFirstQuote(exit: Exit): boolean {
+    const { rules, references } = this.#desk;
+    if (rules[exit.market] === undefined || references[exit.market].updatedNs > -Infinity) return false;
+    const attempts = (this.#earlyAttempts.get(this.#keyOf(exit)) ?? 0) + 1;
+    this.#earlyAttempts.set(this.#keyOf(exit), attempts);
+    return attempts <= EARLY_ATTEMPTS_MAX;
   }
 
   #fail(exit: Exit, reason: string): Failures {

@@ -25,7 +25,9 @@ export interface HoldingStatus {
   readonly restingQty: string;
   /** The stops that rest there, nearest first. Merged ones have other prices than `stopPrices`. */
   readonly restingStops?: readonly { readonly price: string; readonly qty: string }[];
-  /** Why a stop that was asked for does not. */
+  /** How much of it has a stop that waits at the desk, if agents on the other side of the contract are the only cause. */
+  readonly waitingQty?: string;
+  /** Why a stop that was asked for does not rest. */
   readonly problem: string | null;
 }
 
@@ -48,7 +50,7 @@ export interface DifferenceStatus {
 
 export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[] {
   return protectionOf(desk.agents.contingent, desk.path).map(
-    ({ agent, market, lots, exits, stopLots, restingLots, resting, problem }) => {
+    ({ agent, market, lots, exits, stopLots, restingLots, resting, waitingLots, problem, onlyWaits }) => {
       const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
       const { tick, lot } = listed.instrument;
       const prices = (field: "stopTicks" | "profitTicks"): string[] =>
@@ -71,6 +73,7 @@ export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[
           price: formatOnGrid(stop.triggerTicks, tick),
           qty: formatOnGrid(stop.lots, lot),
         })),
+        ...(onlyWaits && { waitingQty: formatOnGrid(waitingLots, lot) }),
         problem: problem ?? null,
       };
     },
@@ -155,6 +158,11 @@ function positionText(holding: HoldingStatus): string {
   const part = Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : "";
   const rests = `rests ${place}${part}${otherPricesText(holding)}`;
   if (problem === null) return `${held}; its ${stop} ${rests}`;
+  if (holding.waitingQty !== undefined) {
+    const waits =
+      Number(restingQty) > 0 ? `${rests}, and waits at the desk for ${holding.waitingQty}` : "waits at the desk";
+    return `${held}; its ${stop} ${waits}: ${problem}`;
+  }
   return `${held}; its ${stop} ${Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is"} UNPROTECTED while the desk is away: ${problem}`;
 }
 

@@ -18,8 +18,9 @@ import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/sav
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
+import { mayRest } from "../../desk/model/right-of-way.ts";
 import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
-import { reachMillionths } from "../../desk/risk/exit-price.ts";
+import { isTaking, reachMillionths } from "../../desk/risk/exit-price.ts";
 import { lastMidTicks, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { Side, type SideName } from "../../model/side.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
@@ -266,6 +267,15 @@ export class DeskPort implements StrategyPort, StrategyStore {
   isStopping(market: Market, side: SideName): boolean {
     const { exits } = this.#parts.desk.strategies.pathOf(this.#agent);
     return exits.isStopping({ agent: this.#agent, market: this.markets.indexOf(market), side: Side[side] });
+  }
+
+  facesOthersTaker(market: Market, side: SideName): boolean {
+    const { execution, risk } = this.#parts.desk.strategies.pathOf(this.#agent);
+    const number = this.markets.indexOf(market);
+    return execution.orders.working.some(({ plan }) => {
+      const isAgainst = plan.agent !== this.#agent && plan.market === number && plan.side !== Side[side];
+      return isAgainst && (!mayRest(plan) || isTaking(plan, risk.desk));
+    });
   }
 
   endsPurchase(market: Market, orderId: number): boolean {

@@ -8,6 +8,7 @@ import { type OrderRecord, type ReplaceOutcome, isRestingOfStrategy } from "../.
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { exceedsNet } from "../../desk/order-path/opposite-holders.ts";
 import { closesAtMarket, exitTicks, isTaking, maySendRemainder } from "../../desk/risk/exit-price.ts";
 import { ordersInTheWay } from "../../desk/risk/in-the-way.ts";
 import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
@@ -313,20 +314,15 @@ export class DirectOrders implements DeskObserver {
     return this.#send(plan.market, back) === undefined;
   }
 
-  /** Set if an order was only taken away: by the desk, or by the exchange while the desk was cut off. */
-  #reasonToComeBack({
-    plan,
-    status,
-    reason,
-    isDisplaced,
-    isUnwanted,
-    sentNs = -Infinity,
-  }: OrderRecord): string | undefined {
+  /** Set if an order was only taken away: by the desk, by the exchange while the desk was cut off, or for a smaller net position. */
+  #reasonToComeBack(order: OrderRecord): string | undefined {
+    const { plan, status, reason, isDisplaced, isUnwanted, sentNs = -Infinity } = order;
     const { path, record, nowNs } = this.#dependencies;
     const displaced = isDisplaced ? "flattening" : undefined;
     if (!isRestingOfStrategy(plan)) return displaced;
     const { health, listing, scopes, trading } = path.risk.desk;
     const isByExchange = status === "canceled" && !isUnwanted;
+    if (!isUnwanted && status !== "rejected" && exceedsNet(order, path.risk.desk)) return "flattening";
     const wasCutOff =
       isByExchange &&
       (reason === "canceledOnDisconnect" || health[listing.markets[plan.market].venue].wasCutOff(sentNs, nowNs()));

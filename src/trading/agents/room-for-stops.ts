@@ -3,10 +3,11 @@ import type { Lots } from "../../core/units.ts";
 import type { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
 import { type ContingentOrder, isTakeProfit, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
+import { type OrderPlan, type OrderRecord, isRestingOfStrategy } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { closerOf, mayRest } from "../../desk/model/right-of-way.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
+import { exceedsNet } from "../../desk/order-path/opposite-holders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { openLotsOf } from "../../desk/order-path/yielding-orders.ts";
 import { isTaking } from "../../desk/risk/exit-price.ts";
@@ -77,6 +78,7 @@ export class RoomForStops implements DeskObserver {
     for (const order of this.#path.execution.orders.working) {
       this.onSettled(order);
       this.#returnIfOpening(order);
+      this.#returnIfBeyondNet(order);
     }
     // One that no longer fits the position, or has no stop to yield to, goes back to its strategy as a plain order.
     for (const order of this.#contingent.all) {
@@ -100,6 +102,13 @@ export class RoomForStops implements DeskObserver {
     if (!isReversed && !this.#isOvertaken(order.plan)) return;
     order.isDisplaced = true;
     execution.cancel(number);
+  }
+
+  /** An agent on the other side has made the account's position too small for a reduce-only order. Its strategy places it anew. */
+  #returnIfBeyondNet(order: OrderRecord): void {
+    if (!isRestingOfStrategy(order.plan) || order.isUnwanted || !exceedsNet(order, this.#path.risk.desk)) return;
+    order.isDisplaced = true;
+    this.#path.execution.cancel(order.plan.number);
   }
 
   /** Whether the strategy has since placed nearer limit orders, which leave too few lots for this one to close. */
