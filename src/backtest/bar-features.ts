@@ -14,7 +14,7 @@ const OF_THE_BOOK: readonly FeatureDeclaration["kind"][] = ["spread", "micropric
 export function deskOf(
   markets: readonly Market[],
   featuresOf: (market: Market) => BarFeatures,
-  onDeclared: () => void,
+  { onDeclared, onSignalsRead }: Readonly<Record<"onDeclared" | "onSignalsRead", () => void>>,
 ): AgentDesk {
   return {
     declareFeature: (declaration) => {
@@ -23,8 +23,11 @@ export function deskOf(
     },
     feature: (market, name) => featuresOf(market).feature(name),
     publish: () => undefined,
-    follow: () => undefined,
-    signals: () => [],
+    follow: onSignalsRead,
+    signals: () => {
+      onSignalsRead();
+      return [];
+    },
   };
 }
 

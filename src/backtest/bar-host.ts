@@ -22,6 +22,9 @@ import { BarTimers } from "./bar-timers.ts";
 
 export type { BarCommand } from "./bar-command.ts";
 
+const NO_SIGNALS =
+  "the strategy reads signals, which nobody publishes in a backtest, so it traded without them: plot the value in another member of a swarm, and read it with indicators.column";
+
 export interface BarHostOptions extends BarPortOptions {
   readonly mail: BarMail;
   readonly seed: number;
@@ -70,7 +73,11 @@ export class BarHost implements AgentHost {
     this.desk = deskOf(
       this.port.markets,
       (market) => this.port.laneOf(market).features,
-      () => this.#onFeature(),
+      {
+        onDeclared: () => this.#onFeature(),
+        // An AI trader looks for signals whether or not it has a team.
+        onSignalsRead: () => void (options.mail.isTrusted || options.notices.set(NO_SIGNALS, 1)),
+      },
     );
     this.agent = new HostedAgent(options.name, handlers, this);
     this.agent.working = new WorkingOrders();

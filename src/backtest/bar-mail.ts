@@ -25,11 +25,11 @@ export class BarMail {
   #asked = 0;
   /** When the answer being handled was due, so that the latencies of a dialogue add up within a bar. */
   #answeredNs = 0;
-  readonly #isTrusted: boolean;
+  readonly isTrusted: boolean;
 
   /** The requests of a trusted agent are not checked, copied or hashed: their answers go by number. */
   constructor({ isTrusted = false } = {}) {
-    this.#isTrusted = isTrusted;
+    this.isTrusted = isTrusted;
   }
 
   /** When the last answer was due. The agent's own clock stands at the close before that. */
@@ -42,9 +42,9 @@ export class BarMail {
     this.#questions.push({
       agent,
       service,
-      request: this.#isTrusted ? request : copyOf("ask", request),
+      request: this.isTrusted ? request : copyOf("ask", request),
       number: ++this.#asked,
-      ...(this.#isTrusted && { key: String(this.#asked) }),
+      ...(this.isTrusted && { key: String(this.#asked) }),
       askedNs,
       latencyNs,
     });

@@ -214,6 +214,7 @@ function* noticeFindings({ stage: { notices }, record }: Backtest): Iterable<Fin
 
 function checkOfNotice(text: string): string {
   if (text.startsWith("too little history")) return "history";
+  if (text.startsWith("the strategy reads signals")) return "signals";
   if (/indicators\.|bars\.preload|^the feature |no value/.test(text)) return "series";
   return /\b(?:stop|exits|trail|take-profit|nearest|expires)\b/.test(text) ? "exits" : "universe";
 }

@@ -1,7 +1,20 @@
+import type { TraderSettings } from "../agents/ai/settings.ts";
 import type { InstrumentDescriptions } from "../model/instrument-description.ts";
 import type { MarketModel } from "./layers/market-layers.ts";
 import { type RuleChoice, type Rules, rulesOf } from "../core/rules.ts";
 import { backtestFieldsOf } from "../core/stored-rules.ts";
+
+/** An AI trader whose settings fit the data. */
+export interface CandleTrader {
+  readonly name: string;
+  readonly settings: TraderSettings;
+  readonly isAnonymised: boolean;
+  /** Symbols that its scenario trades at a spot exchange, which lends no coins. Missing in older runs. */
+  readonly longOnly?: readonly string[] | undefined;
+}
+
+/** One that is a member of a swarm, with its bars and the limits of its scenario. */
+export interface FittedTrader extends CandleTrader, Pick<BacktestSettings, "intervalMs" | "limits"> {}
 
 /** The assumptions of a backtest, as plain data. Rates and shares are fractions. */
 export interface BacktestSettings {
@@ -9,6 +22,8 @@ export interface BacktestSettings {
   readonly parameters: Readonly<Record<string, unknown>>;
   /** For a swarm, by member, in place of its file's. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
+  /** A swarm's AI traders, by member, as they were fitted to the data. */
+  readonly traders?: Readonly<Record<string, FittedTrader>> | undefined;
   readonly cash: number;
   /** The taker's fee, and the maker's unless `makerFee` is given. */
   readonly fee: number;
@@ -78,6 +93,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     benchmark,
     cashRate: given.cashRate,
     ...(given.weights !== undefined && { weights: given.weights }),
+    ...(given.traders !== undefined && { traders: given.traders }),
   };
 }
 

@@ -122,6 +122,8 @@ export function checkedStrategyCalls(
     },
     target: (weights, options) =>
       gate.action(() => {
+        // What comes from indicators that are not ready is NaN.
+        if (isWarmingUp(agent)) return;
         check("target: weights", WEIGHTS, weights);
         check("target: options", TARGET, options);
         asStrategy("target", agent).target(weights, options);

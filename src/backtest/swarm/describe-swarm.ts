@@ -20,7 +20,7 @@ const CHECKS_OF_PLOTS: ReadonlySet<string> = new Set([
   OWN_DATA,
   "data",
   "history",
-  "series",
+  "series", "signals",
   "rules",
   "contamination",
   "forecasts",

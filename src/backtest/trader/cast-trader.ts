@@ -1,20 +1,13 @@
 import { aiTrader } from "../../agents/ai/ai-trader.ts";
 import { disguiseOf } from "../../agents/ai/history.ts";
-import type { TraderSettings } from "../../agents/ai/settings.ts";
 import type { BacktestAgent, Casting } from "../backtest-agents.ts";
 import type { DataSources } from "../backtest-data.ts";
 import { loadInputs } from "../backtest-inputs.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
+import type { CandleTrader } from "../settings.ts";
 import { BarAccount } from "./bar-account.ts";
 
-/** An AI trader whose settings fit the data. */
-export interface CandleTrader {
-  readonly name: string;
-  readonly settings: TraderSettings;
-  readonly isAnonymised: boolean;
-  /** Symbols that its scenario trades at a spot exchange, which lends no coins. Missing in older runs. */
-  readonly longOnly?: readonly string[] | undefined;
-}
+export type { CandleTrader };
 
 /** The data, with an idle agent that `withTrader` replaces. @throws {UserError} */
 export function loadCandles(sources: DataSources): Promise<BacktestInputs> {

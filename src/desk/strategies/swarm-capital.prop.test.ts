@@ -38,9 +38,9 @@ test("transfers add up to nothing, and stay within each member's due and free ca
         expect([sum(dues), sum(transfers)]).toEqual([0, 0]);
         for (const [at, { equityUnits, freeUnits }] of members.entries()) {
           expect(Number.isInteger(transfers[at])).toBe(true);
-          expect(-dues[at]).toBeLessThanOrEqual(Math.max(0, equityUnits));
+          expect(0 - dues[at]).toBeLessThanOrEqual(Math.max(0, equityUnits));
           expect(transfers[at]).toBeLessThanOrEqual(Math.max(0, dues[at]));
-          expect(-transfers[at]).toBeLessThanOrEqual(Math.max(0, Math.min(-dues[at], freeUnits)));
+          expect(0 - transfers[at]).toBeLessThanOrEqual(Math.max(0, Math.min(0 - dues[at], freeUnits)));
         }
         expect(
           transfersOf(

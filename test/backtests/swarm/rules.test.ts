@@ -69,6 +69,14 @@ describe("budgets", () => {
   });
 });
 
+test("a target is ignored as a whole in the warm-up, where its tolerance may be no number yet", () => {
+  const agent = defineAgent(({ market, indicators }) => {
+    const average = indicators.sma(3);
+    return { onBar: (self) => self.target({ [market.symbol]: 0.5 }, { tolerance: 1 / average.value }) };
+  });
+  expect(run(agent, flat(5)).fills).toEqual(["3 strategy buy 10"]);
+});
+
 describe("limits", () => {
   const falls = [100, 100, 70, 70, 70, 100, 100];
 
@@ -221,6 +229,13 @@ describe("columns", () => {
     );
   });
 
+  test.each(["follow", "signals"] as const)("desk.%s is told that nobody publishes in a backtest", (call) => {
+    const { record } = run(acting({ 1: (agent) => agent.desk?.[call]({ name: "regime" }) }), flat(3));
+    expect(record.findings?.filter(({ check }) => check === "signals")).toMatchObject([
+      { severity: "warning", sentence: expect.stringContaining("nobody publishes") },
+    ]);
+  });
+
   test("a reader alone is told to bring its publisher", () => {
     expect(() => run(reading("a.x"), flat(3))).toThrow("If another strategy plots it, give that one's file too");
   });
@@ -251,7 +266,7 @@ describe("columns", () => {
       { marketModel: { ...DEFAULT_MODEL, layer: "impact" } },
       "would not feel each other's impact",
     ],
-    [{ a: idle(), b: acting({ 2: () => JSON.parse("{") }) }, {}, /^b failed in onBar at 1970-01-01 02:00/],
+    [{ a: idle(), b: acting({ 2: () => void JSON.parse("{") }) }, {}, /^b failed in onBar at 1970-01-01 02:00/],
   ] as const)("bad input %# is named", (members, options, message) => {
     expect(() => run(swarm(members), flat(3), options)).toThrow(message);
   });
