@@ -10,6 +10,7 @@ import { cpuSecondsOf } from "../event-queue.ts";
 import type { BenchRow } from "../row.ts";
 import { writeCandles } from "./candles.ts";
 import { type Cost, costOf } from "./command-cost.ts";
+import { memberRows } from "./members.ts";
 import { fastest, PEERS } from "./peers.ts";
 import agent from "./strategy.ts";
 import { defineAgent } from "../../src/agents/define-agent.ts";
@@ -42,6 +43,7 @@ export async function benchBacktest(say: (text: string) => void): Promise<BenchR
     });
     return [
       ...rows,
+      ...(await memberRows(hours)),
       await portfolioRow(candles(200, HOUR_MS)),
       { bench, case: "start: 10 bars", value: start, unit: "CPU s" },
       timed("6 years of hours", commandCost(hours).seconds, 1),

@@ -9,7 +9,7 @@ import type { BacktestData, DataSource, DataSources } from "./backtest-data.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
 import { barSettingsOf } from "../agents/strategy/declared-agent.ts";
 import { DAY_MS, isInMonths, parseInterval } from "../core/bar-interval.ts";
-import { isSwarmFile } from "../runs/inputs/swarm-file.ts";
+import { isSwarmFile, isTrader } from "../runs/inputs/swarm-file.ts";
 import { type LoadedSwarm, swarmOf } from "../runs/inputs/swarm-module.ts";
 
 /** The files of a backtest, and how to read them. */
@@ -17,7 +17,8 @@ export interface BacktestSources extends DataSources {
   readonly agent: string;
 }
 
-export interface BacktestInputs extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf"> {
+export interface BacktestInputs
+  extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf" | "castingOf"> {
   readonly services: Services;
   readonly name: string;
   /** What the user should know before the run. */
@@ -91,7 +92,9 @@ export async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof
   const timers = timersPending();
   const { create: agent, services } = await loadFreshModule(resolve(file));
   const warning = `${file} starts a timer at its top level. A backtest does not wait for it, and takes no orders from it: use agent.setTimer`;
-  return { name: parse(file).name, agent, services, warnings: timersPending() > timers ? [warning] : [] };
+  const code = { name: parse(file).name, agent, services, warnings: timersPending() > timers ? [warning] : [] };
+  if (swarmOf(agent)?.swarm.members.some((member) => isTrader(member)) !== true) return code;
+  return { ...code, castingOf: (await import("./trader/trader-casting.ts")).castingOf };
 }
 
 function timersPending(): number {

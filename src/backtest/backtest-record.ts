@@ -3,6 +3,7 @@ import type { AgentAccount } from "../agents/agent-account.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
+import type { CandleTrader } from "./settings.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { OpenColumn } from "../agents/strategy/own-column.ts";
 import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
@@ -10,6 +11,8 @@ import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */
   readonly openColumn?: OpenColumn | undefined;
+  /** For a swarm with `traders`. It comes with the inputs, so that other backtests need not load the AI trader. */
+  readonly castingOf?: ((trader: CandleTrader) => Pick<BacktestOptions, "cast" | "accountOf">) | undefined;
   /** Makes `agent.desk.account` for the agent of `cast`. */
   readonly accountOf?: ((stage: Stage, sleeves: readonly Sleeve[]) => AgentAccount) | undefined;
 }

@@ -70,15 +70,11 @@ export class BarHost implements AgentHost {
     this.port = new BarPort(options, (market, update) => this.send(market, { kind: "setExits", ...update }));
     this.port.onHeld = (market, request) => this.#onHeld(market, request);
     this.port.add(first);
-    this.desk = deskOf(
-      this.port.markets,
-      (market) => this.port.laneOf(market).features,
-      {
-        onDeclared: () => this.#onFeature(),
-        // An AI trader looks for signals whether or not it has a team.
-        onSignalsRead: () => void (options.mail.isTrusted || options.notices.set(NO_SIGNALS, 1)),
-      },
-    );
+    this.desk = deskOf(this.port.markets, (market) => this.port.laneOf(market).features, {
+      onDeclared: () => this.#onFeature(),
+      // An AI trader looks for signals whether or not it has a team.
+      onSignalsRead: () => void (options.mail.isTrusted || options.notices.set(NO_SIGNALS, 1)),
+    });
     this.agent = new HostedAgent(options.name, handlers, this);
     this.agent.working = new WorkingOrders();
   }

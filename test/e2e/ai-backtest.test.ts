@@ -173,3 +173,42 @@ test.each([
   const { code, stderr } = await place.run(...TRADER, ...dataOf(10), ...STAND_IN, ...flags);
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
 });
+
+test("as a member of a swarm it trades as alone, under the cap, and replays without its model", async () => {
+  const { url, received } = await modelServer(({ body }) => chatCompletion(...standInChat(body)));
+  const alone = served(url, "member");
+  const asMember = (arg: string) => (arg.startsWith("model=") ? `trader.${arg}` : arg);
+  const swarm = [...alone.map(asMember), join(ROOT, "examples/swarm/turtle.ts"), "--cash", "20000"];
+  const capped = await place.run(...swarm, "--max-cost", "0.07");
+  expect([capped.code, capped.stderr]).toEqual([3, expect.stringContaining("a higher --max-cost")]);
+  expect((await place.run(...swarm, "--luck", "19")).stderr).toContain("--confirm-cost");
+  expect((await place.run(...swarm, "--delay", "1")).stderr).toContain("and the member trader is one");
+
+  const together = await place.json(...swarm);
+  const asked = received.length;
+  expect((await place.run("replay", "member/latest")).stdout).toMatch(/^equal: [1-9]/);
+  expect((await place.json("decisions", "member/latest"))["decisions"]).not.toEqual([]);
+  // Each question of the trader alone is in the cache already.
+  const { performance } = (await place.json(...alone, "--cash", "10000")) as { performance: { totalReturn: number } };
+  expect(together["members"]).toMatchObject([
+    { name: "trader", return: expect.closeTo(performance.totalReturn, 10) as number },
+    {},
+  ]);
+  await place.json(...swarm, "--weight", "trader=0", "--no-check");
+  expect(received).toHaveLength(asked);
+});
+
+test("a swarm with a trader is stressed, and rebalanced", async () => {
+  const turtle = JSON.stringify(join(ROOT, "examples/swarm/turtle.ts"));
+  const members = `  ai: { file: ${JSON.stringify(TRADER[1])} }\n  turtle: { file: ${turtle} }`;
+  const swarm = [
+    place.write("mixed.yaml", `members:\n${members}\nrebalance: 1w\n`),
+    ...dataOf(90),
+    "--set",
+    "ai.model.provider=standIn",
+  ];
+  const { members: rows } = (await place.json("backtest", ...swarm)) as { members: { transferred: number }[] };
+  expect(rows[0].transferred).not.toBe(0);
+  const { stdout } = await place.run("stress", ...swarm, "--histories", "1", "--stress", "gap=10%", "--json");
+  expect(JSON.parse(stdout)).toMatchObject({ strategy: "mixed", failures: [] });
+});

@@ -20,15 +20,18 @@ const CHECKS_OF_PLOTS: ReadonlySet<string> = new Set([
   OWN_DATA,
   "data",
   "history",
-  "series", "signals",
+  "series",
+  "signals",
   "rules",
   "contamination",
   "forecasts",
 ]);
 
+/** @param fills of all members, in order of time */
 export function describeSwarm(
   played: PlayedSwarm,
   all: readonly FinishedMember[],
+  fills: readonly TrackFill[],
 ): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps"> {
   const funded = all.filter(({ run }) => run.weight > 0);
   const symbols = [...new Set(funded.flatMap(({ run }) => run.symbols))];
@@ -39,12 +42,7 @@ export function describeSwarm(
     ...(stamps.length > 0 && { stamps }),
     market: `${traded}, ${lengths.map((ms) => intervalText(ms)).join(", ")} bars`,
     assumptions: [...swarmRows(played), ...memberRows(funded)],
-    findings: [
-      ...idleFindings(all),
-      ...lossFindings(played),
-      ...volumeFindings(played, funded),
-      ...memberFindings(all),
-    ],
+    findings: [...idleFindings(all), ...lossFindings(played), ...volumeFindings(played, fills), ...memberFindings(all)],
     limitsBroken: funded.reduce((sum, { record }) => sum + (record.limitsBroken ?? 0), played.events.lossLimitsReached),
   };
 }
@@ -118,19 +116,17 @@ function* lossFindings({ events }: PlayedSwarm): Iterable<Finding> {
 }
 
 /** Each member keeps to `--volume-share` by itself, so together they can take more. */
-function* volumeFindings({ options, plan }: PlayedSwarm, funded: readonly FinishedMember[]): Iterable<Finding> {
+function* volumeFindings({ options, plan }: PlayedSwarm, fills: readonly TrackFill[]): Iterable<Finding> {
   const { volumeShare } = plan.settings;
-  if (volumeShare === 0 || funded.length < 2) return;
-  const fills = funded.flatMap(({ run, record }) => record.fills.map((fill) => ({ member: run.name, fill })));
+  if (volumeShare === 0 || plan.members.length < 2) return;
   const crowded: { readonly symbol: string; readonly openMs: number }[] = [];
-  for (const [symbol, own] of Map.groupBy(fills, ({ fill }) => fill.instrument)) {
+  for (const [symbol, own] of Map.groupBy(fills, ({ instrument }) => instrument)) {
     const bars = [options.bars, ...(options.others ?? [])].find((each) => each.symbol === symbol);
     if (bars === undefined || !bars.hasVolume || bars.intervalMs === 0) continue;
-    own.sort((a, b) => a.fill.timeMs - b.fill.timeMs);
-    const cursor = new BarCursor(bars, own[0].fill.timeMs - bars.intervalMs);
+    const cursor = new BarCursor(bars, own[0].timeMs - bars.intervalMs);
     for (let at = 0; at < own.length && cursor.openMs < Infinity; cursor.next()) {
       const first = at;
-      while (at < own.length && own[at].fill.timeMs < cursor.closeMs) at++;
+      while (at < own.length && own[at].timeMs < cursor.closeMs) at++;
       if (at - first > 1 && isCrowded(own.slice(first, at), volumeShare * cursor.volume))
         crowded.push({ symbol, openMs: cursor.openMs });
     }
@@ -141,7 +137,8 @@ function* volumeFindings({ options, plan }: PlayedSwarm, funded: readonly Finish
   yield { check: "summed volume", severity: "warning", sentence };
 }
 
-function isCrowded(ofRow: readonly { member: string; fill: TrackFill }[], qtyMax: number): boolean {
-  const qty = ofRow.reduce((sum, { fill }) => sum + fill.qty, 0);
-  return qtyMax > 0 && qty > qtyMax && ofRow.some(({ member }) => member !== ofRow[0].member);
+/** In one instrument, each member has one agent. */
+function isCrowded(ofRow: readonly TrackFill[], qtyMax: number): boolean {
+  const qty = ofRow.reduce((sum, fill) => sum + fill.qty, 0);
+  return qtyMax > 0 && qty > qtyMax && ofRow.some(({ agent }) => agent !== ofRow[0].agent);
 }

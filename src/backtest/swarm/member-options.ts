@@ -1,16 +1,18 @@
 // Each member of a swarm is an ordinary backtest with its share of the cash.
+import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { spellingsIn } from "../../core/symbol-spelling.ts";
+import { withSharesNamed } from "../../desk/model/limits.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
 import { type LimitTexts, type Member, type Swarm, withChanges } from "../../runs/inputs/swarm-file.ts";
 import { limitsOfSwarm, stricter } from "../../runs/inputs/swarm-limits.ts";
 import { ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
-import { type BacktestSettings, settingsOf } from "../settings.ts";
+import { type BacktestSettings, type FittedTrader, settingsOf } from "../settings.ts";
 
 export interface MemberOptions {
   readonly name: string;
@@ -58,14 +60,13 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
     const { name, weight } = member;
     if (weight > 0 && shares[at] === 0)
       throw new UserError(`the member ${name} would get nothing of ${settings.cash}: raise its weight, or --cash`);
-    const create = loaded.modules.get(name)?.create;
-    if (create === undefined)
-      throw new UserError(`the member ${name} is an AI trader, which a backtest cannot run yet`);
     const own: BacktestOptions = {
       ...options,
-      agent: create,
+      // An AI trader has no code, and one without weight is not run.
+      agent: loaded.modules.get(name)?.create ?? idleAgent(),
       name,
       weights: undefined,
+      traders: undefined,
       parameters: member.parameters,
       cash: weight > 0 ? shares[at] : settings.cash,
       limits: isOneFunded ? withStricter(byMember[at], ofSum) : byMember[at],
@@ -73,9 +74,22 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
       untraded: untradedBy(member, options),
       book: options.book && { ...options.book, isPlayedOnce: false },
     };
-    return { name, weight: weight / allWeights, cash: shares[at], options: own };
+    return { name, weight: weight / allWeights, cash: shares[at], options: withTrader(own, settings.traders?.[name]) };
   });
   return { swarm, settings, members, limitsOfSum, isInStep };
+}
+
+/** It takes the bars of all instruments, and does nothing. */
+export function idleAgent(): BacktestOptions["agent"] {
+  return onBarsOf(() => ({ onBar: (): void => undefined }), {});
+}
+
+/** The swarm's limits replace those of the trader's own scenario, as `--limit` does. */
+function withTrader(options: BacktestOptions, trader: FittedTrader | undefined): BacktestOptions {
+  if (trader === undefined) return options;
+  assert(options.castingOf !== undefined, "the inputs of a swarm with an AI trader can cast it");
+  const limits = { ...withSharesNamed(trader.limits), ...options.limits };
+  return { ...options, ...options.castingOf(trader), intervalMs: trader.intervalMs, limits };
 }
 
 function withStricter(own: LimitTexts, further: LimitTexts): LimitTexts {

@@ -2,6 +2,7 @@
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { RuleName } from "../../core/changed-rules.ts";
 import { UserError } from "../../core/errors.ts";
+import { payingMembers } from "../../runs/inputs/swarm-file.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import type { BarCommand } from "../bar-command.ts";
 import type { Asking } from "../bar-mail.ts";
@@ -21,6 +22,7 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
   const commands: SentCommand[][] = [];
   try {
     const plan = planSwarm(options);
+    checkTraders(plan);
     const board = new PlotBoard();
     const metRules = new Set<RuleName>();
     let membersDone = 0;
@@ -97,6 +99,14 @@ function nextCloseOf(runs: readonly MemberRun[]): number {
   let closeMs = Infinity;
   for (const { pausedMs } of runs) closeMs = Math.min(closeMs, pausedMs);
   return closeMs;
+}
+
+function checkTraders({ swarm, settings }: SwarmPlan): void {
+  const unfitted = payingMembers(swarm).find(({ name }) => settings.traders?.[name] === undefined);
+  if (unfitted !== undefined)
+    throw new UserError(
+      `the member ${unfitted.name} is an AI trader, which only the commands backtest and stress run, since they cap its cost`,
+    );
 }
 
 function checkCurrency(runs: readonly MemberRun[]): void {

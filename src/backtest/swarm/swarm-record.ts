@@ -1,5 +1,4 @@
 // The members' records as one, which describes their sum.
-import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import type { EquityPath } from "../../runs/performance/equity-path.ts";
 import { type PlotColumns, plotPointsOf } from "../../runs/performance/plot-columns.ts";
 import type { Costs, TrackRecord } from "../../runs/performance/track-record.ts";
@@ -8,6 +7,7 @@ import type { Asking } from "../bar-mail.ts";
 import type { BacktestCounts } from "../describe-backtest.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
 import { describeSwarm } from "./describe-swarm.ts";
+import { idleAgent } from "./member-options.ts";
 import { MemberRun } from "./member-run.ts";
 import { memberTrack } from "./member-track.ts";
 import type { FinishedMember, PlayedSwarm, SwarmEvents } from "./played-swarm.ts";
@@ -51,7 +51,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   };
   return {
     ...record,
-    ...describeSwarm(played, all),
+    ...describeSwarm(played, all, record.fills),
     counts,
     instruments: [...instruments.values()],
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
@@ -76,7 +76,7 @@ function* benchmarkOf(
   const listed = [options.bars, ...(options.others ?? [])].filter(({ role }) => role === undefined);
   const idle: BacktestOptions = {
     ...options,
-    agent: onBarsOf(() => ({ onBar: (): void => undefined }), {}),
+    agent: idleAgent(),
     weights: undefined,
     parameters: {},
     limits: {},

@@ -1,9 +1,11 @@
-import type { ModelRequest } from "../../agents/ai/model-protocol.ts";
+import { MODEL_SERVICE, type ModelRequest } from "../../agents/ai/model-protocol.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
+import { Outside } from "../../kernel/outside.ts";
+import { serviceOfMember } from "../../runs/inputs/swarm-module.ts";
 import { DecisionLog } from "../../trading/decision-log.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
-import type { RecordedAnswer } from "../answers.ts";
+import { askService, type BarQuestion, type RecordedAnswer } from "../answers.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { OrderTape } from "../order-tape.ts";
@@ -17,6 +19,8 @@ import { tradedSeries } from "./fit-trader.ts";
 export interface TraderRun extends CheckedBacktest {
   readonly trader: CandleTrader;
   readonly totals: DecisionTotals;
+  /** Those of each AI trader, which are several only in a swarm. */
+  readonly allTotals: readonly DecisionTotals[];
   readonly lessons: { readonly reviews: number; readonly failedReviews: number; readonly wereShown: boolean };
   /** The lines of its file of decisions. */
   readonly steps: readonly Buffer[];
@@ -32,7 +36,10 @@ interface TraderJob {
   readonly onProgress?: (share: number, timeMs: number) => void;
 }
 
-/** Runs an AI trader over candles. Writes nothing. @throws {UserError} if the model stops the run, or is never asked */
+/**
+ * Runs an AI trader over candles, or the swarm of the inputs, whose traders are in the settings. Writes nothing.
+ * @throws {UserError} if the model stops the run, or is never asked
+ */
 export async function runTrader(
   trader: CandleTrader,
   { inputs, settings, variant, model, onProgress }: TraderJob,
@@ -40,6 +47,7 @@ export async function runTrader(
   const [tape, log] = [new OrderTape(), new DecisionLog()];
   const steps: Buffer[] = [];
   const answers: RecordedAnswer[] = [];
+  const members = Object.values(settings.traders ?? {});
   const series = tradedSeries(inputs);
   const [firstMs, lastMs] = [
     Math.min(...series.map((bars) => bars.firstMs)),
@@ -55,27 +63,53 @@ export async function runTrader(
   });
   const run = backtest({
     ...settings,
-    ...withTrader(inputs, trader),
+    ...(settings.traders === undefined ? withTrader(inputs, trader) : inputs),
     ...variant,
     name: trader.name,
     onCommand: tape.onCommand,
     onDecision: (event) => log.add(event),
   });
+  const outside = new Outside(inputs.services);
+  const answerTo = async (question: BarQuestion): Promise<RecordedAnswer> => {
+    const { key, askedNs, latencyNs = 0, service } = question;
+    // Only the question of a trader has a key. The others come from members that are code.
+    if (key === undefined) return askService(outside, question);
+    onProgress?.(askedNs / 1e6 / (lastMs - firstMs), firstMs + askedNs / 1e6);
+    const asker = members.find(({ name }) => service === serviceOfMember(name, MODEL_SERVICE)) ?? trader;
+    // The agent's clock may jump over a weekend between two requests, which must not shorten the real wait.
+    const request = { ...(question.request as ModelRequest), timeoutMs: Math.ceil(asker.settings.timeout / 1e6) };
+    return { key, askedNs, latencyNs, content: { answer: await model.answer(request) } };
+  };
   let step = run.next();
-  while (step.done !== true) {
-    for (const question of step.value) {
-      const { key = "", askedNs, latencyNs = 0 } = question;
-      onProgress?.(askedNs / 1e6 / (lastMs - firstMs), firstMs + askedNs / 1e6);
-      // The agent's clock may jump over a weekend between two requests, which must not shorten the real wait.
-      const request = { ...(question.request as ModelRequest), timeoutMs: Math.ceil(trader.settings.timeout / 1e6) };
-      answers.push({ key, askedNs, latencyNs, content: { answer: await model.answer(request) } });
+  try {
+    while (step.done !== true) {
+      for (const question of step.value) answers.push(await answerTo(question));
+      step = run.next(answers.slice(-step.value.length));
     }
-    step = run.next(answers.slice(-step.value.length));
+  } finally {
+    // After a stop, this ends the processes of a swarm's members.
+    run.return(undefined as never);
+    outside.close();
   }
-  const totals = log.totals.at(0);
-  if (totals === undefined)
+
+  const allTotals = log.totals;
+  const silent = (members.length > 0 ? members : [trader]).find(
+    ({ name }) => !allTotals.some(({ agent }) => agent === name),
+  );
+  if (silent !== undefined)
     throw new UserError(
-      `${trader.name} made no decision: the data ends before its indicators on ${intervalText(Math.max(...trader.settings.timeframes) / 1e6)} bars are ready. Give it more data, or shorter timeframes`,
+      `${silent.name} made no decision: the data ends before its indicators on ${intervalText(Math.max(...silent.settings.timeframes) / 1e6)} bars are ready. Give it more data, or shorter timeframes`,
     );
-  return { trader, totals, lessons, steps, answers, record: step.value, orders: tape.checkpoints, layers: undefined };
+  const [totals] = allTotals;
+  return {
+    trader,
+    totals,
+    allTotals,
+    lessons,
+    steps,
+    answers,
+    record: step.value,
+    orders: tape.checkpoints,
+    layers: undefined,
+  };
 }

@@ -33,6 +33,16 @@ export function storeTrader(
   return stored;
 }
 
+/** Writes a swarm's folder, which has the answers in its manifest, and adds the decisions. */
+export function storeSwarmWithTraders(
+  run: TraderRun,
+  storing: Parameters<typeof storeBacktest>[1],
+): ReturnType<typeof storeBacktest> {
+  const stored = storeBacktest(run, storing);
+  writeLines(join(stored.directory.path, DECISIONS_FILE), run.steps);
+  return stored;
+}
+
 /** Needs neither the scenario nor the cache. @throws {UserError} if the answers are missing or have changed */
 export async function reloadTrader(
   trader: StoredTrader,

@@ -43,7 +43,7 @@ export function reportedRecord(
   };
 }
 
-export function failedDecisions({ totals }: TraderRun): number {
+export function failedDecisions({ totals }: Pick<TraderRun, "totals">): number {
   return Object.values(totals.abstentions).reduce((sum, count) => sum + count, 0);
 }
 
@@ -74,10 +74,38 @@ export function pairingTable(
 
 /** What any report on a run must say about its model. */
 export function modelFindings(run: TraderRun): Finding[] {
-  return [...modelCaveats([run.totals]).findings, ...failureFindings(run)];
+  return [
+    ...modelCaveats(run.allTotals).findings,
+    ...run.allTotals.flatMap((totals) => [...failureFindings({ totals })]),
+  ];
 }
 
-function* failureFindings(run: TraderRun): Iterable<Finding> {
+/** A swarm's record with what must be said about its AI traders. */
+export function reportedSwarm(run: TraderRun, assumptions: NonNullable<BacktestRecord["assumptions"]>): BacktestRecord {
+  const { record, allTotals } = run;
+  const off = allTotals.map(({ agent }) => `--weight ${agent}=0`).join(" ");
+  const sentence = `Look-ahead, warm-up, delay and the swarm without each member were not checked, since each rerun would need new answers: ${off} checks the other members.`;
+  return {
+    ...record,
+    stamps: [...new Set([...(record.stamps ?? []), ...modelCaveats(allTotals).stamps])],
+    findings: [
+      ...modelFindings(run),
+      ...(record.findings ?? []),
+      { check: "reruns", severity: "not checked", sentence },
+    ],
+    assumptions: [...assumptions, ...(record.assumptions ?? [])],
+    tables: [
+      {
+        ...modelTable(run),
+        rows: allTotals.map((totals) =>
+          modelRow(`${totals.agent}, ${modelName(totals)}`, totals, totals.isPriceUnknown === true),
+        ),
+      },
+    ],
+  };
+}
+
+function* failureFindings(run: Pick<TraderRun, "totals">): Iterable<Finding> {
   const { decisions, lastFailure } = run.totals;
   const failed = failedDecisions(run);
   if (failed > 0)
@@ -155,19 +183,22 @@ function regimesTable({ periodDays, flatWithin, rows }: Regimes): ReportTable {
 }
 
 function modelTable(run: TraderRun): ReportTable {
-  const { model, isStandIn, decisions, tokens } = run.totals;
   return {
     title: "Model",
     remark: "cached answers count at their first cost",
     head: ["", "decisions", "failed", "tokens", "cost"],
-    rows: [
-      [
-        isStandIn ? "stand-in" : model,
-        ...[decisions, failedDecisions(run), tokens].map((count) => numberText(count, 0)),
-        costText(run),
-      ],
-    ],
+    rows: [modelRow(modelName(run.totals), run.totals, costUsd(run) === null)],
   };
+}
+
+function modelName({ isStandIn, model }: TraderRun["totals"]): string {
+  return isStandIn ? "stand-in" : model;
+}
+
+function modelRow(label: string, totals: TraderRun["totals"], isPriceUnknown: boolean): string[] {
+  const counts = [totals.decisions, failedDecisions({ totals }), totals.tokens];
+  const cost = isPriceUnknown ? "unknown" : `${moneyText(totals.costMicroUsd / 1e6)} USD`;
+  return [label, ...counts.map((count) => numberText(count, 0)), cost];
 }
 
 function costText(run: TraderRun): string {

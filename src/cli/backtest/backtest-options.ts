@@ -130,6 +130,14 @@ export function isScenarioFile(path: string): boolean {
   return /\.(?:ya?ml|json)$/i.test(path);
 }
 
+/** The first AI trader that a swarm's file would run with these options, if it has any. @throws {UserError} */
+export async function payingMemberOf(file: string, flags: BacktestFlags): Promise<string | undefined> {
+  const { isSwarmFile, payingMembers, readSwarmFile, withChanges } = await import("../../runs/inputs/swarm-file.ts");
+  if (!isSwarmFile(file)) return undefined;
+  const swarm = withChanges(readSwarmFile(file), { weights: pairs("--weight", flags.weight ?? []) });
+  return payingMembers(swarm).at(0)?.name;
+}
+
 export function weightOption(): Option {
   const option = new Option(
     "--weight <member=number>",

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { aboveZero, collect } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
-import { addBacktestFlags, addTraderFlags, isScenarioFile, weightOption } from "./backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, isScenarioFile, payingMemberOf, weightOption } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
@@ -64,15 +64,18 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
       const { fileOfList } = await import("../../runs/inputs/swarm-list.ts");
       const { isSwarmFile } = await import("../../runs/inputs/swarm-file.ts");
       const file = fileOfList(files, options.runs);
-      const isScenario = isScenarioFile(file) && !isSwarmFile(file);
-      const foreign = (isScenario ? STRATEGY_FLAGS : TRADER_FLAGS).find((flag) =>
+      const member = await payingMemberOf(file, options);
+      const hasTrader = member !== undefined || (isScenarioFile(file) && !isSwarmFile(file));
+      const foreign = (hasTrader ? STRATEGY_FLAGS : TRADER_FLAGS).find((flag) =>
         args.some((arg) => arg.split("=")[0] === flag),
       );
+      if (foreign !== undefined && member !== undefined)
+        throw new UserError(`${foreign} does not work with an AI trader, and the member ${member} is one`);
       if (foreign !== undefined)
         throw new UserError(
-          `${foreign} needs ${isScenario ? "a strategy's file" : "a scenario with an AI trader"}, found ${files.join(" ")}${foreign === "--compare" ? ": compare AI traders with --against" : ""}`,
+          `${foreign} needs ${hasTrader ? "a strategy's file" : "a scenario with an AI trader"}, found ${files.join(" ")}${foreign === "--compare" ? ": compare AI traders with --against" : ""}`,
         );
-      if (isScenario) return exitWith(await (await import("./trader-command.ts")).traderCommand(file, options, args));
+      if (hasTrader) return exitWith(await (await import("./trader-command.ts")).traderCommand(file, options, args));
       return exitWith(await (await import("./backtest-command.ts")).backtestCommand(file, options, args, files));
     });
 }

@@ -20,7 +20,7 @@ import { commandLine } from "../shell/shell-word.ts";
 import { tableText } from "../shell/table-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings, warningsOf } from "./backtest-command.ts";
-import { isScenarioFile, requestOfFlags } from "./backtest-options.ts";
+import { isScenarioFile, payingMemberOf, requestOfFlags } from "./backtest-options.ts";
 import { DataNotices } from "./data-notices.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { marketModelOf } from "./market-options.ts";
@@ -52,7 +52,8 @@ export async function candleStressCommand(
   const extent = { histories: options.histories, shocks };
   const isScenario = isScenarioFile(file) && !isSwarmFile(file);
   const code = isScenario ? [] : codeFiles(file);
-  const stress = await (isScenario ? stressTrader : stressStrategy)(file, options, extent, notices);
+  const hasTrader = isScenario || (await payingMemberOf(file, options)) !== undefined;
+  const stress = await (hasTrader ? stressTrader : stressStrategy)(file, options, extent, notices);
 
   const command = commandLine(args);
   const { record, ...figures } = stress;

@@ -67,7 +67,9 @@ export async function replayBacktest(run: string, options: Options): Promise<num
   const fills = record.fills.length;
   const rulesOff = namedRules(optionalRulesOff(manifest.settings.rules));
   // Other rules raise other questions for a model, and nobody has agreed to pay for them.
-  const asksModel = manifest.trader !== undefined || unrecordedModelOf(inputs.sources.agent) !== undefined;
+  const asksModel =
+    (manifest.trader ?? manifest.settings.traders) !== undefined ||
+    unrecordedModelOf(inputs.sources.agent) !== undefined;
   const today = asksModel ? undefined : await withConsole("nowhere", () => rerunToday(manifest, inputs));
   if (options.json === true) {
     terminal.outJson({ proof: "equal", bars, orders, fills, result, rulesOff, today: today && todayJson(today) });

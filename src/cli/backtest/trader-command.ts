@@ -1,12 +1,20 @@
 import { join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { codeFiles } from "../../backtest/backtest-manifest.ts";
 import { backtestSummary } from "../../backtest/backtest-output.ts";
 import { baselinesOf, comparisonOf, regimesOf } from "../../backtest/trader/evaluation.ts";
 import { randomBaselines } from "../../backtest/trader/random-baseline.ts";
-import { storeTrader } from "../../backtest/trader/stored-trader.ts";
-import { costUsd, failedDecisions, pairingTable, reportedRecord } from "../../backtest/trader/trader-report.ts";
+import { storeSwarmWithTraders, storeTrader } from "../../backtest/trader/stored-trader.ts";
+import {
+  costUsd,
+  failedDecisions,
+  pairingTable,
+  reportedRecord,
+  reportedSwarm,
+} from "../../backtest/trader/trader-report.ts";
 import { checkCandles } from "../../backtest/histories/other-history.ts";
 import { withLuck } from "../../backtest/luck/backtest-luck.ts";
+import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
@@ -17,6 +25,7 @@ import { logInstruments, periodWarnings } from "./backtest-command.ts";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
 import { marketModelOf } from "./market-options.ts";
+import { planSwarmTraders } from "./trader-swarm.ts";
 import { planTraders } from "./trader-plan.ts";
 import type { TraderFlags, TraderPlan } from "./trader-plan.ts";
 import { type CacheReach, TraderRuns } from "./trader-runs.ts";
@@ -36,6 +45,7 @@ export async function traderCommand(
   args: readonly string[],
 ): Promise<number> {
   const [terminal, started] = [createTerminal(options), new Date()];
+  const code = isSwarmFile(file) ? codeFiles(file) : undefined;
   const { plan, traders } = await openTraders(file, options);
   const { sources, inputs, settings, entrants, usdMax, tokensMax } = plan;
   const { luck, dryRun: isDry = false } = options;
@@ -57,6 +67,15 @@ export async function traderCommand(
   if (luck !== undefined && stop === undefined)
     runs[0] = await traders.lend((workers) => withLuck(runs[0], luck, workers));
   const store = (at: number, tables: readonly ReportTable[]): ReturnType<typeof storeTrader> & { summary: object } => {
+    const storing = { runs: options.runs, started, command: commandLine(args), sources, inputs, settings };
+    if (code !== undefined) {
+      const run = { ...runs[at], record: reportedSwarm(runs[at], entrants[at].rows) };
+      const stored = storeSwarmWithTraders(run, { ...storing, code });
+      return {
+        ...stored,
+        summary: { ...backtestSummary(run, stored.results, stored.directory.path), models: run.allTotals },
+      };
+    }
     const randoms = randomBaselines(runs[at].record, inputs, settings);
     const evaluation = {
       baselines: baselinesOf(runs[at].record, randoms),
@@ -66,14 +85,7 @@ export async function traderCommand(
       ...runs[at],
       record: reportedRecord(runs[at], evaluation, { assumptions: entrants[at].rows, tables }),
     };
-    const stored = storeTrader(run, {
-      runs: options.runs,
-      started,
-      command: commandLine(args),
-      sources,
-      inputs,
-      settings,
-    });
+    const stored = storeTrader(run, storing);
     const model = { ...run.totals, costUsd: costUsd(run) };
     return {
       ...stored,
@@ -113,9 +125,9 @@ export async function traderCommand(
     );
     if (!terminal.isQuiet) terminal.out(`Next: ${commandLine(["decisions", directory.path])}`);
   }
-  const dead = runs.find((run) => failedDecisions(run) === run.totals.decisions);
+  const dead = runs.flatMap((run) => run.allTotals).find((totals) => failedDecisions({ totals }) === totals.decisions);
   if (dead !== undefined)
-    throw new UserError(`every decision of ${dead.trader.name} failed, the last with: ${dead.totals.lastFailure}`, {
+    throw new UserError(`every decision of ${dead.agent} failed, the last with: ${dead.lastFailure}`, {
       exitCode: ExitCode.failed,
     });
   return options.dashboard === true
@@ -128,7 +140,7 @@ export async function openTraders(
   file: string,
   options: TraderCommandOptions,
 ): Promise<{ plan: TraderPlan; traders: TraderRuns }> {
-  const plan = await planTraders(file, options);
+  const plan = await (isSwarmFile(file) ? planSwarmTraders : planTraders)(file, options);
   if (options.queueUrl !== undefined || (marketModelOf(options, plan.inputs)?.layer ?? "bars") !== "bars")
     throw new UserError("an AI trader's backtest runs here, on plain bars: leave out --queue and --market");
   return { plan, traders: new TraderRuns(plan, join(options.runs, CACHE_FILE), createTerminal(options)) };

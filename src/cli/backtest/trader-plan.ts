@@ -47,11 +47,14 @@ export interface Entrant {
   readonly rows: readonly (readonly [string, string])[];
 }
 
+type ReadTrader = ScenarioTrader & CandleTrader & Pick<Entrant, "label">;
+
 export interface TraderPlan {
   readonly sources: BacktestSources;
   readonly inputs: BacktestInputs;
   /** All entrants get the first one's account and bars. */
   readonly settings: BacktestSettings;
+  /** A swarm is one entrant, whatever its number of traders. */
   readonly entrants: readonly Entrant[];
   readonly usdMax: number;
   readonly tokensMax: number;
@@ -74,66 +77,78 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
     cash: flags.cash ?? first.cash ?? given.cash,
     limits: Object.fromEntries(limits),
   };
-  const entrants = read.map(({ name, label, isAnonymised, settings: own }): Entrant => {
-    const { settings: fitted, changes } = fitTrader(withColumns(own, inputs), series, intervalMs);
-    const longOnly = fitted.symbols.filter((symbol) =>
-      first.longOnly.some((each) => pairKey(each) === pairKey(symbol)),
-    );
-    const trader = { name, settings: fitted, isAnonymised, ...(longOnly.length > 0 && { longOnly }) };
-    const { currency, originMs } = openBacktest({ ...settings, ...withTrader(inputs, trader) });
-    const microUsd = knownCostMicroUsd(own.model, expectedUsage(fitted));
-    if ((microUsd ?? 0) > 0 && !currency.includes("USD") && own.budget.usdRate === undefined)
-      throw new UserError(
-        `the model is paid in dollars, and the account is in ${currency}: add --set budget.usdRate=<${currency} for one dollar>`,
-      );
-    if (microUsd === undefined && flags.maxCost !== undefined)
-      throw new UserError(
-        `--max-cost: the price of ${own.model.name} is unknown; set model.usdPerMillionTokens, or use --max-tokens`,
-      );
-    const decisions = expectedDecisions(fitted, series, intervalMs);
-    const expected = {
-      decisions,
-      usd: microUsd === undefined ? null : decisions.map((count) => (count * microUsd) / 1e6),
-    };
-    const history = historyStamp(own.model, {
-      startsAt: new Date(originMs).toISOString(),
-      speed: 1,
-      disguise: undefined,
-    });
-    const { stamps } = modelCaveats([{ model: own.model.name, isStandIn: own.model.provider === "standIn", history }]);
-    const account = [
-      `${numberText(settings.cash)} ${currency}`,
-      `default fee ${rateText(settings.fee)}`,
-      ...limits.map((each) => each.join(" ")),
-    ];
-    const rows = Object.entries({
-      Trader: [
-        `${name} (${label}) on ${intervalText(intervalMs)} bars of ${fitted.symbols.join(", ")}`,
-        ...stamps,
-      ].join("; "),
-      Pace: `at most one decision for each ${intervalText(intervalMs)} bar; --interval changes that, and the cost with it`,
-      "Expected cost": costText(trader, expected),
-      ...(fitted.columns && {
-        "Own data": `${fitted.columns.join(", ") || "none"}${isAnonymised ? "; its values are not disguised, and columns of times are withheld" : ""}`,
-      }),
-      Account: account.join(", "),
-      ...(longOnly.length > 0 && {
-        "Short sales": `refused in ${longOnly.join(", ")}, as at the scenario's spot exchange; one with perpetuals, such as binance-usdm, allows them`,
-      }),
-      "Fitted to the data": changes.join(", ") || "nothing",
-      "Left out": first.leftOut.join("; "),
-    });
-    return { trader, label, expected, rows };
-  });
+  const entrants = read.map((own) =>
+    entrantOf({ ...own, longOnly: first.longOnly, leftOut: first.leftOut }, { inputs, settings, flags }),
+  );
+  return { sources, inputs, settings, entrants, ...capsOf(entrants, flags) };
+}
+
+export function capsOf(entrants: readonly Entrant[], flags: TraderFlags): Pick<TraderPlan, "usdMax" | "tokensMax"> {
   const isPriced = entrants.every(({ expected }) => expected.usd !== null);
   return {
-    sources,
-    inputs,
-    settings,
-    entrants,
     usdMax: flags.maxCost ?? USD_MAX,
     tokensMax: flags.maxTokens ?? (isPriced ? Infinity : UNPRICED_TOKENS_MAX),
   };
+}
+
+interface Arena {
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings & { readonly intervalMs: number };
+  readonly flags: TraderFlags;
+}
+
+/** Fits a trader to the data, and works out what it will cost. @throws {UserError} */
+export function entrantOf(read: ReadTrader, { inputs, settings, flags }: Arena): Entrant {
+  const { name, label, isAnonymised, settings: own } = read;
+  const { intervalMs } = settings;
+  const series = tradedSeries(inputs);
+  const limits = Object.entries(settings.limits);
+  const { settings: fitted, changes } = fitTrader(withColumns(own, inputs), series, intervalMs);
+  const longOnly = fitted.symbols.filter((symbol) => read.longOnly.some((each) => pairKey(each) === pairKey(symbol)));
+  const trader = { name, settings: fitted, isAnonymised, ...(longOnly.length > 0 && { longOnly }) };
+  const { currency, originMs } = openBacktest({ ...settings, ...withTrader(inputs, trader) });
+  const microUsd = knownCostMicroUsd(own.model, expectedUsage(fitted));
+  if ((microUsd ?? 0) > 0 && !currency.includes("USD") && own.budget.usdRate === undefined)
+    throw new UserError(
+      `the model is paid in dollars, and the account is in ${currency}: add --set budget.usdRate=<${currency} for one dollar>`,
+    );
+  if (microUsd === undefined && flags.maxCost !== undefined)
+    throw new UserError(
+      `--max-cost: the price of ${own.model.name} is unknown; set model.usdPerMillionTokens, or use --max-tokens`,
+    );
+  const decisions = expectedDecisions(fitted, series, intervalMs);
+  const expected = {
+    decisions,
+    usd: microUsd === undefined ? null : decisions.map((count) => (count * microUsd) / 1e6),
+  };
+  const history = historyStamp(own.model, {
+    startsAt: new Date(originMs).toISOString(),
+    speed: 1,
+    disguise: undefined,
+  });
+  const { stamps } = modelCaveats([{ model: own.model.name, isStandIn: own.model.provider === "standIn", history }]);
+  const account = [
+    `${numberText(settings.cash)} ${currency}`,
+    `default fee ${rateText(settings.fee)}`,
+    ...limits.map((each) => each.join(" ")),
+  ];
+  const rows = Object.entries({
+    Trader: [`${name} (${label}) on ${intervalText(intervalMs)} bars of ${fitted.symbols.join(", ")}`, ...stamps].join(
+      "; ",
+    ),
+    Pace: `at most one decision for each ${intervalText(intervalMs)} bar; --interval changes that, and the cost with it`,
+    "Expected cost": costText(trader, expected),
+    ...(fitted.columns && {
+      "Own data": `${fitted.columns.join(", ") || "none"}${isAnonymised ? "; its values are not disguised, and columns of times are withheld" : ""}`,
+    }),
+    Account: account.join(", "),
+    ...(longOnly.length > 0 && {
+      "Short sales": `refused in ${longOnly.join(", ")}, as at the scenario's spot exchange; one with perpetuals, such as binance-usdm, allows them`,
+    }),
+    "Fitted to the data": changes.join(", ") || "nothing",
+    "Left out": read.leftOut.join("; "),
+  });
+  return { trader, label, expected, rows };
 }
 
 /** A trader that names no columns sees those of `--extra-data`. @throws {UserError} if they are too many */
@@ -151,7 +166,7 @@ function readTraders(
   file: string,
   { trader: name, against = [], anonymise }: TraderFlags,
   changes: BacktestSettings["parameters"],
-): (ScenarioTrader & CandleTrader & Pick<Entrant, "label">)[] {
+): ReadTrader[] {
   const first = { ...readTrader(file, { name, changes }), label: parse(file).base, isAnonymised: false };
   const rivalOf = (text: string): ScenarioTrader => {
     if (text.includes("=")) return readTrader(file, { name, changes: { ...changes, ...pairs("--against", [text]) } });

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
 import { UserError } from "../../core/errors.ts";
+import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
 import { CappedModel, ModelStop } from "../../backtest/trader/capped-model.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
@@ -10,6 +12,7 @@ import { timeText } from "../../data/bar-time.ts";
 import type { LuckRequest } from "../../backtest/luck/luck-request.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
 import { runTask, type SharedOptions, sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
+import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -56,8 +59,10 @@ export class TraderRuns {
       return known;
     };
     const shares = this.#plan.entrants.map(() => 0);
+    // The services of a swarm's other members have no cache, so a rehearsal would call them.
+    const hasServices = Object.keys(this.#plan.inputs.services).length > 0;
     for (const [at, entrant] of this.#plan.entrants.entries()) {
-      if (!isPaid(entrant) || !existsSync(this.#cacheFile)) continue;
+      if (!isPaid(entrant) || hasServices || !existsSync(this.#cacheFile)) continue;
       const end = await this.#run(entrant, { answer });
       shares[at] = end instanceof ModelStop ? Math.min(0.99, this.#reached.share) : 1;
     }
@@ -84,6 +89,9 @@ export class TraderRuns {
   checkCostConfirmed(runs: number, { confirmCost = false }: LuckRequest): void {
     const { entrants, usdMax, tokensMax } = this.#plan;
     const [{ trader, expected }] = entrants;
+    const { inputs, settings, sources } = this.#plan;
+    if (settings.traders !== undefined)
+      checkCostConfirmed({ file: sources.agent, inputs, runs, isConfirmed: confirmCost, option: CONFIRM_COST });
     if (confirmCost || !isPaid(entrants[0])) return;
     const cost =
       expected.usd === null
@@ -98,7 +106,8 @@ export class TraderRuns {
   lend<Result>(work: (workers: Workers) => Promise<Result>): Promise<Result> {
     const { entrants, inputs, settings } = this.#plan;
     const shared = { ...settings, ...inputs };
-    const run = async (variant: SharedOptions): Promise<BacktestRecord> => {
+    const run = async (given: SharedOptions): Promise<BacktestRecord> => {
+      const variant = { ...given, agent: await this.#freshAgent() };
       const ended = await runTrader(entrants[0].trader, { inputs, settings, variant, model: this.#model });
       return { ...ended.record, findings: [...(ended.record.findings ?? []), ...modelFindings(ended)] };
     };
@@ -140,7 +149,12 @@ export class TraderRuns {
       this.#bar.update((entrants.indexOf(entrant) + share) / entrants.length, `${timeText(lastMs).slice(0, 10)}${usd}`);
     };
     try {
-      const run = await runTrader(entrant.trader, { inputs, settings, model, onProgress });
+      const run = await runTrader(entrant.trader, {
+        inputs: { ...inputs, agent: await this.#freshAgent() },
+        settings,
+        model,
+        onProgress,
+      });
       this.#finished.set(entrant, run);
       return run;
     } catch (error) {
@@ -149,6 +163,12 @@ export class TraderRuns {
     } finally {
       this.#bar.clear();
     }
+  }
+
+  /** A swarm's other members are loaded anew for each run, so that no state of their modules passes on. */
+  async #freshAgent(): Promise<TraderPlan["inputs"]["agent"]> {
+    const { inputs, settings, sources } = this.#plan;
+    return settings.traders === undefined ? inputs.agent : loadFreshAgent(resolve(sources.agent));
   }
 
   #stopText(at: number): string {

@@ -189,6 +189,11 @@ export function isTrader({ file }: Pick<Member, "file">): boolean {
   return /\.(?:ya?ml|json)$/i.test(file);
 }
 
+/** The AI traders that a backtest runs. One without weight could only cost money. */
+export function payingMembers({ members }: Swarm): Member[] {
+  return members.filter((member) => isTrader(member) && member.weight > 0);
+}
+
 function memberNameOf(file: string): string {
   const stem = parse(file).name.replaceAll(/[^\w-]+/g, "-");
   return (/^[A-Za-z]/.test(stem) ? stem : `s-${stem}`).slice(0, 40);

@@ -232,7 +232,7 @@ describe("columns", () => {
   test.each(["follow", "signals"] as const)("desk.%s is told that nobody publishes in a backtest", (call) => {
     const { record } = run(acting({ 1: (agent) => agent.desk?.[call]({ name: "regime" }) }), flat(3));
     expect(record.findings?.filter(({ check }) => check === "signals")).toMatchObject([
-      { severity: "warning", sentence: expect.stringContaining("nobody publishes") },
+      { severity: "warning", sentence: expect.stringContaining("nobody publishes") as string },
     ]);
   });
 
