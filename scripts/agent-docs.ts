@@ -171,7 +171,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onPeerMessage: {
     event: "message",
-    when: "A [peer](../strategies/swarm.md) has sent a message to this agent, or to one of its groups.",
+    when: "A [peer](../strategies/peers.md) has sent a message to this agent, or to one of its groups.",
     fields: {
       from: "Name of the sender. It cannot be forged.",
       to: "The agent or group that it was sent to.",
