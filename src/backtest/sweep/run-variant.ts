@@ -112,15 +112,18 @@ export async function runVariant(
   try {
     return await runTask(task, shared, async (variant) => {
       const { create: agent, services } = await load();
-      const isCutShort = task.history?.kind === "struck" && swarmOf(agent) !== undefined;
-      // A struck history can end before a slow member has warmed up. With a stated end, that is no error.
-      const end = isCutShort ? { toMs: endOfSeries([variant.bars, ...(variant.others ?? [])]) } : {};
-      return (await runWithServices({ ...variant, ...end, agent }, services)).record;
+      return (await runWithServices(withAgent(variant, agent, task), services)).record;
     });
   } catch (error) {
     if (error instanceof UserError) return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };
     throw error;
   }
+}
+
+/** A struck history can end before a swarm's slow member has warmed up. With a stated end, that is no error. */
+export function withAgent(variant: SharedOptions, agent: AgentFactory<never>, { history }: RunTask): BacktestOptions {
+  if (history?.kind !== "struck" || swarmOf(agent) === undefined) return { ...variant, agent };
+  return { ...variant, agent, toMs: endOfSeries([variant.bars, ...(variant.others ?? [])]) };
 }
 
 /** Turns a task into a backtest's options, and that backtest's record into the answer. */

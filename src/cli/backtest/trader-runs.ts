@@ -11,7 +11,13 @@ import { modelFindings } from "../../backtest/trader/trader-report.ts";
 import { timeText } from "../../data/bar-time.ts";
 import type { LuckRequest } from "../../backtest/luck/luck-request.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
-import { runTask, type SharedOptions, sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
+import {
+  runTask,
+  type RunTask,
+  type SharedOptions,
+  sweepInputsOf,
+  withAgent,
+} from "../../backtest/sweep/run-variant.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
@@ -106,8 +112,8 @@ export class TraderRuns {
   lend<Result>(work: (workers: Workers) => Promise<Result>): Promise<Result> {
     const { entrants, inputs, settings } = this.#plan;
     const shared = { ...settings, ...inputs };
-    const run = async (given: SharedOptions): Promise<BacktestRecord> => {
-      const variant = { ...given, agent: await this.#freshAgent() };
+    const run = async (given: SharedOptions, task: RunTask): Promise<BacktestRecord> => {
+      const variant = withAgent(given, await this.#freshAgent(), task);
       const ended = await runTrader(entrants[0].trader, { inputs, settings, variant, model: this.#model });
       return { ...ended.record, findings: [...(ended.record.findings ?? []), ...modelFindings(ended)] };
     };
@@ -115,7 +121,7 @@ export class TraderRuns {
       work({
         inputs: sweepInputsOf(undefined, inputs, settings),
         workers: 1,
-        remote: { run: (task) => runTask(task, shared, run) },
+        remote: { run: (task) => runTask(task, shared, (variant) => run(variant, task)) },
         onProgress: (done, total) => this.#bar.update(done / total, `${done} of ${total} runs`),
       }),
     );
