@@ -3,11 +3,14 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { backtest, sweep } from "../../src/api/lab.ts";
+import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { settleRequest } from "../../src/backtest/backtest-request.ts";
 import type { BacktestSummary } from "../../src/backtest/backtest-output.ts";
 import type { SweepSummary } from "../../src/backtest/sweep/sweep-output.ts";
 import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
 import { END } from "../../src/dashboard/playback/playback.ts";
 import { findRuns } from "../../src/dashboard/project/find-runs.ts";
+import { packAgent } from "../../src/lab/fleet/pack-work.ts";
 import { reduce } from "../../src/runs/dashboard/reduce.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
@@ -17,7 +20,7 @@ const DATA = ["--data", home.file(home.write("BTCUSDT.csv", CANDLES))];
 const PAIR = ["up.ts", "down.ts"];
 const TRADER = join(ROOT, "scenarios/ai/trader.yaml");
 
-function follower(side: "buy" | "sell", days: number, stop: string): string {
+function follower(side: "buy" | "sell", days: number, stopFactor: number): string {
   return `import { defineAgent } from "tradeswarm/agents";
 export const bars = { interval: "1d" };
 export default defineAgent(({ market, indicators, parameters: { days = ${days} } }) => {
@@ -25,7 +28,7 @@ export default defineAgent(({ market, indicators, parameters: { days = ${days} }
   return {
     onBar(agent, { close }) {
       if (close ${side === "buy" ? "<" : ">"} average.value) agent.close(market);
-      else if (agent.holding(market).qty === 0) agent.${side}(market, { equity: "50%", exits: { stopLoss: "${stop}" } });
+      else if (agent.holding(market).qty === 0) agent.${side}(market, { equity: "50%", exits: { stopPrice: close * ${stopFactor} } });
     },
   };
 });
@@ -35,8 +38,8 @@ export default defineAgent(({ market, indicators, parameters: { days = ${days} }
 /** `up` and `down` hold opposite positions at times. */
 function newPlace(): Workplace {
   const place = new Workplace({ within: home });
-  place.write("up.ts", follower("buy", 20, "9%"));
-  place.write("down.ts", follower("sell", 5, "4%"));
+  place.write("up.ts", follower("buy", 20, 0.91));
+  place.write("down.ts", follower("sell", 5, 1.04));
   place.write("book.yaml", "members:\n  up: { file: up.ts, weight: 3 }\n  down: { file: down.ts }\n");
   return place;
 }
@@ -82,7 +85,7 @@ test.each([[PAIR], [["book.yaml"]]])("%s replays, also from its own copy of the 
   const place = newPlace();
   await summaryOf(place, ...files, "--weight", "down=2", "--set", "up.days=10", "--no-check");
   expect((await place.run("replay", "runs/latest")).stdout).toMatch(/^equal: /);
-  place.write("up.ts", follower("buy", 20, "1%"));
+  place.write("up.ts", follower("buy", 20, 0.99));
   for (const gone of ["book.yaml", "down.ts", "runs/.swarms"])
     rmSync(place.file(gone), { recursive: true, force: true });
   const { stdout, stderr } = await place.run("replay", "runs/latest");
@@ -103,7 +106,7 @@ test("a sweep varies one member, and its cache knows the code of all", async () 
 
   expect((await swept()).cached).toBe(3);
   expect((await swept("--weight", "up=2")).cached).toBe(0);
-  place.write("up.ts", follower("buy", 20, "1%"));
+  place.write("up.ts", follower("buy", 20, 0.99));
   expect((await swept()).cached).toBe(0);
 });
 
@@ -141,7 +144,7 @@ export default ({ market }) => {
 
 test("a doubt about a parameter is judged by its member's code", async () => {
   const place = newPlace();
-  place.write("down.ts", `${follower("sell", 5, "4%")}export const only = 1;\n`);
+  place.write("down.ts", `${follower("sell", 5, 1.04)}export const only = 1;\n`);
   const sets = ["--set", "down.only=1", "--set", "up.only=1", "--set", "up.days=10"];
   const { stderr } = await place.run("backtest", ...PAIR, ...DATA, ...sets, "--no-check");
   expect(stderr.match(/^warning: .*parameter.*/gm)).toEqual([
@@ -163,6 +166,7 @@ test.each([
   [["backtest", "up.ts", "gone.ts"], "there is no file"],
   [["backtest", "up.ts", "more.csv"], "as in --data a.csv --data b.csv"],
   [["backtest", "up.ts", "paid.py", "--luck", "3"], "the member paid calls openai"],
+  [["train", "book.yaml", "--ahead", "1d"], "name one of its members"],
   [["sweep", ...PAIR, "--vary", "side.days=2,3"], "the swarm has no member side"],
   [["sweep", "up.ts", TRADER, "--vary", "up.days=2,3"], "the member trader is an AI trader"],
   [["sweep", join(ROOT, "examples/three-agents.yaml"), "--vary", "days=2,3"], "list them under members"],
@@ -175,6 +179,16 @@ test.each([
   );
   const { code, stderr } = await place.run(...args, ...DATA);
   expect([code, stderr]).toEqual([2, expect.stringContaining(reason)]);
+});
+
+test("the queue refuses a member that a worker would look for on its own disk", async () => {
+  const place = newPlace();
+  const file = place.file(
+    place.write("fixed.yaml", `members: { up: { file: ${JSON.stringify(place.file("up.ts"))} } }`),
+  );
+  const { sources, settings } = await settleRequest({ data: [DATA[1]] });
+  const inputs = await loadInputs({ ...sources, agent: file });
+  expect(() => packAgent({ ...sources, agent: file }, inputs, settings)).toThrow("relative to the swarm's file");
 });
 
 test("the dashboard shows the members, and each trade on its own member's chart", async () => {

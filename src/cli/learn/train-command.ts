@@ -16,6 +16,7 @@ import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { writeOutput } from "../shell/write-output.ts";
+import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { requestOfFlags, type BacktestFlags } from "../backtest/backtest-options.ts";
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
@@ -50,6 +51,10 @@ export async function trainCommand(
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
   const outside = options.onnx === undefined ? undefined : openOutside(options.onnx);
+  if (strategy !== undefined && isSwarmFile(strategy))
+    throw new UserError(
+      `${strategy} is a swarm, and a model learns from one strategy's features: name one of its members`,
+    );
   const { sources, settings } = await requestOfFlags("", { ...options, rate: [], set: [], limit: [] });
   const { data, rows, warmUp } = await withConsole("stderr", async () => {
     const declared: Declarations = strategy === undefined ? {} : await loadDeclarations(strategy);

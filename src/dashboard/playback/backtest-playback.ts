@@ -18,7 +18,7 @@ const SLICE_ROWS = 10_000;
 const DIFFERS =
   "This replay differs from the recorded backtest, which only the report shows. tradeswarm replay says where.";
 const OF_SWARM =
-  "A swarm’s members run one after another, so their working orders, denials and limits are not shown here. Backtest one member to see them.";
+  "A swarm is drawn from its finished backtest, so working orders, denials and limits are not shown. Backtest one member to see them.";
 
 type Loaded = BacktestSettings & BacktestInputs;
 

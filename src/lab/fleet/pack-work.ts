@@ -4,7 +4,9 @@ import { basename, dirname, isAbsolute, resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { hashFile } from "../../runs/inputs/load-files.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
-import { boundedFile } from "../../store/bounded-read.ts";
+import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import { YamlSource } from "../../world/scenario/yaml-source.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
 import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
@@ -27,6 +29,7 @@ const CHUNK_BYTES = MIB / 4;
 export function packAgent(sources: BacktestSources, inputs: BacktestInputs, settings: BacktestSettings): Parcel {
   const { name, sha256, bars, others, funding } = inputs;
   const packer = new Packer();
+  if (isSwarmFile(sources.agent)) checkMembersTravel(sources.agent);
   const agent = packer.addCode(modulesOf(realpathSync(sources.agent)));
   const { rules } = settings;
   const choosing = { ...wantedBy(inputs.agent, sources.reading), rules };
@@ -109,6 +112,15 @@ class Packer {
     this.#blobs.set(id, bytes);
     return id;
   }
+}
+
+/** A worker would look for an absolute path on its own disk. @param file a swarm's, which has been loaded */
+function checkMembersTravel(file: string): void {
+  const { value } = new YamlSource(boundedFile(file, BytesMax.text).toString(), file);
+  const { members } = value as { readonly members: Readonly<Record<string, { readonly file: string }>> };
+  const fixed = Object.values(members).find((member) => isAbsolute(member.file));
+  if (fixed !== undefined)
+    throw new UserError(`${file}: --queue needs paths relative to the swarm's file, found ${fixed.file}`);
 }
 
 function scenarioFiles(file: string): string[] {
