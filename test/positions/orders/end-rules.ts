@@ -101,7 +101,9 @@ function givesWay(life: OrderLife, review: Review): boolean {
   const { spell } = ledger;
   const onlyCloses = ledger.onlyCloses(life);
   if (!onlyCloses && !spell.opposing.has(life)) return false;
-  const ownStops = [...spell.lives].filter(({ triggeredMs }) => triggeredMs >= spell.before.atMs);
+  const ownStops = [...spell.lives].filter(
+    (other) => other.triggeredMs >= spell.before.atMs || hasFilledAsStop(other, review),
+  );
   const isStopped = [...spell.exits, ...ownStops].some(({ side }) => side === life.side);
   if (isStopped || (onlyCloses && spell.hasBeenFlat)) return true;
   if (!spell.crowded.has(life)) return false;
@@ -112,6 +114,14 @@ function givesWay(life: OrderLife, review: Review): boolean {
   );
   const hasRoom = (spell.roomAtEnd.get(life) ?? 0) > 2 * leastLotsAt(review.bidTicks);
   return onlyCloses ? !hasRoom || (hasRested && hasRival) : hasRival;
+}
+
+/** A stop order that fills at the exchange while the desk is away is never reported as triggered. */
+function hasFilledAsStop({ order, sign, filledLots, settled }: OrderLife, { bids }: Review): boolean {
+  const { triggerPrice, triggerTicks } = order.oco ?? order;
+  const stopTicks = ticksIn(triggerPrice, triggerTicks);
+  const isReached = stopTicks !== undefined && bids.some((bid) => !crosses(sign, stopTicks, bid));
+  return isReached && filledLots > settled.filledLots;
 }
 
 /** Whether the order is an entry that would trade at once, and has waited beyond its bounds. */

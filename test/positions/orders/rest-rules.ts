@@ -127,8 +127,11 @@ function checkRests(life: OrderLife, listed: ListedOrder, review: Review): void 
     const isDue = crosses(life.sign, listed.priceTicks, bidTicks);
     return demand(!isDue || isTooSmall, "a waiting order trades at its price", facts);
   }
-  demand(resting.length === 1 && resting[0].priceTicks === listed.priceTicks, "a limit order comes to rest", facts);
-  demand(resting[0].restingLots === leavesLots, "all that is left of an order rests", facts);
+  // An order that only closes gets its lots as other orders free them, and may then rest in several parts.
+  const isWhole = resting.length === 1 || (resting.length > 1 && ledger.onlyCloses(life));
+  const isAtItsPrice = resting.every(({ priceTicks }) => priceTicks === listed.priceTicks);
+  demand(isWhole && isAtItsPrice, "a limit order comes to rest", facts);
+  demand(sumOf(resting, (sent) => sent.restingLots) === leavesLots, "all that is left of an order rests", facts);
   demand(life.isAccepted, "a working order has been accepted", facts);
 }
 
