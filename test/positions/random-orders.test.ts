@@ -38,3 +38,13 @@ test.each([
   const outcome = await tryOrderSeed(seed);
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });
+
+// A fill that ended a waiting order too early, a stop order that sold an unseen entry, an order lost before it had left, and a
+// replace that outlasted a halt. In 40,072, 40,374 and 41,018 the judge was wrong.
+test.each([40_154, 40_261, 40_317, 40_863, 40_072, 40_374, 41_018])(
+  "seed %i, which a later search found",
+  async (seed) => {
+    const outcome = await tryOrderSeed(seed);
+    expect(outcome.violation && failureText(outcome)).toBeUndefined();
+  },
+);

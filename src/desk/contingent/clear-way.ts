@@ -78,21 +78,26 @@ export function clearWay(
  */
 export function recallCopies(stop: ContingentOrder, book: ContingentBook, { path }: ContingentOrdersHost): boolean {
   const { agent, market } = stop;
-  const copies = path.execution.orders
-    .stopsOf(agent, market)
-    .filter(({ plan }) => isPartOf(plan.part, stop) || plan.stop?.triggerTicks === activeLeg(stop).triggerTicks);
-  if (copies.length === 0) return true;
-  const closingLots = [...book.exitsOf(agent, market)].filter(isTriggered).reduce((sum, { lots }) => sum + lots, 0);
-  const closesAll = closingLots >= heldLots(stop, path);
+  const { side, triggerTicks } = activeLeg(stop);
+  const { exposure, rules, scopes } = path.risk.desk;
+  const resting = path.execution.orders.stopsOf(agent, market);
+  if (resting.length === 0) return true;
+  const triggered = [...book.exitsOf(agent, market)].filter(isTriggered);
+  const closesAll = triggered.reduce((sum, { lots }) => sum + lots, 0) >= heldLots(stop, path);
   // Entries may have filled unseen, as in an outage. The stop is then for a part after all.
   // Reduce-only goes by the account's position, so there the entries of all agents count.
-  const { exposure, rules, scopes } = path.risk.desk;
   const row = hasReduceOnly(rules[market]) ? scopes.portfolio.row : agent;
-  const mayHaveGrown = exposure.working(row, market, oppositeOf(activeLeg(stop).side)) > 0;
+  const mayHaveGrown = exposure.working(row, market, oppositeOf(side)) > 0;
   if (closesAll && !mayHaveGrown) return true;
-  if (closesAll) path.met("stops-once");
+
+  // Stops that close the whole position together may stand for the same lots, so each waits for the copies of all.
+  const meant = closesAll ? triggered : [stop];
+  const copies = resting.filter(
+    ({ plan }) => meant.some((exit) => isPartOf(plan.part, exit)) || plan.stop?.triggerTicks === triggerTicks,
+  );
+  if (closesAll && copies.length > 0) path.met("stops-once");
   for (const { plan } of copies) path.execution.cancel(plan.number);
-  return false;
+  return copies.length === 0;
 }
 
 /**

@@ -100,6 +100,16 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     return this.#book.find(number);
   }
 
+  /** What is left of an order. A limit order that is being taken back keeps its lots until its parts have ended. */
+  leftLots(number: number): Lots {
+    return (this.#book.find(number) ?? this.#endingLimit(number))?.lots ?? 0;
+  }
+
+  #endingLimit(number: number): ContingentOrder | undefined {
+    const order = this.#ending.get(number)?.order;
+    return order !== undefined && isWaitingLimit(order) ? order : undefined;
+  }
+
   /** The open lots of its parts at the venue. */
   sentLots(number: number): Lots {
     return leavesOf(this.#parts.of(number));
@@ -178,6 +188,11 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#quotes.onFill(fill);
     const { part, exits } = order.plan;
     if (exits !== undefined) this.plans.open(order.plan);
+    const ending = part && this.#endingLimit(part.number);
+    if (ending !== undefined) {
+      this.#host.path.met("lasting-fills");
+      ending.lots = Math.max(0, ending.lots - fill.qtyLots);
+    }
     const filled = part && this.#book.find(part.number);
     if (filled !== undefined) this.#pauses.forget(filled);
     if (isStopFill(order.plan, fill.priceTicks) && filled !== undefined && part !== undefined && !isTriggered(filled)) {

@@ -72,6 +72,8 @@ export interface OrderRecord {
   isUnwanted: boolean;
   /** Whether it is a strategy's order that was canceled only to let an exit go first, or for a halt that passes. The strategy sends it again. */
   isDisplaced: boolean;
+  /** Whether a kill that ends entries has met it. No successor may take its place, even if the kill is released meanwhile. */
+  isKilled: boolean;
   /** Consecutive status queries. */
   queries: number;
   /** The last question, of which alone the answer counts: its number, 0 until it has left, and when it did. */
@@ -109,6 +111,7 @@ export function newOrder(plan: OrderPlan): OrderRecord {
     sentNs: undefined,
     isUnwanted: false,
     isDisplaced: false,
+    isKilled: false,
     queries: 0,
     query: 0,
     queriedNs: -Infinity,

@@ -131,8 +131,10 @@ export class KillSwitch implements DurableStage {
     // Each write and each cancel lets the outbox send what is due.
     for (const order of inScope) this.#path.execution.withhold(order);
     // A strategy's limit orders come back after a halt that passes.
-    if (!endsPurchases(kill))
-      for (const order of inScope) order.isDisplaced ||= !order.isUnwanted && isRestingOfStrategy(order.plan);
+    for (const order of inScope) {
+      if (endsPurchases(kill)) order.isKilled = true;
+      else order.isDisplaced ||= !order.isUnwanted && isRestingOfStrategy(order.plan);
+    }
     this.#kills.push(kill);
     this.#apply();
     this.#write(entryOf(kill));

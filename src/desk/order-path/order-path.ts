@@ -27,12 +27,13 @@ import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
 import { carriedStopOf } from "./carried-stops.ts";
 import { asClosing, displace, stillCloses, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
+import type { Holder } from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
 import { planOf, stopPlanOf } from "./order-plan.ts";
 import type { StopTerms } from "./order-plan.ts";
 import { PathMemory } from "./path-memory.ts";
-import { yieldedLots, yieldedUnits, yieldingOrders } from "./yielding-orders.ts";
+import { openLotsOf, yieldedLots, yieldedUnits, yieldingOrders } from "./yielding-orders.ts";
 
 /** The order path's dependencies. */
 export interface OrderPathHost {
@@ -283,8 +284,24 @@ export class OrderPath {
     else if (isBooked && (order === undefined || follower !== undefined))
       host.write({ kind: "fillBooked", order: order?.plan.number ?? 0, fill });
     observers.onFill(fill, order, outcome, isBooked && follower ? () => this.inner.onFill(fill, order) : undefined);
-    if (isBooked && order !== undefined) takeBackClosers(this.execution, this.risk.desk, order.plan, order);
+    if (isBooked && order !== undefined) {
+      this.#markUnsentClosers(order.plan);
+      takeBackClosers(this.execution, this.risk.desk, order.plan, order);
+    }
     return outcome;
+  }
+
+  /** A strategy's limit order that loses its lots before it has left is to be placed anew, and not to end. */
+  #markUnsentClosers({ agent, market }: Holder): void {
+    const { desk } = this.risk;
+    for (const order of this.execution.orders.closers) {
+      const { plan, status } = order;
+      if (plan.agent !== agent || plan.market !== market || !plan.reduceOnly || status !== "initialized") continue;
+      const isTooLarge = openLotsOf([order]) > desk.exposure.closable(agent, market, plan.side);
+      if (!isTooLarge || !stillCloses(order, desk)) continue;
+      this.met("resting-orders");
+      order.isDisplaced = true;
+    }
   }
 
   #onFinality(event: FinalityEvent): void {

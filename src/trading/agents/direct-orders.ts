@@ -260,6 +260,7 @@ export class DirectOrders implements DeskObserver {
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
     this.#agentOrders.delete(plan.number);
+    this.#dropSuccessorIfKilled(order, agentOrder);
     const { orderId, change, isMakingRoom, filledBeforeLots = 0 } = agentOrder;
     const allFilledLots = filledBeforeLots + filledLots;
     if (status === "canceled" && agentOrder.isYieldingToStop === true && !this.#waiting.isFullFor(plan.agent)) {
@@ -296,6 +297,13 @@ export class DirectOrders implements DeskObserver {
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
     if (wasToChange && (status === "filled" || !isMakingRoom)) this.#reports.refused(plan, orderId);
+  }
+
+  /** The cancel for a replace may be confirmed only after a person's halt has come and gone. That halt has ended the order. */
+  #dropSuccessorIfKilled({ plan, isKilled }: OrderRecord, agentOrder: DirectOrder): void {
+    if (!isKilled || !agentOrder.isMakingRoom || !isRestingOfStrategy(plan)) return;
+    this.#dependencies.record.met("resting-orders");
+    agentOrder.isMakingRoom = false;
   }
 
   /** Answers a change whose successor was refused, and places the former order again. @returns whether it did */

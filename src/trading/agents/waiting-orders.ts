@@ -320,7 +320,7 @@ export class WaitingOrders implements DeskObserver {
     if (order === undefined || part === undefined || outcome.kind !== "booked") return;
     if (part.merged !== undefined && order.plan.label !== undefined)
       return this.#reportMerged(fill, order.plan.agent, part.merged);
-    const leavesLots = this.#find(part.number)?.lots ?? 0;
+    const leavesLots = this.#find(part.number)?.lots ?? this.contingent.leftLots(part.number);
     const agentOrder = this.#agentOrders.agentOrderOf(part.number);
     if (agentOrder !== undefined) agentOrder.toldLots = leavesLots;
     const orderId = agentOrder?.orderId ?? 0;
