@@ -125,6 +125,7 @@ export function countText(count: number, noun: string): string {
 }
 
 export function scopeText({ scope, name }: ScopeName): string {
+  if (scope === "swarm") return "all members";
   return scope === "portfolio" ? "whole desk" : `${scope} ${name}`;
 }
 

@@ -22,6 +22,11 @@ export const MONEY_CODE: readonly Area[] = [
     tests: ["src/desk/portfolio", "src/desk/order-path"],
   },
   {
+    name: "a swarm's money on a desk",
+    sources: ["desk/strategies/capital-steps", "trading/swarm/{desk-capital,rebalance-sales}"],
+    tests: ["test/swarm-desk/capital"],
+  },
+  {
     name: "a paper account",
     sources: ["live/paper/paper-account"],
     tests: ["src/live/paper/paper-"],

@@ -5,6 +5,7 @@ import type { ColumnRequest } from "./strategy/own-column.ts";
 /** What a desk needs of an `AgentGuard`. */
 export interface Guard {
   load: number;
+  readonly isOut: boolean;
   takeBusyNs(otherNs: number): number;
   stopCallbacks(reason: string, sparedNs: number): void;
   onBehalf<Result>(work: () => Result): Result;

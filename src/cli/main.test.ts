@@ -40,7 +40,7 @@ test.each([
     /^error: option '--pace <factor>' argument '0' is invalid\. Expected a number above 0\.\n$/,
   ],
   [["run", "s.yaml", "--pace", "Infinity"], /Expected a number above 0\.\n$/],
-  [["run", "s.yaml", "more.yaml"], /^error: too many arguments/],
+  [["serve", "s.yaml", "more.yaml"], /^error: too many arguments/],
   [["run", "nowhere.yaml"], /^error: nowhere\.yaml cannot be read: /],
   [["run", "."], /^error: \. cannot be read: /],
   [["replay", "nowhere"], /^error: nowhere is no run: the folder .*nowhere does not exist\n$/],
@@ -92,7 +92,10 @@ test("help begins with examples, and names every command", async () => {
 });
 
 test.each([
-  [["help", "run"], /^Examples:\n {2}tradeswarm run dip\.ts .*Usage: tradeswarm run \[options\] <scenario>\n/s],
+  [
+    ["help", "run"],
+    /^Examples:\n {2}tradeswarm run dip\.ts .*Usage: tradeswarm run \[options\] <scenario> \[members\.{3}\]\n/s,
+  ],
   [["replay", "-h"], /^Examples:\n {2}tradeswarm replay runs\/latest .*--until <point>/s],
 ])("%j begins with the command's own examples", async (args, expected) => {
   expect(await main(args)).toBe(0);

@@ -33,7 +33,7 @@ import { WALLET_EXAMPLES, addWalletCommands } from "./ethereum/wallet-program.ts
 import { CONNECTOR_EXAMPLES, addConnectorCommands, acceptRawData } from "./trade/connector-program.ts";
 import { addChainCommand, CHAIN_EXAMPLES } from "./ethereum/chain-program.ts";
 import { addSwapCommand, SWAP_EXAMPLES } from "./ethereum/swap-program.ts";
-import { addStrategyFlags, isStrategyFile, SCENARIO_OR_STRATEGY } from "./trade/strategy-options.ts";
+import { addStrategyFlags, isScenarioFile, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./trade/strategy-options.ts";
 import { addGroupedCommands, FIRST_STEPS } from "./groups.ts";
 
 /** What help begins with, by command; the program's own under the empty name. */
@@ -131,6 +131,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   addStrategyFlags(command("run"))
     .description("run a scenario or a strategy in a simulated market, and record it")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
+    .argument("[members...]", MORE_MEMBERS)
     .option("--seed <number>", "override the scenario's random seed", wholeNumber)
     .option("--pace <factor>", "simulation speed, where 1 is real time (default: as fast as possible)", positive)
     .addOption(
@@ -156,9 +157,10 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .addOption(runs)
     .addOption(json)
     .addOption(quiet)
-    .action(async (file: string, options: RunCommandOptions) => {
-      if (isStrategyFile(file))
-        return exitWith(await (await import("./trade/strategy-commands.ts")).runStrategyCommand(file, options));
+    .action(async (file: string, more: string[], options: RunCommandOptions) => {
+      const files = [file, ...more];
+      if (!(await isScenarioFile(files)))
+        return exitWith(await (await import("./trade/strategy-commands.ts")).runStrategyCommand(files, options));
       const { runCommand } = await import("./simulate/run-command.ts");
       exitWith(await runCommand(file, options));
     });

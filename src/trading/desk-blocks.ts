@@ -59,12 +59,15 @@ function subjectOf(scope: NamedKill["scope"]): string {
   return scope.kind === "portfolio" ? WHOLE_DESK : scopeText(scope);
 }
 
-function* limitBlocks({ path }: Desk, nowNs: Nanos): Iterable<Block> {
+function* limitBlocks({ path, options }: Desk, nowNs: Nanos): Iterable<Block> {
   const { desk } = path.risk;
   for (const scope of desk.scopes.all) {
     for (const kind of LOSS_KINDS)
       if (isLossReached(desk, scope, kind)) yield blockOf(kind, subjectOf(scope), { args: [] });
-    if (scope.limits.isRestricted === 1) yield blockOf("restricted", subjectOf(scope));
+    // A member without weight is meant to open nothing.
+    const member =
+      scope.kind === "strategy" ? options.swarm?.members.find(({ name }) => name === scope.name) : undefined;
+    if (scope.limits.isRestricted === 1 && member?.weight !== 0) yield blockOf("restricted", subjectOf(scope));
     if (openForNs(scope, desk, nowNs) === 0 || isClosing([scope], desk, nowNs))
       yield blockOf("closed", subjectOf(scope));
   }

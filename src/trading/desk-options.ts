@@ -21,6 +21,7 @@ import type { SupervisionPolicy } from "./agents/agent-supervisor.ts";
 import type { OpenVenue } from "./venue-adapter.ts";
 import type { PeerRouter } from "../agents/swarm/peers/peer-router.ts";
 import type { AllocationPolicy } from "../desk/strategies/allocation.ts";
+import type { SwarmPolicy } from "../desk/strategies/capital-steps.ts";
 
 /** Two agents by their numbers in the roster. */
 export interface ReservePair {
@@ -78,6 +79,8 @@ export interface DeskOptions {
   readonly budgetUnits?: number | undefined;
   /** Left out if no strategy has one. */
   readonly ownBudgets?: OwnBudgets | undefined;
+  /** Set if its strategies are the members of a swarm. */
+  readonly swarm?: SwarmPolicy | undefined;
   /** Today's if left out. */
   readonly rules?: Rules | undefined;
   readonly exclusiveAccount?: boolean | undefined;

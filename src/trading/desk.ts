@@ -183,6 +183,7 @@ export class Desk {
       path,
       toAgents,
       lateness: () => this.monitor.health.lateness(this.trailNs()),
+      isOutForGood: (agent) => this.monitor.agentFailures.get(agent)?.untilNs === Infinity,
       isJournalBehind: () => this.monitor.health.isJournalBehind,
     });
     observers.add(new PositionAlerts(path, this.agents.contingent, raise));

@@ -82,13 +82,14 @@ export class AgentMaker {
   make(spec: GroupSpec): MadeGroup {
     const { kind, create } = this.#kindOf(spec);
     const { markets } = this.#options;
-    const market = marketOf(markets, spec);
+    const market = marketOf(markets, { ...spec, symbol: spec.symbol ?? this.#firstSymbolOf(spec) });
     // A change during the run must reach neither the scenario, which the manifest keeps, nor another group.
     const parameters = structuredClone(spec.parameters);
     const guarding = this.#guardingOf(spec);
-    // An agent may sort its list.
-    const ownMarkets = guarding === undefined ? markets : [...markets];
     const own = this.#scenario.agents.find((group) => group === spec);
+    const isOwn = ({ symbol }: Market): boolean => own?.markets?.includes(symbol) ?? true;
+    // An agent may sort its list.
+    const ownMarkets = guarding === undefined ? markets : markets.filter(isOwn);
     const agents = Array.from({ length: spec.count }, (_, index) => {
       const name = agentNameOf(spec.name, index + 1);
       const setup = {
@@ -116,6 +117,10 @@ export class AgentMaker {
       return { name, group, handlers: makeAnew(), makeAnew, readsFills: kind === AI_TRADER };
     });
     return { kind, market, parameters, agents };
+  }
+
+  #firstSymbolOf(spec: GroupSpec): string | undefined {
+    return this.#scenario.agents.find((group) => group === spec)?.markets?.[0];
   }
 
   /** Only users' agents are guarded: the compiler has checked the population. */

@@ -69,6 +69,12 @@ export class LiveCommand {
     await this.#running?.ended;
   }
 
+  /** Ends it in order, as a service manager does. */
+  async stop(): Promise<void> {
+    this.#running?.child.kill("SIGTERM");
+    await this.#running?.ended;
+  }
+
   signal(signal: "SIGKILL" | "SIGSTOP" | "SIGCONT", whom: "all" | "trader"): void {
     const traderPid = readHeartbeat(this.#folder)?.pid;
     for (const { pid } of this.#family()) {

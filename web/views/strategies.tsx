@@ -1,8 +1,8 @@
-import { countText, labelText, numberText } from "../format.ts";
+import { countText, labelText, moneyText, numberText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { useCommand } from "../session/api.ts";
 import { Dialog, Receipt } from "../parts/dialog.tsx";
-import { Table } from "../parts/table.tsx";
+import { type Column, Table } from "../parts/table.tsx";
 import { Panel } from "../parts/panel.tsx";
 import { Profit } from "../parts/figures.tsx";
 import type { DeskView } from "../../src/runs/dashboard/state.ts";
@@ -10,25 +10,44 @@ import { type ReactNode, useState } from "react";
 
 type Strategy = DeskView["strategies"][number];
 
+const USUAL_STATES = new Set(["enabled", "trading", "watching"]);
+
 export function StrategiesPanel({ desk }: { desk: DeskView }): ReactNode {
   const { status, past } = useFlight();
   const [chosen, choose] = useState<Strategy>();
+  const members = desk.members && new Map(desk.members.map((member) => [member.name, member]));
+  const figures: Column<Strategy>[] =
+    members === undefined
+      ? [
+          ["P&L", 2, ({ profit }) => <Profit value={profit} />],
+          ["Fills", 1, ({ fills }) => numberText(fills)],
+        ]
+      : [
+          ["Weight", 1.3, ({ name }) => `${Math.round(100 * (members.get(name)?.weight ?? 0))}%`],
+          ["Equity", 2, ({ name }) => moneyText(members.get(name)?.equity)],
+          ["P&L", 2, ({ name }) => <Profit value={members.get(name)?.profit ?? null} />],
+        ];
+  const stateOf = ({ name, state }: Strategy): string => members?.get(name)?.state ?? state;
   return (
-    <Panel title="Strategies" note="Since each was last switched">
+    <Panel
+      title={members ? "Members" : "Strategies"}
+      note={members ? "Transfers are no P&L" : "Since each was last switched"}
+    >
       <Table
         rows={desk.strategies}
         rowPx={34}
         empty={["No strategies", "A desk’s strategies appear here."]}
         columns={[
-          ["Strategy", 2, ({ name }) => <b>{name}</b>, "text"],
-          ["P&L", 2, ({ profit }) => <Profit value={profit} />],
-          ["Fills", 1, ({ fills }) => numberText(fills)],
+          [members ? "Member" : "Strategy", 2, ({ name }) => <b>{name}</b>, "text"],
+          ...figures,
           [
             "State",
-            3,
+            members ? 4 : 3,
             (strategy) => (
               <>
-                <span className={strategy.state === "enabled" ? "muted" : "warning"}>{labelText(strategy.state)}</span>{" "}
+                <span className={USUAL_STATES.has(stateOf(strategy)) ? "muted" : "warning"}>
+                  {labelText(stateOf(strategy))}
+                </span>{" "}
                 {status.can.includes("kill") && past === undefined && (
                   <button className="button" onClick={() => choose(strategy)}>
                     {strategy.state === "enabled" ? "To shadow" : "Go live"}

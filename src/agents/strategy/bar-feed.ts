@@ -16,6 +16,10 @@ const RETRY_MS = 2_000;
 /** A strategy may have a position to leave, so it does not wait for ever for the past of a market that it only reads. */
 const WATCHED_TRIES = 15;
 
+export function graceMsOf(intervalMs: number): number {
+  return Math.min(GRACE_MS_MAX, intervalMs / 3);
+}
+
 export interface BarFeedHost {
   /** In UTC. */
   nowMs(): number;
@@ -68,6 +72,7 @@ export class BarFeed {
   readonly #lastBars = new Map<Market, Bar>();
   #bars: Bar[] = [];
   #closeMs: number;
+  #nextCloseMs = Infinity;
 
   /**
    * @param calendars of all its traded markets, unless all markets always trade and have the days of UTC
@@ -128,7 +133,7 @@ export class BarFeed {
       const unique = new Map(past.map((bar) => [`${bar.market.symbol} ${bar.openMs}`, bar]));
       listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs, calendarOf });
     };
-    host.at(closeMs + this.#settlingMs, () => {
+    host.at(closeMs + this.settlingMs, () => {
       for (const source of sources)
         this.#load(
           source,
@@ -146,6 +151,11 @@ export class BarFeed {
   /** Whether a close has passed whose bars are still on their way. */
   get awaitsBars(): boolean {
     return this.#awaited.size > 0;
+  }
+
+  /** A follower that has had a close from this time on has had all of its closes up to `timeMs`. */
+  closeBy(timeMs: number): number {
+    return this.#nextCloseMs <= timeMs ? this.#nextCloseMs : Math.min(this.#closeMs, timeMs);
   }
 
   /** While a close is being delivered, some followers have not had it yet. */
@@ -179,10 +189,11 @@ export class BarFeed {
   }
 
   get #graceMs(): number {
-    return Math.min(GRACE_MS_MAX, this.#intervalMs / 3);
+    return graceMsOf(this.#intervalMs);
   }
 
-  get #settlingMs(): number {
+  /** How long after a close its bars are first asked for. */
+  get settlingMs(): number {
     return this.#host.ask === undefined ? 0 : Math.min(SETTLING_MS_MAX, this.#intervalMs / 10);
   }
 
@@ -209,7 +220,8 @@ export class BarFeed {
 
   #awaitClose(): void {
     const closeMs = Math.min(...this.#allCalendars.map((each) => nextCloseMs(each, this.#closeMs, this.#intervalMs)));
-    if (closeMs < Infinity) this.#host.at(closeMs + this.#settlingMs, () => this.#onClose(closeMs));
+    this.#nextCloseMs = closeMs;
+    if (closeMs < Infinity) this.#host.at(closeMs + this.settlingMs, () => this.#onClose(closeMs));
   }
 
   #onClose(closeMs: number): void {
@@ -225,7 +237,7 @@ export class BarFeed {
       else this.#awaited.delete(source);
     }
     if (this.#awaited.size === 0) return this.#deliver();
-    for (const source of this.#awaited) this.#poll(source, this.#settlingMs);
+    for (const source of this.#awaited) this.#poll(source, this.settlingMs);
   }
 
   /** The grace begins with the first bar of a close: without any, there is nothing to decide on. */
@@ -259,7 +271,7 @@ export class BarFeed {
       this.#bars.push(...(bars ?? []));
       if (bars !== undefined) source.untilMs = toMs < closeMs ? toMs : (bars.at(-1)?.closeMs ?? source.untilMs);
       if (!this.#isBehind(source) || source.trades !== undefined) this.#onCame(source);
-      else if (closeMs < this.#closeMs) this.#poll(source, this.#settlingMs);
+      else if (closeMs < this.#closeMs) this.#poll(source, this.settlingMs);
       else
         this.#host.at(this.#host.nowMs() + pauseMs, () => {
           if (closeMs === this.#closeMs) this.#poll(source, Math.min(2 * pauseMs, GRACE_MS_MAX));

@@ -29,7 +29,8 @@ export class FeaturesOnBars {
   readonly #features = new Map<string, ReadonlyMap<Market, Feature>>();
   readonly #inTicks = new Set<string>();
 
-  constructor({ desk, port }: AgentHost, universe: Universe) {
+  /** @param isOnPastBar whether the running handler has a bar of a warm-up or a catch-up */
+  constructor({ desk, port }: AgentHost, universe: Universe, isOnPastBar: () => boolean) {
     this.#universe = universe;
     this.desk = {
       declareFeature: (declaration) => {
@@ -39,7 +40,11 @@ export class FeaturesOnBars {
         const value = this.#features.get(name)?.get(market)?.value ?? desk.feature(market, name);
         return Number.isNaN(value) ? undefined : value;
       },
-      publish: (signal) => desk.publish(signal),
+      publish: (signal) => {
+        // Followers would take it for news, and trade on it.
+        if (port.store !== undefined && isOnPastBar()) port.met("past-signals");
+        else desk.publish(signal);
+      },
       follow: (filter) => desk.follow(filter),
       signals: (filter) => desk.signals(filter),
     };

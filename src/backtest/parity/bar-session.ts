@@ -20,8 +20,13 @@ import { venueTermsOf } from "./venue-terms.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { SessionColumns } from "./session-columns.ts";
 import { fundingOfBars } from "../funding-by-symbol.ts";
+import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
 
-export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
+export type CandleBacktest = { readonly agents: readonly string[]; readonly untilMs?: number } & (
+  | BarComparison
+  | { readonly skipped: string }
+);
 
 /** One agent over all epochs. */
 interface Watched extends SessionFacts {
@@ -37,6 +42,10 @@ interface Watched extends SessionFacts {
   beganFlat: boolean;
   /** Whether it shares its strategy's budget with other agents. */
   readonly isCopy: boolean;
+  /** The member of a swarm that it belongs to. */
+  readonly member: string | undefined;
+  /** When its member's money first changed by a transfer or another `--cash`. A backtest alone cannot follow that. */
+  fundedMs?: number;
   wasWarm: boolean;
   /** The latest close that came with orders off. Its bars may follow, and a strategy does not trade on them. */
   passedMs?: number;
@@ -52,6 +61,8 @@ export class BarSession {
   /** By the name of each agent that is to be compared. */
   readonly loaders = new Map<string, () => Promise<AgentFactory>>();
   readonly #agents = new Map<string, Watched>();
+  /** By member of a swarm. */
+  readonly #budgets = new Map<string, number>();
   readonly #columns = new SessionColumns();
   /** The first epoch that ran other code or parameters. One backtest cannot stand for both versions. */
   changedEpoch: number | undefined;
@@ -70,10 +81,14 @@ export class BarSession {
   /** Call it for each epoch in order, before the desk starts. */
   watch(desk: Desk, scenario: Scenario): void {
     const { members, onBars } = desk.agents;
-    const watchedOf = (agent: number): Watched | undefined => this.#agents.get(desk.roster.agents[agent]);
+    const watchedOf = (agent: number): Watched | undefined => {
+      const watched = this.#agents.get(desk.roster.agents[agent]);
+      return watched?.fundedMs === undefined ? watched : undefined;
+    };
     const isFirst = this.#agents.size === 0;
     let closingNs = NaN;
     this.#columns.watch(desk);
+    this.#watchCapital(desk);
     onBars.witness = {
       onStart: (agent, { markets, intervalMs }) => {
         const name = desk.roster.agents[agent];
@@ -81,6 +96,9 @@ export class BarSession {
         const venue = scenario.venues.find((each) => each.name === markets[0].venue);
         if (onBars.memory.of(name) === undefined) watchedOf(agent)?.forgotMs.push(onBars.bars.nowMs());
         if (spec === undefined || venue === undefined || this.#agents.has(name)) return;
+        const member = desk.options.swarm?.members[desk.roster.strategyOf[agent]];
+        // A backtest needs cash, and such a member has no orders to compare.
+        if (member?.weight === 0) return;
         const beganFlat =
           markets.every((market) => members[agent]?.position(market) === 0) && onBars.memory.of(name) === undefined;
         const seen = { orders: [], fills: [], refusals: [], forgotMs: [], closes: new Map(), candles: new Map() };
@@ -94,6 +112,7 @@ export class BarSession {
           intervalMs,
           beganFlat,
           isCopy: members[agent]?.host.port.copies !== undefined,
+          member: member?.name,
           lastOrderId: 0,
           cash: undefined,
         });
@@ -176,6 +195,26 @@ export class BarSession {
     });
   }
 
+  #watchCapital({ memory, agents }: Desk): void {
+    const take = (entry: DeskEntry): void => {
+      for (const member of entry.kind === "capitalKept" ? entry.members : []) {
+        const isChanged = budgetOfMember(member) !== this.#budgets.get(member.name);
+        this.#budgets.set(member.name, budgetOfMember(member));
+        for (const watched of isChanged ? this.#agents.values() : [])
+          if (watched.member === member.name && watched.cash !== undefined) {
+            noteWarmth(watched);
+            watched.fundedMs ??= agents.onBars.bars.nowMs();
+          }
+      }
+    };
+    memory.listeners.add(take);
+    // A crash may have cut the last tape short of a transfer.
+    const takeOver = (): void => {
+      for (const entry of agents.onBars.swarm?.capital.remembered() ?? []) take(entry);
+    };
+    memory.add({ follow: () => undefined, remembered: () => [], takeOver });
+  }
+
   /** Instances of one file with the same settings, each in a market of its own, run together as with several `--data`. */
   async run(): Promise<CandleBacktest[]> {
     const { loaders } = this;
@@ -183,8 +222,14 @@ export class BarSession {
     const taken = new Set<string>();
     const groups = Map.groupBy(
       [...this.#agents].filter(([name]) => loaders.has(name)),
-      ([name, { spec, intervalMs, candles, traded, isCopy }]) => {
-        const key = JSON.stringify([spec.file, spec.parameters, spec.capital, intervalMs, isCopy && spec.strategy]);
+      ([name, { spec, intervalMs, candles, traded, isCopy, member }]) => {
+        const key = JSON.stringify([
+          spec.file,
+          spec.parameters,
+          spec.capital,
+          intervalMs,
+          member ?? (isCopy && spec.strategy),
+        ]);
         const [before, symbols] = [taken.size, traded.filter((symbol) => candles.has(symbol))];
         return symbols.length === 1 && taken.add(key + symbols[0]).size > before ? key : name;
       },
@@ -192,11 +237,13 @@ export class BarSession {
     const results: CandleBacktest[] = [];
     for (const group of groups.values()) {
       const agents = group.map(([name]) => name);
+      const [[, { fundedMs }]] = group;
       try {
         const agent = await loaders.get(agents[0])?.();
         if (agent !== undefined)
           results.push({
             agents,
+            ...(fundedMs !== undefined && { untilMs: fundedMs }),
             ...backtest(
               group.map(([, watched]) => watched),
               agent,

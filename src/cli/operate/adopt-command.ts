@@ -12,16 +12,18 @@ import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { readDeskScenario } from "../trade/live-scenario.ts";
-import { keyWarnings } from "../trade/start-code.ts";
-import { isStrategyFile } from "../trade/strategy-options.ts";
+import { keyWarnings, takeFiles } from "../trade/start-code.ts";
+import { isScenarioFile, isStrategyFile } from "../trade/strategy-options.ts";
 import { findDesk } from "./find-desk.ts";
+import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 
 /** `tradeswarm adopt <file>`. It loads the very copy that it leaves, so a half-saved file is refused. @returns the exit code */
 export async function adoptCommand(file: string, options: { readonly desk?: string | undefined }): Promise<number> {
   const folder = findDesk(options.desk);
   const kept = findCode(folder, "live") ?? findCode(folder, "paper");
   const code = DeskCode.ofFiles(file);
-  const check = isStrategyFile(file) ? checkStrategy : checkScenario;
+  const isOfList = (kept?.agents.length ?? 0) > 1 && isStrategyFile(kept?.file ?? "");
+  const check = !isOfList && (await isScenarioFile([file])) ? checkScenario : checkStrategy;
   await withConsole("stderr", () => check(code, folder, kept)).finally(() => pinCode(undefined));
   writeCode(folder, "adopted", code.record);
   for (const warning of keyWarnings(code)) process.stderr.write(`warning: ${warning}\n`);
@@ -33,14 +35,23 @@ export async function adoptCommand(file: string, options: { readonly desk?: stri
 
 async function checkStrategy(code: DeskCode, folder: DeskFolder, kept: CodeRecord | undefined): Promise<void> {
   const { file } = code;
-  if (kept !== undefined && !isStrategyFile(kept.file))
+  if (kept !== undefined && findAgent(kept.agents, kept.file) === undefined)
     throw new UserError(`${folder.path} was started with a scenario: expected ${kept.file}, found ${file}`);
   if (kept !== undefined && findAgent(kept.agents, file) === undefined)
     throw new UserError(`${folder.path} trades another strategy: expected ${kept.file}, found ${file}`);
-  code.takeAgents([file]);
+  // One member stands for its whole swarm, so that the next start finds all of them confirmed.
+  if (kept === undefined || kept.agents.length === 1) takeFiles(code, [file]);
+  else if (isSwarmFile(kept.file)) takeFiles(code, [kept.file]);
+  else
+    takeFiles(
+      code,
+      kept.agents.map(({ name }) => name),
+    );
   code.pin(folder);
-  await loadFreshAgent(file);
-  if (isPythonFile(file)) (await import("../../runs/python/python-agent.ts")).checkPythonFile(file);
+  for (const { name } of code.agents.filter((agent) => isStrategyFile(agent.name))) {
+    await loadFreshAgent(name);
+    if (isPythonFile(name)) (await import("../../runs/python/python-agent.ts")).checkPythonFile(name);
+  }
 }
 
 async function checkScenario(code: DeskCode, folder: DeskFolder, kept: CodeRecord | undefined): Promise<void> {

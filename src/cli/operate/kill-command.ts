@@ -134,7 +134,7 @@ function userName(): string {
 
 /** What a scope is called: the portfolio has no name. @throws {UserError} if a required name is missing */
 export function scopeName({ scope, of }: Pick<KillCommandOptions, "scope" | "of">): string {
-  if (scope === "portfolio") return "portfolio";
+  if (scope === "portfolio" || scope === "swarm") return scope;
   if (of === undefined) throw new UserError(`which ${scope}? say it with --of`);
   return of;
 }

@@ -12,6 +12,7 @@ import { differenceText, holdingText } from "../../live/desk/holdings-status.ts"
 import { styled, table } from "../shell/terminal.ts";
 import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
+import { memberStateText, weightText } from "../../runs/summary/swarm-summary.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -64,6 +65,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see tradeswarm reconcile`)}`),
     ...(status.aiTraders ?? []).map((each) => `  ${each.agent}: ${modelText(each)}; rung: ${each.rung}`),
     "",
+    ...memberLines(status),
     table([["", "strategy", "P&L", "intents", "fills", "denied"], ...byAgent], { indent: "  " }),
     "",
     table([STRATEGY_HEAD, ...strategyRows(status)], { indent: "  " }),
@@ -81,6 +83,17 @@ export function statusText(status: DeskStatus, desk?: string): string {
     "",
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),
   ].join("\n");
+}
+
+function memberLines({ members }: DeskStatus): string[] {
+  if (members === undefined) return [];
+  const rows = members.map(({ name, weight, equity, profit, transferred, due, state }) => [
+    name,
+    weightText(weight),
+    ...[equity, profit, transferred, due].map((amount) => grouped(amount)),
+    memberStateText(state),
+  ]);
+  return [table([["member", "weight", "equity", "P&L", "transferred", "due", "state"], ...rows], { indent: "  " }), ""];
 }
 
 export function blockLines(blocks: readonly Block[], desk: string | undefined): readonly string[] {
@@ -112,7 +125,7 @@ function refusedRows({ refusedMessages }: DeskStatus): string[][] {
 
 /** How far a kill has come. */
 export function killText({ grade, scope, name, by, gone, pending, unknown, open }: KillProgress): string {
-  const what = scope === "portfolio" ? "everything" : `${scope} ${name}`;
+  const what = scope === "portfolio" || scope === "swarm" ? "everything" : `${scope} ${name}`;
   const held = open.length === 0 ? "" : `; holds ${open.join(", ")}`;
   return `${grade} ${what} (${by}): ${gone} orders gone, ${pending} pending${unknownText(unknown)}${held}`;
 }

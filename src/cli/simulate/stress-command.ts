@@ -49,7 +49,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   const terminal = createTerminal(options);
   const market = readMarket(options.market);
   const code = codeFiles(file);
-  const strategy = await openStrategy(file, options, market.symbols);
+  const strategy = await openStrategy([file], options, market.symbols);
   const names = [...new Set([CALM, ...stress])];
   checkCostConfirmed({
     file,

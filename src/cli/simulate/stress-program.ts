@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import { DEFAULT_HISTORIES } from "../../backtest/histories/history-counts.ts";
-import { addBacktestFlags, addTraderFlags, weightOption } from "../backtest/backtest-options.ts";
+import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
 import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
 import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";
 import { addMarketFlags } from "../backtest/market-options.ts";
@@ -73,7 +73,6 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
 function addDataFlags(command: Command): Option[] {
   const [data, ...ofBacktest] = addTraderFlags(addMarketFlags(addBacktestFlags(new Command()))).options;
   const own = [
-    weightOption(),
     new Option("--histories <count>", "number of resampled histories")
       .argParser(historyCount)
       .default(DEFAULT_HISTORIES),

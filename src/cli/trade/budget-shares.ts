@@ -28,6 +28,8 @@ interface BudgetShares {
 export function divideBudget(scenario: Scenario, desk: DeskSpec, money: DeskMoney): BudgetShares {
   const { budget, cash = Infinity, ofFile, isNew } = money;
   const warnings = doubtsAbout(scenario, desk, money);
+  // A swarm divides the budget itself.
+  if (desk.swarm !== undefined) return { budgets: {}, warnings };
   const stated = new Map(desk.strategies.flatMap(({ name, budget: own }) => (own === undefined ? [] : [[name, own]])));
   const sum = sumOfBudgets(desk);
   // Budgets that divide all of the scenario's cash divide `--cash` alike.

@@ -13,10 +13,12 @@ export function deskNameOf(name: string): string {
   ).slice(0, 6);
 }
 
-/** The name of the strategy's file that a scenario was made from, if any. People know the desk by it. */
+/** The name of the strategy's file or the swarm that a scenario was made from, if any. People know the desk by it. */
 export function titleOf({ name, desks, agents }: Scenario): string | undefined {
   const isOfFile =
-    desks.length === 1 && desks[0].name === deskNameOf(name) && agents.some(({ strategy }) => strategy === name);
+    desks.length === 1 &&
+    desks[0].name === deskNameOf(name) &&
+    (desks[0].swarm !== undefined || agents.some(({ strategy }) => strategy === name));
   return isOfFile ? name : undefined;
 }
 

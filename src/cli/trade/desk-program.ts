@@ -17,7 +17,7 @@ import type { ResumeCommandOptions } from "../operate/resume-command.ts";
 import type { ServeCommandOptions } from "../simulate/serve-command.ts";
 import type { StatusCommandOptions } from "../operate/status-command.ts";
 import type { WatchCommandOptions } from "../operate/watch-command.ts";
-import { addStrategyFlags, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
+import { addStrategyFlags, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
 
 /** Commands around a desk that is a process of its own. */
 export function addDeskCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
@@ -32,6 +32,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   addStrategyFlags(command("paper"))
     .description("trade a strategy or a scenario on paper, in real time")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
+    .argument("[members...]", MORE_MEMBERS)
     .option("--desk <folder>", "the folder of a single desk")
     .option("--desks <folder>", "parent folder for the desks' state (default: desks)")
     .option("--fresh", "archive the current paper account and start a new one")
@@ -48,9 +49,9 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     )
     .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
     .addOption(quiet)
-    .action(async (file: string, options: TradeOptions) => {
+    .action(async (file: string, more: string[], options: TradeOptions) => {
       const { tradeCommand } = await import("./trade-command.ts");
-      exitWith(await tradeCommand("paper", file, options));
+      exitWith(await tradeCommand("paper", [file, ...more], options));
     });
 
   command("rehearse")
@@ -112,6 +113,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   addStrategyFlags(command("live"))
     .description("trade a strategy or a scenario live, at an exchange or in a market started with serve")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
+    .argument("[members...]", MORE_MEMBERS)
     .addOption(
       new Option("--whole-account", "let a scenario's desk use all of the account, not only its cash").conflicts(
         "cash",
@@ -131,7 +133,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     )
     .option(
       "--confirm <account>",
-      "required to start: the strategy's file name without its extension, or the desk's name in the scenario",
+      "required to start: the file's name without its extension, swarm for a list of files, or the desk's name in the scenario",
     )
     .option("--desk <folder>", "folder for the desk's journal and state (default: desks/ACCOUNT)")
     .addOption(portOption())
@@ -177,13 +179,13 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     )
     .addOption(json)
     .addOption(quiet)
-    .action(async (file: string, options: TradeOptions) => {
+    .action(async (file: string, more: string[], options: TradeOptions) => {
       if (options.terms !== undefined) {
         const { deskCommand } = await import("./live-command.ts");
         return exitWith(await deskCommand(file, options));
       }
       const { tradeCommand } = await import("./trade-command.ts");
-      exitWith(await tradeCommand("live", file, options));
+      exitWith(await tradeCommand("live", [file, ...more], options));
     });
 
   addControlCommands(command, exitWith);
@@ -248,7 +250,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
 
   command("adopt")
     .description("confirm edited code for the next start of a desk that runs with --kept-code, or of its standby")
-    .argument("<scenario>", "the desk's scenario or strategy file")
+    .argument("<scenario>", "the desk's scenario, strategy or swarm file; for a list of files, any of them")
     .addOption(desk)
     .action(async (file: string, options: { readonly desk?: string }) => {
       const { adoptCommand } = await import("../operate/adopt-command.ts");

@@ -59,11 +59,13 @@ export function scenarioInMarket(
     return instrument;
   });
   const duration = flags.duration === undefined ? scenario.duration : flags.duration * NS_PER_MILLISECOND;
-  const barNs = (strategy.intervalMs ?? 0) * NS_PER_MILLISECOND;
-  if (barNs >= duration)
-    throw new UserError(
-      `${strategy.name} decides on bars of ${formatDuration(barNs)}, but the day lasts only ${formatDuration(duration)}: expected a longer --duration or a shorter --interval`,
-    );
+  for (const { name, intervalMs = 0 } of strategy.swarm?.opened ?? [strategy]) {
+    const barNs = intervalMs * NS_PER_MILLISECOND;
+    if (barNs >= duration)
+      throw new UserError(
+        `${name} decides on bars of ${formatDuration(barNs)}, but the day lasts only ${formatDuration(duration)}: expected a longer --duration or a shorter --interval`,
+      );
+  }
   if (stress.length > 1) throw new UserError(`--stress: one run has one condition, such as ${stress.join("+")}`);
   const condition = conditionOf(stress[0], { seed, duration });
   if (condition.shocks.length > 0 && fields.twin === undefined)

@@ -107,6 +107,8 @@ function* candleLines(backtest: CandleBacktest): Iterable<string> {
     yield `  backtest  ${difference.backtest ?? "nothing"}`;
     yield `  cause     ${difference.cause.sentence}`;
   }
+  if (backtest.untilMs !== undefined)
+    yield `  Its money changed at ${timeText(backtest.untilMs)}, which a backtest of it alone cannot follow, so that ends there.`;
 }
 
 function decisionText(decision: Decision | null): string {

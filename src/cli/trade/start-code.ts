@@ -9,6 +9,8 @@ import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { resolve } from "node:path";
 import { commandLine } from "../shell/shell-word.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
+import { viewOf } from "../../runs/code/kept-code.ts";
+import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";
 
 export function codePlaceOf(folder: DeskFolder, { paper }: Pick<LiveCommandOptions, "paper">): CodePlace {
   return { folder, account: paper === true ? "paper" : "live" };
@@ -19,6 +21,14 @@ export function codeOfStart(file: string, folder: DeskFolder, options: LiveComma
   const place = codePlaceOf(folder, options);
   if (options.keptCode === true || CULPRITS.length > 0) return DeskCode.ofDesk(file, place, "kept");
   return options.standby === true ? DeskCode.ofDesk(file, place, "fromFile") : DeskCode.ofFiles(file);
+}
+
+/** Takes a strategy's file, a list of them, or a swarm's file and then the members that it names. @throws {UserError} */
+export function takeFiles(code: DeskCode, files: readonly string[]): void {
+  const paths = files.map((file) => resolve(file));
+  code.takeAgents(paths);
+  if (paths.length > 1 || !isSwarmFile(paths[0])) return;
+  code.takeAgents(readSwarmFile(files[0]).members.map(({ file }) => viewOf(file).original));
 }
 
 export function keyWarnings({ filesWithKeys }: DeskCode): string[] {

@@ -23,7 +23,9 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { extraDataEndMs } from "./extra-data.ts";
 import type { Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
-import { codeOfStart } from "./start-code.ts";
+import { codeOfStart, takeFiles } from "./start-code.ts";
+import { openSwarm, swarmOf } from "./open-swarm.ts";
+import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
 /** Options of `live` that suit no desk that is started again by itself. */
@@ -42,12 +44,15 @@ const SCENARIO_ONLY = [
 ] as const;
 
 /** `tradeswarm run <strategy>` @returns the exit code */
-export async function runStrategyCommand(file: string, options: StrategyFlags & RunCommandOptions): Promise<number> {
+export async function runStrategyCommand(
+  files: readonly string[],
+  options: StrategyFlags & RunCommandOptions,
+): Promise<number> {
   const terminal = createTerminal(options);
   const market = options.market === undefined ? undefined : readMarket(options.market);
   if (market === undefined && (options.stress ?? options.latency) !== undefined)
     throw new UserError("--stress and --latency need --market, such as a twin from tradeswarm calibrate");
-  const strategy = await openStrategy(file, options, market?.symbols);
+  const strategy = await openStrategy(files, options, market?.symbols);
   const { scenario, yaml, lines } =
     market === undefined
       ? simulatedScenario(strategy, options, await extraDataEndMs(options))
@@ -57,7 +62,8 @@ export async function runStrategyCommand(file: string, options: StrategyFlags & 
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");
   const { runCommand } = await import("../simulate/run-command.ts");
   const { seed = scenario.seed } = options;
-  const code = await runCommand(file, options, { scenario: { ...scenario, seed }, args: simulatedArgs(options) });
+  const args = [...files.slice(1), ...simulatedArgs(options)];
+  const code = await runCommand(files[0], options, { scenario: { ...scenario, seed }, args });
   if (code === ExitCode.ok && options.json !== true && options.dryRun !== true)
     terminal.log(
       nextStep(
@@ -69,20 +75,29 @@ export async function runStrategyCommand(file: string, options: StrategyFlags & 
   return code;
 }
 
-/** The scenario that `paper` or `live` makes of a strategy's file. @throws {UserError} */
-export async function planOfStrategy(mode: Mode, file: string, given: TradeOptions): Promise<TradePlan> {
-  checkOptions(mode, file, given);
+/** The scenario that `paper` or `live` makes of a strategy's file or a swarm. @throws {UserError} */
+export async function planOfStrategy(mode: Mode, files: readonly string[], given: TradeOptions): Promise<TradePlan> {
+  const [file] = files;
+  checkOptions(mode, files, given);
   const options = { ...given, exchange: given.exchange?.toLowerCase() ?? "local" };
   const place = `${options.exchange}${options.testnet === true ? "-testnet" : ""}`;
   const folder = new DeskFolder(
-    options.desk ?? join(options.desks ?? DESKS, `${strategyNameOf(file)}-${mode}-${place}`),
+    options.desk ??
+      join(options.desks ?? DESKS, `${files.length > 1 ? LIST_NAME : strategyNameOf(file)}-${mode}-${place}`),
   );
   const code = codeOfStart(file, folder, options);
-  code.takeAgents([code.file]);
-  const strategy = await openStrategy(file, options);
-  if (mode === "live" && strategy.lacksInterval && !isLocal(options))
-    throw new UserError(`${file} names no interval: expected --interval, such as --interval 1h`);
+  takeFiles(code, files);
+  const strategy = await openStrategy(files, options);
+  const unpaced = (strategy.swarm?.opened ?? [strategy]).find(({ lacksInterval }) => lacksInterval);
+  if (mode === "live" && unpaced !== undefined && !isLocal(options))
+    throw new UserError(
+      `${unpaced === strategy ? file : `the member ${unpaced.name}`} names no interval: expected --interval, such as --interval 1h`,
+    );
+  if (strategy.swarm === undefined && options.rebalanceNow === true)
+    throw new UserError(`--rebalance-now is for the members of a swarm, and ${file} is alone`);
   const existing = options.fresh === true ? undefined : existingDesk(folder);
+  if (strategy.swarm === undefined && existing?.scenario?.desks[0]?.swarm !== undefined)
+    throw new UserError(`${folder.path} is the desk of a swarm: start it with its members, or use another --desk`);
   const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
   const [{ name }] = scenario.desks;
   const results = options.results ?? folder.file("results");
@@ -101,7 +116,7 @@ export async function planOfStrategy(mode: Mode, file: string, given: TradeOptio
     place,
     lines: [...lines, ...closeLines(strategy, scenario, options)],
     results,
-    next: mode === "live" ? ["parity", results] : argsAfterPaper(file, strategy, options),
+    next: mode === "live" ? ["parity", results] : argsAfterPaper(files, strategy, options),
   };
   return { scenario, code, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
 }
@@ -116,7 +131,13 @@ function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
   }
 }
 
-function checkOptions(mode: Mode, file: string, options: TradeOptions): void {
+/** What `--confirm` must say. */
+function confirmationOf(files: readonly string[]): string {
+  return files.length > 1 ? LIST_NAME : parse(files[0]).name;
+}
+
+function checkOptions(mode: Mode, files: readonly string[], options: TradeOptions): void {
+  const file = files.length > 1 ? "the swarm" : files[0];
   const odd = SCENARIO_ONLY.find((key) => options[key] !== undefined);
   if (odd !== undefined)
     throw new UserError(
@@ -125,7 +146,7 @@ function checkOptions(mode: Mode, file: string, options: TradeOptions): void {
   if (options.wholeAccount === true)
     throw new UserError(`--whole-account needs a scenario: ${file} trades with its --cash`);
   if (mode === "paper") return;
-  const name = parse(file).name;
+  const name = confirmationOf(files);
   const problems = [
     ...(options.exchange === undefined
       ? ["--exchange: missing; expected an exchange such as binance, or local to rehearse"]
@@ -142,11 +163,14 @@ function checkOptions(mode: Mode, file: string, options: TradeOptions): void {
 
 /** Keeps stdout free of what the file prints, and shows its warnings. */
 export async function openStrategy(
-  file: string,
+  files: readonly string[],
   options: StrategyFlags,
   listed?: readonly string[],
 ): Promise<StrategyFile> {
-  const strategy = await withConsole("stderr", () => openStrategyFile(file, options, listed));
+  const swarm = swarmOf(files, options);
+  const strategy = await withConsole("stderr", () =>
+    swarm === undefined ? openStrategyFile(files[0], options, listed) : openSwarm(swarm, options, listed),
+  );
   for (const warning of strategy.warnings) process.stderr.write(`warning: ${warning}\n`);
   return strategy;
 }
@@ -165,16 +189,24 @@ function closeLines({ intervalMs = 0 }: StrategyFile, scenario: Scenario, option
 }
 
 /** A rehearsal leads to real market data, without its short bars. */
-function argsAfterPaper(file: string, { symbols }: StrategyFile, options: TradeOptions & NamedExchange): string[] {
+function argsAfterPaper(
+  files: readonly string[],
+  { symbols, swarm }: StrategyFile,
+  options: TradeOptions & NamedExchange,
+): string[] {
   const { exchange, interval = 0, cash = 500 } = options;
   const notify = repeated("--notify", options.notify ?? []);
   if (isLocal(options))
     return [
       "paper",
-      file,
+      ...files,
       "--exchange",
       exchange.replace("local", "binance"),
-      ...tradedArgs({ ...options, symbol: symbols, interval: interval < 60_000 ? undefined : interval }),
+      ...tradedArgs({
+        ...options,
+        symbol: swarm === undefined ? symbols : (options.symbol ?? swarm.opened[0].symbols),
+        interval: interval < 60_000 ? undefined : interval,
+      }),
       ...repeated("--limit", options.limit ?? []),
       ...notify,
     ];
@@ -186,17 +218,17 @@ function argsAfterPaper(file: string, { symbols }: StrategyFile, options: TradeO
   ];
   // Databento takes no orders, and a broker needs a scenario.
   if (exchange.startsWith("databento"))
-    return ["paper", file, ...where, ...tradedArgs(options), "--cash", String(cash), "--print-scenario"];
+    return ["paper", ...files, ...where, ...tradedArgs(options), "--cash", String(cash), "--print-scenario"];
   return [
     "live",
-    file,
+    ...files,
     ...where,
     ...tradedArgs(options),
     ...repeated("--limit", options.limit ?? []),
     ...notify,
     "--cash",
     String(cash),
-    `--confirm=${parse(file).name}`,
+    `--confirm=${confirmationOf(files)}`,
   ];
 }
 
@@ -221,6 +253,7 @@ function tradedArgs(flags: StrategyFlags): string[] {
   return [
     ...repeated("--symbol", flags.symbol ?? []),
     ...carriedArgs(flags),
+    ...repeated("--weight", flags.weight ?? []),
     ...repeated("--extra-data", flags.extraData ?? []),
     ...repeated("--extra-delay", flags.extraDelay ?? []),
     ...optional("--time-zone", flags.timeZone),

@@ -28,6 +28,7 @@ import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-sett
 import { pairKey } from "../../core/symbol-spelling.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import { spellingWarnings, speltForDesk } from "./spelt-markets.ts";
+import type { LimitTexts, Swarm } from "../../runs/inputs/swarm-file.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -47,6 +48,28 @@ export interface StrategyFile {
   /** Neither the file nor the command line names the interval. */
   readonly lacksInterval: boolean;
   readonly warnings: readonly string[];
+  /** The names of the columns that it reads. */
+  readonly columns?: readonly string[];
+  /** Set if it stands for a swarm. It then has all of the members' markets, and the shortest of their intervals. */
+  readonly swarm?: OpenedSwarm;
+}
+
+export interface OpenedMember extends StrategyFile {
+  /** Set for an AI trader. */
+  readonly trader?: TraderGroup;
+}
+
+export interface OpenedSwarm extends Swarm {
+  /** In the order of `members`. */
+  readonly opened: readonly OpenedMember[];
+  /** Columns that are named like a member's, and that `--extra-data` has. Undefined while such a file cannot be read. */
+  readonly fileColumns: readonly string[] | undefined;
+}
+
+interface TraderGroup {
+  /** As a scenario's file has them. */
+  readonly parameters: Readonly<Record<string, unknown>>;
+  readonly limits: LimitTexts;
 }
 
 export function strategyNameOf(file: string): string {
@@ -64,8 +87,10 @@ export async function openStrategyFile(
   file: string,
   flags: StrategyFlags,
   listed: readonly string[] = [...LOCAL_PRICES.keys()],
+  parameters: Record<string, unknown> = pairs("--set", flags.set ?? []),
 ): Promise<StrategyFile> {
-  const [path, name, parameters] = [resolve(file), strategyNameOf(file), pairs("--set", flags.set ?? [])];
+  const path = resolve(file);
+  const name = strategyNameOf(file);
   const create = await loadFreshAgent(path);
   const settings = barSettingsOf(create);
   const onDesk = (written: readonly string[]): string[] => speltForDesk(written, flags.exchange, listed);
@@ -92,7 +117,8 @@ export async function openStrategyFile(
     isPortfolio = "onBars" in Object(handlers);
     return handlers;
   };
-  const isOnBars = makeOnTrial(trial, trial.agents[0], onBarsOf(observed, settings)).onBars !== undefined;
+  const made = makeOnTrial(trial, trial.agents[0], onBarsOf(observed, settings));
+  const isOnBars = made.onBars !== undefined;
   remoteOf(create)?.close();
   const intervalMs = flags.interval ?? parseInterval(settings?.interval ?? "");
   const source = modulesOf(path)
@@ -106,7 +132,6 @@ export async function openStrategyFile(
     ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
     : [];
   warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
-  const layers = layersOf(flags);
   if (readsFundingRate(source) && !/-(?:usdm|perp)$/.test(flags.exchange ?? ""))
     warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
   return {
@@ -114,13 +139,20 @@ export async function openStrategyFile(
     name,
     symbols: named ?? symbols.slice(0, isPortfolio ? undefined : 1),
     watched,
-    layers: layers && respeltDescriptions(layers, [...symbols, ...watched]),
+    layers: layersFor(flags, [...symbols, ...watched]),
     parameters,
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     lacksInterval,
     warnings,
+    columns: [...new Set(made.columns?.map((column) => column.name))],
   };
+}
+
+/** The descriptions of `--instruments` and `--instrument`, spelt as these symbols are. @throws {UserError} */
+export function layersFor(flags: StrategyFlags, symbols: readonly string[]): StrategyFile["layers"] {
+  const layers = layersOf(flags);
+  return layers && respeltDescriptions(layers, symbols);
 }
 
 /** @throws {UserError} without lines, since the user has no such text */

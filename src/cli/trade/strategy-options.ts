@@ -6,7 +6,7 @@ import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { CHAT_SERVICES, type ChatService } from "../../desk/monitor/escalation.ts";
 import type { DeadManPolicy } from "../../live/exchange-link/dead-man-switch.ts";
-import { fixedInterval, interval, rate } from "../backtest/backtest-options.ts";
+import { fixedInterval, interval, rate, weightOption } from "../backtest/backtest-options.ts";
 import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";
 import { decimalMarkOption } from "../shell/reading-options.ts";
@@ -36,11 +36,15 @@ export interface StrategyFlags extends CarriedFlags {
   readonly uncheckedKey?: boolean | undefined;
   readonly leverage?: number | undefined;
   readonly oneBudget?: boolean | undefined;
+  readonly weight?: readonly string[] | undefined;
+  readonly rebalanceNow?: boolean | undefined;
   readonly notify?: readonly ChatService[] | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
 }
 
-export const SCENARIO_OR_STRATEGY = "a strategy's file (.ts, .js or .py), or a scenario (YAML)";
+export const SCENARIO_OR_STRATEGY =
+  "a strategy's file (.ts, .js or .py), a swarm (YAML with members), or a scenario (YAML)";
+export const MORE_MEMBERS = "more strategies' files, which form a swarm with the first";
 export const UNCHECKED_KEY =
   "confirm that the API key cannot withdraw, if the exchange does not report its permissions";
 const IN_SCENARIO: Partial<Record<string, string>> = {
@@ -49,6 +53,8 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
   oneBudget: ". Give its desk strategies: [{ name: NAME, budget: 5000 }]",
+  weight: ". Change the weights of its desk's swarm",
+  rebalanceNow: ". Give its desk's swarm another rebalanceNow",
   leverage: ". Give its agent a line such as leverage: 2",
   duration: ". Give it a line such as duration: 10m",
 };
@@ -75,6 +81,7 @@ export function addStrategyFlags(command: Command): Command {
       "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
     ).argParser(httpAddress),
     new Option("--one-budget", "from now on, let the copies on a desk of an earlier release share one budget"),
+    new Option("--rebalance-now", "bring a swarm's members to their weights at this start, with sales if need be"),
     ...(command.name() === "paper" ? fees : [new Option("--unchecked-key", UNCHECKED_KEY)]),
   ];
   const deadMan = new Option(
@@ -124,7 +131,8 @@ export function addStrategyFlags(command: Command): Command {
     new Option("--time-zone <zone>", "time zone for --extra-data timestamps that have none (default: UTC)"),
     new Option("--date-order <order>", "how to read 01/02/2024 in --extra-data").choices(["dmy", "mdy"]),
     decimalMarkOption(),
-    many("--set <parameter=value>", "a parameter of the agent"),
+    many("--set <parameter=value>", "a parameter of the agent, or member.parameter in a swarm"),
+    weightOption(),
     new Option("--interval <length>", "override the strategy's bar interval, such as 4h").argParser(interval),
     many("--limit <name=value>", "a risk limit, such as drawdownMax=40% or dailyLossMax=none"),
     new Option(
@@ -134,11 +142,12 @@ export function addStrategyFlags(command: Command): Command {
     ...(isStress ? [] : [new Option("--print-scenario", "print the equivalent scenario file and exit")]),
   ];
   for (const option of options) command.addOption(option.helpGroup(GROUP));
-  return command.hook("preAction", ({ args: [file] }) => {
+  return command.hook("preAction", async ({ args: files }) => {
+    const [file] = files;
     // On candles, they also set up an AI trader's account.
     if (isStress && command.getOptionValue("data") !== undefined) return;
     const given = options.find((option) => command.getOptionValue(option.attributeName()) !== undefined);
-    if (given !== undefined && !isStrategyFile(file))
+    if (given !== undefined && (await isScenarioFile(files)))
       throw new UserError(
         `${given.long} is for a strategy's .ts, .js or .py file, found ${file}: a scenario has its own settings${IN_SCENARIO[given.attributeName()] ?? ""}`,
       );
@@ -147,6 +156,12 @@ export function addStrategyFlags(command: Command): Command {
 
 export function isStrategyFile(path: string): boolean {
   return /\.(?:[cm]?[jt]s|py)$/.test(path);
+}
+
+/** Whether a command's files are one scenario, and neither a strategy nor a swarm. */
+export async function isScenarioFile(files: readonly string[]): Promise<boolean> {
+  if (files.length > 1 || isStrategyFile(files[0])) return false;
+  return !(await import("../../runs/inputs/swarm-file.ts")).isSwarmFile(files[0]);
 }
 
 function append(text: string, earlier: readonly string[] = []): string[] {

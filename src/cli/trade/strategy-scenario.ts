@@ -7,7 +7,7 @@ import { practiceInstrument, practiceMarket } from "../../world/scenario/practic
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
 import { type NamedExchange, quotesAt } from "./named-exchange.ts";
-import { scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
+import { type OpenedSwarm, scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
@@ -15,6 +15,9 @@ import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 import { budgetText, termLine } from "./terms-text.ts";
 import { extraDataOf } from "./extra-data.ts";
+import { withStandIns } from "../../runs/inputs/stand-ins.ts";
+import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
+import { membersOnDesk } from "./swarm-scenario.ts";
 
 export const CASH = 10_000;
 /** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
@@ -23,6 +26,8 @@ export const CREDIT_MULTIPLE = 10;
 const AMPLE_CREDIT = 1e7;
 const SIMULATED_CASH_MAX = 1_000_000;
 const SIMULATED_BARS = 200;
+/** The market moves twenty times in each bar of a swarm's fastest member. */
+const SHORTEST_BARS_MAX = 5_000;
 const SIMULATED_MS_MAX = 3 * DAY_MS;
 
 /** An ordinary scenario that a command line stands for. */
@@ -90,7 +95,9 @@ function lastQuotes(last: Scenario | undefined, { symbols }: StrategyFile): stri
  */
 export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, endMs?: number): StrategyScenario {
   const { symbols, layers, intervalMs = 10_000 } = strategy;
-  const { duration = Math.min(SIMULATED_BARS * intervalMs, Math.max(SIMULATED_MS_MAX, intervalMs + DAY_MS)) } = flags;
+  const longestMs = Math.max(intervalMs, ...(strategy.swarm?.opened ?? []).map((member) => member.intervalMs ?? 0));
+  const wantedMs = Math.min(SIMULATED_BARS * longestMs, Math.max(SIMULATED_MS_MAX, longestMs + DAY_MS));
+  const { duration = Math.min(wantedMs, SHORTEST_BARS_MAX * intervalMs) } = flags;
   if ((flags.cash ?? 0) > SIMULATED_CASH_MAX)
     throw new UserError(`--cash: expected at most ${SIMULATED_CASH_MAX} in this small market, found ${flags.cash}`);
   const stepMs = Math.ceil(Math.min(intervalMs / 20, 120_000));
@@ -105,7 +112,7 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
   const venues = market.venues.map((venue) => ({ ...venue, fees: { makerBps: 10, takerBps: 10, ...feesOf(flags) } }));
   const instruments = symbols.map((symbol) => practiceInstrument(symbol, layers));
   const credit = instruments.map(({ base, referencePrice }) => [base, Math.ceil(1e7 / referencePrice)] as const);
-  return buildScenario(
+  const built = buildScenario(
     strategy,
     { ...flags, duration },
     {
@@ -120,6 +127,9 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
       desk: { credit: Object.fromEntries(credit), feeds: [{ venue: "SIM", maxAge: "10m" }], reconcileEvery: "50s" },
     },
   );
+  const idle = (strategy.swarm?.opened ?? []).filter((member) => (member.intervalMs ?? 0) > duration);
+  const notes = idle.map(({ name }) => termLine("length", `no bar of ${name} closes in this run: raise --duration`));
+  return { ...built, lines: [...built.lines, ...notes] };
 }
 
 export function onlyQuote(all: readonly string[]): string {
@@ -157,29 +167,25 @@ function paperFeesOf(flags: StrategyFlags): ReturnType<typeof feesOf> | undefine
   return undefined;
 }
 
-/** Puts the strategy on a desk in the market. @throws {UserError} */
+interface Surroundings {
+  readonly quote: string;
+  readonly market: { readonly population?: readonly unknown[] | undefined; readonly [field: string]: unknown };
+  readonly desk: DeskFields;
+  readonly existing?: ExistingDesk | undefined;
+}
+
+/** Puts the strategy or the swarm on a desk in the market. @throws {UserError} */
 export function buildScenario(
   strategy: StrategyFile,
   flags: StrategyFlags,
-  {
-    quote,
-    market,
-    desk,
-    existing,
-  }: { quote: string; market: object; desk: DeskFields; existing?: ExistingDesk | undefined },
+  surroundings: Surroundings,
 ): StrategyScenario {
-  const { name, path: file, symbols, parameters, isPortfolio, intervalMs } = strategy;
+  if (strategy.swarm !== undefined) return buildSwarm(strategy, strategy.swarm, flags, surroundings);
+  const { quote, market, desk, existing } = surroundings;
+  const { name, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, flags, existing);
   const hasOneBudget = sharesOneBudget(strategy, flags, existing);
-  const group = {
-    file,
-    desk: deskNameOf(name),
-    strategy: name,
-    barInterval: intervalMs && (isInMonths(intervalMs) ? intervalText(intervalMs) : durationText(intervalMs)),
-    leverage,
-    parameters,
-  };
   const fields = {
     version: 1,
     name,
@@ -188,7 +194,7 @@ export function buildScenario(
     ...market,
     desks: [
       {
-        name: group.desk,
+        name: deskNameOf(name),
         cash: { [quote]: cash },
         budget: cash,
         strategies: hasOneBudget ? [{ name, budget: cash }] : undefined,
@@ -199,14 +205,7 @@ export function buildScenario(
         credit: creditFor(flags, quote, desk.credit),
       },
     ],
-    // Positions and state belong to an agent's name, which must therefore not depend on the other symbols.
-    agents: isPortfolio
-      ? [{ name: `${name}.all`, ...group }]
-      : symbols.map((symbol) => ({
-          name: `${name}.${symbol.replaceAll(/[^\w.-]/g, (letter) => letter.charCodeAt(0).toString(36))}`,
-          symbol,
-          ...group,
-        })),
+    agents: groupsOf(strategy, { desk: deskNameOf(name), leverage }),
   };
   return {
     scenario: scenarioOfFields(fields),
@@ -241,6 +240,81 @@ export function buildScenario(
   };
 }
 
+function buildSwarm(
+  strategy: StrategyFile,
+  swarm: OpenedSwarm,
+  flags: StrategyFlags,
+  { quote, market, desk, existing }: Surroundings,
+): StrategyScenario {
+  const { name, symbols } = strategy;
+  const { cash = CASH, duration, leverage } = flags;
+  const { ofLosses, given } = limitsOf(strategy, flags, existing);
+  const limits = { ...ofLosses, ...given } as LimitTexts;
+  const members = membersOnDesk(swarm, {
+    desk: deskNameOf(name),
+    cash,
+    limits,
+    defaultsOf: (member) => ({ ordersPerSecondMax: orderRateOf(member) }),
+    rebalancesNow: flags.rebalanceNow === true,
+    lastFileColumns: existing?.scenario?.desks[0]?.swarm?.fileColumns,
+  });
+  const population = [...(market.population ?? []), ...members.population];
+  const fields = {
+    version: 1,
+    name,
+    duration: duration && durationText(duration),
+    instruments: strategy.layers,
+    ...market,
+    population: population.length === 0 ? undefined : population,
+    desks: [
+      {
+        name: deskNameOf(name),
+        cash: { [quote]: cash },
+        budget: cash,
+        swarm: members.swarm,
+        limits: members.limits,
+        extraData: extraDataOf(flags),
+        ...desk,
+        credit: creditFor(flags, quote, desk.credit),
+      },
+    ],
+    agents: swarm.opened.flatMap((member) =>
+      member.trader === undefined
+        ? groupsOf(member, { desk: deskNameOf(name), leverage, markets: [...member.symbols, ...member.watched] })
+        : [],
+    ),
+  };
+  const shown = Object.entries(limits).filter(([, value]) => value !== "none");
+  return {
+    scenario: withStandIns(scenarioOfFields(fields)),
+    yaml: yamlOf(fields),
+    lines: [
+      `${name} trades ${symbols.join(", ")}`,
+      ...members.lines,
+      termLine("budget", budgetText(cash, quote)),
+      ...((leverage ?? 1) > 1
+        ? [termLine("leverage", `each member may hold ${leverage} times its equity, and can lose more than that`)]
+        : []),
+      termLine("limits", `${shown.map((limit) => limit.join("=")).join(", ") || "none"} (--limit changes them)`),
+    ],
+  };
+}
+
+/** Positions and state belong to an agent's name, which must therefore not depend on the other symbols. */
+function groupsOf(
+  { name, path: file, symbols, parameters, isPortfolio, intervalMs }: StrategyFile,
+  { desk, leverage, markets }: { desk: string; leverage: number | undefined; markets?: readonly string[] },
+): object[] {
+  const barInterval = intervalMs && (isInMonths(intervalMs) ? intervalText(intervalMs) : durationText(intervalMs));
+  const group = { file, desk, strategy: name, markets, barInterval, leverage, parameters };
+  if (isPortfolio) return [{ name: `${name}.all`, ...group }];
+  return symbols.map((symbol) => ({
+    name: `${name}.${symbol.replaceAll(/[^\w.-]/g, (letter) => letter.charCodeAt(0).toString(36))}`,
+    symbol,
+    ...group,
+  }));
+}
+
 /** A desk that has traded without one budget for all copies keeps its rule until it is told otherwise. @throws {UserError} */
 function sharesOneBudget(
   { symbols, isPortfolio }: StrategyFile,
@@ -269,13 +343,16 @@ function creditFor(
 
 interface ChosenLimits {
   readonly limits: readonly [string, unknown][];
+  /** Its parts: the default loss limits that apply, and `--limit`. */
+  readonly ofLosses: Readonly<Record<string, unknown>>;
+  readonly given: Readonly<Record<string, unknown>>;
   /** The options that would turn defaults in money into shares. */
   readonly switches: readonly string[];
 }
 
 /** None of the defaults holds back an order that closes a position for a stop or a kill. */
 function limitsOf(
-  { symbols }: StrategyFile,
+  strategy: StrategyFile,
   { cash = CASH, limit = [] }: StrategyFlags,
   existing?: ExistingDesk,
 ): ChosenLimits {
@@ -301,10 +378,14 @@ function limitsOf(
   }
   const all: Record<string, unknown> = {
     ...losses,
-    ordersPerSecondMax: Math.max(50, 5 * symbols.length),
+    ordersPerSecondMax: orderRateOf(strategy),
     ...given,
   };
-  return { limits: Object.entries(all).filter(([, value]) => value !== "none"), switches };
+  return { limits: Object.entries(all).filter(([, value]) => value !== "none"), ofLosses: losses, given, switches };
+}
+
+function orderRateOf({ symbols }: StrategyFile): number {
+  return Math.max(50, 5 * symbols.length);
 }
 
 /** A scenario's longest unit is the hour. */

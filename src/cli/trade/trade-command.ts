@@ -24,7 +24,7 @@ import { checkFirstStart } from "./extra-data.ts";
 import { keepTerms } from "./kept-terms.ts";
 import { loadBus } from "./live-services.ts";
 import { chatsOfDesk, type SettledPlan, settlePlan } from "./settle-terms.ts";
-import { isStrategyFile } from "./strategy-options.ts";
+import { isScenarioFile } from "./strategy-options.ts";
 import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
 import { type Mode, planOfScenario, type TradeOptions } from "./trade-plan.ts";
 import { tryChats } from "./try-chats.ts";
@@ -37,11 +37,12 @@ interface Start extends SettledPlan {
   readonly options: TradeOptions;
 }
 
-/** `tradeswarm paper` and `tradeswarm live`, with a strategy's file or a scenario. @returns the exit code */
-export async function tradeCommand(mode: Mode, file: string, options: TradeOptions): Promise<number> {
-  const plan = isStrategyFile(file)
-    ? await (await import("./strategy-commands.ts")).planOfStrategy(mode, file, options)
-    : await planOfScenario(mode, file, options);
+/** `tradeswarm paper` and `tradeswarm live`, with a strategy's file, a swarm or a scenario. @returns the exit code */
+export async function tradeCommand(mode: Mode, files: readonly string[], options: TradeOptions): Promise<number> {
+  const [file] = files;
+  const plan = (await isScenarioFile(files))
+    ? await planOfScenario(mode, file, options)
+    : await (await import("./strategy-commands.ts")).planOfStrategy(mode, files, options);
   if (plan.made !== undefined && options.printScenario === true) {
     process.stdout.write(plan.made.text);
     return ExitCode.ok;

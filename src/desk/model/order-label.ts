@@ -42,3 +42,10 @@ export function isByOperator({ label }: { readonly label?: OrderLabel | undefine
 export function isStopReason(reason: ExitReason | undefined): boolean {
   return reason === "stop" || reason === "trailingStop" || reason === "breakEven";
 }
+
+/** Of the orders by which a member of a swarm frees cash for the others. */
+export const FOR_REBALANCING: OrderLabel = { orderId: 0, tag: "rebalance" };
+
+export function isForRebalancing({ label }: { readonly label?: OrderLabel | undefined }): boolean {
+  return label?.orderId === FOR_REBALANCING.orderId && label.tag === FOR_REBALANCING.tag;
+}

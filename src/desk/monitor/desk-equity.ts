@@ -53,6 +53,7 @@ export class DeskEquity implements DeskObserver {
   /** By venue. */
   readonly #venues: readonly Scope[];
   readonly #instruments: readonly Scope[];
+  readonly #swarm: Scope | undefined;
   /** Real accounts that have been read. Doubt about one blocks entries, but agents need their equity to get out. */
   readonly #followed = new Set<number>();
   /** Whether the accounts at all venues were known once. */
@@ -70,6 +71,7 @@ export class DeskEquity implements DeskObserver {
     this.#unvalued = listing.venues.map(() => new Map());
     this.#venues = desk.scopes.all.filter(({ kind }) => kind === "venue");
     this.#instruments = desk.scopes.all.filter(({ kind }) => kind === "instrument");
+    this.#swarm = desk.scopes.find("swarm", "swarm");
     desk.equity.revalue = (scope, nowNs) => this.#revalue(desk.scopes.all[scope], nowNs);
     if (desk.budget !== undefined) desk.budget.profit = () => this.#agentsProfit();
     for (const [strategy, budget] of desk.strategyBudgets.entries())
@@ -143,6 +145,7 @@ export class DeskEquity implements DeskObserver {
     this.#takePrices();
     if (scope.kind === "agent") equity.update(scope.number, this.profitOf(scope.row));
     else if (scope.kind === "instrument") equity.update(scope.number, this.#earnedIn(scope));
+    else if (scope.kind === "swarm") equity.update(scope.number, this.#membersProfit());
     else if (scope.kind === "strategy") {
       const strategy = scope.row - roster.agents.length;
       let profit = 0;
@@ -150,6 +153,10 @@ export class DeskEquity implements DeskObserver {
         if (roster.strategyOf[agent] === strategy) profit += this.profitOf(agent);
       equity.update(scope.number, profit);
     } else this.#valueAccounts();
+  }
+
+  #membersProfit(): Units {
+    return this.#desk.roster.agents.reduce((sum, _, agent) => sum + (agent === HOUSE ? 0 : this.profitOf(agent)), 0);
   }
 
   /** @param strategy all if left out */
@@ -211,6 +218,7 @@ export class DeskEquity implements DeskObserver {
       if (strategy >= 0) strategies[strategy] += profit;
     }
     for (const [strategy, profit] of strategies.entries()) equity.update(rows.strategy(strategy), profit);
+    if (this.#swarm !== undefined) equity.update(this.#swarm.number, this.#membersProfit());
     for (const instrument of this.#instruments) equity.update(instrument.number, this.#earnedIn(instrument));
     this.#valueAccounts();
   }

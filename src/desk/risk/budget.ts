@@ -54,6 +54,25 @@ export function buyingPowerOf(desk: RiskDesk, agent: number, adding?: Adding): U
   return leftToStrategies.reduce((left: Units, idle = 0) => left - Math.max(0, idle), leftToDesk);
 }
 
+/** By strategy, in whole units: its profit, what its positions take of its budget, and what its orders leave free of the rest. */
+export function cashOfStrategies(desk: RiskDesk): Record<"profitUnits" | "investedUnits" | "freeUnits", Units>[] {
+  const { roster, leverages, strategyBudgets } = desk;
+  const used = usedByStrategies(desk);
+  const invested = roster.strategies.map(() => 0);
+  for (const { agent, market } of usedByPositions(desk))
+    invested[roster.strategyOf[agent]] += usedByPosition(desk, agent, market) / leverages[agent];
+  return strategyBudgets.map((budget, strategy) => {
+    const profitUnits = Math.floor(budget?.profit() ?? 0);
+    const freeUnits = (budget?.units ?? 0) + profitUnits - Math.ceil(used[strategy]);
+    return { profitUnits, investedUnits: Math.ceil(invested[strategy]), freeUnits };
+  });
+}
+
+function usedByPosition(desk: RiskDesk, agent: number, market: number): Units {
+  const side = desk.exposure.held(agent, market) < 0 ? Side.sell : Side.buy;
+  return usedBy(desk, { agent, market, side }, []);
+}
+
 function leftOf(budget: Budget, used: readonly Units[]): Units {
   return used.reduce((left, units) => left - units, budget.units + budget.profit());
 }
@@ -63,8 +82,7 @@ export function tiedByOrders(desk: RiskDesk, isCounted: (agent: number, market: 
   let tied = 0;
   for (const { agent, market, units } of usedByPositions(desk)) {
     if (!isCounted(agent, market)) continue;
-    const side = desk.exposure.held(agent, market) < 0 ? Side.sell : Side.buy;
-    const ofPosition = usedBy(desk, { agent, market, side }, []);
+    const ofPosition = usedByPosition(desk, agent, market);
     if (units > ofPosition) tied += units - ofPosition;
   }
   return tied;

@@ -76,7 +76,7 @@ test("every problem is reported at once, and nothing is changed", () => {
   expect(message).toBe(
     [
       "the limits are left as they were",
-      '  limits[1]: expected a scope of agent, strategy, venue, instrument, portfolio, found "desk"',
+      '  limits[1]: expected a scope of agent, strategy, venue, instrument, swarm, portfolio, found "desk"',
       '  limits[2]: there is no agent "zoe"; there is house, ann, ben, cem',
       '  limits[3]: there is no limit "orderLots"',
       "  limits[4]: orderLotsMax: expected a whole number of lots from 0 on, found -1",

@@ -18,8 +18,8 @@ import type { Reservation } from "./reservations.ts";
 
 /** The part of the accounts that a desk or a strategy may use. Its agents' profits add to it, and nothing makes up for their losses. */
 export interface Budget {
-  /** In the reporting asset. */
-  readonly units: Units;
+  /** In the reporting asset. Only `DeskCapital` changes it, for the members of a swarm. */
+  units: Units;
   /** Of all its agents, at exit prices and after costs; -Infinity until the accounts are known. Set by whoever values the desk. */
   profit: () => Units;
 }
@@ -30,6 +30,8 @@ export interface OwnBudgets {
   readonly units: readonly (Units | undefined)[];
   /** By agent: how much it may hold for each 1 of the budgets. */
   readonly leverages: readonly number[];
+  /** Whether the strategies are the members of a swarm. */
+  readonly isSwarm?: boolean;
 }
 
 /** The state that the checks read. */
@@ -106,7 +108,7 @@ export function openRiskDesk({
   budgetUnits,
   ownBudgets,
 }: RiskDeskOptions): RiskDesk {
-  const scopes = new Scopes(listing, roster);
+  const scopes = new Scopes(listing, roster, ownBudgets?.isSwarm);
   const assets = listing.assets.assets.length;
   return {
     dayEndNs,

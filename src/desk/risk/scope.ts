@@ -5,7 +5,8 @@ import type { Scope } from "../model/scope.ts";
 
 /**
  * Every scope of a desk. An order lies in five of them: those of its agent, its strategy, its venue, its instrument
- * (wherever it is traded), and the portfolio.
+ * (wherever it is traded), and the portfolio. On the desk of a swarm it also lies in `swarm`, whose equity is the profit
+ * of all members, without the owner's other coins.
  */
 export class Scopes {
   readonly all: readonly Scope[];
@@ -13,7 +14,7 @@ export class Scopes {
   readonly #byMarketAndAgent: readonly (readonly Scope[])[];
   readonly #agents: number;
 
-  constructor(listing: DeskListing, roster: Roster) {
+  constructor(listing: DeskListing, roster: Roster, isSwarm = false) {
     const rows = rowsOf(roster);
     const every = listing.markets.map(({ number }) => number);
     const all: Scope[] = [];
@@ -44,6 +45,7 @@ export class Scopes {
       );
     });
     const portfolio = add("portfolio", "portfolio", rows.total, every);
+    const swarm = isSwarm ? [add("swarm", "swarm", rows.total, every)] : [];
     this.all = all;
     this.portfolio = portfolio;
     this.#agents = roster.agents.length;
@@ -51,7 +53,8 @@ export class Scopes {
       agents.map((agent, number) => {
         const strategy = strategies[roster.strategyOf[number]];
         const instrument = instruments[symbols.indexOf(listed.instrument.symbol)];
-        return [agent, ...(strategy === undefined ? [] : [strategy]), venues[venue], instrument, portfolio];
+        if (strategy === undefined) return [agent, venues[venue], instrument, portfolio];
+        return [agent, strategy, venues[venue], instrument, ...swarm, portfolio];
       }),
     );
   }
@@ -59,6 +62,10 @@ export class Scopes {
   /** The scopes in which an order lies, from the narrowest on. The house has no strategy. */
   of(market: number, agent: number): readonly Scope[] {
     return this.#byMarketAndAgent[market * this.#agents + agent];
+  }
+
+  ofStrategy(strategy: number): Scope {
+    return this.all[this.#agents + strategy];
   }
 
   find(kind: ScopeKind, name: string): Scope | undefined {

@@ -57,6 +57,7 @@ export class ShadowDesk implements DeskObserver {
       ownBudgets: realDesk.budgetedOrders && {
         units: realDesk.strategyBudgets.map((budget) => budget?.units),
         leverages: realDesk.leverages,
+        isSwarm: scopes.find("swarm", "swarm") !== undefined,
       },
     });
     own.funds.takeCredit(realDesk.funds);

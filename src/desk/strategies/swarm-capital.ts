@@ -106,7 +106,7 @@ function receiptsOf(paidUnits: Units, dues: readonly Units[]): Units[] {
   });
 }
 
-function inProportion(total: Units, weights: readonly number[]): Units[] {
+export function inProportion(total: Units, weights: readonly number[]): Units[] {
   const shares = cappedShares(
     total,
     weights.map((weight) => ({ weight, cap: total })),

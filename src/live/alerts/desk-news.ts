@@ -20,6 +20,7 @@ import type { PositionChange } from "./position-changes.ts";
 import { PositionChanges } from "./position-changes.ts";
 import { decimalsToShow } from "../../runs/summary/grouped.ts";
 import { printable } from "../../core/printable.ts";
+import { memberStateText, summarizeMembers, weightText } from "../../runs/summary/swarm-summary.ts";
 
 const FILE = "notified.json";
 /** A start that comes later than this is a good time to recall an alert that still holds. */
@@ -110,13 +111,22 @@ export class DeskNews implements DeskObserver {
     const { roster, equity, options } = this.#desk;
     const { code, decimals } = options.listing.assets.assets[options.reportingAsset];
     const profit = roster.agents.reduce((sum, _, agent) => sum + equity.profitOf(agent), 0) / 10 ** decimals;
-    this.#memory.day = { sinceMs: nowMs, profitBefore: profit, exits: 0, wins: 0 };
+    const members = summarizeMembers(this.#desk, (units) => units / 10 ** decimals);
+    const membersBefore = members && Object.fromEntries(members.map((member) => [member.name, member.profit]));
+    this.#memory.day = { sinceMs: nowMs, profitBefore: profit, exits: 0, wins: 0, membersBefore };
     this.#save();
     if (day === undefined) return;
     const result = `${signed(profit - day.profitBefore)} ${code} since ${chatTime(day.sinceMs)}`;
     const counts = `exits: ${day.exits}, with a profit: ${day.wins}; open positions: ${holdingsOf(this.#desk).length}`;
     const summary = `DAILY RESULT ${result}; ${counts}; ${signed(profit)} ${code} in all`;
-    this.#tell("report", [summary, ...this.#blocks.reminder].join("\n"));
+    const before = new Map(Object.entries(day.membersBefore ?? {}));
+    const ofMembers = (members ?? [])
+      .filter(({ state }) => state !== "removed")
+      .map(
+        (member) =>
+          `${member.name} (${weightText(member.weight)}): ${signed(member.profit - (before.get(member.name) ?? 0))}, ${signed(member.profit)} in all; equity ${member.equity.toFixed(decimalsToShow(member.equity))}; ${memberStateText(member.state)}`,
+      );
+    this.#tell("report", [summary, ...ofMembers, ...this.#blocks.reminder].join("\n"));
   }
 
   /** Each start raises the alerts anew whose cause lasts. */

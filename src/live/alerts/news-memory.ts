@@ -14,7 +14,15 @@ const memory = z.object({
     .record(z.string(), z.object({ detail: z.string(), epoch: z.number(), atMs: z.number() }))
     .default(() => ({})),
   /** Since the last daily result. */
-  day: z.object({ sinceMs: z.number(), profitBefore: z.number(), exits: z.number(), wins: z.number() }).optional(),
+  day: z
+    .object({
+      sinceMs: z.number(),
+      profitBefore: z.number(),
+      exits: z.number(),
+      wins: z.number(),
+      membersBefore: z.record(z.string(), z.number()).optional(),
+    })
+    .optional(),
 });
 
 /** What a desk has told its chats, so that its next start goes on from there. */

@@ -84,7 +84,10 @@ export class DeskCode {
     const record = readCode(folder, "started");
     if (record === undefined)
       throw new UserError(`${folder.file(CODE_FILES.started)}, the confirmed code, is gone: start the command again`);
-    return new DeskCode(file, { folder, record, isPending: true }, record.file);
+    const code = new DeskCode(file, { folder, record, isPending: true }, record.file);
+    // The scenario that was made of a swarm names neither its file nor those of its AI traders.
+    code.#agents = record.agents.filter(({ name }) => /\.(?:ya?ml|json)$/i.test(name));
+    return code;
   }
 
   get agents(): readonly KeptAgent[] {

@@ -175,7 +175,7 @@ export class DeskResults implements DeskObserver {
     };
   }
 
-  #addEquity({ timeNs, profit, agents }: SessionSummary): void {
+  #addEquity({ timeNs, profit, agents, members }: SessionSummary): void {
     const { equity, scopes, listing, valuation } = this.#desk.path.risk.desk;
     const units = BigInt(Math.round(equity.equity(scopes.portfolio.number)));
     this.#equity.add({
@@ -184,6 +184,7 @@ export class DeskResults implements DeskObserver {
       equity: unitsText(units, listing.assets.assets[valuation.reportingAsset].decimals),
       profit,
       agents: Object.fromEntries(agents.map((agent) => [agent.name, agent.profit])),
+      ...(members && { members: members.map(({ name, equity: own, profit: made }) => [name, own, made] as const) }),
       quotes: exitPrices(this.#desk),
     });
   }

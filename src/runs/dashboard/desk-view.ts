@@ -11,6 +11,7 @@ import { limitValueText } from "../summary/limit-changes.ts";
 import type { AgentView, DeskView, HoldingView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
 import { isBeingClosed } from "../../trading/close-position.ts";
+import { summarizeMembers } from "../summary/swarm-summary.ts";
 
 export const BOOK_LEVELS = 10;
 
@@ -24,6 +25,7 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
   const forecasts = desk.models.forecasts.standings;
   // Before its first event a desk has neither prices nor accounts, which is no fault.
   const blocks = desk.context === undefined ? [] : blocksOf(desk, nowNs);
+  const members = summarizeMembers(desk, valued);
   const denials: Record<string, number> = {};
   for (const counts of desk.record.denials)
     for (const [reason, count] of counts) denials[reason] = (denials[reason] ?? 0) + count;
@@ -65,6 +67,7 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
       const state = desk.strategies.switches.stateOf(strategy);
       return { name, state, profit: valued(standing?.profitUnits ?? 0), fills: standing?.score.fills ?? 0 };
     }),
+    ...(members && { members }),
     ...(forecasts.length > 0 && { forecasts }),
     scopes: scopes.all.map(({ kind, name }) => ({ scope: kind, name })),
     kills: desk.kill.engaged.map((kill) => {

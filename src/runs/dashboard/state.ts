@@ -8,6 +8,7 @@ import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import type { DecisionRecord } from "../decisions/decision-record.ts";
 import type { SwarmView } from "./swarm-state.ts";
 import type { ForecastStanding } from "../../trading/forecast-watch.ts";
+import type { MemberSummary } from "../summary/swarm-summary.ts";
 
 /** Exact decimal text, such as "-109.82". */
 export type Money = string | null;
@@ -187,6 +188,8 @@ export interface DeskView {
   readonly denials: Readonly<Record<string, number>>;
   /** Results since each was last switched; in shadow, what it would have made. */
   readonly strategies: readonly { name: string; state: StrategyState; profit: Money; fills: number }[];
+  /** Only on the desk of a swarm. */
+  readonly members?: readonly MemberSummary<Money>[];
   readonly forecasts?: readonly ForecastStanding[];
   /** What a kill can apply to. */
   readonly scopes: readonly ScopeName[];

@@ -15,6 +15,7 @@ import type { SeriesName } from "../../trading/own-data/own-data-service.ts";
 import { UserError } from "../../core/errors.ts";
 import { rulesOfAgent } from "../../core/stored-rules.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
+import { memberColumnOf } from "../../agents/strategy/member-columns.ts";
 
 /** Code that has none of this cannot be on bars, and is not loaded a second time. */
 const MAY_USE_BARS = /bar|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
@@ -68,7 +69,10 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
       remoteOf(create)?.close();
     }
   }
-  return columns;
+  const { weights = {}, fileColumns = [] } = scenario.desks.find(({ name }) => name === desk)?.swarm ?? {};
+  return columns.filter(
+    ({ name }) => fileColumns.includes(name) || !Object.hasOwn(weights, memberColumnOf(name)?.member ?? ""),
+  );
 }
 
 function traderColumns(scenario: Scenario, desk: string): SeriesName[] {

@@ -14,6 +14,7 @@ import { limitChangesOf } from "./limit-changes.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { EnsembleSummary } from "./ensemble-summary.ts";
 import { summarizeEnsemble } from "./ensemble-summary.ts";
+import { type MemberSummary, summarizeMembers } from "./swarm-summary.ts";
 
 /** What a desk came to. Amounts are decimal text in the asset in which it reports. */
 export interface DeskSummary extends FeedsSummary, EnsembleSummary {
@@ -26,6 +27,8 @@ export interface DeskSummary extends FeedsSummary, EnsembleSummary {
   /** Left out on a desk without AI traders. */
   readonly aiTraders?: readonly DecisionTotals[];
   readonly strategies: readonly DeskStrategySummary[];
+  /** Only on the desk of a swarm. */
+  readonly members?: readonly MemberSummary[];
   /** Where the profit came from, by strategy and for the house. */
   readonly books: readonly DeskBookSummary[];
   /** Large orders that were worked off in parts, as they ended. */
@@ -126,6 +129,7 @@ export function summarizeDesk(
       },
     ];
   });
+  const members = summarizeMembers(desk, text, impactOfStrategy);
   const alarms = Object.fromEntries(record.alarmCounts);
   return {
     name: desk.name,
@@ -149,6 +153,7 @@ export function summarizeDesk(
         errorRatePercent: per(errorRateMillionths(score), 10_000),
       };
     }),
+    ...(members && { members }),
     ...summarizeEnsemble(desk, text),
     books: booksOf(desk, text, impactOf),
     executions: record.executions.map(({ agent, algorithm, report }) => ({

@@ -39,6 +39,8 @@ export interface EquityRow {
   /** Profit since the start at exit prices and net of fees: in all, and by agent. */
   readonly profit: string;
   readonly agents: Readonly<Record<string, string>>;
+  /** Only on the desk of a swarm. */
+  readonly members?: readonly (readonly [name: string, equity: string, profit: string])[];
   /** By symbol: the bid and ask behind the profit, as numbers. */
   readonly quotes?: Readonly<Record<string, readonly number[]>>;
 }

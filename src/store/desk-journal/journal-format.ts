@@ -2,7 +2,7 @@ import type { DatabaseSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 9;
+export const JOURNAL_FORMAT_MAX = 10;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -26,6 +26,8 @@ const OF_FORMAT_7 = /"isOfOthers":true|"limit":"\w+ShareMax"|"lastPrices":\[|^\{
 const OF_FORMAT_8 = /^\{"kind":"ownDataKept"/m;
 /** An order that waits for a close, which an older reader would send at once, or bars that count from a market's opening. */
 const OF_FORMAT_9 = /"heldSinceMs":\d|"barsFromOpening":\[/;
+/** The money of a swarm's members. It comes before any other entry that only a swarm has. */
+const OF_FORMAT_10 = /^\{"kind":"capitalKept"/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
@@ -44,6 +46,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_10.test(body)) return 10;
   if (OF_FORMAT_9.test(body)) return 9;
   if (OF_FORMAT_8.test(body)) return 8;
   if (OF_FORMAT_7.test(body)) return 7;

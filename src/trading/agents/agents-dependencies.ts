@@ -28,6 +28,8 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   /** See `HealthWatch`. */
   readonly lateness: () => number;
   readonly isJournalBehind: () => boolean;
+  /** Whether an agent has failed, and will not be restarted. */
+  readonly isOutForGood: (agent: number) => boolean;
   readonly decisions: DecisionLog;
   readonly models: ModelWatch;
   readonly signals: DeskSignals;

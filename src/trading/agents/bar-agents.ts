@@ -19,6 +19,7 @@ import type { PurchaseHost } from "./held-purchases.ts";
 import { HeldPurchases } from "./held-purchases.ts";
 import { StrategyMemory } from "./strategy-memory.ts";
 import { DeskOwnData } from "../own-data/desk-own-data.ts";
+import { DeskSwarm } from "../swarm/desk-swarm.ts";
 
 const COMMON = -1;
 
@@ -34,6 +35,7 @@ export class BarAgents {
   readonly bars: DeskBars;
   readonly memory: StrategyMemory;
   readonly ownData: DeskOwnData;
+  readonly swarm: DeskSwarm | undefined;
   witness: BarWitness | undefined;
   readonly #desk: DeskAgentsDependencies;
   readonly #host: BarAgentsHost;
@@ -53,6 +55,9 @@ export class BarAgents {
     this.memory = new StrategyMemory(desk.options, desk.path);
     this.ownData = new DeskOwnData(desk, host.questions, () => this.bars.nowMs());
     this.#copies = new DeskCopies(desk, host.members, this.memory);
+    const { bars, memory, ownData } = this;
+    const parts = { hosted: host.members, reports: host.reports, bars, memory, ownData };
+    this.swarm = desk.options.swarm && new DeskSwarm(desk, desk.options.swarm, parts);
     desk.observers.add({
       onFill: (fill, _order, outcome) => {
         if (outcome.kind === "booked") this.#onFill(fill, outcome.subAccount);
@@ -107,6 +112,7 @@ export class BarAgents {
       memory: this.memory,
       copies: this.#copies,
       ownData: this.ownData,
+      swarm: this.swarm,
       inLife,
       restate: (orderId, knownLots) => reports.serve(() => this.#host.restate(agent, orderId, knownLots)),
       witness: () => (made.onBars === undefined ? undefined : this.witness),

@@ -34,6 +34,7 @@ import { WorkingOrders } from "../../agents/strategy/working-orders.ts";
 import { DeskQuestions } from "./desk-questions.ts";
 import { isFeed, isSoundOrder } from "./sound-requests.ts";
 import { watchForHogs } from "./watch-for-hogs.ts";
+import { NO_SWARM } from "../swarm/desk-capital.ts";
 
 /** Covers the stall that a runaway agent causes, and the backlog after it. */
 const STALL_NS = 10 * NS_PER_SECOND;
@@ -95,12 +96,14 @@ export class DeskAgents {
     });
     this.#room = new RoomForStops(dependencies, this.#waiting, this.#direct);
     dependencies.observers.addActing(this.#room);
+    const { swarm } = this.onBars;
     this.durable = [
       this.contingent,
       this.#large.parents,
       this.reserves,
       this.onBars.memory,
       this.onBars.ownData.memory,
+      ...(swarm === undefined ? [NO_SWARM] : [swarm.capital, swarm.columns]),
     ];
     if (this.#supervisor === undefined) dependencies.observers.add({ onAlarm: (alarm) => this.#onAlarm(alarm) });
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);

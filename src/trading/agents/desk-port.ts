@@ -28,12 +28,15 @@ import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import type { DeskCopies } from "./desk-copies.ts";
 import type { DeskBars } from "./desk-bars.ts";
-import { cashFlowOf, startingCashFor, startingCashOf } from "./own-cash.ts";
+import { ownBudgetOf } from "../../desk/risk/budget.ts";
+import { cashFlowOf, lackingCashFor, startingCashFor, startingCashOf } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import type { DeskOwnData } from "../own-data/desk-own-data.ts";
+import type { DeskSwarm } from "../swarm/desk-swarm.ts";
+import type { MemberSeat } from "../swarm/member-seat.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -53,6 +56,7 @@ export interface PortParts {
   readonly account: DeskAccount;
   readonly bars: DeskBars;
   readonly ownData: DeskOwnData;
+  readonly swarm: DeskSwarm | undefined;
   readonly memory: StrategyMemory;
   readonly copies: DeskCopies;
   readonly restate: StrategyStore["restate"];
@@ -74,12 +78,16 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly #agent: number;
   readonly #made: MadeAgent;
   readonly #parts: PortParts;
+  readonly #seat: MemberSeat | undefined;
   #startingUnits = 0;
+  /** Of a member: its part of what the account lacks of the desk's budget. */
+  #lackingUnits: number | undefined;
 
   constructor(agent: number, made: MadeAgent, parts: PortParts) {
     this.#agent = agent;
     this.#made = made;
     this.#parts = parts;
+    this.#seat = parts.swarm?.seat(agent, made);
     this.markets = parts.desk.options.markets;
     this.copies = parts.copies.seenBy(agent);
     this.ownLeverage = made.leverage ?? 1;
@@ -98,7 +106,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
   cash(): number {
     const { desk, account, copies } = this.#parts;
     const scale = powerOfTen(account.currency.decimals);
-    if (this.#startingUnits <= 0 && account.isOpen) this.#startingUnits = startingCashFor(desk, this.#agent);
+    if (this.#seat !== undefined && account.isOpen) {
+      // A member's budget changes with each transfer.
+      this.#lackingUnits ??= lackingCashFor(desk, this.#agent);
+      this.#startingUnits = (ownBudgetOf(desk.path.risk.desk, this.#agent)?.units ?? 0) - this.#lackingUnits;
+    } else if (this.#startingUnits <= 0 && account.isOpen) this.#startingUnits = startingCashFor(desk, this.#agent);
     const books = desk.strategies.shadowOf(this.#agent) ?? desk;
     const flow = copies.sharersOf(this.#agent).reduce((sum, agent) => sum + cashFlowOf(books, agent), 0);
     return ((this.#made.capital === undefined ? this.#startingUnits : this.#made.capital * scale) + flow) / scale;
@@ -154,12 +166,14 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const feed = this.#parts.bars.feedOf(universe);
     feed.watch([...universe.markets, ...(universe.watched ?? [])]);
     this.#parts.copies.place(this.#agent, { markets: universe.markets, feed });
+    this.#seat?.onLife(feed);
   }
 
   readonly onHeld = (market: Market, request: OrderRequest): void =>
     this.#parts.witness()?.onOrder(this.#agent, market, request);
 
-  readonly openColumn: OpenColumn = (request) => this.#parts.ownData.open(this.#made.name, request);
+  readonly openColumn: OpenColumn = (request) =>
+    this.#parts.swarm?.columns.open(this.#agent, request) ?? this.#parts.ownData.open(this.#made.name, request);
 
   follow(request: BarRequest, listener: BarListener): void {
     const { desk, ownData, bars, account, inLife } = this.#parts;
@@ -175,14 +189,14 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   #followBars(request: BarRequest, listener: BarListener): void {
-    const { desk, bars, account, inLife, witness } = this.#parts;
+    const { desk, bars, account, inLife, witness, swarm } = this.#parts;
     const run = inLife();
     this.#tellIfShortOfBudget();
     // On a desk, `onBar` has always implied this subscription.
     if (this.#made.onBars === "plain" && this.#made.handlers.onTrade !== undefined)
       desk.feed.subscribe(this.#agent, request.markets[0], { depth: "trades" });
     const withRates = bars.fundingFor(request);
-    bars.feedOf(request).follow(this.#agent, request, {
+    const own: BarListener = {
       onPast: (given) =>
         run(() => {
           const past = { ...given, bars: withRates(given.bars) };
@@ -195,12 +209,26 @@ export class DeskPort implements StrategyPort, StrategyStore {
           witness()?.onBars(this.#agent, { bars: closed, closeMs }, account.isOpen && !this.isEnding);
           // Without the account, no bar is fit for a decision.
           listener.onBars(closed, account.isOpen && !this.isEnding ? closeMs : Infinity);
+          this.#commitIfPlain(true);
         }),
-    });
+    };
+    bars.feedOf(request).follow(this.#agent, request, this.#seat?.follow(request, own, run) ?? own);
+    swarm?.tellIfTooSmall(this.#agent, account, request.markets);
   }
 
   plot(name: string, timeMs: number, value: number): void {
     this.#parts.desk.record.plot({ agent: this.#made.name, name, timeMs, value });
+    this.#seat?.plot(name, timeMs, value);
+    if (this.#seat !== undefined && this.#made.onBars === "plain") this.after(0, () => this.#commitIfPlain(false));
+  }
+
+  onCommit(isAtClose: boolean): void {
+    serve(() => this.#seat?.onCommit(isAtClose));
+  }
+
+  /** An agent that is no strategy has no transactions, so its plots count if it has survived its handler. */
+  #commitIfPlain(isAtClose: boolean): void {
+    if (this.#made.onBars === "plain" && this.#made.guard?.isOut !== true) this.onCommit(isAtClose);
   }
 
   onForecasts(forecaster: ModelInUse): void {

@@ -3,6 +3,8 @@ import { HOUSE } from "../../desk/model/roster.ts";
 import type { DeskEquity } from "../../desk/monitor/desk-equity.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { ownBudgetOf } from "../../desk/risk/budget.ts";
+import { inProportion } from "../../desk/strategies/swarm-capital.ts";
+import type { DeskOptions } from "../desk-options.ts";
 
 interface Books {
   readonly path: OrderPath;
@@ -41,4 +43,12 @@ export function startingCashFor(books: Books, agent: number): Units {
   if (own !== undefined) return Math.min(ofDesk, own.units);
   const setAside = desk.strategyBudgets.reduce((sum, budget) => sum + (budget?.units ?? 0), 0);
   return setAside === 0 ? ofDesk : Math.max(0, ofDesk - setAside);
+}
+
+/** A member's part, by weight, of what the accounts lack of a swarm's budget. */
+export function lackingCashFor(books: Books & { readonly options: DeskOptions }, agent: number): Units {
+  const { budgetUnits = 0, swarm, roster } = books.options;
+  const weights = swarm?.members.map(({ weight }) => weight) ?? [];
+  const lackingUnits = Math.max(0, Math.round(budgetUnits - startingCashOf(books)));
+  return inProportion(lackingUnits, weights)[roster.strategyOf[agent]];
 }

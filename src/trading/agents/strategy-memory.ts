@@ -51,6 +51,10 @@ export class StrategyMemory implements DurableStage {
     return kept && savedOf(kept);
   }
 
+  closeMsOf(agent: string): number | undefined {
+    return this.#kept.get(agent)?.closeMs;
+  }
+
   orderOf(agent: string, orderId: number): SavedOrder | undefined {
     return this.#kept.get(agent)?.orders.get(orderId);
   }

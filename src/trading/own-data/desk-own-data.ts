@@ -42,7 +42,8 @@ export class DeskOwnData {
   readonly #questions: DeskQuestions;
   readonly #nowMs: () => number;
   readonly #watch: SeriesWatch;
-  /** Both by `seriesId`. */
+  /** All by `seriesId`. */
+  readonly #ofMembers = new Map<string, DeskSeries>();
   readonly #series = new Map<string, DeskSeries>();
   readonly #followed = new Map<string, { readonly series: DeskSeries; readonly reader: SeriesReader }>();
   /** By agent. */
@@ -59,12 +60,20 @@ export class DeskOwnData {
   }
 
   /** It never refuses, since the strategy may have a position to close. A command checks the names before a first start. */
-  open(agent: string, { name, market, staleAfterMs }: ColumnRequest): OwnColumn {
-    if (this.#series.size === 0) this.#desk.observers.add({ onValued: () => this.#look() });
+  open(agent: string, request: ColumnRequest): OwnColumn {
+    return this.#openIn(this.#series, agent, request);
+  }
+
+  /** A series that the caller feeds with what a member of a swarm plots. */
+  openOfMember(agent: string, request: ColumnRequest): DeskSeries {
+    return this.#openIn(this.#ofMembers, agent, request);
+  }
+
+  #openIn(all: Map<string, DeskSeries>, agent: string, { name, market, staleAfterMs }: ColumnRequest): DeskSeries {
+    if (this.#series.size + this.#ofMembers.size === 0) this.#desk.observers.add({ onValued: () => this.#look() });
     const key = { agent, name, symbol: market.symbol };
-    const series =
-      this.#series.get(seriesId(key)) ?? new DeskSeries(this.memory.of(key), (entry) => this.#write(entry));
-    this.#series.set(seriesId(key), series);
+    const series = all.get(seriesId(key)) ?? new DeskSeries(this.memory.of(key), (entry) => this.#write(entry));
+    all.set(seriesId(key), series);
     if (staleAfterMs !== undefined) series.staleAfterMs = Math.min(staleAfterMs, series.staleAfterMs ?? Infinity);
     return series;
   }
@@ -82,7 +91,7 @@ export class DeskOwnData {
   }
 
   standings(nowMs: number): SeriesStanding[] {
-    return Array.from(this.#series.values(), (series) => standingOf(series, nowMs));
+    return [...this.#series.values(), ...this.#ofMembers.values()].map((series) => standingOf(series, nowMs));
   }
 
   #loadNext(loading: Loading, offset: number): void {

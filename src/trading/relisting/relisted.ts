@@ -11,6 +11,7 @@ import { CONFIGURED } from "../../desk/risk/limit-book.ts";
 import { listingIdentity } from "../../desk/journal/desk-identity.ts";
 import { commitmentsOf } from "../../desk/journal/left-behind.ts";
 import type { ListingChange } from "./listing-change.ts";
+import { inOtherUnits } from "../../desk/strategies/capital-steps.ts";
 
 export interface Relisting {
   readonly change: ListingChange;
@@ -106,6 +107,8 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
       return isGone(entry, change) ? [] : [{ ...entry, units: money(entry.units) }];
     case "strategySwitched":
       return [{ ...entry, profitUnits: money(entry.profitUnits) }];
+    case "capitalKept":
+      return [inOtherUnits(entry, money)];
     case "signalPooled":
       return signalOf(entry, change);
     case "signalsKept":
@@ -115,6 +118,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "intentsKept":
     case "ownDataKept":
     case "parentsCounted":
+    case "plotsKept":
     case "recoveriesKept":
     case "reserveChanged":
     case "scoreKept":

@@ -170,6 +170,8 @@ export class DeskAudit implements DeskObserver {
         return listing.venues[venue] === name;
       case "instrument":
         return listed.instrument.symbol === name;
+      case "swarm":
+        return roster.strategyOf[agent] >= 0;
       case "portfolio":
         return true;
     }

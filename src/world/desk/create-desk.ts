@@ -32,6 +32,7 @@ import { powerOfTen } from "../../core/decimal.ts";
 import type { Rules } from "../../core/rules.ts";
 import { termsOf } from "../instrument-terms.ts";
 import type { DeskOptions } from "../../trading/desk-options.ts";
+import { limitsOfWeightless, swarmPolicyOf } from "./swarm-policy.ts";
 
 /** A desk's markets, numbered as in its venues' run, and its journal. */
 export interface DeskSurroundings {
@@ -89,6 +90,7 @@ export function createDesk(
   const reportingAsset = assets.indexOf(reportsOf(scenario, spec));
   const { decimals } = assets.assets[reportingAsset];
   const budget = budgetOf(spec, scenario);
+  const swarm = swarmPolicyOf(spec, { roster, budget, decimals });
   const desk: Desk = new Desk({
     name: spec.name,
     listing,
@@ -102,7 +104,10 @@ export function createDesk(
     ownData: spec.extraData && ownData,
     computeDelayNs: spec.computeDelay,
     dayEndNs: NS_PER_DAY - scenario.start,
-    limits: spec.limits.filter(({ at }) => at === undefined).map((limit) => settingOf(limit, decimals)),
+    limits: [
+      ...spec.limits.filter(({ at }) => at === undefined).map((limit) => settingOf(limit, decimals)),
+      ...limitsOfWeightless(spec),
+    ],
     limitChanges: spec.limits.flatMap((limit) =>
       limit.at === undefined ? [] : [{ atNs: limit.at, setting: settingOf(limit, decimals) }],
     ),
@@ -114,7 +119,8 @@ export function createDesk(
     reconciliationPolicy: spec.reconciliation,
     stops: spec.stops,
     budgetUnits: budget === undefined ? undefined : Math.floor(budget * powerOfTen(decimals)),
-    ownBudgets: ownBudgetsOf(spec, scenario, { roster, decimals }),
+    ownBudgets: ownBudgetsOf(spec, scenario, { roster, decimals, swarm }),
+    swarm,
     sellsHoldings: spec.sellsHoldings,
     exclusiveAccount: spec.exclusiveAccount,
     sharesAccount: isAccountShared(spec),

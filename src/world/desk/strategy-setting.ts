@@ -7,6 +7,7 @@ import type { Roster } from "../../desk/model/roster.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { agentNamesOf } from "../scenario/groups.ts";
 import type { Scenario } from "../scenario/schema.ts";
+import type { SwarmPolicy } from "../../desk/strategies/capital-steps.ts";
 
 /** The default for a strategy: enabled, with no criteria beyond the limits. */
 const FREE: StrategySetting = { state: "enabled", criteria: undefined, otherwise: "disabled" };
@@ -34,9 +35,14 @@ export function strategySettingOf(spec: DeskSpec, name: string, decimals: number
 export function ownBudgetsOf(
   spec: DeskSpec,
   { agents }: Scenario,
-  { roster, decimals }: { readonly roster: Roster; readonly decimals: number },
+  {
+    roster,
+    decimals,
+    swarm,
+  }: { readonly roster: Roster; readonly decimals: number; readonly swarm?: SwarmPolicy | undefined },
 ): OwnBudgets | undefined {
-  const units = roster.strategies.map((name) => {
+  const units = roster.strategies.map((name, at) => {
+    if (swarm !== undefined) return swarm.members[at].cashUnits;
     const budget = spec.strategies.find((strategy) => strategy.name === name)?.budget;
     return budget === undefined ? undefined : Math.floor(budget * powerOfTen(decimals));
   });
@@ -45,5 +51,5 @@ export function ownBudgetsOf(
   const leverages = roster.agents.map((name, agent) =>
     units[roster.strategyOf[agent]] === undefined ? 1 : Math.max(1, stated.get(name) ?? 1),
   );
-  return { units, leverages };
+  return { units, leverages, isSwarm: swarm !== undefined };
 }

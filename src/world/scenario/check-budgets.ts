@@ -39,7 +39,8 @@ export function checkMoneyOfAgents({ desks, agents }: Scenario): Finding[] {
   return agents.flatMap(({ name, desk: deskName, strategy = name, capital, leverage = 1 }, at): Finding[] => {
     const desk = desks.find((each) => each.name === deskName);
     if (desk === undefined) return [];
-    const hasOwnBudget = desk.strategies.some((each) => each.name === strategy && each.budget !== undefined);
+    const hasOwnBudget =
+      desk.swarm !== undefined || desk.strategies.some((each) => each.name === strategy && each.budget !== undefined);
     if (hasOwnBudget && capital !== undefined) {
       const message = `expected none, since ${strategy} has a budget for all its agents`;
       return [{ path: ["agents", at, "capital"], message }];

@@ -9,6 +9,7 @@ import { agentNameOf, groupsOf } from "./groups.ts";
 import { hint } from "./name-checks.ts";
 import type { GroupSpec, Scenario } from "./schema.ts";
 import { checkEnsemble } from "./check-ensemble.ts";
+import { checkSwarm } from "./check-swarm.ts";
 
 /** Desks that are named must be there, and what their limits name too. */
 export function checkDesks(scenario: Scenario): Finding[] {
@@ -25,6 +26,14 @@ export function checkDesks(scenario: Scenario): Finding[] {
     return found;
   });
   findings.push(...checkMoneyOfAgents(scenario));
+  const symbols = scenario.venues.flatMap(({ instruments }) => instruments.map(({ symbol }) => symbol));
+  for (const [at, { markets = symbols, symbol }] of scenario.agents.entries()) {
+    const path = ["agents", at, "markets"];
+    for (const unknown of markets.filter((each) => !symbols.includes(each)))
+      findings.push({ path, message: `no venue lists ${unknown}${hint(unknown, symbols)}` });
+    if (markets !== symbols && symbol !== undefined && !markets.includes(symbol))
+      findings.push({ path, message: `expected the group's symbol ${symbol} among them` });
+  }
   for (const [d, desk] of scenario.desks.entries()) {
     const path = ["desks", d];
     if (!groupsOf(scenario).some(({ spec }) => spec.desk === desk.name))
@@ -68,6 +77,7 @@ export function checkDesks(scenario: Scenario): Finding[] {
     const ofSignals = [
       ...checkEnsemble(scenario, desk, decimalsOf(scenario, reportsOf(scenario, desk))),
       ...checkBudgets(desk, namesOf(scenario, desk, "strategy")),
+      ...checkSwarm(desk, namesOf(scenario, desk, "strategy")),
       ...checkFeatures(desk.features),
       ...checkBus(desk, scenario.desks),
       ...checkStrategies(desk.strategies, namesOf(scenario, desk, "strategy"), scenario.duration),
@@ -129,6 +139,8 @@ function namesOf(scenario: Scenario, desk: DeskSpec, scope: LimitSpec["scope"]):
       return scenario.venues.map(({ name }) => name);
     case "instrument":
       return [...new Set(scenario.venues.flatMap(({ instruments }) => instruments.map(({ symbol }) => symbol)))];
+    case "swarm":
+      return desk.swarm === undefined ? [] : ["swarm"];
     case "portfolio":
       return ["portfolio"];
   }

@@ -13,6 +13,7 @@ import { feature, strategy } from "./desk-signal-schema.ts";
 import { decimalFromZero, duration, name, positiveDuration, ticker } from "./fields.ts";
 import { ENSEMBLE_FIELDS } from "./ensemble-schema.ts";
 import { extraData } from "./extra-data-schema.ts";
+import { swarm } from "./swarm-schema.ts";
 
 const limit = z
   .strictObject({
@@ -20,7 +21,7 @@ const limit = z
     of: z
       .string()
       .default("portfolio")
-      .describe("Which agent, strategy, venue or instrument; left out for the portfolio"),
+      .describe("Which agent, strategy, venue or instrument; swarm for a swarm, and left out for the portfolio"),
     limit: z
       .enum(LIMITS.map((entry) => entry.name) as [string, ...string[]])
       .describe("What is limited; docs/reference/risk-limits.md has the values of each"),
@@ -134,6 +135,7 @@ export const desk = z
     feeds: z.array(feed).default([]).describe("What is asked of the venues' market data"),
     rateLimits: z.array(rateLimit).default([]).describe("How much the venues take"),
     strategies: z.array(strategy).default([]).describe("Which strategies trade, and what they must keep to"),
+    swarm: swarm.optional(),
     ...ENSEMBLE_FIELDS,
     extraData,
     shadowDelay: duration

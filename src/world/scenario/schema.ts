@@ -224,6 +224,11 @@ const agentGroup = z
       .optional()
       .describe("Real time that one handler may take; 5s if left out, 1s in a desk's own process"),
     barInterval: barInterval.optional().describe("Length of its bars; that of the file's `bars`, or 1m, if left out"),
+    markets: z
+      .array(ticker)
+      .min(1)
+      .optional()
+      .describe("The symbols of the only markets in its setup; all of the run's if left out"),
     capital: z
       .number()
       .positive()

@@ -15,6 +15,7 @@ import type { ReserveEntry, Transfer } from "./ensemble-entry.ts";
 import type { SavedStrategyEntry } from "./saved-strategy.ts";
 import type { OwnDataEntry } from "./own-data-entry.ts";
 import type { UnknownPastEntry } from "./unknown-past-entry.ts";
+import type { CapitalEntry, PlotsEntry } from "./swarm-entry.ts";
 
 /**
  * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
@@ -22,6 +23,8 @@ import type { UnknownPastEntry } from "./unknown-past-entry.ts";
  */
 export type DeskEntry =
   | IdentityEntry
+  | CapitalEntry
+  | PlotsEntry
   | ContingentEntry
   | ExecutionEntry
   | ExpenseEntry

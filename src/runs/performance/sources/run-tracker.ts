@@ -21,6 +21,7 @@ import { tradedTitle } from "./traded-title.ts";
 import { liveBooksOf } from "../../../world/scenario/exchange-venues.ts";
 import type { PlotPoint } from "../../../agents/strategy/strategy-port.ts";
 import { originMsOf } from "../../../world/scenario/origin-of.ts";
+import { MemberCurves } from "./member-curves.ts";
 
 /** A run may go on for days. Writing this many rows holds it up for about a millisecond. */
 const ROWS_IN_MEMORY = 512;
@@ -60,6 +61,7 @@ export class RunTracker {
   readonly #plots = new SpillingList<PlotPoint>(ROWS_IN_MEMORY);
   /** Marks wait here until the opening inventory has a price. */
   readonly #waiting: [number, number, number][] = [];
+  readonly #members = new MemberCurves();
   readonly #traded = new Set<string>();
   #recorder: TrackRecorder | undefined;
   #startingCash = 0;
@@ -101,7 +103,7 @@ export class RunTracker {
     const details = deskDetails(desks);
     const benchmark = markets[this.#parties[0].market].symbol;
     const otherMode = liveBooksOf(scenario).length === 0 ? "simulation" : "paper";
-    return recorder.finish(
+    const record = recorder.finish(
       {
         ...details,
         name: this.#parties.map(({ name }) => name).join(", "),
@@ -116,6 +118,7 @@ export class RunTracker {
       },
       this.#exitPrices(),
     );
+    return this.#parties.length === 1 && desks.length === 1 ? this.#members.addedTo(record, desks[0]) : record;
   }
 
   /** Values open trades as their owner's equity does at this moment. */
@@ -213,11 +216,27 @@ export class RunTracker {
     for (const [symbol, qty] of this.#held) profit += qty * this.#lastPrice(symbol);
     for (const { roster, equity } of this.#desks)
       for (const agent of roster.agents.keys()) profit += equity.profitOf(agent) / this.#unitsPerWhole;
+    this.#markMembers(timeNs);
     const price = this.#midPrice(this.#parties[0].market) || NaN;
     if (this.#recorder !== undefined)
       return this.#recorder.mark(this.#timeMs(timeNs), this.#startingCash + profit, price);
     this.#waiting.push([this.#timeMs(timeNs), profit, price]);
     if (this.#prices.every((_, market) => this.#midPrice(market) > 0)) this.#begin();
+  }
+
+  #markMembers(timeNs: number): void {
+    const desk = this.#desks.at(0);
+    if (desk?.options.swarm === undefined) return;
+    const { roster, equity, path } = desk;
+    const profits = roster.strategies.map(() => 0);
+    for (const [agent, member] of roster.strategyOf.entries())
+      if (member >= 0) profits[member] += equity.profitOf(agent) - deskImpactUnits(this.#world, desk, agent);
+    const marks = roster.strategies.map((name, member) => ({
+      name,
+      profit: profits[member] / this.#unitsPerWhole,
+      budget: (path.risk.desk.strategyBudgets[member]?.units ?? 0) / this.#unitsPerWhole,
+    }));
+    this.#members.mark(this.#timeMs(timeNs), marks);
   }
 
   /** How much of the open positions' value their owners have made themselves, by moving a twin's price. */

@@ -13,6 +13,7 @@ import type { SessionFill } from "./session-fills.ts";
 import { tradedTitle } from "./traded-title.ts";
 import { attributeFills } from "./session-fills.ts";
 import { Readable } from "node:stream";
+import { MemberCurves } from "./member-curves.ts";
 
 export interface SessionFacts {
   readonly summary: SessionSummary;
@@ -43,6 +44,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   let timeMs = 0;
   let quotes: EquityRow["quotes"];
   let booked = 0;
+  const members = new MemberCurves();
   const exitPriceOf = (entry: TrackFill): number | undefined =>
     quotes?.[entry.instrument]?.[entry.side === "buy" ? 0 : 1];
   const bookFillsUntil = (untilMs: number): void => {
@@ -68,12 +70,20 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     recorder.openTrades.mark(exitPriceOf);
     const [bid = 0, ask = 0] = quotes?.[instrument] ?? [];
     recorder.mark(timeMs, startingCash + profit, bid > 0 && ask > 0 ? (bid + ask) / 2 : NaN);
+    members.mark(
+      timeMs,
+      (row.members ?? []).map(([name, equity, made]) => ({
+        name,
+        profit: Number(made),
+        budget: Number(equity) - Number(made),
+      })),
+    );
   }
   if (recorder === undefined) return undefined;
   bookFillsUntil(Infinity);
   for (const charge of deskCharges(summary)) recorder.charge(charge);
   const traded = new Set(fills.map((fill) => fill.instrument));
-  return recorder.finish(
+  const record = recorder.finish(
     {
       name: summary.name,
       mode,
@@ -84,6 +94,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     },
     exitPriceOf,
   );
+  return members.addedTo(record, summary);
 }
 
 async function readFills(path: string, originMs: number): Promise<SessionFill[]> {
