@@ -212,3 +212,12 @@ test("a swarm with a trader is stressed, and rebalanced", async () => {
   const { stdout } = await place.run("stress", ...swarm, "--histories", "1", "--stress", "gap=10%", "--json");
   expect(JSON.parse(stdout)).toMatchObject({ strategy: "mixed", failures: [] });
 });
+
+test("a trader is shown what another member plots", async () => {
+  const plotter = `export const bars = { interval: "1d" };
+export default () => ({ onBar: (agent) => agent.plot("level", 4321) });`;
+  const files = [TRADER[1], place.write("regime.mjs", plotter), "--weight", "regime=0", "--runs", "reads"];
+  const settings = ["--set", "trader.model.provider=standIn", "--set", 'trader.columns=["regime.level"]'];
+  await place.json("backtest", ...files, ...dataOf(40), ...settings);
+  expect(readFileSync(place.file("reads/latest/decisions.jsonl"), "utf8")).toMatch(/regime\.level.{0,60}4321/);
+});

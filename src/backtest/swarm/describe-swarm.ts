@@ -1,4 +1,5 @@
 // What the report says about a swarm: what all members have in common once, and the rest by name.
+import { bySymbol } from "../../agents/strategy/universe.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { namesText } from "../../core/names-text.ts";
 import { timeText } from "../../data/bar-time.ts";
@@ -34,7 +35,9 @@ export function describeSwarm(
   fills: readonly TrackFill[],
 ): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps"> {
   const funded = all.filter(({ run }) => run.weight > 0);
-  const symbols = [...new Set(funded.flatMap(({ run }) => run.symbols))];
+  const symbols = [...new Set(funded.flatMap(({ run }) => run.symbols))].sort((a, b) =>
+    bySymbol({ symbol: a }, { symbol: b }),
+  );
   const lengths = [...new Set(funded.map(({ record }) => record.barMs))].sort((a, b) => a - b);
   const traded = symbols.length > SYMBOLS_LISTED_MAX ? `${symbols.length} instruments` : symbols.join(", ");
   const stamps = [...new Set(all.flatMap(({ record }) => record.stamps ?? []))];

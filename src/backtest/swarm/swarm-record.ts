@@ -1,4 +1,5 @@
 // The members' records as one, which describes their sum.
+import { bySymbol } from "../../agents/strategy/universe.ts";
 import type { EquityPath } from "../../runs/performance/equity-path.ts";
 import { type PlotColumns, plotPointsOf } from "../../runs/performance/plot-columns.ts";
 import type { Costs, TrackRecord } from "../../runs/performance/track-record.ts";
@@ -53,7 +54,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ...record,
     ...describeSwarm(played, all, record.fills),
     counts,
-    instruments: [...instruments.values()],
+    instruments: [...instruments.values()].sort(bySymbol),
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
     hasTicks: first.hasTicks,
     isWarmed: records.some(({ isWarmed }) => isWarmed === true),

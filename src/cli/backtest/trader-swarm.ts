@@ -1,5 +1,6 @@
 // A swarm with AI traders takes the path of one trader: one plan, one cache of answers and one cap.
 import { basename } from "node:path";
+import { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
@@ -54,7 +55,8 @@ function fit(
   const [bars, ...others] = [inputs.bars, ...inputs.others].filter(
     ({ symbol }) => own.untraded?.includes(symbol) !== true,
   );
-  const ownInputs = { ...inputs, agent: own.agent, bars, others };
+  // The trader is opened on trial without the members that it reads.
+  const ownInputs = { ...inputs, agent: own.agent, bars, others, plottedColumn: (): AsOfColumn => new AsOfColumn() };
   const intervalMs = traderBarMs(read.settings, tradedSeries(ownInputs), own.intervalMs);
   const settings = { ...settingsOf(own), intervalMs, limits: { ...withSharesNamed(read.limits), ...own.limits } };
   const entrant = entrantOf(
