@@ -7,6 +7,8 @@ import { MEMBERS } from "./member-steps.ts";
 const STOP_GRID = 20;
 /** Few sizes, so that the net position is often 0, or equal to one member's. */
 const ENTRY_LOTS = [500, 1_000, 1_000, 1_500, 2_000, 3_700];
+/** An exit reaches 5% beyond the last quote. After a larger jump it misses until the quotes follow, and raises an alarm. */
+const JUMP_MAX = 0.045;
 
 /** Draws the next step of two or three members in one contract. */
 export class RandomMembers {
@@ -55,7 +57,8 @@ export class RandomMembers {
     const dice = this.#dice;
     const levels = entries.flatMap(({ stopPrice = [], profitPrice = [] }) => [stopPrice, profitPrice].flat());
     const level = levels.length > 0 && dice.chance(0.85) ? dice.pick(levels) : price + dice.between(-100, 100, 0);
-    return Math.round(level + Math.sign(level - price) * dice.between(2, 5)) + 0.5;
+    const distance = Math.min(Math.abs(level - price) + dice.between(2, 5), JUMP_MAX * price);
+    return Math.round(price + Math.sign(level - price) * distance) + 0.5;
   }
 
   #trouble(): MemberTrouble {
