@@ -10,6 +10,8 @@ import type { UnattendedOptions } from "../../src/testing/desk/unattended-desk.t
 import { extent } from "../../src/testing/extent.ts";
 
 const SEEDS = Array.from({ length: extent({ quick: 4, suite: 20, soak: 1_000 }) }, (_, seed) => seed + 1);
+// In this one a standby took a fee off other lots than the desk did.
+if (!SEEDS.includes(315)) SEEDS.push(315);
 /** Just above the minimum notional at the lowest price. */
 const DUST_LOTS = 30;
 

@@ -2,6 +2,7 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import { isImmediate } from "../../model/order-flags.ts";
 import { isBracket, isStopFill, restingStopOf, standsFor } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
+import { leastSaleLots, saleRulesOf } from "../model/dust.ts";
 import type { PlanEntry } from "../model/entries/contingent-entry.ts";
 import { exitsOfLegs } from "../model/exit-prices.ts";
 import { isTrailing } from "../model/exits.ts";
@@ -12,7 +13,7 @@ import type { Cause, ExitUpdate } from "../model/position-plan.ts";
 import { isBare, newSlice } from "../model/slice.ts";
 import type { PositionChange } from "../order-path/bookkeeping.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
-import { lastMidTicks, leastLotsAt } from "../risk/risk-desk.ts";
+import { lastMidTicks } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { adoptEarlierExits, foldEarlierBracket, isEarlierExit } from "./earlier-exits.ts";
@@ -187,10 +188,13 @@ export class DeskPlans {
     if (own === undefined) return undefined;
     const reduced = new PositionPlan(plan.state);
     reduced.onChange(this.#heldLots(change), priceTicks);
+    // The exchange's present rules are in no journal. A standby and the next start must agree, so the listing decides.
+    const { instrument, notionalUnitsMin, tickLotUnits } = path.portfolio.listing.markets[market].listed;
+    const rules = { ...saleRulesOf(instrument), notionalUnitsMin };
     const harmsAnother = plan.slices.some((slice) => {
       const stop = slice === own ? undefined : plan.stopOf(slice);
       const leftLots = reduced.slices.find(({ id }) => id === slice.id)?.lots ?? 0;
-      return stop !== undefined && leftLots < Math.min(slice.lots, leastLotsAt(path.risk.desk, market, stop.ticks));
+      return stop !== undefined && leftLots < Math.min(slice.lots, leastSaleLots(rules, stop.ticks * tickLotUnits));
     });
     if (!harmsAnother) return undefined;
     path.met("own-fees");
