@@ -3,6 +3,8 @@ import { assertBalanced } from "../../src/desk/strategies/capital-steps.ts";
 import { lossBase } from "../../src/desk/risk/loss-limit.ts";
 import { Side } from "../../src/model/side.ts";
 import { type Call, SwarmRig } from "./swarm-rig.ts";
+import { overdrawnMembers } from "../../src/live/desk/overdrawn-members.ts";
+import { RandomStream } from "../../src/core/random.ts";
 
 const buy =
   (qty: number, more = {}): Call =>
@@ -129,6 +131,8 @@ test("the same file moves nothing, and another --cash is divided by weight", () 
   expect(rig.restart({ cash: 14_000 }).each("cash")).toEqual({ a: 10_500, b: 3_500 });
   expect(rig.restart({ cash: 8_000 }).each("cash")).toEqual({ a: 6_000, b: 2_000 });
   expect([rig.each("transferred"), rig.seen["b"]]).toEqual([{ a: 0, b: 0 }, 2_000]);
+  rig.restart({ cash: 2_000 });
+  expect(overdrawnMembers(rig.scenario, rig.desk)).toEqual([expect.stringMatching(/^a holds 3600.* budget of 1500 /)]);
 });
 
 test("a new member gets free cash at once, and what needs a sale only with --rebalance-now", () => {
@@ -157,7 +161,11 @@ test("a member without weight winds down by its own exits, and can be removed on
   expect([rig.qtyOf("a"), rig.members["a"].state, rig.each("equity")["a"]]).toEqual([1, "windingDown", 3_000]);
   expect(() => rig.restart({ members: { b: {} } })).toThrow("removed agents still have positions");
 
-  rig.restart({ members }).price(3_300).call({ a: close });
+  // Its equity would pay for a reversal.
+  rig
+    .restart({ members })
+    .price(3_300)
+    .call({ a: (agent, eth) => agent.sell(eth, { qty: 1.5 }) });
   expect([rig.each("equity"), salesOf(rig)]).toEqual([{ a: 0, b: 10_294 }, []]);
 });
 
@@ -168,4 +176,38 @@ test("a removed member gives its equity back, even after a flatten and a loss", 
     .killMember("a", "flatten");
   rig.restart({ members: { b: {} } });
   expect([rig.members["a"].equity, rig.members["a"].state, rig.seen["b"]]).toEqual([0, "removed", 9_894]);
+});
+
+test("a rule tilts the weights by the days' returns, which outlive a crash", () => {
+  const rig = new SwarmRig({ members: { a: {}, b: {} }, everySeconds: 120, rule: "inverseVolatility" });
+  rig
+    .call({ a: buy(0.5), b: buy(1) })
+    .price(3_300)
+    .until(50)
+    .restart()
+    .until(64);
+  // The return of b is twice that of a, so a is to have two thirds.
+  expect(rig.each("equity")).toEqual({ a: 6_964, b: 3_482 });
+});
+
+test.each([1, 2])("random targets, weights and crashes lose no unit and no lot (seed %i)", (seed) => {
+  const dice = RandomStream.named(seed, "swarm", "steps");
+  const rig = new SwarmRig({ members: { a: {}, b: {}, c: {} }, everySeconds: 10, limit: NO_LIMITS });
+  const anyTarget: Call = (agent) => agent.target({ ETHUSDT: [-1, 0, 0.5, 1][dice.integer(0, 3)] });
+  for (let step = 0; step < 40; step++) {
+    rig.call({ [["a", "b", "c"][dice.integer(0, 2)]]: anyTarget });
+    rig.move(280_000 + dice.integer(0, 39_999)).run(dice.integer(0, 199) / 50);
+    if (dice.integer(0, 3) > 0) continue;
+    const members = { a: { weight: 1 + dice.integer(0, 2) }, b: { weight: dice.integer(0, 2) }, c: {} };
+    rig.restart({ members, rebalanceNow: dice.integer(0, 1) === 0 });
+  }
+  rig.run(25);
+  const { strategyBudgets, budget } = rig.desk.path.risk.desk;
+  expect(salesOf(rig).length).toBeGreaterThan(0);
+  expect(strategyBudgets.reduce((sum, own) => sum + (own?.units ?? NaN), 0)).toBe(budget?.units);
+  expect(rig.qtyOf("a") + rig.qtyOf("b") + rig.qtyOf("c")).toBeCloseTo(rig.account.lots / 10_000, 8);
+  const { a, c } = rig.members;
+  // What is still due is in the positions of a member that winds down.
+  expect(Math.abs((a.equity + a.due) / a.weight / ((c.equity + c.due) / c.weight) - 1)).toBeLessThan(0.02);
+  expect(rig.standbyHash()).toBe(rig.desk.memory.hash());
 });

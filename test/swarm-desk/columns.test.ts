@@ -47,14 +47,15 @@ test("a handler that fails publishes nothing, and the others trade on", () => {
   expect(between(rig.read["a"], 20, 25)).toEqual([20, 25]);
 });
 
-test("a value that is plotted between two closes counts from the next one", () => {
+test("a value that is plotted after a close counts from the next one, even if the reader gets that close later", () => {
   const m: RigMember = {
-    onBar: (agent, close) => close === 5 && agent.plot("n", 0),
+    barSeconds: 1,
+    onBar: (agent, close, eth) => (close === 10 ? agent.buy(eth, { qty: 0.1 }) : close === 4 && agent.plot("n", 0)),
     onFill: (agent) => agent.plot("n", 1),
   };
-  const rig = new SwarmRig({ members: { a: { reads: "m.n" }, m } });
-  rig.call({ m: (agent, eth) => agent.buy(eth, { qty: 0.1 }) }).until(17);
-  expect(between(rig.read["a"], 5, 15)).toEqual([0, 0, 1]);
+  const rig = new SwarmRig({ members: { a: { reads: "m.n" }, m } }).until(10.4);
+  expect([rig.fills, between(rig.read["a"], 10, 10)]).toEqual([["m buy 0.1"], []]);
+  expect(between(rig.until(17).read["a"], 5, 15)).toEqual([0, 0, 1]);
 });
 
 test("values outlive a crash, also for a new reader, and a catch-up publishes none", () => {

@@ -15,9 +15,11 @@ import { type MemberSummary, summarizeMembers } from "../../src/runs/summary/swa
 import { SimulatedJournal } from "../../src/testing/desk/simulated-journal.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
+import type { AllocationRule } from "../../src/desk/strategies/allocation-rules.ts";
 
 const DATE = "2024-02-29";
-export const START_MS = Date.parse(DATE);
+/** A day ends after one minute. */
+export const START_MS = Date.parse(`${DATE}T23:59:00Z`);
 const UNITS = 1e6;
 
 export type Call = (agent: RunningAgent, eth: Market) => unknown;
@@ -38,6 +40,7 @@ export interface RigMember {
 export interface RigSwarm extends StrategyFlags {
   readonly members: Readonly<Record<string, RigMember>>;
   readonly everySeconds?: number;
+  readonly rule?: AllocationRule;
 }
 
 /** Ether starts at 3,000, and the swarm has 10,000. Times are in seconds from the start. */
@@ -151,7 +154,7 @@ export class SwarmRig extends UnattendedDesk {
   }
 }
 
-function scenarioOf({ members, everySeconds, ...flags }: RigSwarm): Scenario {
+function scenarioOf({ members, everySeconds, rule = "fixed", ...flags }: RigSwarm): Scenario {
   const instruments = [{ symbol: "ETHUSDT", base: "ETH", quote: "USDT", tick: 0.01, lot: 0.0001, minNotional: 5 }];
   const venue = { name: "BINANCE", exchange: "binance", fees: { makerBps: 10, takerBps: 10 }, instruments };
   const fileOf = (name: string, barSeconds = 5): StrategyFile => ({
@@ -171,9 +174,9 @@ function scenarioOf({ members, everySeconds, ...flags }: RigSwarm): Scenario {
     name: "book",
     members: Object.entries(members).map(([name, { weight = 1, limits = {} }]) => ({ ...unset, name, weight, limits })),
     opened: Object.entries(members).map(([name, { barSeconds }]) => fileOf(name, barSeconds)),
-    rebalancing: everySeconds === undefined ? undefined : ({ everyMs: 1_000 * everySeconds, rule: "fixed" } as const),
+    rebalancing: everySeconds === undefined ? undefined : { everyMs: 1_000 * everySeconds, rule },
     fileColumns: [],
   };
-  const market = { date: DATE, start: "00:00", venues: [venue] };
+  const market = { date: DATE, start: "23:59", venues: [venue] };
   return buildScenario({ ...fileOf("book"), swarm }, flags, { quote: "USDT", market, desk: {} }).scenario;
 }

@@ -82,7 +82,7 @@ export async function stressCommand(file: string, options: StressCommandOptions)
     asset: reportsOf(scenario, scenario.desks[0]),
     symbol,
     dayNs: scenario.duration,
-    barNs: scenario.agents[0].barInterval ?? null,
+    barNs: scenario.agents.at(0)?.barInterval ?? null,
     settings: lines,
     conditions: summarizeConditions(
       names.map((name, at) => ({

@@ -53,8 +53,9 @@ export function scenarioInMarket(
   const [venue] = scenario.venues;
   const traded = strategy.symbols.map((symbol) => {
     const instrument = venue.instruments.find((each) => each.symbol === symbol);
+    const { name } = strategy.swarm?.opened.find(({ symbols }) => symbols.includes(symbol)) ?? strategy;
     if (instrument === undefined)
-      throw new UserError(`${strategy.name} trades ${symbol}, but ${file} lists only ${market.symbols.join(", ")}`);
+      throw new UserError(`${name} trades ${symbol}, but ${file} lists only ${market.symbols.join(", ")}`);
     if (instrument.referencePrice === undefined) throw new UserError(`${file}: ${symbol} needs a referencePrice`);
     return instrument;
   });

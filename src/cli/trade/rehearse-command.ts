@@ -11,7 +11,7 @@ import { keepTerms } from "./kept-terms.ts";
 import { readDeskScenario } from "./live-scenario.ts";
 import { settlePlan } from "./settle-terms.ts";
 import type { TradeOptions } from "./trade-plan.ts";
-import { isStrategyFile } from "./strategy-options.ts";
+import { isScenarioFile } from "./strategy-options.ts";
 import { claimFolder } from "../../live/desk/folder-owner.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 
@@ -19,9 +19,9 @@ export type RehearseOptions = Pick<TradeOptions, "desk" | "port" | "quiet">;
 
 /** `tradeswarm rehearse <scenario>` @returns the exit code */
 export async function rehearseCommand(file: string, options: RehearseOptions): Promise<number> {
-  if (isStrategyFile(file))
+  if (!(await isScenarioFile([file])))
     throw new UserError(
-      `${file}: expected a scenario (YAML) that names this strategy; docs/live/fix.md has one to copy`,
+      `${file}: expected a scenario (YAML) that names this strategy or swarm; docs/live/fix.md has one to copy`,
     );
   const terminal = createTerminal(options);
   const code = DeskCode.ofFiles(file);

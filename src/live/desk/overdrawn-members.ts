@@ -57,10 +57,15 @@ export function overdrawnMembers(scenario: Scenario, desk: Desk): string[] | und
 }
 
 function membersOf({ agents, desks }: Scenario, desk: Desk): Member[] {
-  const { scopes } = desk.path.risk.desk;
+  const { scopes, strategyBudgets, listing, valuation } = desk.path.risk.desk;
   const groups = agents.filter((group) => group.desk === desk.name);
   const members: Member[] = [];
-  for (const { name, budget } of desks.find((spec) => spec.name === desk.name)?.strategies ?? []) {
+  const scale = powerOfTen(listing.assets.assets[valuation.reportingAsset].decimals);
+  const ofSwarm = desk.options.swarm?.members.map(({ name }, at) => ({
+    name,
+    budget: (strategyBudgets[at]?.units ?? 0) / scale,
+  }));
+  for (const { name, budget } of ofSwarm ?? desks.find((spec) => spec.name === desk.name)?.strategies ?? []) {
     const scope = scopes.find("strategy", name);
     const leverages = groups
       .filter((group) => (group.strategy ?? group.name) === name)
