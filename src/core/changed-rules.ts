@@ -249,7 +249,7 @@ export const CHANGED_RULES = {
   ),
   "opposite-orders": explained(
     3,
-    "a strategy's order waits for another agent's opposite order that trades at once, instead of being denied",
+    "a strategy's order waits for an opposite order of another agent or a stop that trades at once, instead of being denied",
   ),
   "past-signals": explained(3, "what a strategy publishes on a bar of its warm-up or a catch-up is no signal"),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),

@@ -15,7 +15,7 @@ import {
   givenUp,
   isOnDesk,
   reduces,
-  waitsForOtherAgent,
+  waitsForTaker,
 } from "./order-scene.ts";
 import { isAtMarket, isOnce, isPaused, isPlainLimit, isResting, isStopOrder } from "./position-orders.ts";
 import { unixMsOf } from "./strategy-port.ts";
@@ -136,7 +136,7 @@ function asOwed(scene: Scene, own: OwnOrder, event: OrderEvent): Pick<OwnOrder, 
   const hasStop = host.port.holding(market).stopTicks !== undefined;
   const isBehindStop = isAtMarket(own) && event.reason === "insufficientFunds" && hasStop && reduces(scene, own);
   const isTriggered = isStopOrder(own) && own.isAccepted === true && order.oco === undefined && !isOnce(own);
-  const passes = (): boolean => isOfTheMoment(event.reason) || waitsForOtherAgent(scene, own, event.reason);
+  const passes = (): boolean => isOfTheMoment(event.reason) || waitsForTaker(scene, own, event.reason);
   const isTriggeredEntry = isTriggered && order.reduceOnly !== true && passes();
   if (!isBehindStop && !isTriggeredEntry) return undefined;
 
@@ -247,7 +247,7 @@ function afterAttempt(
   const isWorthAnOrder = goal.leavesLots >= host.port.leastLots(own.market);
   // The desk finds no funds while it cannot value something.
   const lacksPrices = (reason === "freeBalance" || reason === "budget") && store?.canValue(own.market) === false;
-  const passes = isPassing(status, reason) || waitsForOtherAgent(scene, own, reason);
+  const passes = isPassing(status, reason) || waitsForTaker(scene, own, reason);
   const goesOn = isSale
     ? reduces(scene, own) && (isWorthAnOrder || goal.leavesLots >= closableLots(scene, own))
     : isWorthAnOrder && (goal.awaitsSale || passes || lacksPrices);

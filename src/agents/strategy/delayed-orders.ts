@@ -14,7 +14,7 @@ import {
 } from "./delays.ts";
 import { stopBeyond } from "./exit-checks.ts";
 import { OWED_MS_MIN } from "./goals.ts";
-import { type DeskScene, awaitsEntry, closableLots, facesMarketOrder, waitsForOtherAgent } from "./order-scene.ts";
+import { type DeskScene, awaitsEntry, closableLots, facesMarketOrder, waitsForTaker } from "./order-scene.ts";
 import { ticksOf } from "./plain-numbers.ts";
 import { directionOf, isPaused, isResting, wantedLots, wantedTicks } from "./position-orders.ts";
 import { unixMsOf } from "./strategy-port.ts";
@@ -155,7 +155,7 @@ function isPaced({ failures, closesOnly }: Delay): boolean {
 function passes(scene: DeskScene, own: OwnOrder, reason: string): boolean {
   const { store, working } = scene;
   const { market, order } = own;
-  if (isOfTheMoment(reason) || waitsForOtherAgent(scene, own, reason)) return true;
+  if (isOfTheMoment(reason) || waitsForTaker(scene, own, reason)) return true;
   if (reason === "outsideWindow" || reason === "marketClosed") return store.isSuspended(market);
   if (!FOR_WHAT_IS_HELD.has(reason)) return false;
   if (reason === "reducingOnly" && order.reduceOnly !== true) return true;

@@ -80,9 +80,9 @@ export function facesMarketOrder({ working }: Scene, { market, order }: OwnOrder
   return working.in(market).some((other) => other.order.orderType === "market" && other.order.side !== order.side);
 }
 
-/** Whether an order was denied because it would have met another agent's, which will be done in a moment. */
-export function waitsForOtherAgent({ host, store }: Scene, { market, order }: OwnOrder, reason: string): boolean {
-  if (reason !== "selfCross" || store?.facesOthersTaker(market, order.side) !== true) return false;
+/** Whether an order was denied because it would have met another agent's or a stop's, which will be done in a moment. */
+export function waitsForTaker({ host, store }: Scene, { market, order }: OwnOrder, reason: string): boolean {
+  if (reason !== "selfCross" || store?.facesTaker(market, order.side) !== true) return false;
   host.port.met("opposite-orders");
   return true;
 }

@@ -297,12 +297,13 @@ export class DeskPort implements StrategyPort, StrategyStore {
     return exits.isStopping({ agent: this.#agent, market: this.markets.indexOf(market), side: Side[side] });
   }
 
-  facesOthersTaker(market: Market, side: SideName): boolean {
+  facesTaker(market: Market, side: SideName): boolean {
     const { execution, risk } = this.#parts.desk.strategies.pathOf(this.#agent);
     const number = this.markets.indexOf(market);
     return execution.orders.working.some(({ plan }) => {
-      const isAgainst = plan.agent !== this.#agent && plan.market === number && plan.side !== Side[side];
-      return isAgainst && (!mayRest(plan) || isTaking(plan, risk.desk));
+      const isAgainst = plan.market === number && plan.side !== Side[side];
+      const isOwnOrder = plan.agent === this.#agent && plan.part === undefined;
+      return isAgainst && !isOwnOrder && (!mayRest(plan) || isTaking(plan, risk.desk));
     });
   }
 
