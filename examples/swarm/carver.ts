@@ -34,7 +34,7 @@ export default defineAgent<Settings>(({ market, indicators, parameters }) => {
       // With this share of its equity, the member would move as much as it aims to.
       const usualShare = yearlyVolatility / (dailyVolatility * Math.sqrt(daysPerYear));
       const share = within((usualShare * forecast) / USUAL_FORECAST, 1);
-      agent.target({ [market.symbol]: share }, { tolerance: 0.1 * usualShare });
+      agent.target({ [market.symbol]: share }, { tolerance: Math.min(0.1 * usualShare, 0.5) });
     },
   };
 });

@@ -20,7 +20,7 @@ export default defineAgent<Settings>(({ market, indicators, parameters }) => {
       const mean = forecasts.reduce((sum, { value }) => sum + value, 0) / forecasts.length;
       const usualShare = (100 * yearlyVolatility) / (volatilityPercent.value * Math.sqrt(daysPerYear));
       const share = Math.max(-1, Math.min(1, (usualShare * mean) / 10));
-      agent.target({ [market.symbol]: share }, { tolerance: 0.1 * usualShare });
+      agent.target({ [market.symbol]: share }, { tolerance: Math.min(0.1 * usualShare, 0.5) });
     },
   };
 });
