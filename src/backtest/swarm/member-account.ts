@@ -1,16 +1,13 @@
 import { requestOf } from "../../agents/order-request.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Lots } from "../../core/units.ts";
+import { FOR_REBALANCING, isForRebalancing } from "../../desk/model/order-label.ts";
 import type { Restraint } from "../bar-desk.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
 import type { Started } from "../started-backtest.ts";
-
-export const REBALANCE_TAG = "rebalance";
-/** No order of an agent has this id. */
-const SALE_ID = 0;
 
 /** A member's money as its swarm sees and moves it, at a close. Amounts are in the account's currency. */
 export class MemberAccount {
@@ -73,11 +70,8 @@ export class MemberAccount {
   get isSelling(): boolean {
     return this.#sleeves.some(
       ({ lane, desk }) =>
-        lane.outbox.some((command) => command.kind === "submit" && command.request.orderId === SALE_ID) ||
-        desk.venue.orders.all.some(
-          ({ request, state }) =>
-            request.label?.tag === REBALANCE_TAG && request.orderId === SALE_ID && state !== "done",
-        ),
+        lane.outbox.some((command) => command.kind === "submit" && isForRebalancing(command.request)) ||
+        desk.venue.orders.all.some(({ request, state }) => isForRebalancing(request) && state !== "done"),
     );
   }
 
@@ -112,8 +106,8 @@ export class MemberAccount {
       const qtyLots = lotsToSell(sleeve, this.saleShare);
       if (qtyLots <= 0) continue;
       const side = desk.account.lots > 0 ? "sell" : "buy";
-      const order = { side, orderType: "market", qtyLots, reduceOnly: true, tag: REBALANCE_TAG } as const;
-      lane.outbox.push({ kind: "submit", request: requestOf(this.#stage.name, order, SALE_ID) });
+      const order = { side, orderType: "market", qtyLots, reduceOnly: true, tag: FOR_REBALANCING.tag } as const;
+      lane.outbox.push({ kind: "submit", request: requestOf(this.#stage.name, order, FOR_REBALANCING.orderId) });
       lane.ticker.wake();
     }
     this.saleShare = 0;

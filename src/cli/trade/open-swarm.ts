@@ -13,6 +13,7 @@ import {
   swarmOfFiles,
   withChanges,
 } from "../../runs/inputs/swarm-file.ts";
+import { ofMember } from "../../runs/inputs/swarm-module.ts";
 import { pairs } from "../backtest/backtest-options.ts";
 import { extraDataOf } from "./extra-data.ts";
 import { layersFor, type OpenedMember, openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";
@@ -20,7 +21,7 @@ import { isStrategyFile, type StrategyFlags } from "./strategy-options.ts";
 import { openTraderMember } from "./trader-member.ts";
 
 /** @returns undefined for the file of one strategy @throws {UserError} */
-export function swarmOf(files: readonly string[], { weight, set = [] }: StrategyFlags): Swarm | undefined {
+export function namedSwarm(files: readonly string[], { weight, set = [] }: StrategyFlags): Swarm | undefined {
   if (files.length === 1 && !isSwarmFile(files[0])) {
     if (weight !== undefined) throw new UserError(`--weight is for the members of a swarm, and ${files[0]} is alone`);
     return undefined;
@@ -75,8 +76,7 @@ async function openMember(member: Member, flags: StrategyFlags, listed?: readonl
       : await openStrategyFile(member.file, own, listed, member.parameters);
     return { ...file, name: member.name };
   } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    throw new UserError(`the member ${member.name}: ${error.message}`, { problems: error.problems });
+    throw ofMember(member.name, error);
   }
 }
 

@@ -24,7 +24,7 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { extraDataEndMs } from "./extra-data.ts";
 import type { Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
 import { codeOfStart, takeFiles } from "./start-code.ts";
-import { openSwarm, swarmOf } from "./open-swarm.ts";
+import { namedSwarm, openSwarm } from "./open-swarm.ts";
 import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
@@ -167,7 +167,7 @@ export async function openStrategy(
   options: StrategyFlags,
   listed?: readonly string[],
 ): Promise<StrategyFile> {
-  const swarm = swarmOf(files, options);
+  const swarm = namedSwarm(files, options);
   const strategy = await withConsole("stderr", () =>
     swarm === undefined ? openStrategyFile(files[0], options, listed) : openSwarm(swarm, options, listed),
   );

@@ -1,5 +1,6 @@
 // The steps by which a swarm's money changes on a desk. Each takes one journal entry to the next.
 import { assert } from "../../core/assert.ts";
+import { sum } from "../../core/statistics/descriptive.ts";
 import type { Units } from "../../core/units.ts";
 import type { CapitalEntry, MemberCapital } from "../model/entries/swarm-entry.ts";
 import type { AllocationRule } from "./allocation-rules.ts";
@@ -34,9 +35,9 @@ export function budgetOfMember({ cashUnits, movedUnits }: MemberCapital): Units 
 }
 
 export function assertBalanced({ members, transfers = [] }: CapitalEntry): void {
-  assert(sumOf(transfers) === 0, "a step's transfers add up to nothing");
-  assert(sumOf(members.map(({ movedUnits }) => movedUnits)) === 0, "all transfers add up to nothing");
-  assert(sumOf(members.map(({ dueUnits }) => dueUnits)) === 0, "dues add up to nothing");
+  assert(sum(transfers) === 0, "a step's transfers add up to nothing");
+  assert(sum(members.map(({ movedUnits }) => movedUnits)) === 0, "all transfers add up to nothing");
+  assert(sum(members.map(({ dueUnits }) => dueUnits)) === 0, "dues add up to nothing");
 }
 
 export function firstCapital({ members, request }: SwarmPolicy, nowMs: number): CapitalEntry {
@@ -53,7 +54,7 @@ export function firstCapital({ members, request }: SwarmPolicy, nowMs: number): 
 /** At a later start. A change of the cash is divided by weight, and other members or weights call for a rebalancing. */
 export function restarted(last: CapitalEntry, policy: SwarmPolicy): CapitalEntry {
   const weights = policy.members.map(({ weight }) => weight);
-  const addedUnits = sumOf(policy.members.map(({ cashUnits }) => cashUnits)) - cashOf(last);
+  const addedUnits = sum(policy.members.map(({ cashUnits }) => cashUnits)) - cashOf(last);
   const parts = inProportion(Math.abs(addedUnits), weights).map((part) => (addedUnits < 0 ? 0 - part : part));
   const members = policy.members.map(({ name, weight }, at): MemberCapital => {
     const before = last.members.at(at) ?? { ...UNTOUCHED, name, weight };
@@ -109,8 +110,8 @@ export function withWindDowns(state: CapitalEntry, standings: readonly MemberSta
       : Math.max(0, standings[at].freeUnits + dueUnits),
   );
   const weights = state.members.map(({ weight }, at) => (standings[at].isHalted ? 0 : weight));
-  if (sumOf(surpluses) === 0 || sumOf(weights) === 0) return state;
-  const receipts = inProportion(sumOf(surpluses), weights);
+  if (sum(surpluses) === 0 || sum(weights) === 0) return state;
+  const receipts = inProportion(sum(surpluses), weights);
   const members = state.members.map((member, at) => ({
     ...member,
     dueUnits: member.dueUnits + receipts[at] - surpluses[at],
@@ -152,7 +153,7 @@ export function withTransfers(state: CapitalEntry, standings: readonly MemberSta
 export function inOtherUnits(state: CapitalEntry, convert: (units: Units) => Units): CapitalEntry {
   const balanced = (amounts: readonly Units[]): Units[] => {
     const others = amounts.slice(1).map((units) => convert(units));
-    return [convert(sumOf(amounts)) - sumOf(others), ...others];
+    return [convert(sum(amounts)) - sum(others), ...others];
   };
   const cash = balanced(state.members.map(({ cashUnits }) => cashUnits));
   const moved = balanced(state.members.map(({ movedUnits }) => movedUnits));
@@ -168,14 +169,10 @@ export function inOtherUnits(state: CapitalEntry, convert: (units: Units) => Uni
 }
 
 function cashOf({ members }: CapitalEntry): Units {
-  return sumOf(members.map(({ cashUnits }) => cashUnits));
+  return sum(members.map(({ cashUnits }) => cashUnits));
 }
 
 /** Weights are relative, so 2 to 2 is the same as 1 to 1. */
 function areAlike(weights: readonly number[], others: readonly number[]): boolean {
-  return weights.every((weight, at) => Math.abs(weight / sumOf(weights) - others[at] / sumOf(others)) < 1e-12);
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
+  return weights.every((weight, at) => Math.abs(weight / sum(weights) - others[at] / sum(others)) < 1e-12);
 }

@@ -1,6 +1,7 @@
 // How a swarm's money is divided, and how it moves between members. A backtest and a desk both ask here.
 import { assert } from "../../core/assert.ts";
 import { powerOfTen } from "../../core/decimal.ts";
+import { sum } from "../../core/statistics/descriptive.ts";
 import type { Units } from "../../core/units.ts";
 import { type AllocationRule, cappedShares, tiltsOf } from "./allocation-rules.ts";
 
@@ -37,7 +38,7 @@ export function startingShares(cash: number, weights: readonly number[]): number
   const steps = inProportion(Math.floor(cash * scale), weights);
   // The heaviest member gets what is finer than a step.
   const heaviest = weights.indexOf(Math.max(...weights));
-  const othersSteps = sumOf(steps) - steps[heaviest];
+  const othersSteps = sum(steps) - steps[heaviest];
   const rest = othersSteps === 0 ? cash : Number((cash - othersSteps / scale).toPrecision(15));
   return steps.map((count, at) => (at === heaviest ? rest : count / scale));
 }
@@ -53,11 +54,11 @@ export function duesOf(stakes: readonly Stake[], rule: AllocationRule): Units[] 
     stakes.map(({ weight, returns }) => (weight > 0 ? returns : NO_RETURNS)),
   );
   const weights = stakes.map(({ weight, equityUnits }, at) => (equityUnits < 0 ? 0 : weight * tilts[at]));
-  if (sumOf(weights) === 0) return stakes.map(() => 0);
+  if (sum(weights) === 0) return stakes.map(() => 0);
 
-  const targets = inProportion(sumOf(equities), weights);
+  const targets = inProportion(sum(equities), weights);
   const dues = targets.map((target, at) => target - equities[at]);
-  assert(sumOf(dues) === 0, "transfers add up to nothing");
+  assert(sum(dues) === 0, "transfers add up to nothing");
   return dues;
 }
 
@@ -67,9 +68,9 @@ export function duesOf(stakes: readonly Stake[], rule: AllocationRule): Units[] 
  */
 export function transfersOf(dues: readonly Units[], freeUnits: readonly Units[]): Units[] {
   const payments = dues.map((due, at) => Math.max(0, Math.min(0 - due, Math.floor(freeUnits[at]))));
-  const receipts = receiptsOf(sumOf(payments), dues);
+  const receipts = receiptsOf(sum(payments), dues);
   const transfers = receipts.map((receipt, at) => receipt - payments[at]);
-  assert(sumOf(transfers) === 0, "transfers add up to nothing");
+  assert(sum(transfers) === 0, "transfers add up to nothing");
   return transfers;
 }
 
@@ -83,19 +84,19 @@ export function saleShareOf(owedUnits: Units, investedUnits: Units, equityUnits:
 }
 
 /** Adds a day's return, which leaves transfers out. */
-export function withReturn({ sum, squares }: PastReturns, dayReturn: number): PastReturns {
-  return { sum: sum + dayReturn, squares: squares + dayReturn * dayReturn };
+export function withReturn(past: PastReturns, dayReturn: number): PastReturns {
+  return { sum: past.sum + dayReturn, squares: past.squares + dayReturn * dayReturn };
 }
 
 /** At each rebalancing the past loses half of its weight, as in a desk's `allocation`. */
-export function faded({ sum, squares }: PastReturns): PastReturns {
-  return { sum: sum / 2, squares: squares / 2 };
+export function faded(past: PastReturns): PastReturns {
+  return { sum: past.sum / 2, squares: past.squares / 2 };
 }
 
 /** Each receiver's share is rounded against what is left, so the last one gets exactly the rest and none more than its due. */
 function receiptsOf(paidUnits: Units, dues: readonly Units[]): Units[] {
   let unitsLeft = paidUnits;
-  let duesLeft = sumOf(dues.map((due) => Math.max(0, due)));
+  let duesLeft = sum(dues.map((due) => Math.max(0, due)));
   assert(paidUnits <= duesLeft, "givers owe no more than receivers are due");
   return dues.map((due) => {
     if (due <= 0) return 0;
@@ -113,10 +114,6 @@ export function inProportion(total: Units, weights: readonly number[]): Units[] 
   );
   // Sums of weights are rounded, so a unit can be left over.
   const heaviest = weights.indexOf(Math.max(...weights));
-  shares[heaviest] += total - sumOf(shares);
+  shares[heaviest] += total - sum(shares);
   return shares;
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }
