@@ -251,6 +251,7 @@ export const CHANGED_RULES = {
     3,
     "a strategy's order waits for an opposite order of another agent or a stop that trades at once, instead of being denied",
   ),
+  "killed-entries": explained(3, "a kill also cancels a strategy's stop entries, which wait at the desk"),
   "past-signals": explained(3, "what a strategy publishes on a bar of its warm-up or a catch-up is no signal"),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),
   "least-gain": explained(3, "a take-profit or stop-loss in per cent lies at least one tick from the entry"),

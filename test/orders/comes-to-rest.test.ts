@@ -17,6 +17,30 @@ function setFeed(rig: OrderRig, state: "lost" | "back"): OrderRig {
   return rig.stream(state === "lost" ? "down" : "up");
 }
 
+describe("a stop entry that waits at the desk", () => {
+  const breakout: Call = (agent, eth) => agent.buy(eth, { qty: 1, triggerPrice: 3010 });
+
+  test.each(["reduceOnly", "halt", "flatten"] as const)("is canceled by a person's %s", (grade) => {
+    const rig = new OrderRig().call(breakout).kill(grade).run(5).kill("release").price(3020);
+    expect([rig.holds, rig.heard, rig.givenUp]).toEqual([0, ["1 accepted", "1 canceled"], []]);
+  });
+
+  test("outlasts a halt that passes", () => {
+    expect(new OrderRig("contract").call(breakout).kill("halt", "bus").run(5).kill("release").price(3020).holds).toBe(
+      1,
+    );
+  });
+
+  test.each([
+    ["halt", -1],
+    ["flatten", 0],
+  ] as const)("is kept only while it has a position to close: after a %s, the account holds %i", (grade, holds) => {
+    const rig = new OrderRig("contract").call((agent, eth) => agent.buy(eth, { qty: 1 }));
+    rig.call((agent, eth) => agent.sell(eth, { qty: 2, triggerPrice: 2990 }));
+    expect(rig.kill(grade).run(5).kill("release").price(2980).holds).toBe(holds);
+  });
+});
+
 describe("an order comes to rest, and is accepted once", () => {
   const troubles: Record<string, [(rig: OrderRig) => unknown, (rig: OrderRig) => unknown]> = {
     "a rate limit": [(rig) => rig.limit("on"), (rig) => rig.limit("off")],

@@ -241,6 +241,14 @@ const CASES: Readonly<Record<string, Case>> = {
       move(2880.5),
     ],
   },
+  "a stop entry does not outlive a flatten, to be given up later": {
+    venue: "broker",
+    steps: [
+      submit("buy", 0.3, { orderType: "stop", triggerPrice: 3020, tag: "entry" }),
+      { operator: "flatten" },
+      { ...move(3030.5), trouble: "reconnect" },
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],

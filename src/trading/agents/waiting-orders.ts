@@ -13,6 +13,7 @@ import type { Leg } from "../../desk/model/order-leg.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import { splitMergedFill } from "../../desk/model/split-fill.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { type SwitchEntry, endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
@@ -56,6 +57,21 @@ export class WaitingOrders implements DeskObserver {
     this.#reports = reports;
     this.contingent = this.#open(dependencies.path, dependencies.write);
     dependencies.observers.add(this.contingent);
+    dependencies.kill.listeners.add((entry) => this.#onKill(entry));
+  }
+
+  /** A kill that ends entries also cancels the strategies' stop entries. One that would close a position stays as long as that does. */
+  #onKill(kill: SwitchEntry): void {
+    if (kill.kind !== "killEngaged" || !endsPurchases(kill)) return;
+    const { scopes, exposure } = this.#dependencies.path.risk.desk;
+    for (const { number, agent, market, legs, label, isExit, active } of this.contingent.all) {
+      const isStopEntry = label?.joins !== undefined && !isExit && active === undefined;
+      const isInScope = scopes.of(market, agent).some(({ kind, name }) => kind === kill.scope && name === kill.name);
+      const protects = kill.grade !== "flatten" && legs.some(({ side }) => exposure.closable(agent, market, side) > 0);
+      if (!isStopEntry || !isInScope || protects) continue;
+      this.#dependencies.record.met("killed-entries");
+      this.contingent.cancel(number);
+    }
   }
 
   /** Shadow contingent orders are kept separately, and not journaled. */
