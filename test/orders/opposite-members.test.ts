@@ -1,6 +1,7 @@
 // Strategies on both sides of one contract: each trades as it would alone, and stops rest for the net position.
 import { describe, expect, onTestFinished, test } from "vitest";
 import { holdingText, holdingsOf } from "../../src/live/desk/holdings-status.ts";
+import type { ModelOrder } from "../../src/testing/desk/model-account.ts";
 import { SimulatedJournal } from "../../src/testing/desk/simulated-journal.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import { MemberStage } from "../positions/members/member-stage.ts";
@@ -116,6 +117,61 @@ describe.each([1, -1])("with a net position of sign %i", (sign) => {
     stage.play({ calls: [TREND, CARRY] });
     stage.pass(2_000);
     expect(heldOf(stage)).toEqual([TREND.lots, CARRY.lots, 0]);
+  });
+
+  describe("a limit order that is in the way of another member's exit", () => {
+    /** `dip` has filled 400 lots of 1,000. */
+    function withLimitOrder(): { readonly stage: MemberStage; readonly limit: ModelOrder } {
+      const stage = staged([TREND]);
+      stage.call("dip", [sign > 0 ? "buy" : "sell", SYMBOL, { qty: 0.1, price: at(-70) }]);
+      stage.pass(1_000);
+      const [limit] = stage.desk.account.open.filter(({ stop }) => stop === undefined);
+      stage.desk.account.fillPart(limit, 400);
+      stage.pass(1_000);
+      return { stage, limit };
+    }
+
+    // Self-trade prevention ends it before or after the exit's fill. Binance calls that expired, and others canceled.
+    test.each([
+      ["close", "expired", "before"],
+      ["close", "canceled", "before"],
+      ["close", "canceled", "after"],
+      ["stop", "expired", "before"],
+      ["stop", "canceled", "after"],
+    ] as const)("comes back with its fills: a %s has it %s %s its fill", (exit, kind, when) => {
+      const { stage, limit } = withLimitOrder();
+      const [account] = stage.desk.accounts;
+      const serve = account.serve.bind(account);
+      // A close first stays clear of the limit order, and finds nothing in front of it.
+      account.bookLots = 0;
+      const amidPrevention = (trade: () => void): void => {
+        account.bookLots = Infinity;
+        if (when === "after") trade();
+        account.end(limit, kind);
+        if (when === "before") trade();
+      };
+      account.serve = (request, answer) => {
+        const meetsLimit = request.kind === "submit" && request.order.cancelsOwn === true && limit.isOpen;
+        return meetsLimit ? amidPrevention(() => serve(request, answer)) : serve(request, answer);
+      };
+      if (exit === "close") stage.play({ calls: [{ member: "trend", close: true }] });
+      else amidPrevention(() => account.move(100 * at(-65)));
+      stage.pass(5_000);
+      expect([limit.isOpen, heldOf(stage)]).toEqual([false, [0, 0, sign * 400]]);
+      expect(restingOf(stage)).toEqual([`dip 600 at ${at(-70)}`]);
+      stage.play({ moveTo: at(-80) });
+      stage.pass(5_000);
+      expect([heldOf(stage), restingOf(stage), stage.desk.raised]).toEqual([[0, 0, sign * 1_000], [], []]);
+    });
+
+    test.each(["rests", "has long filled"])("stays canceled if a person cancels it while the stop %s", (state) => {
+      const { stage, limit } = withLimitOrder();
+      if (state === "has long filled") stage.play({ moveTo: at(-65) });
+      stage.pass(10_000);
+      stage.desk.account.cancel(limit);
+      stage.pass(5_000);
+      expect(stage.resting.filter(({ member }) => member === "dip")).toEqual([]);
+    });
   });
 });
 

@@ -131,9 +131,13 @@ export class ModelAccount {
   }
 
   cancel(order: ModelOrder, reason = "none"): void {
+    this.end(order, "canceled", reason);
+  }
+
+  end(order: ModelOrder, kind: "canceled" | "expired", reason = "none"): void {
     if (!order.isOpen) return;
     order.isOpen = false;
-    this.#host.report({ kind: "canceled", clientOrderId: order.clientOrderId, filledLots: order.filledLots, reason });
+    this.#host.report({ kind, clientOrderId: order.clientOrderId, filledLots: order.filledLots, reason });
     const other = order.awaits ?? this.#carriedBy(order);
     if (other !== undefined) this.cancel(other);
   }

@@ -18,6 +18,7 @@ import { Side } from "../../model/side.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { type DirectOrder, asItRests, pendingOf, reasonOfEnd } from "./direct-order.ts";
+import { OwnTakers } from "./own-takers.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 
@@ -32,6 +33,7 @@ export class DirectOrders implements DeskObserver {
   readonly #reports: AgentReports;
   readonly #waiting: WaitingOrders;
   readonly #agentOrders = new AgentOrders<DirectOrder>();
+  readonly #takers = new OwnTakers();
 
   constructor(dependencies: DeskAgentsDependencies, reports: AgentReports, waiting: WaitingOrders) {
     this.#dependencies = dependencies;
@@ -257,6 +259,7 @@ export class DirectOrders implements DeskObserver {
 
   onFinal(order: OrderRecord): void {
     const { plan, status, filledLots, replace } = order;
+    this.#takers.onFinal(order);
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
     this.#agentOrders.delete(plan.number);
@@ -282,7 +285,9 @@ export class DirectOrders implements DeskObserver {
       if (reason === undefined || this.#putBack(order, agentOrder, reason)) return;
       if (!order.isUnwanted) this.#waiting.finishClose(plan, agentOrder.terms);
       const wasAccepted = agentOrder.resends !== undefined || (status === "rejected" && agentOrder.isPutBack === true);
-      const ended = (status === "rejected" || status === "expired") && !wasAccepted ? status : "canceled";
+      const wasInTheWay = this.#wasInTheWay(order);
+      const ended =
+        (status === "rejected" || status === "expired") && !wasAccepted && !wasInTheWay ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
       const reported = {
         status: ended,
@@ -292,7 +297,11 @@ export class DirectOrders implements DeskObserver {
         filledLots: allFilledLots,
         ...pendingOf(agentOrder),
       } as const;
-      this.#reports.order(asItRests(order), reported, this.#reasonToComeBack(order) ?? reason);
+      this.#reports.order(
+        asItRests(order),
+        reported,
+        wasInTheWay ? "flattening" : (this.#reasonToComeBack(order) ?? reason),
+      );
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
@@ -320,6 +329,14 @@ export class DirectOrders implements DeskObserver {
     const again = { ...terms, limitTicks: former.priceTicks, qtyLots };
     const back = { ...agentOrder, ...settled, terms: again, filledBeforeLots: allFilledLots, isPutBack: true };
     return this.#send(plan.market, back) === undefined;
+  }
+
+  /** Whether the exchange has ended a strategy's limit order so that another agent's exit does not trade with it. */
+  #wasInTheWay(order: OrderRecord): boolean {
+    const { path, record, nowNs } = this.#dependencies;
+    const wasMet = isRestingOfStrategy(order.plan) && this.#takers.haveMet(order, path.execution.orders, nowNs());
+    if (wasMet) record.met("opposite-orders");
+    return wasMet;
   }
 
   /** Set if an order was only taken away: by the desk, by the exchange while the desk was cut off, or for a smaller net position. */
