@@ -59,7 +59,7 @@ export class TroubledAccount extends ModelAccount {
     if (this.rules.haltedAs !== undefined) return "marketClosed";
     const sign = terms.side === Side.buy ? 1 : -1;
     const touchTicks = this.#touchTicks(terms.side);
-    if (terms.rests || this.bookLots === Infinity || !this.#crosses(terms)) return super.place(terms);
+    if (terms.rests || this.bookLots === Infinity || !this.crosses(terms)) return super.place(terms);
     // The order is placed a tick short of the book, and then given what the book has.
     const refusal = super.place({ ...terms, rests: true, limitTicks: touchTicks - sign });
     if (refusal !== undefined) return refusal;
@@ -83,7 +83,7 @@ export class TroubledAccount extends ModelAccount {
 
   #submit(request: Extract<Request, { kind: "submit" }>, answer: Answer): void {
     const { order } = request;
-    const crosses = this.#crosses(order);
+    const crosses = this.crosses(order);
     let refusal = this.#refusalAtDoor(order);
     if (refusal === undefined)
       super.serve(request, (message) => {
@@ -105,7 +105,7 @@ export class TroubledAccount extends ModelAccount {
     return order.timeInForce === TimeInForce.FOK && order.qtyLots > this.bookLots ? "fokNotFillable" : undefined;
   }
 
-  #crosses({ side, limitTicks }: Pick<Terms, "side" | "limitTicks">): boolean {
+  protected crosses({ side, limitTicks }: Pick<Terms, "side" | "limitTicks">): boolean {
     return side === Side.buy ? limitTicks >= this.#touchTicks(side) : limitTicks <= this.#touchTicks(side);
   }
 
@@ -132,6 +132,11 @@ export class BrokerAccount extends TroubledAccount {
   }
 
   override place(terms: Terms): string | undefined {
+    // Nothing trades through a resting order, so those that the quotes have passed fill first.
+    const takes = ({ stop, ...order }: Terms): boolean =>
+      stop === undefined && order.side === terms.side && this.crosses(order);
+    if (takes(terms))
+      for (const order of this.open.filter(takes)) this.fillPart(order, order.qtyLots - order.filledLots);
     const fillsBefore = this.fills.length;
     const refusal = super.place({ ...terms, reducesAccount: undefined });
     if (this.fills.length > fillsBefore) super.move(this.bidTicks);
