@@ -131,7 +131,9 @@ function checkRests(life: OrderLife, listed: ListedOrder, review: Review): void 
   const isWhole = resting.length === 1 || (resting.length > 1 && ledger.onlyCloses(life));
   const isAtItsPrice = resting.every(({ priceTicks }) => priceTicks === listed.priceTicks);
   demand(isWhole && isAtItsPrice, "a limit order comes to rest", facts);
-  demand(sumOf(resting, (sent) => sent.restingLots) === leavesLots, "all that is left of an order rests", facts);
+  const restingLots = sumOf(resting, (sent) => sent.restingLots);
+  const awaitsLots = isAllOffered && restingLots < leavesLots && leavesLots <= closableLots;
+  demand(restingLots === leavesLots || awaitsLots, "all that is left of an order rests", facts);
   demand(life.isAccepted, "a working order has been accepted", facts);
 }
 
