@@ -42,7 +42,7 @@ test.each([
 // A fill that ended a waiting order too early, a stop order that sold an unseen entry, an order lost before it had left, a
 // replace that outlasted a halt, and an order given up behind a stop's order of unknown fate.
 // In 40,072, 40,374, 41,018 and 44,312 the judge was wrong, and in 42,242 the model of a broker.
-test.each([40_154, 40_261, 40_317, 40_863, 42_797, 40_072, 40_374, 41_018, 42_242, 44_312])(
+test.each([40_154, 40_261, 40_317, 40_863, 42_797, 44_444, 40_072, 40_374, 41_018, 42_242, 44_312])(
   "seed %i, which a later search found",
   async (seed) => {
     const outcome = await tryOrderSeed(seed);

@@ -139,6 +139,13 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (order !== undefined && order.slice === undefined) this.#end(order, reason);
   }
 
+  /** Cuts what is left of an order, and leaves its working parts alone. */
+  shrink(order: ContingentOrder, leftLots: Lots): void {
+    assert(leftLots >= this.sentLots(order.number) && leftLots < order.lots, "only lots that were not sent are cut");
+    this.#host.write({ kind: "contingentGrown", number: order.number, lots: leftLots - order.lots });
+    order.lots = leftLots;
+  }
+
   onMarketEvent(event: MarketEvent): void {
     if (event.kind === "quote") {
       this.#quotes.freshStops.onQuote(event.market, event);

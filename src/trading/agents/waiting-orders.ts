@@ -174,11 +174,18 @@ export class WaitingOrders implements DeskObserver {
   shrinkLimit(order: ContingentOrder): void {
     const { path, record } = this.#dependencies;
     const known = this.#agentOrders.agentOrderOf(order.number);
-    const leavesLots = heldLots(order, path);
-    const fits = leavesLots <= 0 || order.lots <= leavesLots;
-    if (known === undefined || fits || this.contingent.sentLots(order.number) > 0) return;
+    const positionLots = heldLots(order, path);
+    const sentLots = this.contingent.sentLots(order.number);
+    const leavesLots = Math.max(positionLots, sentLots);
+    if (known === undefined || positionLots <= 0 || order.lots <= leavesLots) return;
     record.met("resting-orders");
-    this.#changeLimit(order, known, { priceTicks: order.legs[0].limitTicks, leavesLots });
+    if (sentLots === 0) return this.#changeLimit(order, known, { priceTicks: order.legs[0].limitTicks, leavesLots });
+
+    // The part at the exchange may fill at any moment, so it must stay this order's.
+    const filledLots = known.wantedLots - order.lots;
+    this.contingent.shrink(order, leavesLots);
+    this.#agentOrders.add(order.number, { ...known, wantedLots: filledLots + leavesLots, toldLots: leavesLots });
+    this.#report(order, "replaced");
   }
 
   #changeLimit(
@@ -402,7 +409,10 @@ export class WaitingOrders implements DeskObserver {
     return this.contingent.find(order) ?? this.#shadow?.find(order);
   }
 
-  #report({ number, agent, market, legs, active = 0, lots }: ContingentOrder, status: "accepted" | "triggered"): void {
+  #report(
+    { number, agent, market, legs, active = 0, lots }: ContingentOrder,
+    status: "accepted" | "triggered" | "replaced",
+  ): void {
     const agentOrder = this.#agentOrders.agentOrderOf(number);
     if (agentOrder === undefined) return;
     const { side, limitTicks } = legs[active];

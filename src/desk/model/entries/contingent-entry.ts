@@ -15,7 +15,7 @@ export type ContingentEntry =
       readonly leg: number;
       readonly triggerTicks: Ticks;
     }
-  /** An exit takes over the lots of another, which are too few for an order of their own. */
+  /** An exit takes over the lots of another, which are too few for an order of their own. Negative `lots` cut an order. */
   | { readonly kind: "contingentGrown"; readonly number: number; readonly lots: Lots }
   | { readonly kind: "contingentEnded"; readonly number: number }
   | PlanEntry
