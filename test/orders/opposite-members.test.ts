@@ -192,6 +192,17 @@ test("status says whose stop rests, and whose waits and why", () => {
   );
 });
 
+test("status says that a person's halt turns a waiting stop off", () => {
+  const stage = staged([
+    { member: "trend", lots: 20_000, stopPrice: 2940 },
+    { member: "carry", lots: -1_000, stopPrice: 3060 },
+  ]);
+  const { kill, path } = stage.desk.desk;
+  kill.engage(path.risk.desk.scopes.find("strategy", "carry")!, "halt", { by: "ann", nowNs: 0 });
+  stage.pass(1_000);
+  expect(holdingText(holdingsOf(stage.desk.desk)[1])).toContain("UNPROTECTED until you resume");
+});
+
 describe("agents of a scenario", () => {
   const LONG = { side: "buy", qtyLots: 2_000, orderType: "market", exits: { stopTicks: 294_000 } } as const;
   const SHORT = { side: "sell", qtyLots: 500, orderType: "market", exits: { stopTicks: 306_000 } } as const;

@@ -10,7 +10,7 @@ import { isAutomatic } from "../../desk/monitor/kill-switch.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus, KillProgress } from "../../live/desk/desk-status.ts";
-import { holdingText } from "../../live/desk/holdings-status.ts";
+import { holdingText, isStopHeldBack } from "../../live/desk/holdings-status.ts";
 import type { VenueHalt } from "../../live/halt/cancel-session.ts";
 import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
 import { DESKS, findDesk } from "./find-desk.ts";
@@ -40,6 +40,8 @@ const CONFIRMED_MS = 5_000;
 const LOOK_MS = 50;
 /** A flatten cannot close lots that an order of unknown fate may trade, so it is given this long to find out. */
 const FATE_MS = 60_000;
+const KEEP_STOPS =
+  "to keep all stops working, resume and then kill with --grade reduceOnly; --grade flatten closes now";
 const TOGETHER = "expected --scenario and --venue together, found only one";
 
 /** `tradeswarm kill` @returns 0 when everything is gone that is to go, else 1 */
@@ -204,8 +206,10 @@ function obstaclesIn({ blocks = [] }: Partial<DeskStatus>): readonly Block[] {
 /** The stops and the dust that stay. A desk of an older version sends no holdings. */
 function leftLines({ holdings = [], alerts = [] }: Partial<DeskStatus>, grade: KillGrade): string[] {
   const dust = alerts.filter(({ alert, endedNs }) => grade === "flatten" && alert === "dustLeft" && endedNs === null);
+  const withStops = holdings.filter((holding) => Number(holding.restingQty) > 0 || isStopHeldBack(holding));
   return [
-    ...holdings.filter(({ restingQty }) => Number(restingQty) > 0).map((holding) => holdingText(holding)),
+    ...withStops.map((holding) => holdingText(holding)),
+    ...(holdings.some(isStopHeldBack) ? [KEEP_STOPS] : []),
     ...dust.map(({ subject, detail }) => `dust of ${subject}: ${detail}`),
   ];
 }

@@ -31,6 +31,7 @@ const PAUSE_NS_MAX = NS_PER_MINUTE;
 const STAND_BACK_NS = 4 * NS_PER_SECOND;
 
 export const UNCONFIRMED = "the exchange has not confirmed it yet";
+export const HELD_BACK = "an operator has halted trading";
 export const JUMPED = "the price has jumped over the limit of its stop, so nothing is traded until it comes back";
 
 /** An agent's position in a market of a real exchange, while it has exits or stops. */
@@ -158,7 +159,7 @@ export class RestingStops {
     const { refusal } = this.#guarded[market].get(agent) ?? {};
     const obstacle = this.#obstacle(holder);
     if (obstacle !== undefined) return obstacle;
-    if (this.#isHeldBack(holder)) return "an operator has halted trading";
+    if (this.#isHeldBack(holder)) return HELD_BACK;
     if (this.#desk.rules[market]?.haltedAs !== undefined) return "the exchange has suspended the market";
     if (this.isJumped(holder)) return JUMPED;
     if (exits.some(isTriggered)) return "it has been triggered, and the desk is closing the position";

@@ -1,6 +1,7 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
+import { HELD_BACK } from "../../desk/contingent/resting-stops.ts";
 import type { AgentLoss } from "../../desk/order-path/own-lots.ts";
 import { lossesByAgent, lostThrough } from "../../desk/order-path/own-lots.ts";
 import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
@@ -163,7 +164,14 @@ function positionText(holding: HoldingStatus): string {
       Number(restingQty) > 0 ? `${rests}, and waits at the desk for ${holding.waitingQty}` : "waits at the desk";
     return `${held}; its ${stop} ${waits}: ${problem}`;
   }
-  return `${held}; its ${stop} ${Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is"} UNPROTECTED while the desk is away: ${problem}`;
+  const remainder = Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is";
+  const when = isStopHeldBack(holding) ? "until you resume" : "while the desk is away";
+  return `${held}; its ${stop} ${remainder} UNPROTECTED ${when}: ${problem}`;
+}
+
+/** Whether a person's halt keeps the desk from working a stop that does not rest. */
+export function isStopHeldBack({ problem }: HoldingStatus): boolean {
+  return problem === HELD_BACK;
 }
 
 /** The stops that really rest, unless they have just the prices that were asked for. */
