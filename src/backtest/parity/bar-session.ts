@@ -166,6 +166,7 @@ export class BarSession {
         // What a shutdown holds back is sent at the next start.
         if (desk.kill.isShuttingDown) return;
         const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
+        if (outcome.kind !== "denied") forgetRefusals(watchedOf(agent), label?.orderId);
         if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
           watchedOf(agent)?.refusals.push({
             ...about(market),
@@ -187,10 +188,7 @@ export class BarSession {
         const qty = (side === Side.buy ? 1 : -1) * qtyOf(desk.options.markets[market], qtyLots);
         const watched = outcome.kind === "booked" ? watchedOf(outcome.subAccount) : undefined;
         watched?.fills.push({ ...about(market), qty });
-        // A refusal that a later attempt has made good is no difference.
-        const standing =
-          watched?.refusals.filter(({ orderId, isCut }) => isCut || orderId !== order?.plan.label?.orderId) ?? [];
-        watched?.refusals.splice(0, Infinity, ...standing);
+        forgetRefusals(watched, order?.plan.label?.orderId);
       },
     });
   }
@@ -321,6 +319,13 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     refusals: all((each) => each.refusals),
   };
   return compareOnBars({ ...group[0], ...session }, { orders, refusals, record, markets: group[0].candles.size });
+}
+
+/** A refusal that a later attempt has made good is no difference. */
+function forgetRefusals(watched: Watched | undefined, sentId: number | undefined): void {
+  if (watched === undefined || watched.refusals.length === 0) return;
+  const standing = watched.refusals.filter(({ orderId, isCut }) => isCut || orderId !== sentId);
+  watched.refusals.splice(0, Infinity, ...standing);
 }
 
 function gridOf({ instrument }: Market): { tick: string; lot: string; minNotional: string | undefined } {
