@@ -33,6 +33,15 @@ test("a share that is too small for one order is named at the start", () => {
   expect(rig.notices).toEqual([expect.stringMatching(/^b has 1 USDT, and the smallest order in ETHUSDT takes 5\.1/)]);
 });
 
+test("a new member that still waits for its share is not called too small", () => {
+  const rig = new SwarmRig({ members: { a: {} } });
+  const { kill, path } = rig.desk;
+  kill.engage(path.risk.desk.scopes.find("portfolio", "portfolio")!, "reduceOnly", { by: "ann", nowNs: rig.nowNs });
+  rig.run(2).restart({ members: { a: {}, b: {} } });
+  expect(rig.each("equity")).toEqual({ a: 10_000, b: 0 });
+  expect(rig.notices.join("\n")).not.toContain("raise its weight");
+});
+
 test("a member's loss limit stops it alone, and the swarm's stops all", () => {
   const members = { a: { limits: { drawdownShareMax: "5%" } }, b: {} };
   const rig = new SwarmRig({ members }).call({ a: buy(1.5) }).price(2_700);

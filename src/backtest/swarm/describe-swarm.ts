@@ -101,7 +101,7 @@ function memberFindings(all: readonly FinishedMember[]): Finding[] {
 function* idleFindings(all: readonly FinishedMember[]): Iterable<Finding> {
   for (const { run, record } of all) {
     const { orders } = record.counts;
-    if (run.weight > 0 && orders === 0) {
+    if (run.weight > 0 && orders === 0 && !run.stage.columns.lacksPlot) {
       const sentence = `${run.name} has ${moneyText(run.cash)} ${record.currency} and never sent an order: if it only plots, give it --weight ${run.name}=0.`;
       yield { check: "members", severity: "warning", sentence };
     }

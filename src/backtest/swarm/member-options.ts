@@ -1,6 +1,7 @@
 // Each member of a swarm is an ordinary backtest with its share of the cash.
 import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { assert } from "../../core/assert.ts";
+import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
@@ -55,6 +56,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const limitsOfSum = isOneFunded ? {} : ofSum;
   const isInStep = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
   checkLayer(options, isInStep);
+  checkPeriod(swarm, options.bars.intervalMs);
 
   const members = swarm.members.map((member, at): MemberOptions => {
     const { name, weight } = member;
@@ -108,6 +110,13 @@ function untradedBy({ name, symbols }: Member, { bars, others = [], untraded }: 
     throw ofMember(name, new UserError(`symbols: the data has no ${symbol}${hint}`));
   });
   return listed.filter((symbol) => !traded.includes(symbol));
+}
+
+function checkPeriod({ rebalancing }: Swarm, rowMs: number): void {
+  if (rebalancing === undefined || rebalancing.everyMs >= rowMs) return;
+  const period = intervalText(rebalancing.everyMs);
+  const hint = /^\d+m$/.test(period) ? `; ${period} means minutes, and ${period}o months` : "";
+  throw new UserError(`rebalance: ${period} is shorter than the data's ${intervalText(rowMs)} bars${hint}`);
 }
 
 function checkLayer(options: BacktestOptions, isInStep: boolean): void {

@@ -73,6 +73,11 @@ export class DeskCapital implements DurableStage {
     return (this.#state ?? firstCapital(this.#policy, 0)).members;
   }
 
+  /** Whether new weights have yet to be applied. */
+  get isPending(): boolean {
+    return this.#state?.pending !== undefined;
+  }
+
   follow(entry: DeskEntry): void {
     if (entry.kind === "capitalKept") this.#apply(entry);
   }

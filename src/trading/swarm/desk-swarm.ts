@@ -98,7 +98,7 @@ export class DeskSwarm {
     const member = roster.strategyOf[agent];
     const { name, weight, dueUnits } = this.capital.members[member];
     const budget = path.risk.desk.strategyBudgets[member];
-    if (weight === 0 || budget === undefined) return;
+    if (weight === 0 || budget === undefined || this.capital.isPending) return;
     const equityUnits = budget.units + budget.profit() + Math.max(0, dueUnits);
     const scale = powerOfTen(listing.assets.assets[reportingAsset].decimals);
     for (const market of markets) {

@@ -131,6 +131,13 @@ describe("limits", () => {
 });
 
 describe("rebalancing", () => {
+  test("a period below the bars' length is refused, as 1m is easily written for a month", () => {
+    const agent = swarm({ a: idle(), b: idle() }, { everyMs: 60_000, rule: "fixed" });
+    expect(() => run(agent, flat(3))).toThrow(
+      "rebalance: 1m is shorter than the data's 1h bars; 1m means minutes, and 1mo",
+    );
+  });
+
   const every4h = { everyMs: 4 * HOUR_MS, rule: "fixed" } as const;
   const doubles = [100, 100, ...flat(5, 200)];
 
@@ -224,9 +231,9 @@ describe("columns", () => {
   });
 
   test("a column that nobody plots is a finding", () => {
-    expect(run(swarm({ a: idle(), b: reading("a.x") }), flat(3)).said).toContain(
-      "b: The column a.x never had a value for TEST: check that its member plots this name.",
-    );
+    const { said } = run(swarm({ a: idle(), b: reading("a.x") }), flat(3));
+    expect(said).toContain("b: The column a.x never had a value for TEST: check that its member plots this name.");
+    expect(said).not.toContain("--weight b=0");
   });
 
   test.each(["follow", "signals"] as const)("desk.%s is told that nobody publishes in a backtest", (call) => {
