@@ -73,7 +73,8 @@ test.each(SEEDS)("a swarm of one equals its file, with limits and on another his
     const history =
       seed % 2 === 0 && otherHistory(options, { kind: "flipped", seed, number: 1, fromMs: options.bars.firstMs });
     const limits = seed % 3 === 0 ? { drawdownMax: "3%", positionsMax: 1 } : options.limits;
-    const agent = wrap ? swarm({ one: options.agent }, { everyMs: HOUR_MS, rule: "fixed" }) : options.agent;
+    const atEachClose = { everyMs: options.bars.intervalMs, rule: "fixed" } as const;
+    const agent = wrap ? swarm({ one: options.agent }, atEachClose) : options.agent;
     const equityPath = new EquityPath();
     const record = runBacktest({ ...options, ...history, limits, agent, name: "one", equityPath });
     const { members: _members, assumptions: _rows, findings: _findings, market: _market, ...rest } = record;
