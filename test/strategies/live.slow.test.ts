@@ -5,7 +5,7 @@ import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts
 import type { Parity } from "../../src/backtest/parity/parity.ts";
 import type { FillRow } from "../../src/runs/summary/session-results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { TestExchange } from "../../src/testing/test-exchange.ts";
+import { type TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
@@ -15,6 +15,16 @@ afterAll(async () => {
   await exchange.close();
 });
 
+/** The price can wander away from a grid for good. Another trader then takes the book up to its oldest order in Bitcoin. */
+async function tradeWith(owner: TestAccount, trader: TestAccount): Promise<void> {
+  const symbol = "BTCUSDT";
+  const [order] = await owner.call<{ side: string; price: string }[]>("GET /api/v3/openOrders", { symbol });
+  if (order === undefined) return;
+  const side = order.side === "BUY" ? "SELL" : "BUY";
+  const terms = { symbol, side, type: "LIMIT", timeInForce: "IOC", price: order.price, quantity: 9 };
+  await trader.call("POST /api/v3/order", terms);
+}
+
 // Contracts have no candles below a minute, so the pair's short leg sells coins that the account holds.
 test.concurrent.for([
   ["rsi-bollinger", "{ length: 2, width: 0.5, oversold: 101, slow: 10s, slack: 0.1 }", ""],
@@ -23,9 +33,15 @@ test.concurrent.for([
   ["grid", "{ step: 0.00002, levels: 3 }", ""],
 ])(
   "%s is killed with a position, goes on, and is held against its backtest",
-  async ([name, parameters, fields], { expect }) => {
+  async ([name, parameters, fields], { expect, onTestFinished }) => {
     const keys = name.slice(0, 3).toUpperCase();
-    const { apiKey, secret } = exchange.account(keys.toLowerCase());
+    const account = exchange.account(keys.toLowerCase());
+    const { apiKey, secret } = account;
+    if (name === "grid") {
+      let traders = 0;
+      const timer = setInterval(() => void tradeWith(account, exchange.account(`trader${++traders}`)), 20_000);
+      onTestFinished(() => clearInterval(timer));
+    }
     vi.stubEnv(`${keys}_API_KEY`, apiKey).stubEnv(`${keys}_API_SECRET`, secret);
     const scenario = place.write(
       `${name}.yaml`,
@@ -36,7 +52,7 @@ desks: [{ name: alpha, ${fields} }]
 agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alpha, barInterval: 5s, capital: 5000, timeout: 1m, parameters: ${parameters} }]`,
     );
     const live = ["live", scenario, "--confirm=alpha", "--desk", `${name}-desk`, "--results", name, "--no-dashboard"];
-    // One process, so that the kill hits the desk itself, and the price has little time to leave the grid.
+    // One process, so that the kill hits the desk itself.
     live.push("--no-supervise");
     const path = place.file(`${name}/fills.ndjson`);
     const fills = (): FillRow[] =>
