@@ -5,3 +5,7 @@ export { backtest } from "../backtest/program/backtest.ts";
 export type { SweepCall, SweepResult } from "../backtest/program/sweep.ts";
 export { sweep } from "../backtest/program/sweep.ts";
 export type { InstrumentDescription, InstrumentDescriptions } from "../model/instrument-description.ts";
+
+import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+
+avoidCompilerFault();

@@ -10,3 +10,7 @@ export type { Performance } from "../runs/performance/performance.ts";
 export type { TrackRecord } from "../runs/performance/track-record.ts";
 export { TrackRecorder } from "../runs/performance/track-recorder.ts";
 export { writeResults } from "../runs/report/results/write-results.ts";
+
+import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+
+avoidCompilerFault();

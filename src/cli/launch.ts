@@ -7,6 +7,7 @@ import { useRealStderr } from "./shell/heap-dump.ts";
 import { logFormat, writeAsRecords } from "./shell/json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 import { keepPausesShort } from "./shell/collector-flags.ts";
+import { avoidCompilerFault } from "../runs/compiler-fault.ts";
 
 /** Commands that can start over, or resume from their journal. */
 const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);
@@ -20,6 +21,7 @@ const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
 /** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
 export async function launch(args: readonly string[]): Promise<number> {
+  avoidCompilerFault();
   registerHooks({ resolve: resolveOwnModule });
   if (HAS_SUPERVISOR && soleAgentOf(args) !== undefined) useRealStderr();
   const format = logFormat();

@@ -3,6 +3,9 @@ import { errorText } from "../core/errors.ts";
 import type { RunLocation } from "./playback/playback.ts";
 import type { Seek } from "./seeker.ts";
 import { Seeker } from "./seeker.ts";
+import { avoidCompilerFault } from "../runs/compiler-fault.ts";
+
+avoidCompilerFault();
 
 export type SeekAnswer = { readonly json: string | undefined } | { readonly error: string };
 

@@ -72,7 +72,7 @@ async function expectForecastsOfTable(file: string): Promise<string> {
 test("the same command writes the same model, with a report", async () => {
   const { stdout } = await place.run("train", "mine.ts", ...TASK, "--out", "again.json");
   expect(stdout).toContain("Verdict: pays after costs");
-  expect(readFileSync(place.file("again.json"))).toEqual(readFileSync(place.file("up.json")));
+  expect(readFileSync(place.file("again.json"), "utf8")).toBe(readFileSync(place.file("up.json"), "utf8"));
   expect(readFileSync(place.file("up.json.html"), "utf8")).toContain(String(trained["modelSha256"]));
 });
 

@@ -9,6 +9,9 @@ import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
 import { type DeskMessage, DeskSource } from "./desk-source.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
+import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+
+avoidCompilerFault();
 
 export interface DeskDashboardOptions {
   readonly folder: string;

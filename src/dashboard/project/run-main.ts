@@ -3,6 +3,9 @@ import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
 import { RecordedSource } from "../recorded-source.ts";
 import type { ArchiveOptions } from "../run-archive.ts";
+import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+
+avoidCompilerFault();
 
 // The process that serves one run of the list. It ends when the list's process lets go of it.
 

@@ -4,6 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { HistoryQuestion, NewsQuestion } from "../../trading/own-data/own-data-service.ts";
 import { SeriesAnswers } from "./series-answers.ts";
 import { SeriesFile, type SeriesSource } from "./series-file.ts";
+import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+
+avoidCompilerFault();
 
 export interface FollowerRequest {
   readonly number: number;

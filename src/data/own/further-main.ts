@@ -4,6 +4,9 @@ import { UserError } from "../../core/errors.ts";
 import { readFiles } from "../read-files.ts";
 import { FurtherCollector } from "./further-table.ts";
 import type { FurtherTable } from "./table-types.ts";
+import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+
+avoidCompilerFault();
 
 // The process that reads further columns of candles. The readers are asynchronous, and a backtest is not: it waits for this one.
 

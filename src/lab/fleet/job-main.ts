@@ -16,6 +16,9 @@ import { importedPackages, packageDifference } from "../../backtest/sweep/import
 import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
 import type { AgentWork, Outcome, Results, StudyWork, Task, Work } from "./work.ts";
+import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+
+avoidCompilerFault();
 
 // The process in which a worker runs the jobs of one parcel. Its argument is the folder with the parcel's files.
 

@@ -1,0 +1,16 @@
+// V8's Maglev compiler can make the objects of one literal share a fractional number, so that a later result overwrites an
+// earlier one. It happens when a long loop is compiled while it runs, and depends on the timing of the compiler's thread.
+import { setFlagsFromString } from "node:v8";
+
+/** Turns the faulty optimisation off, for all threads. Each of the program's processes calls this before it computes. */
+export function avoidCompilerFault(): void {
+  // A changed flag voids the compile caches, so a sound Node is left alone.
+  if (mayHaveCompilerFault(process.versions.node)) setFlagsFromString("--no-maglev-escape-analysis");
+}
+
+/** The fault shows in Node 24.21 and 25.9, and is mended in 24.24 and 26.15. Versions before those count as faulty. */
+export function mayHaveCompilerFault(nodeVersion: string): boolean {
+  const [major, minor] = nodeVersion.split(".").map(Number);
+  if (major === 24) return minor < 24;
+  return major === 25 || (major === 26 && minor < 15);
+}
