@@ -147,6 +147,16 @@ test("a replace that moves an entry beyond its own stop gets a note", () => {
   expect([...rig.call(replace(1, 1, 2940)).desk.record.notices.keys()].join()).toContain("beyond its own stop");
 });
 
+test.each([2940, 2999])(
+  "an entry that a replace has moved beyond its exits, to %i, comes back after a restart",
+  (price) => {
+    const exits = { stopPrice: 2950, profitPrice: 2995 };
+    const rig = new OrderRig().call((agent, eth) => agent.buy(eth, { qty: 1, price: 2990, exits }));
+    rig.call(replace(1, 1, price)).restart();
+    expect([rig.rests, rig.heard, rig.givenUp]).toEqual([[`1 at ${price}`], ["1 accepted", "1 replaced"], []]);
+  },
+);
+
 test.each([
   { algorithm: { kind: "twap", durationNs: 60e9, slices: 4 }, orderType: "market" },
   { route: "best", price: 2990 },

@@ -6,7 +6,16 @@ import type { AgentHost } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { STOP_BEYOND_MAX, doubtsAbout, isOutside, stopBeyond, targetBehind } from "./exit-checks.ts";
 import { ticksOf } from "./plain-numbers.ts";
-import { directionOf, isAtMarket, isHeld, isStopOrder, isUnsent, lotsAfter, passesFlat } from "./position-orders.ts";
+import {
+  directionOf,
+  isAtMarket,
+  isHeld,
+  isResting,
+  isStopOrder,
+  isUnsent,
+  lotsAfter,
+  passesFlat,
+} from "./position-orders.ts";
 import type { OwnOrder, WorkingOrders } from "./working-orders.ts";
 
 interface Orders {
@@ -85,6 +94,11 @@ export class StrategyExits {
     if (exits === undefined || order.reduceOnly === true) return exits;
     const { port } = this.#host;
     const priceTicks = ownTicksOf(own) ?? ticksOf(market, port.price(market));
+    if (own.isAccepted === true && isResting(own)) {
+      // An order that comes back has been granted its terms, even if a replace has moved it beyond its exits.
+      if (isOutside(exits, directionOf(own), priceTicks)) port.met("resting-orders");
+      return exits;
+    }
     for (const doubt of doubtsAbout(exits, market, directionOf(own), priceTicks)) port.notice(doubt);
     const beyond = stopBeyond(exits, directionOf(own), priceTicks);
     const isStopWrong = beyond > (ownTicksOf(own) === undefined && own.source !== "trade" ? STOP_BEYOND_MAX : 0);
