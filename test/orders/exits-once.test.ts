@@ -33,3 +33,13 @@ describe.each([1, -1])("two entries of %i in a contract", (sign) => {
     expect(rig.rests.filter((order) => !order.startsWith("stop"))).toEqual([`0.25 at ${at(50)}`, `1 at ${at(60)}`]);
   });
 });
+
+test("an OCO order fills once, although a bid adds lots between its two prices", () => {
+  const withOco = (): OrderRig =>
+    new OrderRig("contract")
+      .call((agent, eth) => agent.buy(eth, { qty: 0.2 }))
+      .call((agent, eth) => agent.submit(eth, { side: "sell", qty: 0.2, price: 3020, oco: { triggerPrice: 2940 } }))
+      .call((agent, eth) => agent.buy(eth, { qty: 1, price: 2950 }));
+  expect(withOco().crash().price(2930).price(3030).start().run(10).holds).toBe(1);
+  expect(withOco().price(3030).holds).toBe(0);
+});

@@ -1,6 +1,6 @@
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
-import { Side } from "../../model/side.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
 import { doubled } from "../execution/order-timers.ts";
 import { claimOf, isStopped, isTriggered, isWaitingLimit, partOf, restingStopOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
@@ -111,8 +111,12 @@ export class RestingStops {
   /** Whether an exit's stop and its take-profit could both fill, if they rested side by side. */
   #couldCloseTwice(exit: ContingentOrder): boolean {
     if (this.#obstacle(exit) !== undefined) return false;
-    const exits = this.#book.exitsOf(exit.agent, exit.market);
-    if (!isOutlasted(exit, exits, heldLots(exit, this.#host.path))) return false;
+    const { agent, market, legs } = exit;
+    // An OCO order must never fill twice, so lots that entries may add count too. For exits, that would keep all of a grid's targets out of the book.
+    const isOwnOrder = ownOrderIdOf(exit) !== undefined;
+    const comingLots = isOwnOrder ? this.#desk.exposure.working(agent, market, oppositeOf(legs[0].side)) : 0;
+    const positionLots = heldLots(exit, this.#host.path) + comingLots;
+    if (!isOutlasted(exit, this.#book.exitsOf(agent, market), positionLots)) return false;
     this.#host.path.met("exits-once");
     return true;
   }

@@ -1,5 +1,5 @@
 import type { Lots } from "../../core/units.ts";
-import { Side } from "../../model/side.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
 import type { Orders } from "../execution/orders.ts";
 import { isPartOf } from "../model/contingent-order.ts";
@@ -111,7 +111,17 @@ export function yieldingStops(plan: OrderPlan, { orders }: Execution, desk: Risk
     const kept = stops.filter((stop) => stop.plan.side === side).toSorted((a, b) => isFirst(a) - isFirst(b));
     while (openLotsOf(kept) > desk.exposure.reducible(agent, market, side)) yielding.push(...kept.splice(-1));
   }
+  if (yielding.length === 0) yielding.push(...stops.filter((stop) => mayHaveFilledFirst(stop.plan, plan, desk)));
   return yielding.map((order) => ({ order, keptLots: 0 }));
+}
+
+/** Whether a stop is the other leg of an OCO order's limit that is about to trade, and reduce-only would let both fill. */
+function mayHaveFilledFirst(stop: OrderPlan, limit: OrderPlan, desk: RiskDesk): boolean {
+  const { agent, market, side, part, qtyLots } = limit;
+  const isOtherLeg = part !== undefined && limit.label !== undefined && isPartOf(stop.part, part);
+  if (!isOtherLeg || !isSoleHolder(desk, limit) || !mayRest(limit) || !isTaking(limit, desk)) return false;
+  const { exposure } = desk;
+  return qtyLots < exposure.closable(agent, market, side) + exposure.working(agent, market, oppositeOf(side));
 }
 
 /** Whether an order has lost its room while it waited: the orders that yielded to it were filled instead. */
