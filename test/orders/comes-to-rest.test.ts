@@ -299,3 +299,12 @@ test("a limit order that closes at once is not lost to a farther one that follow
   rig.call((agent, eth) => [3005, 2950].map((price) => agent.buy(eth, { qty: 0.75, price })));
   expect([rig.holds, rig.rests]).toEqual([-0.25, ["0.75 at 2950"]]);
 });
+
+test.each([{ price: 2990 }, { orderType: "market" }] as const)(
+  "a plain offer beside a stop can still trade after a sale with %o has taken the position",
+  (terms) => {
+    const rig = new OrderRig("contract").call(long).call((agent, eth) => agent.sell(eth, { qty: 0.3, price: 3050 }));
+    rig.call((agent, eth) => agent.submit(eth, { side: "sell", qty: 1, ...terms }));
+    expect([rig.holds, rig.price(3060).holds]).toEqual([0, -0.3]);
+  },
+);

@@ -4,6 +4,9 @@ import type { ContingentOrders } from "../../desk/contingent/contingent-orders.t
 import { type ContingentOrder, isTakeProfit, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import { type OrderPlan, type OrderRecord, isRestingOfStrategy } from "../../desk/model/order-record.ts";
+import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
+import type { Intent } from "../../desk/model/intent.ts";
+import { hasReduceOnly } from "../../desk/model/market-rules.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { closerOf, mayRest } from "../../desk/model/right-of-way.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
@@ -72,6 +75,14 @@ export class RoomForStops implements DeskObserver {
     if (this.#mayWait(order) && this.#contingent.stops.lacksRoom(order.plan)) this.#direct.yieldToStop(order);
   }
 
+  /** An order that trades at once is done before the next valuation, and the exchange then ends those that it has overtaken. */
+  onDecided(intent: Intent, outcome: IntentOutcome): void {
+    const { execution, risk } = this.#path;
+    const isOfStrategy = intent.label?.joins !== undefined;
+    if (outcome.kind !== "placed" || !isOfStrategy || !hasReduceOnly(risk.desk.rules[intent.market])) return;
+    if (isTaking(intent, risk.desk)) for (const order of execution.orders.working) this.#returnIfOpening(order);
+  }
+
   onValued(): void {
     if (this.#path.accounts.followers.size === 0) return;
     // A stop may be set after the orders.
@@ -100,6 +111,7 @@ export class RoomForStops implements DeskObserver {
     const { execution, risk } = this.#path;
     const isReversed = risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0;
     if (!isReversed && !this.#isOvertaken(order.plan)) return;
+    this.#dependencies.record.met("resting-orders");
     order.isDisplaced = true;
     execution.cancel(number);
   }
@@ -111,13 +123,14 @@ export class RoomForStops implements DeskObserver {
     this.#path.execution.cancel(order.plan.number);
   }
 
-  /** Whether the strategy has since placed nearer limit orders, which leave too few lots for this one to close. */
+  /** Whether the strategy has since placed nearer orders, which leave too few lots for this one to close. */
   #isOvertaken(own: OrderPlan): boolean {
+    if (!mayRest(own)) return false;
     const { agent, market, side } = own;
     const { execution, risk } = this.#path;
     const upToOwn = execution.orders.working
       .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.side === side)
-      .filter(({ plan, isUnwanted }) => !isUnwanted && !plan.reduceOnly && mayRest(plan))
+      .filter(({ plan, isUnwanted }) => !isUnwanted && !plan.reduceOnly)
       .filter(({ plan }) => closerOf(plan).reach >= closerOf(own).reach);
     const hasOpener = upToOwn.some(({ plan }) => plan.number > own.number && plan.reducesAccount !== true);
     return hasOpener && openLotsOf(upToOwn) > risk.desk.exposure.closable(agent, market, side);
