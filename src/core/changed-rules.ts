@@ -249,7 +249,7 @@ export const CHANGED_RULES = {
   ),
   "opposite-orders": explained(
     3,
-    "a strategy's order waits for an opposite order of another agent or a stop that trades at once, instead of being denied",
+    "a strategy's order waits for an opposite order of another agent or a stop that trades at once, and comes back if an exit has met it",
   ),
   "killed-entries": explained(3, "a kill also cancels a strategy's stop entries, which wait at the desk"),
   "past-signals": explained(3, "what a strategy publishes on a bar of its warm-up or a catch-up is no signal"),

@@ -137,6 +137,7 @@ describe.each([1, -1])("with a net position of sign %i", (sign) => {
       ["close", "canceled", "before"],
       ["close", "canceled", "after"],
       ["stop", "expired", "before"],
+      ["stop", "canceled", "before"],
       ["stop", "canceled", "after"],
     ] as const)("comes back with its fills: a %s has it %s %s its fill", (exit, kind, when) => {
       const { stage, limit } = withLimitOrder();
@@ -146,6 +147,8 @@ describe.each([1, -1])("with a net position of sign %i", (sign) => {
       account.bookLots = 0;
       const amidPrevention = (trade: () => void): void => {
         account.bookLots = Infinity;
+        // The exit trades at the limit order's price, with others who stand behind that.
+        account.bidTicks = 100 * at(-70) - (sign > 0 ? 0 : account.spreadTicks);
         if (when === "after") trade();
         account.end(limit, kind);
         if (when === "before") trade();
@@ -155,7 +158,7 @@ describe.each([1, -1])("with a net position of sign %i", (sign) => {
         return meetsLimit ? amidPrevention(() => serve(request, answer)) : serve(request, answer);
       };
       if (exit === "close") stage.play({ calls: [{ member: "trend", close: true }] });
-      else amidPrevention(() => account.move(100 * at(-65)));
+      else amidPrevention(() => account.move(account.bidTicks));
       stage.pass(5_000);
       expect([limit.isOpen, heldOf(stage)]).toEqual([false, [0, 0, sign * 400]]);
       expect(restingOf(stage)).toEqual([`dip 600 at ${at(-70)}`]);
@@ -164,14 +167,17 @@ describe.each([1, -1])("with a net position of sign %i", (sign) => {
       expect([heldOf(stage), restingOf(stage), stage.desk.raised]).toEqual([[0, 0, sign * 1_000], [], []]);
     });
 
-    test.each(["rests", "has long filled"])("stays canceled if a person cancels it while the stop %s", (state) => {
-      const { stage, limit } = withLimitOrder();
-      if (state === "has long filled") stage.play({ moveTo: at(-65) });
-      stage.pass(10_000);
-      stage.desk.account.cancel(limit);
-      stage.pass(5_000);
-      expect(stage.resting.filter(({ member }) => member === "dip")).toEqual([]);
-    });
+    test.each(["rests", "has just filled short of it"])(
+      "stays canceled if a person cancels it while the stop %s",
+      (state) => {
+        const { stage, limit } = withLimitOrder();
+        if (state !== "rests") stage.desk.account.move(100 * at(-65));
+        stage.pass(200);
+        stage.desk.account.cancel(limit);
+        stage.pass(15_000);
+        expect(stage.resting.filter(({ member }) => member === "dip")).toEqual([]);
+      },
+    );
   });
 });
 

@@ -84,8 +84,13 @@ export class OrderRig extends UnattendedDesk {
 
   /** The strategy makes the call at the next close. */
   call(call: Call): this {
+    return this.plan(call).run(5);
+  }
+
+  /** The same, but no time passes yet. */
+  plan(call: Call): this {
     this.#next = call;
-    return this.run(5);
+    return this;
   }
 
   price(price: number): this {

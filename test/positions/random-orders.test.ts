@@ -35,15 +35,26 @@ test("each order has one total, is accepted and ended once, and comes to rest", 
 test.each([
   6_081, 6_209, 20_364, 20_387, 20_409, 20_789, 21_514, 21_532, 30_426, 30_849, 32_262, 33_190, 33_229, 33_329,
 ])("seed %i, in which a search found a fault", async (seed) => {
-  const outcome = await tryOrderSeed(seed);
+  const outcome = await tryOrderSeed(seed, { selfTrades: undefined });
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });
 
 // A fill that ended a waiting order too early, a stop order that sold an unseen entry, an order lost before it had left, a
 // replace that outlasted a halt, and an order given up behind a stop's order of unknown fate.
-// In 40,072, 40,374, 41,018 and 44,312 the judge was wrong, and in 42,242 the model of a broker.
-test.each([40_154, 40_261, 40_317, 40_863, 42_797, 44_444, 40_072, 40_374, 41_018, 42_242, 44_312])(
+// In 40,072, 40,374, 41,018 and 44,312 the judge was wrong, and in 42,242 the model of a broker. In 47,155 a sixth stall needs a person.
+test.each([40_154, 40_261, 40_317, 40_863, 42_797, 44_444, 40_072, 40_374, 41_018, 42_242, 44_312, 47_155])(
   "seed %i, which a later search found",
+  async (seed) => {
+    const outcome = await tryOrderSeed(seed, { selfTrades: undefined });
+    expect(outcome.violation && failureText(outcome)).toBeUndefined();
+  },
+);
+
+// Bids that the strategy's own stop has met: heard of late, and just after an outage. An OCO order that filled twice, and a
+// limit order that was still reduce-only at the exchange when its position had gone.
+// In 50,515, 50,683 and 51,216 the judge was wrong.
+test.each([50_089, 50_369, 50_737, 53_293, 50_515, 50_683, 51_216])(
+  "seed %i, with self-trade prevention",
   async (seed) => {
     const outcome = await tryOrderSeed(seed);
     expect(outcome.violation && failureText(outcome)).toBeUndefined();

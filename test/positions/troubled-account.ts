@@ -26,6 +26,8 @@ export interface Arrival {
 export class TroubledAccount extends ModelAccount {
   isRateLimited = false;
   releasesLate = false;
+  /** If set, a triggered stop meets the account's limit orders beyond its trigger before others do, and they end as this. */
+  selfTrades: "canceled" | "expired" | undefined;
   /** What orders at the market can still take. */
   bookLots: Lots = Infinity;
   readonly arrivals: Arrival[] = [];
@@ -70,9 +72,29 @@ export class TroubledAccount extends ModelAccount {
     return undefined;
   }
 
-  override cancel(order: ModelOrder, reason?: string): void {
+  override move(bidTicks: Ticks): void {
+    this.bidTicks = bidTicks;
+    const { selfTrades } = this;
+    if (selfTrades !== undefined) for (const order of this.#inTheWayOfStops()) this.end(order, selfTrades);
+    super.move(bidTicks);
+  }
+
+  override end(...[order, kind, reason]: Parameters<ModelAccount["end"]>): void {
     if (order.isOpen) this.canceledNs.set(order.clientOrderId, this.nowNs());
-    super.cancel(order, reason);
+    super.end(order, kind, reason);
+  }
+
+  #inTheWayOfStops(): ModelOrder[] {
+    const { open } = this;
+    return open.filter((order) => {
+      if (order.stop !== undefined || !this.crosses(order)) return false;
+      const sign = order.side === Side.buy ? 1 : -1;
+      return open.some(({ side, stop }) => {
+        if (side === order.side || stop === undefined) return false;
+        const { triggerTicks, limitTicks = order.limitTicks } = stop;
+        return sign * (triggerTicks - order.limitTicks) >= 0 && sign * (order.limitTicks - limitTicks) >= 0;
+      });
+    });
   }
 
   /** As at the connectors, an order is GTC, IOC or FOK, and shows its whole size. */

@@ -134,6 +134,10 @@ export class BarAgents {
     );
   }
 
+  isStarting(agent: number): boolean {
+    return this.#ports.get(agent)?.isStarting === true;
+  }
+
   purchasesOf(agent: number): HeldPurchases {
     const purse = this.#purses.get(agent) ?? COMMON;
     const purchases = this.#purchases.get(purse) ?? this.#openPurchases();

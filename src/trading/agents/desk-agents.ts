@@ -24,6 +24,7 @@ import { BarAgents } from "./bar-agents.ts";
 import { DeskAccount } from "./desk-account.ts";
 import { DeskNotes } from "./desk-notes.ts";
 import { DirectOrders } from "./direct-orders.ts";
+import { OwnTakers } from "./own-takers.ts";
 import { type FloodWatch, sharedTables } from "./flood-watch.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { NettedOrders } from "./netted-orders.ts";
@@ -75,7 +76,8 @@ export class DeskAgents {
     this.#reports = reports;
     this.#waiting = new WaitingOrders(dependencies, reports);
     this.contingent = this.#waiting.contingent;
-    this.#direct = new DirectOrders(dependencies, reports, this.#waiting);
+    const takers = new OwnTakers(dependencies, (agent) => this.onBars.isStarting(agent));
+    this.#direct = new DirectOrders(dependencies, reports, this.#waiting, takers);
     this.#large = new LargeOrders(dependencies, reports, this.#waiting);
     this.#netted = new NettedOrders(dependencies, reports, this.#direct);
     this.reserves = new Reserves(dependencies, reports, (agent, market) => this.#cancelAll(agent, market));

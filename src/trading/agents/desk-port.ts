@@ -75,6 +75,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly copies: Copies | undefined;
   /** Of a strategy's orders that the desk has taken and not reported as ended. */
   readonly ids = new Set<number>();
+  /** Whether the strategy has yet to take up its saved orders. It places those again that the desk no longer has by then. */
+  isStarting = true;
   readonly #agent: number;
   readonly #made: MadeAgent;
   readonly #parts: PortParts;
@@ -248,6 +250,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const { risk, execution } = desk.path;
     const untilNs = desk.nowNs() + PATIENCE_NS;
     let hasTold = false;
+    this.isStarting = true;
     const look = (): void => {
       const isLate = desk.nowNs() >= untilNs;
       const isInDoubt = execution.orders.working.some(
@@ -257,7 +260,10 @@ export class DeskPort implements StrategyPort, StrategyStore {
       const arePositionsKnown = risk.desk.isReconciling.every((is, venue) => !is || risk.desk.arePositionsKnown[venue]);
       const isKnown = account.isOpen && arePositionsKnown && !isInDoubt && !this.isEnding;
       const hasPrices = markets.every((market) => this.#hasPrices(market) || bars.isSuspended(market));
-      if (isKnown && (isLate || (hasPrices && !desk.passingHalts.isRecovering))) return run();
+      if (isKnown && (isLate || (hasPrices && !desk.passingHalts.isRecovering))) {
+        this.isStarting = false;
+        return run();
+      }
       if (isLate && !hasTold) this.notice("it does not start until its account and its orders are reconciled");
       hasTold = isLate;
       this.after(LOOK_MS, look);

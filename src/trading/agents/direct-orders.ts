@@ -18,7 +18,7 @@ import { Side } from "../../model/side.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { type DirectOrder, asItRests, pendingOf, reasonOfEnd } from "./direct-order.ts";
-import { OwnTakers } from "./own-takers.ts";
+import type { OwnTakers } from "./own-takers.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 
@@ -33,12 +33,13 @@ export class DirectOrders implements DeskObserver {
   readonly #reports: AgentReports;
   readonly #waiting: WaitingOrders;
   readonly #agentOrders = new AgentOrders<DirectOrder>();
-  readonly #takers = new OwnTakers();
+  readonly #takers: OwnTakers;
 
-  constructor(dependencies: DeskAgentsDependencies, reports: AgentReports, waiting: WaitingOrders) {
+  constructor(dependencies: DeskAgentsDependencies, reports: AgentReports, waiting: WaitingOrders, takers: OwnTakers) {
     this.#dependencies = dependencies;
     this.#reports = reports;
     this.#waiting = waiting;
+    this.#takers = takers;
   }
 
   /** @param nettedLots the part that was filled inside the desk, which has reported the order as accepted */
@@ -139,6 +140,10 @@ export class DirectOrders implements DeskObserver {
     if (agentOrder.terms.limitTicks === undefined) {
       this.#dependencies.record.met("checked-replaces");
       this.#reports.refused({ agent, market }, orderId, "invalidFlags");
+      return;
+    }
+    if (this.#takers.isInDoubt(order)) {
+      agentOrder.change = change;
       return;
     }
     const record = this.#dependencies.strategies.pathWith(order).execution.orders.find(order);
@@ -246,6 +251,7 @@ export class DirectOrders implements DeskObserver {
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
     if (order === undefined || outcome.kind !== "booked") return;
+    this.#takers.onFill(order, fill);
     const { plan, filledLots } = order;
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
@@ -258,8 +264,17 @@ export class DirectOrders implements DeskObserver {
   }
 
   onFinal(order: OrderRecord): void {
-    const { plan, status, filledLots, replace } = order;
     this.#takers.onFinal(order);
+    if (!this.#takers.mayHaveMet(order)) return this.#end(order);
+    // Until the answer the order counts as working. A cancel or a replace of it is carried out then.
+    this.#dependencies.record.met("opposite-orders");
+    const otherReason = this.#reasonToComeBack(order);
+    this.#takers.findOut(order, (comeback) => this.#end(order, comeback ?? otherReason));
+  }
+
+  /** @param comeback why its strategy is to place it again, if that is known already */
+  #end(order: OrderRecord, comeback?: string): void {
+    const { plan, status, filledLots, replace } = order;
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
     this.#agentOrders.delete(plan.number);
@@ -285,9 +300,8 @@ export class DirectOrders implements DeskObserver {
       if (reason === undefined || this.#putBack(order, agentOrder, reason)) return;
       if (!order.isUnwanted) this.#waiting.finishClose(plan, agentOrder.terms);
       const wasAccepted = agentOrder.resends !== undefined || (status === "rejected" && agentOrder.isPutBack === true);
-      const wasInTheWay = this.#wasInTheWay(order);
       const ended =
-        (status === "rejected" || status === "expired") && !wasAccepted && !wasInTheWay ? status : "canceled";
+        (status === "rejected" || status === "expired") && !wasAccepted && comeback === undefined ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
       const reported = {
         status: ended,
@@ -297,11 +311,7 @@ export class DirectOrders implements DeskObserver {
         filledLots: allFilledLots,
         ...pendingOf(agentOrder),
       } as const;
-      this.#reports.order(
-        asItRests(order),
-        reported,
-        wasInTheWay ? "flattening" : (this.#reasonToComeBack(order) ?? reason),
-      );
+      this.#reports.order(asItRests(order), reported, comeback ?? this.#reasonToComeBack(order) ?? reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
@@ -329,14 +339,6 @@ export class DirectOrders implements DeskObserver {
     const again = { ...terms, limitTicks: former.priceTicks, qtyLots };
     const back = { ...agentOrder, ...settled, terms: again, filledBeforeLots: allFilledLots, isPutBack: true };
     return this.#send(plan.market, back) === undefined;
-  }
-
-  /** Whether the exchange has ended a strategy's limit order so that another agent's exit does not trade with it. */
-  #wasInTheWay(order: OrderRecord): boolean {
-    const { path, record, nowNs } = this.#dependencies;
-    const wasMet = isRestingOfStrategy(order.plan) && this.#takers.haveMet(order, path.execution.orders, nowNs());
-    if (wasMet) record.met("opposite-orders");
-    return wasMet;
   }
 
   /** Set if an order was only taken away: by the desk, by the exchange while the desk was cut off, or for a smaller net position. */

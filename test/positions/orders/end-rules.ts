@@ -25,6 +25,10 @@ function checkMayWork(life: OrderLife, review: Review): void {
   demand(!life.isCanceled, "a cancel comes true", facts);
   demand(records.nowMs < expiresMsOf(life), "an expiry comes true", facts);
   const isRoutedLimit = life.order.route !== undefined && life.settled.priceTicks !== undefined;
+  // A sale of a whole position that is below the minimum waits for a better price, with an alert.
+  const { heldLots } = ledger.close;
+  const isTooSmall = life.side === "sell" && heldLots > 0 && heldLots < leastLotsAt(review.bidTicks);
+  if (kind === "market" && isTooSmall && review.hasAlert("exitBlocked")) return;
   demand(kind === "limit" || kind === "triggered" || isRoutedLimit, "an order that cannot rest ends", facts);
   demand(life.isAccepted || kind === "limit", "a working order has been accepted", facts);
   const isEntry = kind === "limit" && !ledger.onlyCloses(life) && !ledger.spell.opposing.has(life);

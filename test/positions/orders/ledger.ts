@@ -101,8 +101,10 @@ export class Ledger {
     const { call, id, atMs } = entry;
     const life = this.lives.get(id);
     this.spell.calls.push(entry);
-    if (call[0] === "cancel") life?.onCancel();
-    else if (call[0] === "cancelAll") {
+    if (call[0] === "cancel") {
+      life?.onCancel();
+      if (life !== undefined) this.spell.lives.add(life);
+    } else if (call[0] === "cancelAll") {
       for (const each of this.working) if (each.kind !== "market") each.onCancel();
     } else if (call[0] === "setExits") this.parcels.onExitsChanged(this.working);
     else if (call[0] === "replace") {

@@ -13,6 +13,8 @@ import { lotsOf, SYMBOL, ticksOf } from "./order-steps.ts";
 import type { DiaryEntry, Records, SentOrder } from "./records.ts";
 
 const FEED_LAG_MS = 3_000;
+/** A desk comes back by itself from so many stalls in an hour. After the next one a person must resume it. */
+const STALLS_MAX = 5;
 /** After a touch the quotes stay this far from the order, so that nothing else is sent at its price. */
 const RETREAT_TICKS = 2;
 
@@ -24,8 +26,9 @@ export class OrderStage {
   readonly #bids: Records["bids"][number][] = [];
   readonly #haltsMs: number[] = [];
   readonly #lagsQuotes: boolean;
+  #stalls = 0;
 
-  constructor({ venue, linksOrders = false, lagsQuotes = false }: Omit<OrderCase, "steps">) {
+  constructor({ venue, linksOrders = false, lagsQuotes = false, selfTrades }: Omit<OrderCase, "steps">) {
     const Account = venue === "broker" ? BrokerAccount : TroubledAccount;
     this.#lagsQuotes = lagsQuotes;
     this.desk = new SimulatedDesk({
@@ -36,6 +39,7 @@ export class OrderStage {
       openAccount: (...parts) => new Account(...parts),
       pass: (ms) => this.pass(ms),
     });
+    this.#account.selfTrades = selfTrades;
     this.desk.move(ticksOf(FIRST_PRICES[SYMBOLS[1]]), 1);
     this.#move(ticksOf(FIRST_PRICES[SYMBOL] + 0.5));
     this.desk.changeRules({ replacesStops: linksOrders, carriesStops: linksOrders }).start();
@@ -164,6 +168,7 @@ export class OrderStage {
     else desk.start();
     // The watcher's halt rightly lasts a few seconds more, and so does a feed's bad name.
     if (trouble === "stall" || trouble === "lateFeed") this.pass(2 * TROUBLE_MS);
+    if (trouble === "stall" && ++this.#stalls % (STALLS_MAX + 1) === 0) desk.kill("release").run(1);
   }
 }
 

@@ -6,6 +6,8 @@ export const [SYMBOL] = SYMBOLS;
 
 /** No two limit orders of a case have the same price. That is how the judge tells them apart at the exchange. */
 export interface OrderCase extends Pick<Case, "venue" | "linksOrders" | "lagsQuotes"> {
+  /** How the exchange ends a limit order that the account's own stop meets. Without it, others fill the order first. */
+  readonly selfTrades?: "canceled" | "expired" | undefined;
   readonly steps: readonly OrderStep[];
 }
 

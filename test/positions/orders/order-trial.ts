@@ -1,4 +1,5 @@
 // Plays cases about orders in simulated time, and has each step judged.
+import { Dice } from "../dice.ts";
 import { demand, Violation } from "../judge/evidence.ts";
 import { LASTING_MS } from "../player.ts";
 import { TICK_MS } from "../simulated-desk.ts";
@@ -24,9 +25,11 @@ export interface OrderOutcome extends Failure<OrderCase> {
   readonly stage: OrderStage;
 }
 
-export function tryOrderSeed(seed: number): Promise<OrderOutcome> {
+/** @param changes to the exchange that the seed draws */
+export function tryOrderSeed(seed: number, changes: Partial<OrderCase> = {}): Promise<OrderOutcome> {
   const random = new RandomOrders(seed);
-  return tryOrders(exchangeOf(seed), STEPS, (_, ledger) => random.next(ledger));
+  const selfTrades = new Dice(`self-trades ${seed}`).pick([undefined, "canceled", "expired"] as const);
+  return tryOrders({ ...exchangeOf(seed), selfTrades, ...changes }, STEPS, (_, ledger) => random.next(ledger));
 }
 
 export function tryOrderCase({ steps, ...exchange }: OrderCase): Promise<OrderOutcome> {

@@ -50,10 +50,10 @@ export class Review {
     return [...raised.slice(this.#before.raised), ...this.#before.firing, ...firing].includes(name);
   }
 
-  /** The exchange's records of a limit order. */
+  /** The exchange's records of a limit order. An earlier market order may have had the same price as its worst. */
   sentFor(life: OrderLife): SentOrder[] {
     return this.records.sent.filter(
-      (sent) => !sent.isStop && sent.side === life.side && life.hadPrice(sent.priceTicks),
+      (sent) => !sent.isStop && sent.atMs >= life.calledMs && sent.side === life.side && life.hadPrice(sent.priceTicks),
     );
   }
 
