@@ -126,7 +126,7 @@ export function addTraderFlags(command: Command): Command {
     );
 }
 
-export function isScenarioFile(path: string): boolean {
+export function isYamlOrJson(path: string): boolean {
   return /\.(?:ya?ml|json)$/i.test(path);
 }
 

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { aboveZero, collect } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
-import { addBacktestFlags, addTraderFlags, isScenarioFile, payingMemberOf, weightOption } from "./backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, isYamlOrJson, payingMemberOf, weightOption } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
@@ -65,7 +65,7 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
       const { isSwarmFile } = await import("../../runs/inputs/swarm-file.ts");
       const file = fileOfList(files, options.runs);
       const member = await payingMemberOf(file, options);
-      const hasTrader = member !== undefined || (isScenarioFile(file) && !isSwarmFile(file));
+      const hasTrader = member !== undefined || (isYamlOrJson(file) && !isSwarmFile(file));
       const foreign = (hasTrader ? STRATEGY_FLAGS : TRADER_FLAGS).find((flag) =>
         args.some((arg) => arg.split("=")[0] === flag),
       );

@@ -20,7 +20,7 @@ import { commandLine } from "../shell/shell-word.ts";
 import { tableText } from "../shell/table-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings, warningsOf } from "./backtest-command.ts";
-import { isScenarioFile, payingMemberOf, requestOfFlags } from "./backtest-options.ts";
+import { isYamlOrJson, payingMemberOf, requestOfFlags } from "./backtest-options.ts";
 import { DataNotices } from "./data-notices.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { marketModelOf } from "./market-options.ts";
@@ -50,7 +50,7 @@ export async function candleStressCommand(
   const notices = new DataNotices(terminal, {});
   const shocks = Array.from(new Set(options.stress ?? DEFAULT_SHOCKS), (text) => shockOf(text));
   const extent = { histories: options.histories, shocks };
-  const isScenario = isScenarioFile(file) && !isSwarmFile(file);
+  const isScenario = isYamlOrJson(file) && !isSwarmFile(file);
   const code = isScenario ? [] : codeFiles(file);
   const hasTrader = isScenario || (await payingMemberOf(file, options)) !== undefined;
   const stress = await (hasTrader ? stressTrader : stressStrategy)(file, options, extent, notices);

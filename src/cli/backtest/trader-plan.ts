@@ -21,7 +21,7 @@ import { readTrader } from "../../backtest/trader/read-trader.ts";
 import type { ScenarioTrader } from "../../backtest/trader/read-trader.ts";
 import { moneyText, numberText } from "../../runs/performance/figure-text.ts";
 import { modelCaveats } from "../../runs/performance/findings/models.ts";
-import { isScenarioFile, pairs, requestOfFlags } from "./backtest-options.ts";
+import { isYamlOrJson, pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
 import { numericExtraNames } from "../../data/own/market-columns.ts";
 import { COLUMNS_MAX, type TraderSettings } from "../../agents/ai/settings.ts";
@@ -170,7 +170,7 @@ function readTraders(
   const first = { ...readTrader(file, { name, changes }), label: parse(file).base, isAnonymised: false };
   const rivalOf = (text: string): ScenarioTrader => {
     if (text.includes("=")) return readTrader(file, { name, changes: { ...changes, ...pairs("--against", [text]) } });
-    return isScenarioFile(text) ? readTrader(text, { name, changes }) : readTrader(file, { name: text, changes });
+    return isYamlOrJson(text) ? readTrader(text, { name, changes }) : readTrader(file, { name: text, changes });
   };
   const all = [first];
   for (const label of against) {
