@@ -149,5 +149,5 @@ function liveScenario(): Scenario {
   const file = { path: AGENT_FILE, name: "s", symbols: ["ETHUSDT"], layers: undefined, parameters: {}, warnings: [] };
   const strategy = { ...file, isPortfolio: true, intervalMs: BAR_MS, lacksInterval: false, watched: [] };
   const market = { date: DATE, start: "00:00", venues: [venue] };
-  return buildScenario(strategy, { cash: 20_000 }, { quote: "USDT", market, desk: {} }).scenario;
+  return buildScenario(strategy, { cash: 20_000 }, { quote: "USDT", market }).scenario;
 }

@@ -170,7 +170,7 @@ function paperFeesOf(flags: StrategyFlags): ReturnType<typeof feesOf> | undefine
 interface Surroundings {
   readonly quote: string;
   readonly market: { readonly population?: readonly unknown[] | undefined; readonly [field: string]: unknown };
-  readonly desk: DeskFields;
+  readonly desk?: DeskFields;
   readonly existing?: ExistingDesk | undefined;
 }
 
@@ -181,7 +181,7 @@ export function buildScenario(
   surroundings: Surroundings,
 ): StrategyScenario {
   if (strategy.swarm !== undefined) return buildSwarm(strategy, strategy.swarm, flags, surroundings);
-  const { quote, market, desk, existing } = surroundings;
+  const { quote, market, desk = {}, existing } = surroundings;
   const { name, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, flags, existing);
@@ -244,7 +244,7 @@ function buildSwarm(
   strategy: StrategyFile,
   swarm: OpenedSwarm,
   flags: StrategyFlags,
-  { quote, market, desk, existing }: Surroundings,
+  { quote, market, desk = {}, existing }: Surroundings,
 ): StrategyScenario {
   const { name, symbols } = strategy;
   const { cash = CASH, duration, leverage } = flags;
