@@ -6,7 +6,7 @@ import { mayHaveCompilerFault } from "./compiler-fault.ts";
 
 // The early calls throw inside the literal, so the compiled loop knows the object's shape, but not how to fill it.
 const PROGRAM = `
-  import { avoidCompilerFault } from ${JSON.stringify(new URL("compiler-fault.ts", import.meta.url).href)};
+  import { avoidCompilerFault } from ${JSON.stringify(new URL("./compiler-fault.ts", import.meta.url).href)};
   avoidCompilerFault();
   function resultOf(rounds, read, price) {
     let sum = 0;
