@@ -41,6 +41,17 @@ test.each<[string, Call, string[]]>([
   expect([spike(rig).holds, rig.rests]).toEqual([0, rests]);
 });
 
+test("a bid stays out of the way of a stop that needs several attempts", () => {
+  const rig = ladder();
+  // The desk sees the trigger first, and finds no bid but its own.
+  rig.account.bookLots = 0;
+  rig.account.move = (ticks) => void (rig.account.bidTicks = ticks);
+  rig.move(293_500).run(1).cancelLimits().run(8);
+  expect([rig.holds, rig.rests]).toEqual([1, []]);
+  rig.account.bookLots = Infinity;
+  expect([rig.run(6).holds, rig.rests, rig.heard]).toEqual([0, ["0.5 at 2930"], []]);
+});
+
 test("a person's cancel is reported once, and stands when the stop fills later", () => {
   const rig = ladder().cancelLimits().run(6);
   expect([spike(rig).rests, rig.heard]).toEqual([[], [`${BID} canceled`]]);

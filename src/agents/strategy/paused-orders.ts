@@ -21,6 +21,9 @@ import { directionOf, isResting, wantedLots, wantedTicks } from "./position-orde
 import { unixMsOf } from "./strategy-port.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
+/** A stop that takes longer may be stuck, as for dust, and must not keep entries from the book for good. */
+const STOP_MS_MAX = 15_000;
+
 type EndStatus = "canceled" | "expired";
 
 export type Verdict =
@@ -127,7 +130,7 @@ function sendOrWait(scene: DeskScene, own: OwnOrder): Verdict {
   const mayTrade = store.mayTrade(market, isSale ? "exit" : "other");
   if (delay !== undefined || own.wasDisplaced === true) {
     const isClear = !store.isStopping(market, order.side) && !openSales(scene).some((sale) => sale.market === market);
-    return sendIf(mayTrade && isClear);
+    return sendIf(mayTrade && isClear && !wouldMeetStopAgain(scene, own));
   }
   if (goal === undefined) return sendIf(mayTrade);
   if (isSale) return sendOrWaitToSell(scene, own, goal, { mayTrade });
@@ -135,6 +138,13 @@ function sendOrWait(scene: DeskScene, own: OwnOrder): Verdict {
   const waitsFor = (sale: OwnOrder): boolean => goal.reason === "freeBalance" || isEarlierSale(sale);
   const beyondTicks = directionOf(own) * (ticksOf(market, host.port.price(market)) - (worstTicksOf(scene, own) ?? NaN));
   return sendIf(mayTrade && nowMs >= goal.dueMs && !(beyondTicks > 0) && !openSales(scene).some(waitsFor));
+}
+
+/** Whether a displaced order would stand in the way of the further attempts of the strategy's own stop. */
+function wouldMeetStopAgain({ host, store }: DeskScene, { market, order, phase, delay }: OwnOrder): boolean {
+  if (delay === undefined || phase.kind !== "paused" || phase.why !== "displaced") return false;
+  const isRecent = unixMsOf(host) - delay.sinceMs < STOP_MS_MAX;
+  return isRecent && store.isStopping(market, order.side === "buy" ? "sell" : "buy");
 }
 
 function sendOrWaitToSell(
