@@ -119,6 +119,14 @@ test("a flatten sells none of the owner's coins after a stop whose fill is not l
   expect(await rig.read("allOrders")).toMatchObject([{ side: "BUY" }, { type: "STOP_LOSS", status: "FILLED" }]);
 });
 
+test("the journal's status names what is left of a partly filled bid", async () => {
+  const rig = await long(SPOT);
+  rig.wanted.push({ side: "buy", priceTicks: 300_000, qtyLots: 1_000 });
+  await eventually(async () => expect(await resting(rig, SPOT)).toContain("bid 3000"));
+  await byHand(rig, SPOT, { side: "SELL", quantity: 0.04 }, "third");
+  await eventually(() => expect(statusOf(rig)).toContain("has a limit order to buy 0.0600 ETHUSDT at 3000.00"));
+});
+
 test("the journal's status names a target that rests apart from its stop", async () => {
   const rig = await long(USDM);
   rig.wanted.push({

@@ -1,5 +1,6 @@
 // An order has one total and one filled quantity for life, wherever it waits.
 import { describe, expect, test } from "vitest";
+import { limitOrdersOf, limitOrdersText } from "../../src/live/desk/limit-orders-status.ts";
 import { type Call, OrderRig } from "./order-rig.ts";
 
 const bid: Call = (agent, eth) => agent.buy(eth, { qty: 1, price: 2990 });
@@ -164,4 +165,25 @@ test.each([
   const rig = new OrderRig().call((agent, eth) => agent.submit(eth, { side: "buy", qty: 1, ...terms }));
   expect(rig.heard).toEqual(["1 accepted"]);
   expect(rig.crash().start().run(14).heard).toEqual(["1 accepted"]);
+});
+
+test("an order is one entry, although another fills between its parts", () => {
+  const rig = new OrderRig().call((agent, eth) => agent.buy(eth, { qty: 1, price: 2990 })).fill(0.4);
+  rig
+    .call((agent, eth) => agent.buy(eth, { qty: 1 }))
+    .restart()
+    .fill(0.6);
+  let entries: number | undefined;
+  rig.call((agent, eth) => (entries = agent.holding(eth)?.entries));
+  expect(entries).toBe(2);
+});
+
+test("status tells what is left of a grid, without its take-profits", () => {
+  const rig = new OrderRig("contract").call((agent, eth) => {
+    for (const price of [2990, 2980, 2970]) agent.buy(eth, { qty: 1, price, exits: { profitPrice: 3100 } });
+  });
+  const { execution, portfolio } = rig.fill(0.4).desk.path;
+  expect(limitOrdersOf(execution.orders, portfolio).map(limitOrdersText)).toEqual([
+    "s.all-1 has 3 limit orders to buy 2.6000 ETHUSDT at 2970.00 to 2990.00",
+  ]);
 });

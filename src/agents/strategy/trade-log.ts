@@ -20,6 +20,8 @@ export interface TradeStep {
   /** For a fill at the close: the end of that bar, whose prices are no part of a trade that the fill opens. */
   readonly heldFromMs?: number;
   readonly orderId: number;
+  /** Whether the order has had an earlier fill, with which it was counted among the entries. */
+  readonly hasFilledBefore?: boolean;
   readonly tag?: string | undefined;
   /** Why it reduces the position; by default as the last reduction. */
   readonly exitReason?: string | undefined;
@@ -100,7 +102,7 @@ export class TradeLog {
     const tradedQty = heldQty - beforeQty;
     if (Math.abs(heldQty) > Math.abs(beforeQty)) {
       trade.entryPrice += ((price - trade.entryPrice) * tradedQty) / heldQty;
-      if (orderId !== trade.orderId) trade.entries++;
+      if (orderId !== trade.orderId && step.hasFilledBefore !== true) trade.entries++;
       trade.orderId = orderId;
     } else {
       trade.profit += tradedQty * (trade.entryPrice - price) * pointValue;

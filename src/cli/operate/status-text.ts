@@ -9,6 +9,7 @@ import { STRATEGY_HEAD, strategyRows } from "../../runs/report/strategy-rows.ts"
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { DeskStatus, KillProgress } from "../../live/desk/desk-status.ts";
 import { differenceText, holdingText } from "../../live/desk/holdings-status.ts";
+import { limitOrdersText } from "../../live/desk/limit-orders-status.ts";
 import { styled, table } from "../shell/terminal.ts";
 import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
@@ -76,6 +77,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...holdings
       .filter((each) => each.stopPrices.length + each.targetPrices.length > 0)
       .map((each) => `  ${holdingText(each)}`),
+    ...(status.limitOrders ?? []).map((each) => `  ${limitOrdersText(each)}`),
     ...waiting.map(
       ({ agent, side, qty, symbol, triggerPrice }) =>
         `  ${agent} waits to ${side} ${qty} ${symbol} at a stop of ${triggerPrice}`,

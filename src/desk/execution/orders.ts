@@ -88,12 +88,16 @@ export class Orders {
   /** @returns the ids that the order had */
   forget(order: OrderRecord): readonly string[] {
     assert(!this.#working.has(order.plan.number), "only what is done is forgotten");
+    const ids = this.idsOf(order);
+    for (const id of ids) this.#byId.delete(id);
+    return ids;
+  }
+
+  /** Those of all its attempts. */
+  idsOf(order: OrderRecord): readonly string[] {
     const ids: string[] = [];
-    for (let attempt = 0; attempt <= order.attempt; attempt++) {
-      const id = clientOrderIdOf(this.#desk, order.plan.number, attempt);
-      this.#byId.delete(id);
-      ids.push(id);
-    }
+    for (let attempt = 0; attempt <= order.attempt; attempt++)
+      ids.push(clientOrderIdOf(this.#desk, order.plan.number, attempt));
     return ids;
   }
 }

@@ -12,6 +12,7 @@ import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { BusStatus } from "../bus/desk-bus.ts";
 import type { PairStatus } from "../standby/pair/pair-lease.ts";
+import { type LimitOrdersStatus, limitOrdersOf } from "./limit-orders-status.ts";
 import { differencesOf, holdingsOf, waitingOf } from "./holdings-status.ts";
 import type { DifferenceStatus, HoldingStatus, WaitingStatus } from "./holdings-status.ts";
 import { unitsText } from "../../core/units-text.ts";
@@ -47,6 +48,8 @@ export interface DeskStatus extends DeskSummary {
   readonly orders: { readonly working: number; readonly unknown: readonly string[] };
   readonly holdings: readonly HoldingStatus[];
   readonly waiting: readonly WaitingStatus[];
+  /** Desks of release 0.2.0 and before do not tell them. */
+  readonly limitOrders?: readonly LimitOrdersStatus[];
   readonly differences: readonly DifferenceStatus[];
   /** Whether a difference has been seen once, and the next comparison will decide. */
   readonly isComparing: boolean;
@@ -126,6 +129,7 @@ export function statusOf(
     holdings: holdingsOf(desk),
     blocks: blocksOf(desk, about.nowNs),
     waiting: waitingOf(desk),
+    limitOrders: limitOrdersOf(desk.path.execution.orders, desk.path.portfolio),
     differences: differencesOf(desk),
     isComparing: [...desk.path.accounts.followers.values()].some(({ isUndecided }) => isUndecided),
     peaks: peaksOf(desk),

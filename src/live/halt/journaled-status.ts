@@ -8,6 +8,7 @@ import { originUnixMsOf } from "../exchange-link/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { HoldingStatus } from "../desk/holdings-status.ts";
 import { holdingText } from "../desk/holdings-status.ts";
+import { type LimitOrdersStatus, limitOrdersOf, limitOrdersText } from "../desk/limit-orders-status.ts";
 import { exchangeModeOf, findContact } from "../desk/venue-contact.ts";
 import type { NotedPosition } from "./flatten-note.ts";
 import { flattenedSince } from "./flatten-note.ts";
@@ -21,6 +22,7 @@ export type JournaledStatus =
       readonly holdings: readonly HoldingStatus[];
       /** What a flatten without the desk has done to them since. */
       readonly flattened: readonly NotedPosition[];
+      readonly limitOrders: readonly LimitOrdersStatus[];
       /** By asset: the agents' realized profit, with funding and after fees. A fee in coins leaves a fraction of a lot of them. */
       readonly realized: Readonly<Record<string, string>>;
     }
@@ -34,7 +36,14 @@ export function journaledStatus(folder: DeskFolder): JournaledStatus | undefined
     const books = JournaledBooks.read(folder, contact.desk, contact.exchanges);
     const at = new Date(originUnixMsOf(books.market) + books.lastNs / NS_PER_MILLISECOND).toISOString();
     const holdings = holdingsOf(books, exchangeModeOf(folder) === "paper");
-    return { at, holdings, flattened: flattenedSince(folder, books), realized: realizedOf(books.portfolio) };
+    const limitOrders = limitOrdersOf(books.orders, books.portfolio);
+    return {
+      at,
+      holdings,
+      limitOrders,
+      flattened: flattenedSince(folder, books),
+      realized: realizedOf(books.portfolio),
+    };
   } catch (error) {
     return { problem: `${folder.journal} cannot be read: ${(error as Error).message}` };
   }
@@ -48,6 +57,7 @@ export function journaledLines(status: JournaledStatus | undefined): string[] {
   return [
     `by its journal, at ${status.at}:`,
     ...(holdings.length === 0 ? ["  no agent holds anything"] : holdings),
+    ...status.limitOrders.map((each) => `  ${limitOrdersText(each)}, unless filled or canceled since`),
     `  realized profit${status.flattened.length === 0 ? "" : " before the flatten"}: ${realized.join(", ")}`,
   ];
 }

@@ -1,0 +1,51 @@
+import { formatOnGrid } from "../../core/decimal.ts";
+import type { Orders } from "../../desk/execution/orders.ts";
+import { mayRest } from "../../desk/model/right-of-way.ts";
+import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import { exitReasonOf } from "../../trading/agents/fill-details.ts";
+import type { HoldingStatus } from "./holdings-status.ts";
+
+/** An agent's limit orders on one side of a market, in decimal text. `qty` is what they have yet to fill. */
+export interface LimitOrdersStatus extends Pick<HoldingStatus, "agent" | "venue" | "symbol" | "qty"> {
+  readonly side: string;
+  readonly count: number;
+  readonly lowestPrice: string;
+  readonly highestPrice: string;
+}
+
+/** The limit orders that the desk has sent, without the positions' take-profits. */
+export function limitOrdersOf(orders: Orders, portfolio: Portfolio): LimitOrdersStatus[] {
+  const { listing, subAccounts } = portfolio;
+  const limits = orders.working.filter(
+    ({ plan }) => mayRest(plan) && exitReasonOf({ liquidity: "maker" }, plan) === undefined,
+  );
+  const groups = Map.groupBy(limits, ({ plan }) => `${plan.agent} ${plan.market} ${plan.side}`);
+  return Array.from(groups.values(), (group) => {
+    const { agent, market, side } = group[0].plan;
+    const { venue, listed } = listing.markets[market];
+    const { symbol, tick, lot } = listed.instrument;
+    const prices = group.map(({ plan }) => plan.limitTicks ?? plan.worstTicks);
+    const sentLots = group.reduce((sum, { plan }) => sum + plan.qtyLots, 0);
+    // Books that are read from a journal count fills only in the portfolio.
+    const ids = group.flatMap((order) => orders.idsOf(order));
+    const filledLots = ids.reduce((sum, id) => sum + portfolio.filledLots(market, id), 0);
+    return {
+      agent: subAccounts[agent].name,
+      venue: listing.venues[venue],
+      symbol,
+      side: SIDE_NAMES[side],
+      count: group.length,
+      qty: formatOnGrid(sentLots - filledLots, lot),
+      lowestPrice: formatOnGrid(Math.min(...prices), tick),
+      highestPrice: formatOnGrid(Math.max(...prices), tick),
+    };
+  });
+}
+
+export function limitOrdersText(status: LimitOrdersStatus): string {
+  const { agent, count, side, qty, symbol, lowestPrice, highestPrice } = status;
+  const orders = count === 1 ? "a limit order" : `${count} limit orders`;
+  const prices = lowestPrice === highestPrice ? lowestPrice : `${lowestPrice} to ${highestPrice}`;
+  return `${agent} has ${orders} to ${side} ${qty} ${symbol} at ${prices}`;
+}
