@@ -2,6 +2,10 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import { expect, test, vi } from "vitest";
+import { statusText } from "../../src/cli/operate/status-text.ts";
+import type { ControlRequest } from "../../src/live/control/control-requests.ts";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
@@ -72,8 +76,11 @@ async function end({ child, ended }: Started): Promise<string> {
   return (await ended).stderr;
 }
 
-async function statusOf(place: Workplace, desk: string): Promise<DeskStatus> {
-  return JSON.parse((await place.run("status", "--desk", desk, "--json")).stdout) as DeskStatus;
+/** Beside the other cases a desk can stand still for a second. The commands would take it for hung, and `kill` would end it. */
+async function askDesk(place: Workplace, desk: string, request: ControlRequest): Promise<DeskStatus> {
+  const answer = await requestDesk(new DeskFolder(place.file(desk)), request, { patienceMs: 60_000 });
+  if (typeof answer === "string" || "problem" in answer) throw new Error(`${desk}: ${JSON.stringify(answer)}`);
+  return answer.status;
 }
 
 function expectOnePast(log: string): void {
@@ -99,7 +106,7 @@ test.concurrent.each([
   await first.waitForLog("filled buy");
   append(place, "oops");
   await first.finds(/ownDataBroken.*mood.csv: line 4/);
-  expect((await place.run("status", "--desk", desk)).stdout).toMatch(
+  expect(statusText(await askDesk(place, desk, { ask: "status" }))).toMatch(
     new RegExp(`mood of BTCUSDT +${untilMs}, \\d+s old`),
   );
   const before = await end(first);
@@ -148,9 +155,15 @@ test.concurrent("a standby has the past of a killed leader, outlives its reader,
 
   place.write("mood.csv", "<html>\n");
   await standby.finds(/ownDataBroken.*expected a header/);
-  await place.run("kill", "--grade", "flatten", "--desk", "pair");
+  await askDesk(place, "pair", {
+    ask: "kill",
+    scope: "portfolio",
+    name: "portfolio",
+    grade: "flatten",
+    by: "operator",
+  });
   await standby.waitForLog("now flat; reason: flatten");
-  expect((await statusOf(place, "pair")).ownData).toMatchObject([
+  expect((await askDesk(place, "pair", { ask: "status" })).ownData).toMatchObject([
     { name: "mood", symbol: "ETHUSDT", value: FOR_EVER + 2 },
   ]);
   expectOnePast((await end(leader)) + (await end(standby)));
