@@ -10,15 +10,16 @@ import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 const NEWS_NS_MAX = 5 * NS_PER_SECOND;
 /** An order that has been out of the book for longer has no time left to trade at once. */
 const LATE_NS = OWED_MS_MIN * NS_PER_MILLISECOND;
+/** If the news of a cancel is lost, only a later comparison with the account brings it. */
+const SWEEPS_KEPT_NS = 300 * NS_PER_SECOND;
 const LOOK_NS = 100 * NS_PER_MILLISECOND;
 
-/** An exit has cleared the book up to a price, or altogether. */
+/** An exit has cleared the book up to a price. */
 interface Sweep {
   readonly exit: OrderPlan;
-  readonly toTicks: Ticks | undefined;
-  /** When the desk heard of it, and whether that was long after it had happened. */
-  readonly atNs: Nanos;
-  readonly isLate: boolean;
+  readonly toTicks: Ticks;
+  readonly happenedNs: Nanos;
+  readonly heardNs: Nanos;
 }
 
 /** The reason with which a strategy gets an order back, to place it again. */
@@ -50,7 +51,7 @@ export class OwnTakers {
   onFinal(order: OrderRecord): void {
     const { plan, sentNs = -Infinity } = order;
     if (plan.cancelsOwn === true && !mayRest(plan) && isEndedByExchange(order))
-      this.#addSweep(plan, plan.limitTicks, sentNs);
+      this.#addSweep(plan, plan.limitTicks ?? plan.worstTicks, sentNs);
   }
 
   /** Whether the exchange has ended a strategy's limit order, and an exit may have been the cause. */
@@ -79,7 +80,7 @@ export class OwnTakers {
 
   #verdictOn(order: OrderRecord): Comeback | "unknown" | undefined {
     const sweep = this.#sweepOver(order);
-    if (sweep !== undefined) return sweep.isLate ? "tooLate" : "flattening";
+    if (sweep !== undefined) return order.closedNs - sweep.happenedNs >= LATE_NS ? "tooLate" : "flattening";
     const exits = this.#exitsTowards(order);
     if (exits.length > 0 && this.#dependencies.nowNs() - order.closedNs < NEWS_NS_MAX) return "unknown";
     // A limit order that closes may rest at that price without a trade. And no person's cancel counts as expired.
@@ -88,8 +89,13 @@ export class OwnTakers {
   }
 
   #sweepOver(order: OrderRecord): Sweep | undefined {
-    const sinceNs = Math.max(order.sentNs ?? -Infinity, order.closedNs - NEWS_NS_MAX);
-    return this.#sweeps.find(({ exit, toTicks, atNs }) => atNs >= sinceNs && displaces(exit, toTicks, order));
+    const { plan, sentNs = -Infinity, closedNs } = order;
+    return this.#sweeps.findLast(({ exit, toTicks, happenedNs, heardNs }) => {
+      const isRecent = heardNs >= Math.max(sentNs, closedNs - NEWS_NS_MAX);
+      // An order may outlast a trade at its own price, but none beyond it.
+      const hasPassed = happenedNs >= sentNs && toTicks !== plan.limitTicks;
+      return (isRecent || hasPassed) && displaces(exit, toTicks, order);
+    });
   }
 
   /** The working exits that could trade at the order's price. */
@@ -103,10 +109,10 @@ export class OwnTakers {
     });
   }
 
-  #addSweep(exit: OrderPlan, toTicks: Ticks | undefined, happenedNs: Nanos): void {
-    const atNs = this.#dependencies.nowNs();
-    this.#sweeps.push({ exit, toTicks, atNs, isLate: atNs - happenedNs >= LATE_NS });
-    while (atNs - this.#sweeps[0].atNs > NEWS_NS_MAX) this.#sweeps.shift();
+  #addSweep(exit: OrderPlan, toTicks: Ticks, happenedNs: Nanos): void {
+    const heardNs = this.#dependencies.nowNs();
+    this.#sweeps.push({ exit, toTicks, happenedNs, heardNs });
+    while (heardNs - this.#sweeps[0].heardNs > SWEEPS_KEPT_NS) this.#sweeps.shift();
   }
 }
 

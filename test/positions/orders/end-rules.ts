@@ -1,5 +1,6 @@
 // An order ends when it must, and only for a cause that the judge can see.
 import { demand } from "../judge/evidence.ts";
+import { TROUBLE_MS } from "../player.ts";
 import type { OrderLife } from "./order-life.ts";
 import { leastLotsAt, ticksIn } from "./order-steps.ts";
 import type { Review } from "./review.ts";
@@ -57,7 +58,7 @@ function checkEndOfTriggered(life: OrderLife, review: Review): void {
   const { ledger, bids, step } = review;
   const isPlain = (order.oco ?? order.trail ?? order.trailTicks) === undefined;
   if (!isPlain || bids.some((bid) => isTriggeredAt(life, bid))) return;
-  demand(life.filledLots === life.settled.filledLots || life.isStopLimit, "a stop waits", facts);
+  demand(life.filledLots === life.filledBeforeLots || life.isStopLimit, "a stop waits", facts);
   const mayClose = ledger.onlyCloses(life) || ledger.spell.opposing.has(life);
   const mayHaveTriggered = life.isStopLimit || step.trouble !== undefined;
   const hasCause = isEndedOnPurpose(life, review) || mayClose || mayHaveTriggered || ledger.spell.isNearLimit;
@@ -77,7 +78,20 @@ function isEndedOnPurpose(life: OrderLife, review: Review): boolean {
   const hasExpired = life.end?.status === "expired" && life.end.atMs >= expiresMsOf(life) - CLOSE_LAG_MS;
   // A stop cancels the rest of its entry.
   const isStoppedOut = life.filledLots > 0 && review.ledger.spell.exits.some(({ side }) => side !== life.side);
-  return life.isCanceled || isReplacedAway || hasExpired || isStoppedOut || review.isHalted;
+  return (
+    life.isCanceled ||
+    isReplacedAway ||
+    hasExpired ||
+    isStoppedOut ||
+    review.isHalted ||
+    wasCanceledByHalt(life, review)
+  );
+}
+
+/** If answers are lost, the strategy may hear of a halt's cancel only in a later step. */
+function wasCanceledByHalt(life: OrderLife, review: Review): boolean {
+  const { canceledMs = 0 } = review.sentFor(life).at(-1) ?? {};
+  return review.records.haltsMs.some((atMs) => canceledMs >= atMs && canceledMs <= atMs + TROUBLE_MS);
 }
 
 function isRefusedForItsTerms(life: OrderLife, review: Review): boolean {

@@ -36,6 +36,8 @@ export class OrderLife {
   /** The reasons of the requests that were refused since then. */
   refusals: string[] = [];
   filledLots = 0;
+  /** What it had filled when the last step had settled. */
+  filledBeforeLots = 0;
   isAccepted = false;
   isCanceled = false;
   /** When its trigger was reached. */
@@ -144,6 +146,7 @@ export class OrderLife {
     const asked = this.#possible.filter((version) => version.priceTicks === priceTicks);
     this.#possible = asked.length > 0 ? asked : this.#possible;
     this.settled = { ...source, totalLots: totalLots || source.totalLots };
+    this.filledBeforeLots = this.filledLots;
     this.changes = [];
     this.refusals = [];
   }
