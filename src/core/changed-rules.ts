@@ -252,6 +252,10 @@ export const CHANGED_RULES = {
     "a strategy's order waits for an opposite order of another agent or a stop that trades at once, and comes back if an exit has met it",
   ),
   "entries-once": explained(3, "a holding's `entries` counts an order once, even if others fill between its parts"),
+  "oco-limits": explained(
+    3,
+    "an OCO order's limit that trades at once is no stop, and spares the position's other sales",
+  ),
   "killed-entries": explained(3, "a kill also cancels a strategy's stop entries, which wait at the desk"),
   "past-signals": explained(3, "what a strategy publishes on a bar of its warm-up or a catch-up is no signal"),
   "feed-recovery": explained(3, "a feed that was late is trusted again a few seconds after its prices are current"),

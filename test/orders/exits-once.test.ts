@@ -43,3 +43,15 @@ test("an OCO order fills once, although a bid adds lots between its two prices",
   expect(withOco().crash().price(2930).price(3030).start().run(10).holds).toBe(1);
   expect(withOco().price(3030).holds).toBe(0);
 });
+
+test.each([
+  [3030, ["3: 0 of 0.3 at 3060"]],
+  [2930, []],
+])("only an OCO order's stop ends the other sales, although its limit also takes: at %i", (price, known) => {
+  const rig = new OrderRig("contract").call((agent, eth) => agent.buy(eth, { qty: 1 }));
+  rig.call((agent, eth) => {
+    agent.submit(eth, { side: "sell", qty: 0.2, price: 3020, reduceOnly: true, oco: { triggerPrice: 2940 } });
+    agent.sell(eth, { qty: 0.3, price: 3060 });
+  });
+  expect([rig.price(price).run(5).holds, rig.known]).toEqual([0.8, known]);
+});
