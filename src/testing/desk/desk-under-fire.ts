@@ -21,6 +21,9 @@ import { askDesk, BUSY_DESK, DESK, ObservedMarket, until } from "./observed-mark
  */
 export type DeskEnd = "killed" | "stoppedInCommit" | "stopped" | "woken";
 
+/** Only a leader prints this. "trades" alone would match the program's name in a standby's output. */
+const LEADS = "trades, epoch";
+
 /** The successor: a standby, or a new process that starts from disk. */
 export type Successor = "standby" | "restart";
 
@@ -51,7 +54,7 @@ export class DeskUnderFire implements AsyncDisposable {
     writeFileSync(join(this.#folder, "market.yaml"), BUSY_DESK);
     market.onOrder = () => {
       // The predecessor's orders may still be in flight.
-      if (this.#processes.some(({ output }) => output.includes("trades"))) this.#firstOrderMs ??= performance.now();
+      if (this.#processes.some(({ output }) => output.includes(LEADS))) this.#firstOrderMs ??= performance.now();
     };
   }
 
@@ -149,15 +152,13 @@ export class DeskUnderFire implements AsyncDisposable {
   /** @returns the process that leads, as soon as an order of it was at the venue and its successors are there */
   async #traded(successor: Successor): Promise<SpawnedDesk> {
     if (this.#processes.length === 0) this.#processes = [this.#spawn("leader")];
-    await until(() => this.#processes.some((spawned) => spawned.hasPrinted("trades")));
+    await until(() => this.#processes.some((spawned) => spawned.hasPrinted(LEADS)));
     // Two start in the time of one on two cores, and are each other's rivals.
     if (successor === "standby" && this.#processes.length === 1)
       this.#processes = [...this.#processes, this.#spawn("standby"), this.#spawn("standby")];
-    await until(() =>
-      this.#processes.every((spawned) => spawned.hasPrinted("trades") || spawned.hasPrinted("follows")),
-    );
+    await until(() => this.#processes.every((spawned) => spawned.hasPrinted(LEADS) || spawned.hasPrinted("follows")));
     await until(() => this.#firstOrderMs !== undefined);
-    const [leader] = this.#processes.filter(({ output }) => output.includes("trades"));
+    const [leader] = this.#processes.filter(({ output }) => output.includes(LEADS));
     return leader;
   }
 
