@@ -58,7 +58,8 @@ test("Binance's requests and both of its streams take the proxy", async () => {
   vi.stubEnv("BINANCE_API_KEY", apiKey);
   vi.stubEnv("BINANCE_API_SECRET", secret);
   const log = await logUntil("ENTRY", ...LIVE, "--exchange=binance", "--address", origin);
-  expect(log).not.toMatch(/403|fees are assumed/);
+  // The digits of the proxy's refusal can also be a part of a port or a price.
+  expect(log.split("\n").filter((line) => /(?<![\d.])403(?!\.?\d)|fees are assumed/.test(line))).toEqual([]);
 });
 
 test("so do those of ccxt", async () => {
