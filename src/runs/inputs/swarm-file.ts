@@ -31,6 +31,8 @@ export interface Member {
   readonly parameters: Readonly<Record<string, unknown>>;
   /** Undefined if it trades what it would trade alone. */
   readonly symbols: readonly string[] | undefined;
+  /** Its `exchange`, in lower case. Absent if it trades at all of the command's. */
+  readonly exchanges?: readonly string[] | undefined;
   /** In place of `--interval`. */
   readonly intervalMs: number | undefined;
   /** They count against its own equity. */
@@ -65,6 +67,12 @@ const LIMIT_NAMES = LIMITS.map(({ name }) => name);
 const limitSchema = z.union([z.string(), z.number(), z.boolean()], { error: "expected a value such as 20% or 500" });
 const FILE = "expected a strategy's .ts, .js or .py file, or an AI trader's .yaml file";
 const SYMBOLS = "expected a list of symbols, such as [BTCUSDT]";
+const EXCHANGE = "expected an exchange such as binance, or a list of different ones";
+const exchangeName = z.string().regex(/^[A-Za-z][\w.-]*$/, EXCHANGE);
+const exchangesSchema = z
+  .union([exchangeName, z.array(exchangeName).min(1, EXCHANGE)], { error: EXCHANGE })
+  .transform((given) => [given].flat().map((name) => name.toLowerCase()))
+  .refine((names) => new Set(names).size === names.length, EXCHANGE);
 
 const memberSchema = strictFields({
   file: z.string({ error: FILE }).regex(/\.(?:[cm]?[jt]s|py|ya?ml|json)$/i, FILE),
@@ -74,6 +82,7 @@ const memberSchema = strictFields({
     .array(z.union([z.string(), z.number()], { error: "expected a symbol" }), { error: SYMBOLS })
     .min(1, SYMBOLS)
     .optional(),
+  exchange: exchangesSchema.optional(),
   interval: intervalSchema.optional(),
   limits: strictFields(Object.fromEntries(LIMIT_NAMES.map((name) => [name, limitSchema.optional()]))).optional(),
 });
@@ -124,6 +133,7 @@ export function readSwarmFile(file: string): Swarm {
     weight: given.weight ?? 1,
     parameters: given.parameters ?? {},
     symbols: given.symbols?.map(String),
+    ...(given.exchange && { exchanges: given.exchange }),
     intervalMs: parseInterval(given.interval ?? ""),
     limits: withSharesNamed((given.limits ?? {}) as LimitTexts),
   }));
