@@ -2,7 +2,7 @@ import type { Market } from "../agents/market.ts";
 import type { Topics } from "../agents/topics.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Rules } from "../core/rules.ts";
-import type { OwnBudgets } from "../desk/risk/risk-desk.ts";
+import type { Division, OwnBudgets } from "../desk/risk/risk-desk.ts";
 import type { DeskJournal } from "../desk/journal/desk-journal.ts";
 import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { DeskListing } from "../desk/model/listing.ts";
@@ -79,6 +79,7 @@ export interface DeskOptions {
   readonly budgetUnits?: number | undefined;
   /** Left out if no strategy has one. */
   readonly ownBudgets?: OwnBudgets | undefined;
+  readonly division?: Division | undefined;
   /** Set if its strategies are the members of a swarm. */
   readonly swarm?: SwarmPolicy | undefined;
   /** Today's if left out. */

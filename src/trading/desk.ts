@@ -47,6 +47,7 @@ import { DeskTimers } from "./desk-timers.ts";
 import { openPath, openVenues } from "./open-path.ts";
 import { openStrategies } from "./open-strategies.ts";
 import type { VenueAdapter } from "./venue-adapter.ts";
+import { isDivided } from "../desk/risk/budget.ts";
 
 /** How often the desk values what it holds. */
 export const VALUE_NS = NS_PER_SECOND;
@@ -117,8 +118,9 @@ export class Desk {
       sharesAccount: options.sharesAccount,
       budgetUnits: options.budgetUnits,
       ownBudgets: options.ownBudgets,
+      division: options.division,
     });
-    const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1) });
+    const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1), isDivided: isDivided(risk) });
 
     this.feed = new DeskFeed({
       ...dependencies,

@@ -9,11 +9,12 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { Balances } from "../portfolio/balances.ts";
 import type { Expenses } from "../portfolio/expenses.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import type { RiskDesk } from "../risk/risk-desk.ts";
+import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
 import { lastMidTicks } from "../risk/risk-desk.ts";
 import { rowsOf } from "../risk/scope.ts";
 import { AssetRates } from "./asset-rates.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
+import type { Position } from "../portfolio/position.ts";
 
 /** Valuations that a desk waits for the prices of all its markets after a restart. */
 export const VALUATIONS_MISSED_MAX = 10;
@@ -73,9 +74,25 @@ export class DeskEquity implements DeskObserver {
     this.#instruments = desk.scopes.all.filter(({ kind }) => kind === "instrument");
     this.#swarm = desk.scopes.find("swarm", "swarm");
     desk.equity.revalue = (scope, nowNs) => this.#revalue(desk.scopes.all[scope], nowNs);
-    if (desk.budget !== undefined) desk.budget.profit = () => this.#agentsProfit();
+    if (desk.budget !== undefined) this.#value(desk.budget);
     for (const [strategy, budget] of desk.strategyBudgets.entries())
-      if (budget !== undefined) budget.profit = () => this.#agentsProfit(strategy);
+      if (budget !== undefined) this.#value(budget, strategy);
+  }
+
+  /** @param strategy left out for the desk's budget */
+  #value(budget: Budget, strategy?: number): void {
+    const { roster, listing } = this.#desk;
+    const agents = [...roster.agents.keys()].filter(
+      (agent) => agent !== HOUSE && (strategy === undefined || strategy === roster.strategyOf[agent]),
+    );
+    const madeAt = (venue: number): Units => agents.reduce((sum, agent) => sum + this.profitAt(agent, venue), 0);
+    budget.profit = () => this.#agentsProfit(strategy);
+    budget.profitAt = (venue) => {
+      if (!this.isOpen) return -Infinity;
+      // Costs of no venue, such as a model's, are divided like the budget.
+      const ofNoVenue = listing.venues.reduce((rest, _, each) => rest - madeAt(each), budget.profit());
+      return madeAt(venue) + ofNoVenue * (budget.shares?.[venue] ?? 0);
+    };
   }
 
   /** An account has been compared; with the last one of the first round the equity begins. */
@@ -245,23 +262,35 @@ export class DeskEquity implements DeskObserver {
 
   /** An agent's profit at exit prices, net of fees, in the reporting asset. */
   profitOf(agent: number): Units {
-    const { listing } = this.#desk;
     const account = this.#portfolio.subAccounts[agent];
     let profit = 0 - (this.#expenses?.unitsOf(agent) ?? 0);
-    for (const [market, position] of account.positions.entries()) {
-      if (!position.hasTraded) continue;
-      const exitTicks = (position.lots > 0 ? this.#exits.long : this.#exits.short)[market];
-      // Before its market's first quote, an open position is worth its cost.
-      const units = exitTicks === 0 ? position.realizedUnits("average") : position.profitUnits(exitTicks);
-      profit += this.#known(listing.markets[market].listed.quoteAsset, units);
-    }
+    for (const [market, position] of account.positions.entries())
+      if (position.hasTraded) profit += this.#profitIn(market, position);
     for (const [asset, units] of account.fees) profit -= this.#known(asset, units);
     for (const [asset, units] of account.funding) profit += this.#known(asset, units);
     for (const [asset, units] of account.delisted) profit += this.#known(asset, units);
     return profit;
   }
 
-  /** The same by where it came from. For people: it looks at every purchase that is still held. */
+  /** What it has made of that at one venue of a desk whose budget is divided. */
+  profitAt(agent: number, venue: number): Units {
+    const { markets } = this.#desk.listing;
+    const { positions, receivedAt } = this.#portfolio.subAccounts[agent];
+    let profit = 0;
+    for (const [market, position] of positions.entries())
+      if (position.hasTraded && markets[market].venue === venue) profit += this.#profitIn(market, position);
+    for (const [asset, units] of receivedAt.at(venue) ?? []) profit += this.#known(asset, units);
+    return profit;
+  }
+
+  #profitIn(market: number, position: Position): Units {
+    const exitTicks = (position.lots > 0 ? this.#exits.long : this.#exits.short)[market];
+    // Before its market's first quote, an open position is worth its cost.
+    const units = exitTicks === 0 ? position.realizedUnits("average") : position.profitUnits(exitTicks);
+    return this.#known(position.listed.quoteAsset, units);
+  }
+
+  /** An agent's profit by where it came from. For people: it looks at every purchase that is still held. */
   partsOf(agent: number): ProfitParts {
     const { positions, fees, funding, delisted } = this.#portfolio.subAccounts[agent];
     const parts = { realizedUnits: 0, realizedFifoUnits: 0, unrealizedUnits: 0, feeUnits: 0, fundingUnits: 0 };

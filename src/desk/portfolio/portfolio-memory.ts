@@ -22,6 +22,7 @@ export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<Portf
       fees: [...account.fees],
       funding: [...account.funding],
       ...(delisted.length > 0 && { delisted }),
+      ...(account.receivedAt.length > 0 && { receivedAt: account.receivedAt.map((amounts) => [...amounts]) }),
     };
   }
   for (const venue of balances.keys()) {
@@ -61,6 +62,8 @@ export function restorePortfolio(portfolio: Portfolio, entry: PortfolioEntry): v
       fillUp(portfolio.subAccounts[entry.subAccount].fees, entry.fees);
       fillUp(portfolio.subAccounts[entry.subAccount].funding, entry.funding);
       fillUp(portfolio.subAccounts[entry.subAccount].delisted, entry.delisted ?? []);
+      for (const [venue, amounts] of portfolio.subAccounts[entry.subAccount].receivedAt.entries())
+        fillUp(amounts, entry.receivedAt?.[venue] ?? []);
       break;
     case "balancesKept":
       fillUp(portfolio.balances[entry.venue], entry.balances);

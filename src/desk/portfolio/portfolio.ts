@@ -22,6 +22,8 @@ export interface PortfolioOptions {
   readonly listing: DeskListing;
   /** Names of the sub-accounts; they get the numbers 1, 2, … in this order. */
   readonly subAccounts: readonly string[];
+  /** Whether their payments are also kept by venue. */
+  readonly isDivided?: boolean;
 }
 
 /**
@@ -47,10 +49,12 @@ export class Portfolio {
   /** By venue: orders for which fills may come. */
   readonly orders: readonly KnownOrders[];
 
-  constructor({ listing, subAccounts }: PortfolioOptions) {
+  constructor({ listing, subAccounts, isDivided = false }: PortfolioOptions) {
     this.listing = listing;
     const listed = listing.markets.map((market) => market.listed);
-    this.subAccounts = ["house", ...subAccounts].map((name) => new SubAccount(name, listed));
+    this.subAccounts = ["house", ...subAccounts].map(
+      (name) => new SubAccount(name, listed, isDivided ? listing.venues.length : 0),
+    );
     this.positions = listed.map((each) => new Position(each));
     this.provisional = listed.map(() => new Map());
     this.charged = listed.map(() => ({ funding: 0n, fee: 0n, gas: 0n }));
@@ -139,11 +143,11 @@ export class Portfolio {
     if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);
     else this.balances[venue].add(listed.quoteAsset, -more);
     if (kind !== "funding") {
-      this.subAccounts[HOUSE].fees.add(listed.quoteAsset, more);
+      this.subAccounts[HOUSE].payFee(venue, listed.quoteAsset, more);
       return;
     }
     for (const [number, share] of shareOut(-more, heldLots.map(BigInt)).entries()) {
-      this.subAccounts[number].funding.add(listed.quoteAsset, share);
+      this.subAccounts[number].receiveFunding(venue, listed.quoteAsset, share);
     }
   }
 
@@ -153,19 +157,21 @@ export class Portfolio {
     if (fees === undefined) return;
     assert(buyer === HOUSE || seller === HOUSE, "only the house passes fees on");
     const agent = buyer === HOUSE ? seller : buyer;
+    const { venue } = this.listing.markets[market];
     for (const { feeAsset, feeUnits } of fees) {
-      this.subAccounts[HOUSE].fees.add(feeAsset, -BigInt(feeUnits));
-      this.subAccounts[agent].fees.add(feeAsset, BigInt(feeUnits));
+      this.subAccounts[HOUSE].payFee(venue, feeAsset, -BigInt(feeUnits));
+      this.subAccounts[agent].payFee(venue, feeAsset, BigInt(feeUnits));
     }
   }
 
   /** Whole lots leave the position. What they exceed the fees by stays the agent's, and pays its next fee. */
   takeFeeInKind({ agent, market, lots, priceTicks }: FeeInKind): void {
-    const { baseAsset, quoteAsset, lotUnits, tickLotUnits } = this.listing.markets[market].listed;
-    const { fees } = this.subAccounts[agent];
+    const { venue, listed } = this.listing.markets[market];
+    const { baseAsset, quoteAsset, lotUnits, tickLotUnits } = listed;
+    const account = this.subAccounts[agent];
     this.#trade(market, agent, 0 - lots, priceTicks);
-    fees.add(baseAsset, -BigInt(lots) * BigInt(lotUnits));
-    fees.add(quoteAsset, BigInt(lots) * BigInt(priceTicks) * BigInt(tickLotUnits));
+    account.payFee(venue, baseAsset, -BigInt(lots) * BigInt(lotUnits));
+    account.payFee(venue, quoteAsset, BigInt(lots) * BigInt(priceTicks) * BigInt(tickLotUnits));
   }
 
   /** Adopts the venue's position: the difference is the house's, at that price. */
@@ -221,7 +227,7 @@ export class Portfolio {
 
   #payFee({ feeAsset, feeUnits, isFeePaidElsewhere }: VenueFee, venue: number, owner: number | undefined): void {
     const fee = BigInt(feeUnits);
-    if (owner !== undefined) this.subAccounts[owner].fees.add(feeAsset, fee);
+    if (owner !== undefined) this.subAccounts[owner].payFee(venue, feeAsset, fee);
     if (isFeePaidElsewhere === true) this.balances[venue].paidElsewhere.add(feeAsset, fee);
     else this.balances[venue].add(feeAsset, -fee);
   }

@@ -13,9 +13,22 @@ export class SubAccount {
   readonly funding = new Amounts();
   /** Profit realized in markets that the desk no longer lists, by asset. */
   readonly delisted = new Amounts();
+  /** By venue: `funding` and `delisted` less `fees`. Empty unless the desk divides its budget among its venues. */
+  readonly receivedAt: readonly Amounts[];
 
-  constructor(name: string, listed: readonly Listed[]) {
+  constructor(name: string, listed: readonly Listed[], venues = 0) {
+    this.receivedAt = Array.from({ length: venues }, () => new Amounts());
     this.name = name;
     this.positions = listed.map((each) => new Position(each));
+  }
+
+  payFee(venue: number, asset: number, units: bigint): void {
+    this.fees.add(asset, units);
+    this.receivedAt.at(venue)?.add(asset, -units);
+  }
+
+  receiveFunding(venue: number, asset: number, units: bigint): void {
+    this.funding.add(asset, units);
+    this.receivedAt.at(venue)?.add(asset, units);
   }
 }

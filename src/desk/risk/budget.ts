@@ -11,6 +11,12 @@ import { marginOfLot } from "../model/instrument-terms.ts";
 
 type Adding = Pick<Intent, "agent" | "market" | "side">;
 
+/** An agent at a venue. */
+export interface Place {
+  readonly agent: number;
+  readonly venue: number;
+}
+
 /** The budget of an agent's strategy, if that has its own. */
 export function ownBudgetOf({ strategyBudgets, roster }: RiskDesk, agent: number): Budget | undefined {
   return agent === HOUSE ? undefined : strategyBudgets[roster.strategyOf[agent]];
@@ -41,31 +47,78 @@ export function budgetLeft(desk: RiskDesk): Units {
 
 /**
  * What an agent's orders may still add, with its leverage. A strategy without a budget of its own gets none of the others' idle cash.
- * @param adding the side that counts for this one position
+ * @param adding the side that counts for this one position. Of a divided budget, only the part at its venue counts.
  */
 export function buyingPowerOf(desk: RiskDesk, agent: number, adding?: Adding): Units {
-  const { budget, strategyBudgets, roster, leverages } = desk;
+  const { markets, venues } = desk.listing;
+  if (adding !== undefined) return buyingPowerAt(desk, { agent, venue: markets[adding.market].venue }, adding);
+  if (!isDivided(desk)) return buyingPowerAt(desk, { agent, venue: 0 });
+  return venues.reduce((sum, _, venue) => sum + Math.max(0, buyingPowerAt(desk, { agent, venue })), 0);
+}
+
+/** The same for orders at one venue. */
+export function buyingPowerAt(desk: RiskDesk, place: Place, adding?: Adding): Units {
+  const { budget, strategyBudgets, roster } = desk;
   if (desk.budgetedOrders === undefined) return Infinity;
-  const used = usedByStrategies(desk, adding);
-  const leftToDesk = budget === undefined ? Infinity : leftOf(budget, used);
-  const leftToStrategies = strategyBudgets.map((own, strategy) => own && leftOf(own, [used[strategy]]));
-  const leftToOwn = leftToStrategies[roster.strategyOf[agent]];
-  if (leftToOwn !== undefined) return Math.floor(leverages[agent] * Math.min(leftToDesk, leftToOwn));
+  const venue = isDivided(desk) ? place.venue : undefined;
+  const used = usedByStrategies(desk, adding, venue);
+  const leftToDesk = budget === undefined ? Infinity : leftOf(budget, used, venue);
+  const leftToStrategies = strategyBudgets.map((own, strategy) => own && leftOf(own, [used[strategy]], venue));
+  const leftToOwn = leftToStrategies[roster.strategyOf[place.agent]];
+  if (leftToOwn !== undefined) return Math.floor(leverageAt(desk, place) * Math.min(leftToDesk, leftToOwn));
   return leftToStrategies.reduce((left: Units, idle = 0) => left - Math.max(0, idle), leftToDesk);
+}
+
+/** Whether each venue has its own part of the budgets. */
+export function isDivided({ budget }: RiskDesk): boolean {
+  return budget?.shares !== undefined;
+}
+
+/** A venue's part of a divided budget, with the profit made there. Without a venue it is the whole. */
+export function worthAt(budget: Budget, venue?: number): Units {
+  if (venue === undefined || budget.shares === undefined) return budget.units + budget.profit();
+  return Math.round(budget.units * budget.shares[venue]) + budget.profitAt(venue);
+}
+
+/** A divided budget never borrows at a spot exchange. */
+export function leverageAt(desk: RiskDesk, { agent, venue }: Place): number {
+  const { leverages, listing, rules } = desk;
+  if (leverages[agent] === 1 || !isDivided(desk)) return leverages[agent];
+  const isSpot = listing.markets.some((market) => market.venue === venue && rules[market.number]?.kind === "spot");
+  return isSpot ? 1 : leverages[agent];
 }
 
 /** By strategy, in whole units: its profit, what its positions take of its budget, and what its orders leave free of the rest. */
 export function cashOfStrategies(desk: RiskDesk): Record<"profitUnits" | "investedUnits" | "freeUnits", Units>[] {
-  const { roster, leverages, strategyBudgets } = desk;
+  const { roster, listing, strategyBudgets } = desk;
   const used = usedByStrategies(desk);
+  const usedByVenue = isDivided(desk) ? listing.venues.map((_, venue) => usedByStrategies(desk, undefined, venue)) : [];
   const invested = roster.strategies.map(() => 0);
-  for (const { agent, market } of usedByPositions(desk))
-    invested[roster.strategyOf[agent]] += usedByPosition(desk, agent, market) / leverages[agent];
+  for (const position of usedByPositions(desk)) {
+    const { agent, market } = position;
+    invested[roster.strategyOf[agent]] += usedByPosition(desk, agent, market) / leverageAt(desk, position);
+  }
   return strategyBudgets.map((budget, strategy) => {
     const profitUnits = Math.floor(budget?.profit() ?? 0);
-    const freeUnits = (budget?.units ?? 0) + profitUnits - Math.ceil(used[strategy]);
+    let freeUnits = (budget?.units ?? 0) + profitUnits - Math.ceil(used[strategy]);
+    // What it gives away leaves each venue by its share, so the tightest venue decides.
+    for (const [venue, usedThere] of usedByVenue.entries()) {
+      const share = budget?.shares?.[venue] ?? 0;
+      if (budget === undefined || share === 0) continue;
+      freeUnits = Math.min(freeUnits, Math.floor(leftOf(budget, [usedThere[strategy]], venue) / share));
+    }
     return { profitUnits, investedUnits: Math.ceil(invested[strategy]), freeUnits };
   });
+}
+
+/** What the positions of an agent's strategy take at one venue, without leverage. */
+export function investedAt(desk: RiskDesk, place: Place): Units {
+  const { strategyOf } = desk.roster;
+  let invested = 0;
+  for (const { agent, market, venue } of usedByPositions(desk))
+    if (venue === place.venue && strategyOf[agent] === strategyOf[place.agent])
+      invested += usedByPosition(desk, agent, market);
+  return invested;
 }
 
 function usedByPosition(desk: RiskDesk, agent: number, market: number): Units {
@@ -73,8 +126,8 @@ function usedByPosition(desk: RiskDesk, agent: number, market: number): Units {
   return usedBy(desk, { agent, market, side }, []);
 }
 
-function leftOf(budget: Budget, used: readonly Units[]): Units {
-  return used.reduce((left, units) => left - units, budget.units + budget.profit());
+function leftOf(budget: Budget, used: readonly Units[], venue?: number): Units {
+  return used.reduce((left, units) => left - units, worthAt(budget, venue));
 }
 
 /** What the working orders of these positions would add to them on their worse side, without leverage. */
@@ -88,26 +141,27 @@ export function tiedByOrders(desk: RiskDesk, isCounted: (agent: number, market: 
   return tied;
 }
 
-/** By strategy: what its positions and working orders take of the budgets. */
-function usedByStrategies(desk: RiskDesk, adding?: Adding): Units[] {
-  const { roster, leverages } = desk;
+/** By strategy: what its positions and working orders take of the budgets. @param venue all if left out */
+function usedByStrategies(desk: RiskDesk, adding?: Adding, venue?: number): Units[] {
+  const { roster } = desk;
   const used = roster.strategies.map(() => 0);
-  for (const { agent, units } of usedByPositions(desk, adding))
-    used[roster.strategyOf[agent]] += units / leverages[agent];
+  for (const position of usedByPositions(desk, adding))
+    if (venue === undefined || position.venue === venue)
+      used[roster.strategyOf[position.agent]] += position.units / leverageAt(desk, position);
   return used;
 }
 
-function* usedByPositions(desk: RiskDesk, adding?: Adding): Iterable<{ agent: number; market: number; units: Units }> {
+function* usedByPositions(desk: RiskDesk, adding?: Adding): Iterable<Place & { market: number; units: Units }> {
   const { budgetedOrders = [], roster, listing, exposure } = desk;
   const working = Map.groupBy(budgetedOrders, ({ agent, market, side }) => `${agent} ${market} ${side}`);
   for (const agent of roster.agents.keys())
-    for (const { number: market } of listing.markets) {
+    for (const { number: market, venue } of listing.markets) {
       if (agent === HOUSE || exposure.worstOfBoth(agent, market) === 0) continue;
       const sides = adding?.agent === agent && adding.market === market ? [adding.side] : [Side.buy, Side.sell];
       const ofSides = sides.map((side) =>
         usedBy(desk, { agent, market, side }, working.get(`${agent} ${market} ${side}`) ?? []),
       );
-      yield { agent, market, units: Math.max(...ofSides) };
+      yield { agent, venue, market, units: Math.max(...ofSides) };
     }
 }
 

@@ -22,6 +22,16 @@ export interface Budget {
   units: Units;
   /** Of all its agents, at exit prices and after costs; -Infinity until the accounts are known. Set by whoever values the desk. */
   profit: () => Units;
+  /** By venue: its share of `units`. Undefined if the budget may be spent at any venue. */
+  readonly shares: readonly number[] | undefined;
+  /** The part of `profit` that belongs to one venue. Set like it. */
+  profitAt: (venue: number) => Units;
+}
+
+/** By venue: the shares of budgets whose money at one venue never pays at another. */
+export interface Division {
+  readonly ofDesk: readonly number[];
+  readonly byStrategy: readonly (readonly number[] | undefined)[];
 }
 
 /** What the strategies of a desk have for themselves. */
@@ -30,6 +40,8 @@ export interface OwnBudgets {
   readonly units: readonly (Units | undefined)[];
   /** By agent: how much it may hold for each 1 of the budgets. */
   readonly leverages: readonly number[];
+  /** By agent: the same as its scenario states it, which may be below 1. */
+  readonly statedLeverages?: readonly number[];
   /** Whether the strategies are the members of a swarm. */
   readonly isSwarm?: boolean;
 }
@@ -93,6 +105,7 @@ export interface RiskDeskOptions {
   readonly reportingAsset: number;
   readonly budgetUnits?: Units | undefined;
   readonly ownBudgets?: OwnBudgets | undefined;
+  readonly division?: Division | undefined;
   readonly sellsHoldings?: boolean | undefined;
   readonly sharesAccount?: boolean | undefined;
 }
@@ -107,6 +120,7 @@ export function openRiskDesk({
   sharesAccount = false,
   budgetUnits,
   ownBudgets,
+  division,
 }: RiskDeskOptions): RiskDesk {
   const scopes = new Scopes(listing, roster, ownBudgets?.isSwarm);
   const assets = listing.assets.assets.length;
@@ -119,8 +133,10 @@ export function openRiskDesk({
     valuation: new Valuation(reportingAsset, assets),
     equity: new EquityWatch(scopes.all.length),
     funds: new Funds(listing.venues.length, assets),
-    budget: openBudget(budgetUnits),
-    strategyBudgets: roster.strategies.map((_, strategy) => openBudget(ownBudgets?.units[strategy])),
+    budget: openBudget(budgetUnits, division?.ofDesk),
+    strategyBudgets: roster.strategies.map((_, strategy) =>
+      openBudget(ownBudgets?.units[strategy], division?.byStrategy[strategy]),
+    ),
     leverages: ownBudgets?.leverages ?? roster.agents.map(() => 1),
     budgetedOrders: (budgetUnits ?? ownBudgets) === undefined ? undefined : new Set(),
     rates: new OrderRates(scopes.all.length),
@@ -142,8 +158,8 @@ export function openRiskDesk({
   };
 }
 
-function openBudget(units: Units | undefined): Budget | undefined {
-  return units === undefined ? undefined : { units, profit: () => -Infinity };
+function openBudget(units: Units | undefined, shares: Budget["shares"]): Budget | undefined {
+  return units === undefined ? undefined : { units, shares, profit: () => -Infinity, profitAt: () => -Infinity };
 }
 
 /** Whether an agent can sell no more in a market than it holds. */

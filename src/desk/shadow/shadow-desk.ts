@@ -15,6 +15,7 @@ import { RiskEngine } from "../risk/risk-engine.ts";
 import { openRiskDesk } from "../risk/risk-desk.ts";
 import type { ShadowFees } from "./shadow-venue.ts";
 import { ShadowVenue } from "./shadow-venue.ts";
+import { isDivided } from "../risk/budget.ts";
 
 /** Numbers of shadow orders begin here, so that they are never a real one's. */
 export const SHADOW_ORDERS_FROM = 500_000_000_000;
@@ -54,6 +55,10 @@ export class ShadowDesk implements DeskObserver {
       roster,
       reportingAsset: valuation.reportingAsset,
       budgetUnits: realDesk.budget?.units,
+      division: realDesk.budget?.shares && {
+        ofDesk: realDesk.budget.shares,
+        byStrategy: realDesk.strategyBudgets.map((budget) => budget?.shares),
+      },
       ownBudgets: realDesk.budgetedOrders && {
         units: realDesk.strategyBudgets.map((budget) => budget?.units),
         leverages: realDesk.leverages,
@@ -62,7 +67,7 @@ export class ShadowDesk implements DeskObserver {
     });
     own.funds.takeCredit(realDesk.funds);
     const desk = { ...own, scopes, references, lastIntents };
-    const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1) });
+    const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1), isDivided: isDivided(own) });
     const isOpen = listing.venues.map(() => false);
     this.#venues = listing.venues.map(
       (_, venue) =>

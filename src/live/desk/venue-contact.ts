@@ -7,6 +7,7 @@ import { fixSettings } from "../../connectors/fix/fix-settings.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
+import { cashAt } from "../../world/scenario/division.ts";
 
 const FILE = "venues.json";
 
@@ -152,13 +153,14 @@ export function paperContactOf(
   desk: string,
   folder: DeskFolder,
 ): z.output<typeof exchangesContact> {
-  const cash = scenario.desks.find(({ name }) => name === desk)?.cash ?? {};
+  const own = scenario.desks.find(({ name }) => name === desk);
   const exchanges = exchangeContactOf(scenario, desk).exchanges.map((spec, venue) => {
     if (spec.wallet !== undefined)
       throw new UserError(`${spec.name} is a pool, which has no paper accounts: start it with tradeswarm paper`);
     const { ofExchange, makerBps, takerBps } = scenario.venues[venue].fees;
     const [makerFee, takerFee] = [makerBps, takerBps].map((bps) => (bps / 10_000).toFixed(6));
     const fees = ofExchange === true ? undefined : { makerFee, takerFee };
+    const cash = own === undefined ? {} : cashAt(scenario, own, venue);
     const chargesBoughtAsset = /binance|^local|okx|bybit/.test(spec.exchange);
     return { ...spec, paper: { file: paperFile(folder, spec.name), cash, fees, chargesBoughtAsset } };
   });

@@ -3,10 +3,19 @@ import { type Caps, type Means, type Purchase, type Turn, allot } from "../../ag
 import { cutToFit } from "../../agents/strategy/targets.ts";
 import type { Lots, Ticks, Units } from "../../core/units.ts";
 import { openingUnits } from "../../desk/model/instrument-terms.ts";
-import { buyingPowerOf, ownBudgetOf, tiedByOrders } from "../../desk/risk/budget.ts";
+import {
+  buyingPowerAt,
+  investedAt,
+  isDivided,
+  leverageAt,
+  ownBudgetOf,
+  type Place,
+  tiedByOrders,
+  worthAt,
+} from "../../desk/risk/budget.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { unitsForOrder, unitsTiedForLot } from "../../desk/risk/given.ts";
-import { type RiskDesk, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
+import { type Budget, type RiskDesk, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 
@@ -49,8 +58,42 @@ export class PurchaseFunds {
 
   /** @param orders in their turn, of agents that have the same money */
   allot(orders: readonly (Held & Turn)[]): Funded[] {
+    const risk = this.#riskOf(orders[0].agent);
+    const own = ownBudgetOf(risk, orders[0].agent);
+    if (own === undefined || !isDivided(risk)) return this.#allotOf(this.#host.meansOf(orders[0].agent), orders);
+    const funded: Funded[] = [];
+    for (const there of Map.groupBy(orders, (held) => this.#partOf(held)).values()) {
+      const means = this.#meansAt(this.#placeOf(there[0]), own);
+      for (const [at, order] of this.#allotOf(means, there).entries()) funded[orders.indexOf(there[at])] = order;
+    }
+    return funded;
+  }
+
+  #meansAt(place: Place, own: Budget): Means {
+    const risk = this.#riskOf(place.agent);
+    const stated = this.#desk.options.ownBudgets?.statedLeverages?.[place.agent] ?? 1;
+    const buyingPower = Math.min(stated, leverageAt(risk, place)) * Math.max(0, worthAt(own, place.venue));
+    return { buyingPower, cash: buyingPower - investedAt(risk, place) };
+  }
+
+  #placeOf({ agent, market }: Pick<Held, "agent" | "market">): Place {
+    return { agent, venue: this.#desk.options.listing.markets[market].venue };
+  }
+
+  /** The venue whose part of a divided budget pays. */
+  #partOf(held: Pick<Held, "agent" | "market">): number | undefined {
+    return isDivided(this.#riskOf(held.agent)) ? this.#placeOf(held).venue : undefined;
+  }
+
+  /** Groups the orders that draw on the same money. */
+  #paidAlike(orders: readonly Funded[]): Funded[][] {
+    const { markets } = this.#desk.options.listing;
+    const groups = Map.groupBy(orders, (held) => `${markets[held.market].listed.quoteAsset} ${this.#partOf(held)}`);
+    return [...groups.values()];
+  }
+
+  #allotOf({ cash, buyingPower }: Means, orders: readonly (Held & Turn)[]): Funded[] {
     const purchases = orders.map((held) => this.#purchaseOf(held));
-    const { cash, buyingPower } = this.#host.meansOf(orders[0].agent);
     const means = { cash: cash - this.#tiedElsewhere(orders), buyingPower };
     const allotments = allot<Held & Purchase>(purchases, means, this.#caps);
     return purchases.map(({ agent, market, request, lots: wantedLots, isOfTarget }, at) => {
@@ -76,9 +119,7 @@ export class PurchaseFunds {
 
   /** Whether the funds or a budget fall short of what these orders would reserve now. */
   lackReserves(orders: readonly Funded[]): boolean {
-    const { markets } = this.#desk.options.listing;
-    const paidAlike = Map.groupBy(orders, ({ market }) => markets[market].listed.quoteAsset);
-    return [...paidAlike.values()].some((alike) => {
+    return this.#paidAlike(orders).some((alike) => {
       const paid = alike.filter((order) => this.#isPaid(order));
       const lacksFunds = paid.length > 0 && this.#reserveOf(paid) > this.#freeFunds(paid[0]);
       return lacksFunds || this.#reserveOf(alike) > this.#freeBudget(alike[0]);
@@ -110,9 +151,7 @@ export class PurchaseFunds {
   /** Cuts orders that leave together. Those that the risk stage is to cut stay as they are. */
   fitToAccount(orders: readonly Funded[]): void {
     const paid = orders.filter((order) => isFitted(order) && order.lots > 0 && this.#isPaid(order));
-    const { markets } = this.#desk.options.listing;
-    for (const paidAlike of Map.groupBy(paid, ({ market }) => markets[market].listed.quoteAsset).values())
-      this.#fitToFunds(paidAlike);
+    for (const paidAlike of this.#paidAlike(paid)) this.#fitToFunds(paidAlike);
   }
 
   readonly #caps: Caps<Held & Pick<Purchase, "lots">> = {
@@ -134,7 +173,12 @@ export class PurchaseFunds {
     const own = ownBudgetOf(risk, first);
     if (own === undefined) return 0;
     const markets = new Set(orders.map(({ market }) => market));
-    return tiedByOrders(risk, (agent, market) => ownBudgetOf(risk, agent) === own && !markets.has(market));
+    const part = this.#partOf(orders[0]);
+    return tiedByOrders(
+      risk,
+      (agent, market) =>
+        ownBudgetOf(risk, agent) === own && !markets.has(market) && this.#partOf({ agent, market }) === part,
+    );
   }
 
   #purchaseOf(held: Held & Turn): Held & Purchase {
@@ -150,7 +194,7 @@ export class PurchaseFunds {
       side,
       lots: adds && wantedLots > 0 ? wantedLots : 0,
       leastLots: priceTicks > 0 ? leastLotsAt(risk, market, priceTicks) : 1,
-      lotCost: this.#lotCost(held, { leverage: risk.leverages[agent] }),
+      lotCost: this.#lotCost(held, { leverage: leverageAt(risk, this.#placeOf(held)) }),
       orderCost: this.#orderCost(held),
       isOfTarget: this.#host.isOfTarget(agent, orderId),
     };
@@ -201,7 +245,7 @@ export class PurchaseFunds {
 
   #freeBudget({ agent, market }: Held): Units {
     const risk = this.#riskOf(agent);
-    const power = buyingPowerOf(risk, agent);
+    const power = buyingPowerAt(risk, this.#placeOf({ agent, market }));
     if (power === Infinity) return Infinity;
     return Math.max(0, power) / risk.valuation.unitsOf(risk.listing.markets[market].listed.quoteAsset, 1);
   }

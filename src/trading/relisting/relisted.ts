@@ -12,6 +12,7 @@ import { listingIdentity } from "../../desk/journal/desk-identity.ts";
 import { commitmentsOf } from "../../desk/journal/left-behind.ts";
 import type { ListingChange } from "./listing-change.ts";
 import { inOtherUnits } from "../../desk/strategies/capital-steps.ts";
+import type { AssetUnits } from "../../desk/model/entries/portfolio-entry.ts";
 
 export interface Relisting {
   readonly change: ListingChange;
@@ -186,11 +187,14 @@ function positionOf(entry: Entry<"positionKept">, change: ListingChange): DeskEn
 /** What was realized in a market that is gone stays part of the agent's profit. */
 function paymentsOf(entry: Entry<"paymentsKept">, { change, entries, identity, log }: Relisting): DeskEntry {
   const { subAccount, fees, funding } = entry;
-  const delisted = new Amounts();
-  for (const [asset, units] of entry.delisted ?? []) delisted.add(asset, units);
+  const delisted = amountsOf(entry.delisted ?? []);
+  const receivedAt = entry.receivedAt?.map((amounts) => amountsOf(amounts));
   for (const kept of entries)
-    if (kept.kind === "positionKept" && kept.subAccount === subAccount && change.markets[kept.market] === undefined)
-      delisted.add(change.quoteOf(kept.market), kept.position.average.realizedUnits);
+    if (kept.kind === "positionKept" && kept.subAccount === subAccount && change.markets[kept.market] === undefined) {
+      const { realizedUnits } = kept.position.average;
+      delisted.add(change.quoteOf(kept.market), realizedUnits);
+      receivedAt?.[change.from.markets[kept.market].venue].add(change.quoteOf(kept.market), realizedUnits);
+    }
   const lost = [...fees, ...funding, ...delisted].filter(([asset, units]) => units !== 0n && change.asset(asset) < 0);
   for (const code of new Set(lost.map(([asset]) => change.from.assets.assets[asset].code)))
     log(
@@ -201,7 +205,14 @@ function paymentsOf(entry: Entry<"paymentsKept">, { change, entries, identity, l
     fees: change.amounts(fees),
     funding: change.amounts(funding),
     delisted: change.amounts([...delisted]),
+    ...(receivedAt && { receivedAt: receivedAt.map((amounts) => change.amounts([...amounts])) }),
   };
+}
+
+function amountsOf(kept: AssetUnits): Amounts {
+  const amounts = new Amounts();
+  for (const [asset, units] of kept) amounts.add(asset, units);
+  return amounts;
 }
 
 function withFill<Holder extends { readonly fill: VenueFill }>(holder: Holder, change: ListingChange): Holder[] {

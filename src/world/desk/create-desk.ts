@@ -26,13 +26,14 @@ import { ownBudgetsOf, strategySettingOf } from "./strategy-setting.ts";
 import { rateLimitsOf } from "./published-rates.ts";
 import type { PeerRouter } from "../../agents/swarm/peers/peer-router.ts";
 import { ensembleOptionsOf } from "./ensemble-options.ts";
-import { exchangesOf, liveBooksOf } from "../scenario/exchange-venues.ts";
+import { exchangesOf, isSpotExchange, liveBooksOf } from "../scenario/exchange-venues.ts";
 import { originMsOf } from "../scenario/origin-of.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Rules } from "../../core/rules.ts";
 import { termsOf } from "../instrument-terms.ts";
 import type { DeskOptions } from "../../trading/desk-options.ts";
 import { limitsOfWeightless, swarmPolicyOf } from "./swarm-policy.ts";
+import { venueSharesOf } from "../scenario/division.ts";
 
 /** A desk's markets, numbered as in its venues' run, and its journal. */
 export interface DeskSurroundings {
@@ -91,6 +92,7 @@ export function createDesk(
   const { decimals } = assets.assets[reportingAsset];
   const budget = budgetOf(spec, scenario);
   const swarm = swarmPolicyOf(spec, { roster, budget, decimals });
+  const shares = venueSharesOf(scenario, spec);
   const desk: Desk = new Desk({
     name: spec.name,
     listing,
@@ -120,6 +122,10 @@ export function createDesk(
     stops: spec.stops,
     budgetUnits: budget === undefined ? undefined : Math.floor(budget * powerOfTen(decimals)),
     ownBudgets: ownBudgetsOf(spec, scenario, { roster, decimals, swarm }),
+    division: shares && {
+      ofDesk: shares,
+      byStrategy: roster.strategies.map((name) => venueSharesOf(scenario, spec, name)),
+    },
     swarm,
     sellsHoldings: spec.sellsHoldings,
     exclusiveAccount: spec.exclusiveAccount,
@@ -145,7 +151,10 @@ export function createDesk(
     peers,
   });
   for (const [asset, units] of creditOf(spec, scenario, assets)) {
-    for (const venue of scenario.venues.keys()) desk.setCredit(venue, asset, units);
+    for (const [venue, { exchange }] of scenario.venues.entries()) {
+      const lendsNothing = shares !== undefined && exchange !== undefined && isSpotExchange(exchange);
+      if (!lendsNothing) desk.setCredit(venue, asset, units);
+    }
   }
   return desk;
 }

@@ -12,6 +12,7 @@ import { PeerGateway } from "../peers.ts";
 import { MARGIN_CREDIT_UNITS, marginedAssets } from "../scenario/described-instruments.ts";
 import { reportsOf } from "../scenario/check-desks.ts";
 import type { Scenario } from "../scenario/schema.ts";
+import { cashAt } from "../scenario/division.ts";
 
 /** The parts of a run that hold a desk's money. */
 export interface AccountSurroundings {
@@ -47,7 +48,7 @@ export function openDeskAccounts(
     // An account holds only assets that its venue knows.
     const isKnown = (asset: number): boolean =>
       venue.venue.listed.some(({ baseAsset, quoteAsset }) => baseAsset === asset || quoteAsset === asset);
-    for (const [asset, units] of amountsOf(spec.cash, assets))
+    for (const [asset, units] of amountsOf(cashAt(scenario, spec, number), assets))
       if (isKnown(asset)) ledger.deposit(account, asset, units);
     for (const [asset, units] of creditOf(spec, scenario, assets)) ledger.grantCredit(account, asset, units);
     venue.admit(actorOf(number), account);
@@ -94,7 +95,8 @@ export function budgetOf(spec: DeskSpec, scenario: Scenario): number | undefined
   const funded = scenario.venues.filter(({ instruments }) =>
     instruments.some(({ base, quote }) => base === code || quote === code),
   );
-  return Math.min(spec.budget ?? Infinity, funded.length * Number(spec.cash[code]));
+  const copies = spec.division === undefined ? funded.length : 1;
+  return Math.min(spec.budget ?? Infinity, copies * Number(spec.cash[code]));
 }
 
 /** Amounts as a scenario has them, in smallest units. */

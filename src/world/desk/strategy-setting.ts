@@ -51,5 +51,6 @@ export function ownBudgetsOf(
   const leverages = roster.agents.map((name, agent) =>
     units[roster.strategyOf[agent]] === undefined ? 1 : Math.max(1, stated.get(name) ?? 1),
   );
-  return { units, leverages, isSwarm: swarm !== undefined };
+  const statedLeverages = roster.agents.map((name) => stated.get(name) ?? 1);
+  return { units, leverages, statedLeverages, isSwarm: swarm !== undefined };
 }

@@ -10,6 +10,7 @@ import { hint } from "./name-checks.ts";
 import type { GroupSpec, Scenario } from "./schema.ts";
 import { checkEnsemble } from "./check-ensemble.ts";
 import { checkSwarm } from "./check-swarm.ts";
+import { checkDivision } from "./division.ts";
 
 /** Desks that are named must be there, and what their limits name too. */
 export function checkDesks(scenario: Scenario): Finding[] {
@@ -78,6 +79,7 @@ export function checkDesks(scenario: Scenario): Finding[] {
       ...checkEnsemble(scenario, desk, decimalsOf(scenario, reportsOf(scenario, desk))),
       ...checkBudgets(desk, namesOf(scenario, desk, "strategy")),
       ...checkSwarm(desk, namesOf(scenario, desk, "strategy")),
+      ...checkDivision(scenario, desk),
       ...checkFeatures(desk.features),
       ...checkBus(desk, scenario.desks),
       ...checkStrategies(desk.strategies, namesOf(scenario, desk, "strategy"), scenario.duration),

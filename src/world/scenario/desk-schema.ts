@@ -93,6 +93,12 @@ export const desk = z
       .describe(
         "Most of the account that its agents may use, without leverage, and their starting equity; in the reporting asset",
       ),
+    division: z
+      .record(name, z.number().min(0).max(1e15))
+      .optional()
+      .describe(
+        "By venue: its part of cash and budget, relative to the others'. One venue's part never pays at another",
+      ),
     credit: z.record(ticker, decimalFromZero).default({}).describe("How far below 0 each asset may go at each venue"),
     stops: z
       .enum(["exchange", "desk"])

@@ -7,7 +7,7 @@ export interface StatedCash {
   readonly asset: string;
   /** Over all venues; undefined if nothing is stated that could be counted. */
   readonly amount: number | undefined;
-  /** How many venues hold the asset. Each has the whole of `cash`. */
+  /** How many venues hold the whole of `cash`; 1 if they divide it. */
   readonly venues: number;
   /** Assets of `cash` that are not in the amount. */
   readonly uncounted: readonly string[];
@@ -24,18 +24,18 @@ export function evidentAsset({ venues: [venue] }: Scenario, { reports, cash }: D
 }
 
 export function statedCash(scenario: Scenario, desk: DeskSpec, asset: string): StatedCash {
+  const copiesOf = (code: string): number => (desk.division === undefined ? venuesWith(scenario, code) : 1);
   const worths = Object.entries(desk.cash)
     .filter(([, text]) => Number(text) > 0)
     .map(([code, text]) => ({
       code,
-      worth:
-        Number(text) * venuesWith(scenario, code) * (code === asset ? 1 : spendablePrice(scenario, desk, code, asset)),
+      worth: Number(text) * copiesOf(code) * (code === asset ? 1 : spendablePrice(scenario, desk, code, asset)),
     }));
   const amount = worths.reduce((sum, { worth }) => sum + worth, 0);
   return {
     asset,
     amount: amount > 0 ? Number(amount.toPrecision(15)) : undefined,
-    venues: venuesWith(scenario, asset),
+    venues: copiesOf(asset),
     uncounted: worths.filter(({ worth }) => worth === 0).map(({ code }) => code),
   };
 }

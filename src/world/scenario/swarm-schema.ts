@@ -8,6 +8,10 @@ export const swarm = z
     weights: z
       .record(name, z.number().min(0).max(1e12))
       .describe("By strategy: its share of the desk's budget. With 0 it opens no position"),
+    venues: z
+      .record(name, z.array(name).min(1))
+      .optional()
+      .describe("By strategy: the venues that hold its money, in equal parts; as the desk's division if left out"),
     rebalance: z
       .string()
       .refine((text) => parseInterval(text) !== undefined, `expected ${AN_INTERVAL}`)

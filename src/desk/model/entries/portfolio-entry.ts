@@ -43,6 +43,8 @@ export type PortfolioEntry =
       readonly fees: AssetUnits;
       readonly funding: AssetUnits;
       readonly delisted?: AssetUnits;
+      /** See `SubAccount`. */
+      readonly receivedAt?: readonly AssetUnits[];
     }
   | {
       readonly kind: "balancesKept";
