@@ -19,6 +19,7 @@ import type { GuardOptions } from "../agents/guard/agent-guard.ts";
 import { makeReadOnly } from "../agents/guard/read-only.ts";
 import { AI_TRADER } from "./scenario/ai-trader-schema.ts";
 import { historyOf } from "./scenario/history-of.ts";
+import { atVenues } from "../agents/strategy/market-choice.ts";
 
 /** A group of a scenario, whose agents were made and are not in a run yet. */
 export interface MadeGroup {
@@ -82,11 +83,12 @@ export class AgentMaker {
   make(spec: GroupSpec): MadeGroup {
     const { kind, create } = this.#kindOf(spec);
     const { markets } = this.#options;
-    const market = marketOf(markets, { ...spec, symbol: spec.symbol ?? this.#firstSymbolOf(spec) });
+    const own = this.#scenario.agents.find((group) => group === spec);
+    const reached = own?.venues === undefined ? markets : atVenues(markets, own.venues);
+    const market = marketOf(reached, { ...spec, symbol: spec.symbol ?? own?.markets?.[0] });
     // A change during the run must reach neither the scenario, which the manifest keeps, nor another group.
     const parameters = structuredClone(spec.parameters);
     const guarding = this.#guardingOf(spec);
-    const own = this.#scenario.agents.find((group) => group === spec);
     const isOwn = ({ symbol }: Market): boolean => own?.markets?.includes(symbol) ?? true;
     // An agent may sort its list.
     const ownMarkets = guarding === undefined ? markets : markets.filter(isOwn);
@@ -117,10 +119,6 @@ export class AgentMaker {
       return { name, group, handlers: makeAnew(), makeAnew, readsFills: kind === AI_TRADER };
     });
     return { kind, market, parameters, agents };
-  }
-
-  #firstSymbolOf(spec: GroupSpec): string | undefined {
-    return this.#scenario.agents.find((group) => group === spec)?.markets?.[0];
   }
 
   /** Only users' agents are guarded: the compiler has checked the population. */

@@ -30,7 +30,7 @@ export function makeOwnAgent(
   { scenario, spec, guarding, onLookAhead }: Surroundings,
 ): MadeAgent {
   const { name, market } = setup;
-  const { file: origin, barInterval: intervalNs, capital, leverage } = spec;
+  const { file: origin, barInterval: intervalNs, capital, leverage, venues } = spec;
   const rules = rulesOfAgent(spec);
   const guard = new AgentGuard(name, guarding);
   let onBars: MadeAgent["onBars"];
@@ -49,7 +49,7 @@ export function makeOwnAgent(
     ...(path.timeAfter && { timeAfter: path.timeAfter.bind(path) }),
   };
   const declare: RemoteParts["declare"] = (factory) => {
-    const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules });
+    const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules, venues });
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };
@@ -64,7 +64,7 @@ export function makeOwnAgent(
     const remote = remoteOf(create);
     if (remote !== undefined && spec.desk !== undefined && (intervalNs ?? 0) % NS_PER_MILLISECOND === 0) {
       onBars = "strategy";
-      return withRemoteStrategy({ remote, setup, guard, declare, traitsOf, timeoutNs: spec.timeout });
+      return withRemoteStrategy({ remote, setup, venues, guard, declare, traitsOf, timeoutNs: spec.timeout });
     }
     const { declared, intervalMs } = declare(create);
     if (declared.isOnBars && spec.desk !== undefined && Number.isInteger(intervalMs)) {

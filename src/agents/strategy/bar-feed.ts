@@ -130,7 +130,7 @@ export class BarFeed {
     const onLoaded = (): void => {
       if (--loading > 0) return;
       follower.past = undefined;
-      const unique = new Map(past.map((bar) => [`${bar.market.symbol} ${bar.openMs}`, bar]));
+      const unique = new Map(past.map((bar) => [`${bar.market.venue} ${bar.market.symbol} ${bar.openMs}`, bar]));
       listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs, calendarOf });
     };
     host.at(closeMs + this.settlingMs, () => {

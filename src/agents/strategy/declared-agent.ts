@@ -3,19 +3,21 @@ import { UserError } from "../../core/errors.ts";
 import { createAgent } from "../create-agent.ts";
 import type { AgentGuard } from "../guard/agent-guard.ts";
 import { AgentStopped, messageOf } from "../guard/isolation.ts";
-import { check, isObject, oneOf } from "../guard/shape.ts";
+import { isObject } from "../guard/shape.ts";
 import type { Market } from "../market.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../port.ts";
-import { BAR_SETTINGS, type BarSettings, absentMarketText, watchedSymbols } from "./bar-settings.ts";
+import type { BarSettings } from "./bar-settings.ts";
 import { indicatorsInto } from "./indicators/declare-indicators.ts";
 import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
-import { bySymbol, Universe, type UniverseOptions } from "./universe.ts";
+import { Universe, type UniverseOptions } from "./universe.ts";
 import type { Forecaster } from "../models/forecaster.ts";
 import { USED_MODELS, type UsedModel } from "../models/with-models.ts";
 import { ColumnIndicator } from "./indicators/sampled-series.ts";
 import type { ColumnRequest } from "./own-column.ts";
-import { respelt } from "../../core/symbol-spelling.ts";
 import type { Rules } from "../../core/rules.ts";
+import { sameAtEachVenue } from "../find-markets.ts";
+import { preferring } from "../guard/market-of.ts";
+import { atVenues, chooseMarkets, type MarketChoice, type MarketReach } from "./market-choice.ts";
 
 /** Joins an agent and the `bars` that its file exports. An export of that name that is no object means something else. */
 export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, bars: unknown): Factory {
@@ -26,13 +28,11 @@ export function barSettingsOf(create: AgentFactory<never>): BarSettings | undefi
   return (create as { readonly bars?: BarSettings }).bars;
 }
 
-interface Making {
+interface Making extends MarketReach {
   readonly guard: AgentGuard;
   /** Names the file in errors. */
   readonly origin: string;
   readonly rules: Pick<Rules, "strategy-layer" | "series">;
-  /** All markets of the run, if those are more than the setup's. */
-  readonly readable?: readonly Market[];
 }
 
 /** One life of a user's agent behind its guard, with what it has declared about its bars. */
@@ -45,7 +45,9 @@ export class DeclaredAgent {
   readonly isOnBars: boolean;
   /** Nothing would call it unless other agents write to it. */
   isIdle = false;
-  /** The markets whose bars it gets. */
+  /** The one whose bars `onBar` gets, unless it has `onBars` too. */
+  readonly market: Market;
+  /** The markets whose bars it follows and trades on, venue by venue. */
   readonly markets: readonly Market[];
   readonly intervalMs: number | undefined;
   readonly models: UsedModel[] = [];
@@ -57,25 +59,21 @@ export class DeclaredAgent {
 
   /** @throws {UserError} if it cannot be made */
   constructor(create: AgentFactory, given: AgentSetup, making: Making) {
-    const { guard, origin, rules } = making;
+    const { guard, origin, rules, venues } = making;
     const written = rules["strategy-layer"] ? barSettingsOf(create) : undefined;
-    const settings = written && speltAsListed(written, making.readable ?? given.markets);
     this.#names = { name: given.name, origin };
-    const setup = settings === undefined ? given : this.#checked(() => setupFor(settings, given));
-    const { readable = given.markets.filter(({ venue }) => venue === given.market.venue) } = making;
-    this.#reach = { markets: readable, rules };
-    this.#watched = this.#checked(() => watchedMarkets(settings, readable));
-    guard.readOnly = { watched: this.#watched, readable: making.readable };
-    const indicators = indicatorsInto(this.#indicators, { market: setup.market, ...this.#reach });
+    const choice = this.#checked(() => chooseMarkets(written, given, making));
+    const { settings, whole, watched } = choice;
+    this.#reach = { markets: preferring(choice.readable, whole.markets), rules };
+    this.#watched = watched;
     this.guard = guard;
-    const marketsOf = (handlers: AgentHandlers): readonly Market[] =>
-      handlers.onBars === undefined
-        ? [setup.market]
-        : setup.markets.filter(({ venue }) => venue === given.market.venue);
+    this.market = whole.market;
+    const marketsOf = (handlers: AgentHandlers): readonly Market[] => {
+      if (handlers.onBars !== undefined) return atVenues(whole.markets, venues ?? [given.market.venue]);
+      return venues === undefined ? [whole.market] : sameAtEachVenue(whole.market, whole.markets);
+    };
     this.handlers = guard.create(() => {
-      const handlers = createAgent(create, { ...setup, indicators, [USED_MODELS]: this.models } as AgentSetup, {
-        origin,
-      });
+      const handlers = this.#makeFitting(create, choice);
       this.isIdle = !("onStart" in handlers || "onBar" in handlers || "onBars" in handlers);
       this.#checked(() => this.#openForecasters(marketsOf(handlers)));
       return handlers;
@@ -90,6 +88,8 @@ export class DeclaredAgent {
         "onBars and indicators need the rule strategy-layer, which legacyBars and --rules ccf46b9 turn off",
       );
     this.markets = marketsOf(this.handlers);
+    const own = this.isStrategy ? atVenues(whole.markets, venues ?? [given.market.venue]) : whole.markets;
+    guard.readOnly = { watched, readable: making.readable, venues, own };
     this.intervalMs = parseInterval(settings?.interval ?? "");
     if (settings?.symbols !== undefined && this.handlers.onBar !== undefined && !isPortfolio)
       throw this.#error("bars.symbols: expected the handler onBars, found only onBar, which has one market");
@@ -123,6 +123,29 @@ export class DeclaredAgent {
     });
   }
 
+  /** Only its handlers tell whether it takes all markets, and by then it has read its setup. So a copy is made twice. */
+  #makeFitting(create: AgentFactory, { whole, ofCopy }: MarketChoice): AgentHandlers {
+    if (ofCopy === whole) return this.#make(create, whole);
+    let failure = this.#error("expected the handler onBars with any markets or with none, found it only with some");
+    try {
+      const handlers = this.#make(create, whole);
+      if (handlers.onBars !== undefined) return handlers;
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      failure = error;
+    }
+    this.#indicators.length = 0;
+    this.models.length = 0;
+    const handlers = this.#make(create, ofCopy);
+    if (handlers.onBars !== undefined) throw failure;
+    return handlers;
+  }
+
+  #make(create: AgentFactory, setup: AgentSetup): AgentHandlers {
+    const indicators = indicatorsInto(this.#indicators, { market: setup.market, ...this.#reach });
+    return createAgent(create, { ...setup, indicators, [USED_MODELS]: this.models } as AgentSetup, this.#names);
+  }
+
   #openForecasters(markets: readonly Market[]): void {
     this.forecasters.push(...this.models.flatMap(({ forecaster }) => forecaster ?? []));
     for (const forecaster of this.forecasters)
@@ -148,54 +171,4 @@ export class DeclaredAgent {
   #error(message: string): UserError {
     return new UserError(`${this.#names.name} cannot be made`, { problems: [{ path: this.#names.origin, message }] });
   }
-}
-
-/** The markets come in the order of `symbols`, or sorted, and so alike in every mode. */
-export function setupFor(settings: BarSettings, setup: AgentSetup): AgentSetup {
-  check("bars", BAR_SETTINGS, settings);
-  const watched = watchedSymbols(settings);
-  const both = settings.symbols?.find((symbol) => watched.includes(symbol));
-  if (both !== undefined)
-    throw new TypeError(
-      `bars.watch: ${both} is in bars.symbols too; a traded market can be read without being watched`,
-    );
-  const listed = setup.markets
-    .filter(({ venue, symbol }) => venue === setup.market.venue && !watched.includes(symbol))
-    .sort(bySymbol);
-  if (listed.length === 0)
-    throw new TypeError(`bars.watch: it only watches ${watched.join(", ")}, and the run has no other market to trade`);
-  const symbols = listed.map(({ symbol }) => symbol);
-  const markets = Array.from(new Set(settings.symbols ?? symbols), (symbol) => {
-    check("bars.symbols", oneOf(symbols), symbol);
-    return listed[symbols.indexOf(symbol)];
-  });
-  const market = settings.symbols !== undefined || watched.includes(setup.market.symbol) ? markets[0] : setup.market;
-  return { ...setup, markets, market, fundamental: undefined };
-}
-
-/** Writes `symbols` and `watch` as the run's markets are spelt. The settings have not been checked yet. */
-export function speltAsListed(settings: BarSettings, markets: readonly Market[]): BarSettings {
-  const { symbols = [], watch = [] } = settings;
-  const areTexts = [symbols, watch].every(
-    (list) => Array.isArray(list) && list.every((each) => typeof each === "string"),
-  );
-  if (!areTexts || symbols.length + watch.length === 0) return settings;
-  const spelt = respelt(
-    [...symbols, ...watch],
-    markets.map(({ symbol }) => symbol),
-  );
-  return {
-    ...settings,
-    ...(symbols.length > 0 && { symbols: spelt.slice(0, symbols.length) }),
-    ...(watch.length > 0 && { watch: spelt.slice(symbols.length) }),
-  };
-}
-
-function watchedMarkets(settings: BarSettings | undefined, readable: readonly Market[]): Market[] {
-  return watchedSymbols(settings).map((symbol) => {
-    const market = readable.find((each) => each.symbol === symbol);
-    if (market !== undefined) return market;
-    const symbols = readable.map((each) => each.symbol);
-    throw new TypeError(`bars.watch: ${absentMarketText(symbol, symbols)}`);
-  });
 }

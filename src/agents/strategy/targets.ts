@@ -8,6 +8,7 @@ import type { NewOrder } from "../new-order.ts";
 import { lotsOf, qtyOf } from "./plain-numbers.ts";
 import { isAtMarket } from "./position-orders.ts";
 import type { OwnOrder } from "./working-orders.ts";
+import { namesOf } from "../find-markets.ts";
 
 /** Weights such as 0.1 + 0.2 + 0.7 may exceed their sum by this much. */
 const ROUNDING = 1e-9;
@@ -39,7 +40,7 @@ export function checkWeights(
   markets: readonly Market[],
   leverage: number,
 ): void {
-  const symbols = new Set(markets.map(({ symbol }) => symbol));
+  const symbols = new Set(namesOf(markets));
   let gross = 0;
   for (const [symbol, weight] of weights) {
     if (!symbols.has(symbol)) {

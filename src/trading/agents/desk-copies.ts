@@ -4,7 +4,7 @@ import type { BarFeed } from "../../agents/strategy/bar-feed.ts";
 import type { PlainHolding } from "../../agents/strategy/plain-holding.ts";
 import type { Copies } from "../../agents/strategy/strategy-port.ts";
 import { TradeLog } from "../../agents/strategy/trade-log.ts";
-import { bySymbol } from "../../agents/strategy/universe.ts";
+import { byName, namesOf } from "../../agents/find-markets.ts";
 import { assert } from "../../core/assert.ts";
 import type { ClosedTrade } from "../../desk/model/entries/saved-strategy.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
@@ -63,11 +63,10 @@ export class DeskCopies {
     const others = sharers.filter((other) => other !== agent && !this.#desk.options.roster.former.has(other));
     if (others.length === 0) return undefined;
     const traderOf = (market: Market): number => others.find((other) => this.#trades(other, market)) ?? agent;
-    const marketsOfAll = (): Market[] =>
-      sharers.flatMap((each) => this.#places.get(each)?.markets ?? []).sort(bySymbol);
+    const marketsOfAll = (): Market[] => sharers.flatMap((each) => this.#places.get(each)?.markets ?? []);
     return {
       get symbols() {
-        return [...new Set(marketsOfAll().map(({ symbol }) => symbol))];
+        return [...new Set(namesOf(marketsOfAll()))].sort(byName);
       },
       value: () => others.reduce((sum, other) => sum + this.#valueOf(other), 0),
       has: (market) =>

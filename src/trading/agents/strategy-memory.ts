@@ -97,8 +97,8 @@ export class StrategyMemory implements DurableStage {
     for (const id of entry.endedOrders) orders.delete(id);
     fills.push(...(entry.fills ?? []));
     // Fills are handled in order, so an earlier one is of a kind that agents are not told of.
-    const isSeen = ({ tradeId, symbol, side }: SavedFill): boolean =>
-      tradeId === seen?.tradeId && symbol === seen.symbol && side === seen.side;
+    const isSeen = ({ tradeId, symbol, side, venue }: SavedFill): boolean =>
+      tradeId === seen?.tradeId && symbol === seen.symbol && side === seen.side && venue === (seen.venue ?? venue);
     fills.splice(0, fills.findIndex(isSeen) + 1);
     const learned = entry.learned ?? this.#kept.get(agent)?.learned;
     const kept = { closeMs, state: entry.state ?? state, lastOrderId, exits, orders, fills };

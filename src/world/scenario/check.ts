@@ -154,7 +154,7 @@ function checkReferences(scenario: Scenario): Finding[] {
   ];
   const everywhere = [...new Set(venues.flatMap(({ instruments }) => instruments.map((spec) => spec.symbol)))];
   const byVenue = new Map(venues.map((place) => [place, place.instruments.map((spec) => spec.symbol)]));
-  return named.flatMap(({ path, symbol, venue }) => {
+  const findings = named.flatMap(({ path, symbol, venue }) => {
     const place = venues.find(({ name }) => name === venue);
     if (venue !== undefined && place === undefined) {
       const names = venues.map(({ name }) => name);
@@ -168,6 +168,24 @@ function checkReferences(scenario: Scenario): Finding[] {
         message: `${venue ?? "no venue"} ${venue === undefined ? "lists" : "does not list"} ${symbol}${hint(symbol, listed)}`,
       },
     ];
+  });
+  return [...findings, ...checkAgentVenues(scenario)];
+}
+
+/** An agent's `venues` must be there, and have its market. */
+function checkAgentVenues({ agents, venues: all }: Scenario): Finding[] {
+  const names = all.map(({ name }) => name);
+  return agents.flatMap(({ venues, venue, markets, symbol = markets?.[0] }, index) => {
+    if (venues === undefined) return [];
+    const path = ["agents", index, "venues"];
+    const unknown = venues.find((name) => !names.includes(name));
+    if (unknown !== undefined) return [{ path, message: `there is no venue ${unknown}${hint(unknown, names)}` }];
+    if (venue !== undefined && !venues.includes(venue))
+      return [{ path, message: `expected the group's venue ${venue} among them, found ${venues.join(", ")}` }];
+    const listed = all.flatMap(({ name, instruments }) => (venues.includes(name) ? instruments : []));
+    if (symbol !== undefined && listed.every((each) => each.symbol !== symbol))
+      return [{ path, message: `expected a venue that lists ${symbol}, found ${venues.join(", ")}` }];
+    return repeated(venues.map((name, at) => [[...path, at], name]));
   });
 }
 

@@ -229,6 +229,11 @@ const agentGroup = z
       .min(1)
       .optional()
       .describe("The symbols of the only markets in its setup; all of the run's if left out"),
+    venues: z
+      .array(name)
+      .min(1)
+      .optional()
+      .describe("Venues where it trades, in the order of its `markets`; a strategy sees only one if left out"),
     capital: z
       .number()
       .positive()

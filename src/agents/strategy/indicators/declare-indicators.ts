@@ -25,6 +25,7 @@ import { parseInterval } from "../../../core/bar-interval.ts";
 import { type Rules, TODAYS_RULES } from "../../../core/rules.ts";
 
 export type { Indicator, IndicatorOptions, Indicators } from "./series-types.ts";
+import { finderAtEachVenue, namesOf } from "../../find-markets.ts";
 
 const LENGTH_MAX = 10_000;
 const WITH_DEVIATION: readonly IndicatorName[] = ["stdDev", "zScore", "volatility", "bollinger"];
@@ -187,10 +188,9 @@ function readableMarket(place: string, given: Market | string, markets: readonly
     // The trial of a model's features adds markets to a list that has been indexed already.
     const added = markets.filter(({ symbol }) => symbol === given);
     if (added.length === 1) return added[0];
-    const symbols = markets.map(({ symbol }) => symbol);
-    if (typeof given !== "string" || symbols.includes(given)) throw error;
+    if (typeof given !== "string" || finderAtEachVenue(markets)(given).length > 1) throw error;
     throw new TypeError(
-      `${place}: market: ${absentMarketText(given, symbols)}, and name it in bars.watch unless it is to be traded`,
+      `${place}: market: ${absentMarketText(given, namesOf(markets))}, and name it in bars.watch unless it is to be traded`,
       { cause: error },
     );
   }

@@ -6,7 +6,7 @@ import type { AgentGuard } from "../../guard/agent-guard.ts";
 import { HostedAgent } from "../../hosted-agent.ts";
 import { withModels } from "../../models/with-models.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup, Answer, Fill, OrderEvent } from "../../port.ts";
-import { onBarsOf, setupFor, speltAsListed } from "../declared-agent.ts";
+import { onBarsOf } from "../declared-agent.ts";
 import type { DeclaredAgent } from "../declared-agent.ts";
 import { RunningStrategy } from "../running-strategy.ts";
 import { hosted } from "../with-strategy.ts";
@@ -15,6 +15,7 @@ import { makeRequest, RemoteFailure, soundReply } from "./remote-protocol.ts";
 import type { Loaded, Made, Progress, Remote, RemoteQuestion, RemoteRequest } from "./remote-protocol.ts";
 import { StrategyProxy } from "./strategy-proxy.ts";
 import type { UniverseOptions } from "../universe.ts";
+import { chooseMarkets } from "../market-choice.ts";
 
 /** A process that dies between two long bars is missed within this time. */
 const PING_MS = 60_000;
@@ -23,6 +24,7 @@ const TIMEOUT_MS = 5_000;
 export interface RemoteParts {
   readonly remote: Remote;
   readonly setup: AgentSetup;
+  readonly venues: readonly string[] | undefined;
   readonly guard: AgentGuard;
   readonly timeoutNs: number | undefined;
   readonly declare: (create: AgentFactory) => { readonly declared: DeclaredAgent; readonly intervalMs: number };
@@ -63,9 +65,11 @@ class RemoteLife {
   start(): void {
     this.#ask({ kind: "load" }, (reply) => {
       const loaded = reply as Loaded;
-      const { setup } = this.#parts;
-      const settings = speltAsListed(loaded.bars, setup.markets);
-      this.#ask(makeRequest(setupFor(settings, setup)), (made) => this.#run(loaded, made as Made));
+      const { setup, venues } = this.#parts;
+      const { whole, ofCopy } = chooseMarkets(loaded.bars, setup, { venues });
+      this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (made) =>
+        this.#run(loaded, made as Made),
+      );
     });
   }
 

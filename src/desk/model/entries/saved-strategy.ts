@@ -86,8 +86,8 @@ export interface StrategyChange {
   readonly endedOrders: readonly number[];
   /** Changes of exits that the desk has yet to make. */
   readonly exits: readonly (MarketName & { readonly terms: PlainTerms })[];
-  /** The fill that this call has handled. */
-  readonly seen?: Pick<SavedFill, "symbol" | "side" | "tradeId"> | undefined;
+  /** The fill that this call has handled. A strategy at several venues names the venue, since their trade ids can meet. */
+  readonly seen?: (Pick<SavedFill, "symbol" | "side" | "tradeId"> & { readonly venue?: string }) | undefined;
 }
 
 /** The sum of a strategy's changes, with the fills that were booked and that it has not handled. */
