@@ -187,3 +187,19 @@ test("status tells what is left of a grid, without its take-profits", () => {
     "s.all-1 has 3 limit orders to buy 2.6000 ETHUSDT at 2970.00 to 2990.00",
   ]);
 });
+
+test.each(["spot", "contract"] as const)("%s: a stop order is canceled only once it cannot fill", (kind) => {
+  const canceling = (): OrderRig => {
+    const rig = new OrderRig(kind)
+      .call((agent, eth) => agent.buy(eth, { qty: 1 }))
+      .call((agent, eth) => agent.sell(eth, { qty: 0.5, triggerPrice: 2950 }));
+    rig.faults.isUnreachable = true;
+    rig.call((agent, eth) => agent.cancel(eth, 2));
+    rig.faults.isUnreachable = false;
+    return rig;
+  };
+  const filled = canceling().price(2940).run(30);
+  expect([filled.heard.at(-1), filled.fills.at(-1), filled.known]).toEqual(["2 accepted", "2 sell 0.5", []]);
+  const canceled = canceling().run(30);
+  expect([canceled.heard.at(-1), canceled.rests]).toEqual(["2 canceled", []]);
+});

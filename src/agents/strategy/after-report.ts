@@ -129,7 +129,11 @@ function afterAcceptedAttempt(own: OwnOrder, goal: Goal, event: OrderEvent): Out
  * A sale that the position's own stop has kept from its coins, and a triggered stop entry that met a passing refusal, go on
  * as plain orders. @returns the terms of that; undefined for any other order
  */
-function asOwed(scene: Scene, own: OwnOrder, event: OrderEvent): Pick<OwnOrder, "order" | "goal"> | undefined {
+function asOwed(
+  scene: Scene,
+  own: OwnOrder,
+  event: OrderEvent,
+): Pick<OwnOrder, "order" | "goal" | "wasStop"> | undefined {
   const { host } = scene;
   const { market, order } = own;
   if (own.isUnwanted === true || !isRefusal(event) || order.timeInForce === "FOK") return undefined;
@@ -142,7 +146,7 @@ function asOwed(scene: Scene, own: OwnOrder, event: OrderEvent): Pick<OwnOrder, 
 
   host.port.met("resting-orders");
   const { triggerTicks: _trigger, trailTicks: _trail, ...plain } = order;
-  if (order.orderType === "stopLimit") return { order: { ...plain, orderType: "limit" } };
+  if (order.orderType === "stopLimit") return { order: { ...plain, orderType: "limit" }, wasStop: true };
   const untried = newGoal(own.leavesLots || event.qtyLots, { ...scene.bounds(market), sinceMs: unixMsOf(host) });
   const goal = { ...untried, isAccepted: own.isAccepted === true };
   return { order: isBehindStop ? { ...order, reduceOnly: true } : { ...plain, orderType: "market" }, goal };

@@ -58,6 +58,8 @@ export interface OwnOrder {
   /** Whether it is cut to the free cash, like a target's purchase. */
   isFitted?: boolean;
   goal?: Goal | undefined;
+  /** It was a stop-limit, and is placed again without its trigger. */
+  wasStop?: true;
   /** The position's exits, or those of `setExits`, in place of its own. */
   newExits?: Exits | undefined;
   /** Whether it was sent behind a close, and so belongs to the next position. */

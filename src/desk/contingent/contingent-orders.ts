@@ -37,6 +37,7 @@ import {
   wantedLots,
 } from "./contingent-parts.ts";
 import { DeskPlans } from "./desk-plans.ts";
+import { EndingOrders } from "./ending-orders.ts";
 import { ExitPauses } from "./exit-pauses.ts";
 import { LaggingQuotes } from "./lagging-quotes.ts";
 import type { Touch } from "./leg.ts";
@@ -55,6 +56,7 @@ export const CONTINGENT_ORDERS_MAX = 10_000;
 export class ContingentOrders implements DeskObserver, DurableStage {
   readonly stops: RestingStops;
   readonly plans: DeskPlans;
+  readonly ending: EndingOrders;
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
   readonly #parts = new WorkingParts();
@@ -62,14 +64,13 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   readonly #due = new Set<ContingentOrder>();
   readonly #pauses: ExitPauses;
   readonly #quotes: LaggingQuotes;
-  /** Ended orders that still have working parts. */
-  readonly #ending = new Map<number, { readonly order: ContingentOrder; readonly reason: string }>();
 
   /** @param next the number of the first order that waits, from which others are counted down */
   constructor(host: ContingentOrdersHost, markets: number, next?: number) {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
-    this.stops = new RestingStops(host, this.#book);
+    this.ending = new EndingOrders(host, this.#parts);
+    this.stops = new RestingStops(host, this.#book, this.ending);
     this.#quotes = new LaggingQuotes(host);
     this.plans = new DeskPlans(host, this.#book, this.#quotes);
     this.plans.onChanged = ({ agent, market }) => this.#exitsMayChange(agent, market);
@@ -100,16 +101,6 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     return this.#book.find(number);
   }
 
-  /** What is left of an order. A limit order that is being taken back keeps its lots until its parts have ended. */
-  leftLots(number: number): Lots {
-    return (this.#book.find(number) ?? this.#endingLimit(number))?.lots ?? 0;
-  }
-
-  #endingLimit(number: number): ContingentOrder | undefined {
-    const order = this.#ending.get(number)?.order;
-    return order !== undefined && isWaitingLimit(order) ? order : undefined;
-  }
-
   /** The open lots of its parts at the venue. */
   sentLots(number: number): Lots {
     return leavesOf(this.#parts.of(number));
@@ -136,7 +127,13 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   /** Sends nothing more of an order, and takes back what works. */
   cancel(number: number, reason = "canceledByOwner"): void {
     const order = this.#book.find(number);
-    if (order !== undefined && order.slice === undefined) this.#end(order, reason);
+    if (order !== undefined && order.slice === undefined) this.#end(order, reason, { recallsCopy: true });
+  }
+
+  /** Ends an order whose copy at the exchange may rest on for the exit that takes its place. */
+  supersede(number: number): void {
+    const order = this.#book.find(number);
+    if (order !== undefined) this.#end(order, "canceledByOwner");
   }
 
   /** Cuts what is left of an order, and leaves its working parts alone. */
@@ -195,11 +192,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#quotes.onFill(fill);
     const { part, exits } = order.plan;
     if (exits !== undefined) this.plans.open(order.plan);
-    const ending = part && this.#endingLimit(part.number);
-    if (ending !== undefined) {
-      this.#host.path.met("lasting-fills");
-      ending.lots = Math.max(0, ending.lots - fill.qtyLots);
-    }
+    if (part !== undefined && part.merged === undefined) this.ending.onFill(part.number, fill.qtyLots);
     const filled = part && this.#book.find(part.number);
     if (filled !== undefined) this.#pauses.forget(filled);
     if (isStopFill(order.plan, fill.priceTicks) && filled !== undefined && part !== undefined && !isTriggered(filled)) {
@@ -257,6 +250,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     // The journal of the last epoch may end right after the stop's fill.
     if (record.status === "filled") this.#triggerRemainder(record.plan);
     if (record.plan.stop === undefined && part !== undefined) this.#onPartDone(record, part);
+    if (part !== undefined) this.ending.onFinal(part);
     this.#exitsMayChange(agent, market);
   }
 
@@ -294,11 +288,6 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   #onPartDone(record: OrderRecord, { number }: PartOf): void {
     this.#parts.delete(number, record);
-    const ending = this.#ending.get(number);
-    if (ending !== undefined && !this.#parts.has(number)) {
-      this.#ending.delete(number);
-      this.#host.onEnded?.(ending.order, ending.reason);
-    }
     const order = this.#book.find(number);
     if (order === undefined) return;
     // An entry that its own stop has canceled must not be sent again.
@@ -314,18 +303,14 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   /** Ends an order: nothing more of it is sent, and its working parts are canceled. */
-  #end(order: ContingentOrder, reason: string): void {
+  #end(order: ContingentOrder, reason: string, { recallsCopy = false } = {}): void {
     if (order.slice === undefined) this.#host.write({ kind: "contingentEnded", number: order.number });
     this.#book.remove(order);
     this.stops.heldTargets[order.market].delete(order);
     this.#pauses.forget(order);
     this.#exitsMayChange(order.agent, order.market);
     const parts = this.#parts.of(order.number);
-    if (parts.size === 0) {
-      this.#host.onEnded?.(order, reason);
-      return;
-    }
-    this.#ending.set(order.number, { order, reason });
+    this.ending.add(order, reason, { recallsCopy });
     this.#cancel(parts);
   }
 

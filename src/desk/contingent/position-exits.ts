@@ -34,6 +34,6 @@ export function updatePlan(orders: ContingentOrders, position: HeldPosition, upd
   const present = Object.keys(update.exits).length === 0 ? [] : exitsOf(orders, position);
   const alone = present.filter((order) => order.slice === undefined && !isTriggered(order));
   orders.plans.set(position, update, alone);
-  for (const { number } of alone) orders.cancel(number);
+  for (const { number } of alone) orders.supersede(number);
   return orders.plans.open(position).slices.some(({ fired }) => fired === undefined);
 }

@@ -18,6 +18,7 @@ import { isAtTarget, waitsUnderHalt } from "./clear-way.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { heldLots } from "./contingent-parts.ts";
+import type { EndingOrders } from "./ending-orders.ts";
 import { mergedStops } from "./merged-stops.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
 import { stopsWithinNet } from "./net-shares.ts";
@@ -57,13 +58,15 @@ export class RestingStops {
   readonly #due = new Map<string, Holder>();
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
+  readonly #ending: EndingOrders;
   readonly #desk: RiskDesk;
   /** By market and agent. */
   readonly #guarded: readonly Map<number, Guarded>[];
   /** The contracts that had agents on both sides when one of them last changed. */
   readonly #twoSided = new Set<number>();
 
-  constructor(host: ContingentOrdersHost, book: ContingentBook) {
+  constructor(host: ContingentOrdersHost, book: ContingentBook, ending: EndingOrders) {
+    this.#ending = ending;
     this.#host = host;
     this.#book = book;
     this.#desk = host.path.risk.desk;
@@ -270,7 +273,7 @@ export class RestingStops {
     const allWanted = this.#wanted(holder, side);
     for (const wanted of allWanted) {
       const match = [...spare]
-        .filter((order) => mayStandFor(order, wanted, allWanted))
+        .filter((order) => mayStandFor(order, wanted, allWanted) && !this.#ending.isRecalled(order.plan.part))
         .toSorted((a, b) => a.plan.qtyLots - b.plan.qtyLots)
         .findLast((order) => order.plan.side === side && serves(order, wanted, nowNs - guarded.placedNs));
       if (match !== undefined) spare.delete(match);

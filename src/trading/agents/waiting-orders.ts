@@ -251,7 +251,7 @@ export class WaitingOrders implements DeskObserver {
         ({ plan }) => plan.agent === agent && plan.market === market && plan.side !== legs[0].side,
       )?.plan.number;
       const closes = legs.every(({ side }) => risk.desk.exposure.closable(agent, market, side) > 0);
-      this.contingent.cancel(number);
+      this.contingent.supersede(number);
       if (closes || (order.isExit && entry !== undefined))
         this.contingent.hold({
           ...terms,
@@ -332,7 +332,7 @@ export class WaitingOrders implements DeskObserver {
       return entry === undefined ? [] : [{ ...copyOf(stop), entry }];
     });
     for (const { number, active: _, ...terms } of stops.slice(-KEPT_STOPS_MAX)) {
-      contingent.cancel(number);
+      contingent.supersede(number);
       contingent.hold({ ...terms, label: undefined, endsWhenFlat: true });
       record.met(terms.entry === undefined ? "kept-stops" : "kept-stops-of-entries");
     }
@@ -343,7 +343,7 @@ export class WaitingOrders implements DeskObserver {
     if (order === undefined || part === undefined || outcome.kind !== "booked") return;
     if (part.merged !== undefined && order.plan.label !== undefined)
       return this.#reportMerged(fill, order.plan.agent, part.merged);
-    const leavesLots = this.#find(part.number)?.lots ?? this.contingent.leftLots(part.number);
+    const leavesLots = this.#find(part.number)?.lots ?? this.contingent.ending.leftLots(part.number);
     const agentOrder = this.#agentOrders.agentOrderOf(part.number);
     if (agentOrder !== undefined) agentOrder.toldLots = leavesLots;
     const orderId = agentOrder?.orderId ?? 0;
@@ -354,12 +354,17 @@ export class WaitingOrders implements DeskObserver {
 
   /** One stop at the exchange has filled for several of an agent's stop orders. */
   #reportMerged(fill: VenueFill, agent: number, merged: readonly MergedExit[]): void {
-    const members = merged.map(({ number }) => this.#agentOrders.agentOrderOf(number));
+    const { ending } = this.contingent;
+    // The book has given the fill to the orders that are still wanted first.
+    const isEnding = (number: number): number => Math.sign(ending.leftLots(number));
+    const numbers = merged.map(({ number }) => number).toSorted((a, b) => isEnding(a) - isEnding(b));
+    const members = numbers.map((number) => this.#agentOrders.agentOrderOf(number));
     const leftLots = members.map((member) => member?.toldLots ?? member?.wantedLots ?? 0);
     for (const [place, share] of splitMergedFill(fill, leftLots)) {
       const member = members[place];
       const leavesLots = Math.max(0, leftLots[place] - share.qtyLots);
       if (member !== undefined) member.toldLots = leavesLots;
+      ending.onFill(numbers[place], share.qtyLots);
       this.#reports.fill(share, { agent, orderId: member?.orderId ?? 0, leavesLots });
     }
   }
