@@ -28,6 +28,8 @@ export interface MadeAgent {
   readonly columns?: readonly ColumnRequest[] | undefined;
   /** The market of a user's agent, until it has said which it trades. */
   readonly market?: Market;
+  /** Where it trades, if its group says so. */
+  readonly venues?: readonly string[] | undefined;
   /** Its starting cash, if that is not all of the desk's, and the most that its targets may hold for each 1 of equity. */
   readonly capital?: number | undefined;
   readonly leverage?: number | undefined;

@@ -286,7 +286,7 @@ export interface AgentHandlers<Self extends Agent = Agent> {
   onStart?(agent: Self): void;
   /** A bar of the agent's market has closed. It needs no subscription. */
   onBar?(agent: Self, bar: Bar): void;
-  /** One call for each close, with the bars that its markets have, in the order of their symbols. */
+  /** One call for each close, with the bars that its markets have, by venue and then by symbol. */
   onBars?(agent: Self, bars: readonly Bar[]): void;
   onQuote?(agent: Self, quote: Quote): void;
   onLevel?(agent: Self, level: LevelChange): void;

@@ -86,5 +86,5 @@ export function makeOwnAgent(
       ...(rules["strategy-layer"] ? { ...clock, days: daysOf(market) } : { dateMs: 0, startNs: scenario.start }),
     });
   };
-  return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, market, capital, leverage };
+  return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, market, venues, capital, leverage };
 }

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { messageOf } from "../../src/agents/guard/isolation.ts";
-import type { RemoteQuestion, RemoteRequest } from "../../src/agents/strategy/remote/remote-protocol.ts";
+import { remoteOf, type RemoteQuestion, type RemoteRequest } from "../../src/agents/strategy/remote/remote-protocol.ts";
 import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
 import { pythonAgent } from "../../src/runs/python/python-agent.ts";
 import { pythonService } from "../../src/runs/python/python-service.ts";
@@ -17,6 +17,9 @@ import { failuresOf } from "../strategies/script.ts";
 import { everyCall } from "./every-call.ts";
 import { everyExit, EXIT_PRICES } from "./every-exit.ts";
 import { everySeries, SERIES_PRICES } from "./every-series.ts";
+import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
+import type { AgentFactory } from "../../src/agents/port.ts";
+import { atTwoVenues } from "../strategies/two-venues.ts";
 
 const place = new Workplace();
 const TWIN = join(import.meta.dirname, "every_call.py");
@@ -274,4 +277,20 @@ test("series of functions, lines and a watched market are the same as in TypeScr
   expect(outcomeOf(onDesk(path, {}, SERIES_PRICES).rig.runTo())).toEqual(
     outcomeOf(new CandleDesk(everySeries, SERIES_PRICES).start().runTo()),
   );
+});
+
+test("a copy tells its symbol's markets at two venues apart", () => {
+  const body = `    def __init__(self):
+        self.means = [self.indicators.sma(2, market=each) for each in self.markets]
+    def on_bar(self, bar):
+        self.target(dict(zip(self.markets, [0.41, 0.105])))
+        self.state["held"] = [self.holding(each).qty for each in (*self.markets, "A@X")]
+        self.state["prices"] = [each.value for each in self.means] + [self.history(self.markets[1], 1)[0].close]`;
+  const { create } = pythonAgent(strategy("venues", body));
+  onTestFinished(() => remoteOf(create)?.close());
+  const [desk] = atTwoVenues(
+    onBarsOf<AgentFactory>((setup) => create(setup), {}),
+    "symbol: A, venues: [Y, X]",
+  ).desks;
+  expect(desk.agents.onBars.memory.of("mine-1")?.state?.json).toBe('{"held":[20,10,10],"prices":[200,100,100]}');
 });

@@ -6,6 +6,7 @@ import { type CandleAnswer, type CandleQuestion, CANDLES_A_PAGE, barsOfAnswer } 
 import { priceOf, qtyOf } from "./plain-numbers.ts";
 import { type BarListener, type BarRequest, PAST_BARS_MAX } from "./strategy-port.ts";
 import { ALWAYS_OPEN, candleMsOf, nextCloseMs, startOfPast, type BarCalendar } from "./bar-calendar.ts";
+import { marketName } from "../market-name.ts";
 
 /** After its first candle, a close waits for the others for a third of the interval, and at most this long. */
 export const GRACE_MS_MAX = 30_000;
@@ -13,8 +14,11 @@ export const GRACE_MS_MAX = 30_000;
 const SETTLING_MS_MAX = 1_000;
 const LOOK_MS = 50;
 const RETRY_MS = 2_000;
-/** A strategy may have a position to leave, so it does not wait for ever for the past of a market that it only reads. */
-const WATCHED_TRIES = 15;
+/**
+ * A strategy may have a position to leave, so it does not wait for ever for the past of a market that it only reads, nor
+ * for one venue's while it has another's.
+ */
+const PAST_TRIES = 15;
 
 export function graceMsOf(intervalMs: number): number {
   return Math.min(GRACE_MS_MAX, intervalMs / 3);
@@ -44,6 +48,14 @@ interface Source {
   untilMs: number;
   isAsking: boolean;
   trades?: BarGatherer;
+}
+
+interface PastSpan {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** After so many errors, `mayGiveUp` decides. */
+  readonly tries: number;
+  readonly mayGiveUp: () => boolean;
 }
 
 interface Follower {
@@ -126,9 +138,14 @@ export class BarFeed {
       earliestMs: Math.max(0, earliestMs),
     };
     const past = follower.past ?? [];
-    let loading = sources.length;
-    const onLoaded = (): void => {
-      if (--loading > 0) return;
+    const loading = new Set(sources);
+    const answeredVenues = new Set<string>();
+    const hasOtherVenue = ({ market }: Source): boolean => [...answeredVenues].some((venue) => venue !== market.venue);
+    const onLoaded = (source: Source, missingFromMs?: number): void => {
+      const isTraded = !watched.includes(source.market);
+      if (isTraded && missingFromMs === undefined) answeredVenues.add(source.market.venue);
+      if (isTraded && missingFromMs !== undefined && hasOtherVenue(source)) this.#putOffPast(source, missingFromMs);
+      if (!loading.delete(source) || loading.size > 0) return;
       follower.past = undefined;
       const unique = new Map(past.map((bar) => [`${bar.market.venue} ${bar.market.symbol} ${bar.openMs}`, bar]));
       listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs, calendarOf });
@@ -140,7 +157,8 @@ export class BarFeed {
           {
             fromMs: startOfPast(source.calendar, wanted),
             toMs: endOf(source.market),
-            tries: watched.includes(source.market) ? WATCHED_TRIES : Infinity,
+            tries: PAST_TRIES,
+            mayGiveUp: () => watched.includes(source.market) || hasOtherVenue(source),
           },
           past,
           onLoaded,
@@ -258,8 +276,18 @@ export class BarFeed {
       : untilMs < this.#closeMs;
   }
 
+  /** It then comes with the first close for which the venue answers. */
+  #putOffPast(source: Source, fromMs: number): void {
+    source.untilMs = Math.min(source.untilMs, fromMs);
+    this.#host.notice(`bars go on without ${this.#nameOf(source.market)}, whose past is read once its venue answers`);
+  }
+
+  #nameOf(market: Market): string {
+    return marketName(market, [...this.#sources.keys()]);
+  }
+
   #nameLate(): void {
-    for (const { market } of this.#awaited) this.#host.notice(`a bar of ${market.symbol} was late or missing`);
+    for (const { market } of this.#awaited) this.#host.notice(`a bar of ${this.#nameOf(market)} was late or missing`);
   }
 
   #poll(source: Source, pauseMs: number): void {
@@ -279,22 +307,19 @@ export class BarFeed {
     });
   }
 
-  #load(
-    source: Source,
-    span: Readonly<Record<"fromMs" | "toMs" | "tries", number>>,
-    into: Bar[],
-    onLoaded: () => void,
-  ): void {
+  #load(source: Source, span: PastSpan, into: Bar[], onLoaded: (source: Source, missingFromMs?: number) => void): void {
     this.#ask(source, span, (bars, toMs) => {
       into.push(...(bars ?? []));
-      if (bars === undefined && (span.tries <= 1 || this.#host.isSuspended?.(source.market) === true)) onLoaded();
+      const isLastTry = span.tries <= 1 && span.mayGiveUp();
+      if (bars === undefined && (isLastTry || this.#host.isSuspended?.(source.market) === true))
+        onLoaded(source, span.fromMs);
       else if (bars === undefined)
         this.#host.at(this.#host.nowMs() + RETRY_MS, () =>
           this.#load(source, { ...span, tries: span.tries - 1 }, into, onLoaded),
         );
       else if (toMs < span.toMs && source.trades === undefined)
         this.#load(source, { ...span, fromMs: toMs }, into, onLoaded);
-      else onLoaded();
+      else onLoaded(source);
     });
   }
 
@@ -313,17 +338,17 @@ export class BarFeed {
     const toMs = Math.min(span.toMs, Math.max(firstCloseMs, pageEndMs));
     this.#host.ask?.({ venue, symbol, intervalMs, fromMs, toMs }, (answer) => {
       if (typeof answer === "string") {
-        this.#host.notice(`the candles of ${symbol} cannot be read, and are asked for again: ${answer}`);
+        this.#host.notice(`the candles of ${this.#nameOf(market)} cannot be read, and are asked for again: ${answer}`);
         return onPage(undefined, toMs);
       }
       if ("unsupported" in answer) {
-        const what = `${intervalText(this.#intervalMs)} bars of ${symbol} are gathered from trades, without a past`;
+        const what = `${intervalText(this.#intervalMs)} bars of ${this.#nameOf(market)} are gathered from trades, without a past`;
         this.#host.notice(`${what}: ${answer.unsupported}`);
         this.#useTrades(source);
         return onPage([], toMs);
       }
       if (answer.fundingProblem !== undefined)
-        this.#host.notice(`bars of ${symbol} came without a funding rate: ${answer.fundingProblem}`);
+        this.#host.notice(`bars of ${this.#nameOf(market)} came without a funding rate: ${answer.fundingProblem}`);
       const bars = barsOfAnswer(answer, market, intervalMs);
       if (!isGathered) return onPage(bars, toMs);
       const gathered: Bar[] = [];

@@ -10,15 +10,17 @@ const PATIENT_CLOSES = 250;
 /** What a strategy must have before its first decision. A need that is met once stays met. */
 export class WarmUp {
   readonly #intervalMs: number;
+  readonly #nameOf: (market: Market) => string;
   /** By interval: the bars that one traded market must have. */
   readonly #bars = new Map<number, { count: number; readonly series: readonly BarSeries[] }>();
-  /** Series whose first value does not follow from a count of traded bars. All of the watched markets must be ready. */
-  #ofWatched: DeclaredIndicator[] = [];
+  /** Series whose first value does not follow from a count of traded bars. All of these must be ready. */
+  #required: DeclaredIndicator[] = [];
   /** Of the traded markets, one must have all of its own ready. */
   readonly #ofTraded = new Map<Market, DeclaredIndicator[]>();
   #closesWaited = 0;
 
-  constructor(intervalMs: number) {
+  constructor(intervalMs: number, nameOf: (market: Market) => string) {
+    this.#nameOf = nameOf;
     this.#intervalMs = intervalMs;
   }
 
@@ -29,8 +31,8 @@ export class WarmUp {
     this.#bars.set(lengthMs, need);
   }
 
-  needValue(indicator: DeclaredIndicator, isWatched: boolean): void {
-    if (isWatched) this.#ofWatched.push(indicator);
+  needValue(indicator: DeclaredIndicator, isRequired: boolean): void {
+    if (isRequired) this.#required.push(indicator);
     else this.#ofTraded.set(indicator.market, [...(this.#ofTraded.get(indicator.market) ?? []), indicator]);
   }
 
@@ -60,7 +62,7 @@ export class WarmUp {
   }
 
   #endWaitForValues(): void {
-    this.#ofWatched = [];
+    this.#required = [];
     this.#ofTraded.clear();
   }
 
@@ -79,11 +81,11 @@ export class WarmUp {
 
   /** The first series that has had no value, by name. */
   lackOfValues(): string | undefined {
-    if (this.#ofWatched.length + this.#ofTraded.size === 0) return undefined;
+    if (this.#required.length + this.#ofTraded.size === 0) return undefined;
     const ofTraded = Array.from(this.#ofTraded.values(), (all) => all.find(isEmpty));
-    const missing = this.#ofWatched.find(isEmpty) ?? (ofTraded.includes(undefined) ? undefined : ofTraded.at(0));
+    const missing = this.#required.find(isEmpty) ?? (ofTraded.includes(undefined) ? undefined : ofTraded.at(0));
     if (missing === undefined) this.#endWaitForValues();
-    return missing && `${missing.values.title} of ${missing.market.symbol}`;
+    return missing && `${missing.values.title} of ${this.#nameOf(missing.market)}`;
   }
 }
 

@@ -46,6 +46,7 @@ export class BarAgents {
   readonly #purses = new Map<number, number>();
   readonly #ports = new Map<number, DeskPort>();
   readonly #strategies = new Set<number>();
+  readonly #venueHints = new Set<string>();
   readonly #withoutCapital: string[] = [];
 
   constructor(desk: DeskAgentsDependencies, host: BarAgentsHost) {
@@ -120,12 +121,24 @@ export class BarAgents {
     if (made.onBars !== undefined) this.#ports.set(agent, port);
     if (made.onBars === "strategy") this.#strategies.add(agent);
     if (made.onBars === "strategy" && !hasOwnMoney) this.#withoutCapital.push(made.name);
+    if (made.venues !== undefined) this.bars.asksByVenue = true;
+    else if (made.onBars === "strategy") this.#hintAtOtherVenues(made);
     return port;
+  }
+
+  #hintAtOtherVenues({ name, group, market }: MadeAgent): void {
+    if (market === undefined) return;
+    const venues = [...new Set([market, ...this.#desk.options.markets].map(({ venue }) => venue))];
+    if (venues.length > 1)
+      this.#venueHints.add(
+        `${group?.name ?? name} sees only the markets of ${market.venue}: to trade at ${venues.slice(1).join(" and ")} too, give it \`venues: [${venues.join(", ")}]\` in the scenario`,
+      );
   }
 
   start(): void {
     if (this.#strategies.size > 0) this.#desk.record.met("position-exits");
     for (const text of this.#desk.options.notices ?? []) this.#desk.record.notice(text);
+    for (const text of this.#venueHints) this.#desk.record.notice(text);
     if (this.#strategies.size < 2 || this.#withoutCapital.length === 0) return;
     if (this.#desk.options.budgetUnits !== undefined) return;
     const names = this.#withoutCapital.slice(0, 5).join(", ");

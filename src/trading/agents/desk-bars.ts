@@ -21,18 +21,25 @@ import { AnnouncedRates, withFundingRate } from "../../agents/strategy/paid-rate
 /** A wide universe must not open a connection for each symbol at once. */
 const QUESTIONS_MAX = 16;
 
+interface QuestionQueue {
+  asking: number;
+  readonly waiting: (() => void)[];
+}
+
 /** Gives the bar feeds a desk's clock, trades and candles. */
 export class DeskBars implements BarFeedHost, DeskObserver {
   /** Time 0 of the run, in UTC. */
   originMs: number;
+  /** Whether an agent names its venues. If none does they share one queue, which earlier sessions need for their replay. */
+  asksByVenue = false;
   readonly ask: BarFeedHost["ask"];
   readonly #desk: DeskAgentsDependencies;
   readonly #questions: DeskQuestions;
   /** By interval, and by markets where these have hours. */
   readonly #feeds = new Map<string, BarFeed>();
-  readonly #queued: (() => void)[] = [];
+  /** By venue, so that one that is out holds up no other. */
+  readonly #queues = new Map<string, QuestionQueue>();
   readonly #funding = new Map<Market, AnnouncedRates>();
-  #asking = 0;
 
   constructor(desk: DeskAgentsDependencies, questions: DeskQuestions) {
     const { bars } = desk.options;
@@ -166,11 +173,14 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   }
 
   #ask(question: CandleQuestion, onAnswer: (answer: CandleAnswer | string) => void): void {
-    if (this.#asking === QUESTIONS_MAX) return void this.#queued.push(() => this.#ask(question, onAnswer));
-    this.#asking++;
+    const key = this.asksByVenue ? question.venue : "";
+    const queue = this.#queues.get(key) ?? { asking: 0, waiting: [] };
+    this.#queues.set(key, queue);
+    if (queue.asking === QUESTIONS_MAX) return void queue.waiting.push(() => this.#ask(question, onAnswer));
+    queue.asking++;
     this.#questions.ask(CANDLE_SERVICE, question, undefined, ({ answer, error }) => {
-      this.#asking--;
-      this.#queued.shift()?.();
+      queue.asking--;
+      queue.waiting.shift()?.();
       onAnswer(error ?? (answer as CandleAnswer));
     });
   }

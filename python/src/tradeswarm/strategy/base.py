@@ -26,7 +26,6 @@ from .values import (
     Side,
     Target,
     Trade,
-    symbol_of,
 )
 
 
@@ -50,7 +49,7 @@ class Strategy:
         """A bar has closed. Without `on_bars`, each market gets an instance of its own."""
 
     def on_bars(self, bars: list[Bar]) -> None:
-        """One call for each close, with the bars of all markets in the order of their symbols."""
+        """One call for each close, with the bars of all markets, by venue and then by symbol."""
 
     def on_fill(self, fill: Fill) -> None:
         """An order or an exit has traded."""
@@ -122,15 +121,15 @@ class Strategy:
         return list(self._engine_link.call("late"))
 
     def holding(self, market: Market | str) -> Holding:
-        return self._engine_link.holding(symbol_of(market))
+        return self._engine_link.holding(self._engine_link.name_of(market))
 
     def history(self, market: Market | str, count: int | None = None, *, interval: str | None = None) -> list[Bar]:
         """The last closed bars, oldest first. `pandas.DataFrame` takes the list as it is."""
-        return self._engine_link.history(symbol_of(market), count, interval)
+        return self._engine_link.history(self._engine_link.name_of(market), count, interval)
 
     def trades(self, market: Market | str, count: int | None = None) -> list[Trade]:
         """The last closed trades, at most 100, oldest first. They outlast restarts."""
-        rows = self._engine_link.call("trades", symbol_of(market), fields(count=count))
+        rows = self._engine_link.call("trades", self._engine_link.name_of(market), fields(count=count))
         return [Trade._make(row) for row in rows]
 
     def buy(
@@ -158,7 +157,7 @@ class Strategy:
         size = fields(qty=qty, value=value, equity=equity, risk=risk)
         prices = fields(price=price, trigger_price=trigger_price)
         terms = fields(exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
-        return int(self._engine_link.command("buy", symbol_of(market), size | prices | terms))
+        return int(self._engine_link.command("buy", self._engine_link.name_of(market), size | prices | terms))
 
     def sell(
         self,
@@ -180,7 +179,7 @@ class Strategy:
         size = fields(qty=qty, value=value, equity=equity, risk=risk)
         prices = fields(price=price, trigger_price=trigger_price)
         terms = fields(exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
-        return int(self._engine_link.command("sell", symbol_of(market), size | prices | terms))
+        return int(self._engine_link.command("sell", self._engine_link.name_of(market), size | prices | terms))
 
     def submit(
         self,
@@ -199,18 +198,18 @@ class Strategy:
         `terms` are an order's other fields, such as `trigger_price`, `reduce_only`, `expire_after` or `at`.
         """
         order = fields(side=side, qty=qty, order_type=order_type, price=price, exits=exits, tag=tag, **terms)
-        return int(self._engine_link.command("submit", symbol_of(market), order))
+        return int(self._engine_link.command("submit", self._engine_link.name_of(market), order))
 
     def cancel(self, market: Market | str, order_id: int) -> None:
-        self._engine_link.command("cancel", symbol_of(market), order_id)
+        self._engine_link.command("cancel", self._engine_link.name_of(market), order_id)
 
     def cancel_all(self, market: Market | str) -> None:
         """Spares exits, the market orders of the same handler, and those that are being repeated."""
-        self._engine_link.command("cancel_all", symbol_of(market))
+        self._engine_link.command("cancel_all", self._engine_link.name_of(market))
 
     def replace(self, market: Market | str, order_id: int, *, price: Amount, qty: Amount) -> None:
         """Change an order's price and its total quantity, fills included."""
-        self._engine_link.command("replace", symbol_of(market), order_id, fields(price=price, qty=qty))
+        self._engine_link.command("replace", self._engine_link.name_of(market), order_id, fields(price=price, qty=qty))
 
     def close(
         self,
@@ -221,7 +220,8 @@ class Strategy:
         at: Literal["close"] | None = None,
     ) -> int:
         """Close the position, or a share of it, at the market. Return the order's id, or 0 if there is none."""
-        return int(self._engine_link.command("close", symbol_of(market), fields(share=share, tag=tag, at=at)))
+        name = self._engine_link.name_of(market)
+        return int(self._engine_link.command("close", name, fields(share=share, tag=tag, at=at)))
 
     def set_exits(
         self,
@@ -248,7 +248,7 @@ class Strategy:
         for part in [remove] if isinstance(remove, str) else remove:
             if exits.setdefault(camel(part), None) is not None:
                 raise ValueError(f"set_exits: {part} is both set and removed")
-        return bool(self._engine_link.command("set_exits", symbol_of(market), exits))
+        return bool(self._engine_link.command("set_exits", self._engine_link.name_of(market), exits))
 
     def target(
         self,
@@ -260,7 +260,7 @@ class Strategy:
         at: Literal["close"] | None = None,
     ) -> None:
         """Trade to these shares of equity. A negative one is short, and a symbol left out is closed."""
-        by_symbol = {symbol_of(market): weight for market, weight in weights.items()}
+        by_symbol = {self._engine_link.name_of(market): weight for market, weight in weights.items()}
         self._engine_link.command("target", by_symbol, fields(tolerance=tolerance, late=late, tag=tag, at=at))
 
     def plot(self, name: str, value: SupportsFloat) -> None:

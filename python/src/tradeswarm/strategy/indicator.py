@@ -37,8 +37,9 @@ class ColumnOptions(SeriesOptions, total=False):
 class Declarations:
     """Collects a strategy's series, and hands them their values."""
 
-    def __init__(self, call: Callable[..., Any]) -> None:
+    def __init__(self, call: Callable[..., Any], name_of: Callable[[Market], str]) -> None:
         self._call = call
+        self._name_of = name_of
         self._declared: list[dict[str, object]] = []
         self._functions: dict[int, SeriesFunction] = {}
         self._is_computing = False
@@ -71,7 +72,7 @@ class Declarations:
             raise TypeError("give a series as the source, as in sma(9, source=rsi)")
         sent = dict(options)
         if isinstance(market := sent.get("market"), Market):
-            sent["market"] = market.symbol
+            sent["market"] = self._name_of(market)
         if isinstance(source := sent.get("source"), Indicator):
             sent["source"] = source._name
         elif isinstance(source, float | Lines):

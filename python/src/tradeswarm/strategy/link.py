@@ -11,7 +11,7 @@ from .indicators import Indicators
 from .pipe import Pipe, camel, fields, plain, value_of
 from .state import check_json, restored
 from .stretch import BAR_WIDTH, Row, Stretches, as_in_json
-from .values import Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent
+from .values import Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent, name_of
 
 _Report = TypeVar("_Report", Fill, Order, OrderEvent)
 _FLAT_ROW = [0, 0, 0, None, None]
@@ -25,7 +25,8 @@ class Link:
         self.name: str = setup["name"]
         self.markets = tuple(Market(*row) for row in setup["markets"])
         self.market: Market = self.markets[setup["market"]]
-        self.indicators = Indicators(self.call)
+        self._only_venue = self.market.venue if len({each.venue for each in self.markets}) == 1 else None
+        self.indicators = Indicators(self.call, self.name_of)
         self.state: dict[str, Any] = {}
         self.plots: list[tuple[str, float | None]] = []
         self.streams: dict[str, Random] = {}
@@ -47,6 +48,9 @@ class Link:
     def may_have_orders(self) -> bool:
         self.check_turn()
         return self._has_commanded or bool(self._event["hasOrders"])
+
+    def name_of(self, market: Market | str) -> str:
+        return name_of(market, self._only_venue)
 
     def check_turn(self) -> None:
         if self.indicators._is_computing:

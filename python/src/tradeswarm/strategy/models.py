@@ -12,7 +12,7 @@ from .indicator import number
 from .link import Link
 from .pipe import camel, fields
 from .state import check_json
-from .values import Market, symbol_of
+from .values import Market
 
 
 @dataclass
@@ -33,7 +33,8 @@ class Model:
 
     def forecast(self, market: Market | str | None = None) -> float:
         """The probability of a rise, or the expected log return. NaN while a feature has no value."""
-        return number(self._call("forecast", *([] if market is None else [symbol_of(market)])))
+        link, _ = self._binding()
+        return number(self._call("forecast", *([] if market is None else [link.name_of(market)])))
 
     def predict(self, row: Iterable[SupportsFloat]) -> list[float]:
         """All outputs for one row of your own, which may hold NaN."""
@@ -66,10 +67,13 @@ class Model:
         return dict(self._call("model", "metadata"))
 
     def _call(self, call: str, *given: object) -> Any:
+        link, name = self._binding()
+        return link.call(call, name, *given)
+
+    def _binding(self) -> tuple[Link, str]:
         if self._bound is None:
             raise RuntimeError('declare it in the class, as models = {"up": Model(...)}, and use self.models["up"]')
-        link, name = self._bound
-        return link.call(call, name, *given)
+        return self._bound
 
 
 def models_of(kind: type) -> dict[str, Model]:

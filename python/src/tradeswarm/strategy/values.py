@@ -180,9 +180,10 @@ class OrderEvent(NamedTuple):
     tag: str | None
 
 
-def symbol_of(market: Market | str) -> str:
+def name_of(market: Market | str, only_venue: str | None) -> str:
+    """What the engine calls it. `only_venue` is that of all the strategy's markets, if they have the same."""
     if isinstance(market, Market):
-        return market.symbol
+        return market.symbol if market.venue == only_venue else f"{market.symbol}@{market.venue.lower()}"
     if not isinstance(market, str):
         raise TypeError(f"expected a market or its symbol, found {market!r}")
     return market

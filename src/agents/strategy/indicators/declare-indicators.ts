@@ -182,12 +182,12 @@ class Declarer {
 
 /** The nearest symbol is not suggested, because to read another market would change the strategy. */
 function readableMarket(place: string, given: Market | string, markets: readonly Market[]): Market {
+  // The trial of a model's features adds markets to a list that has been indexed already.
+  const exact = typeof given === "string" ? markets.filter(({ symbol }) => symbol === given) : [];
+  if (exact.length === 1) return exact[0];
   try {
     return marketNamed(place, given, markets);
   } catch (error) {
-    // The trial of a model's features adds markets to a list that has been indexed already.
-    const added = markets.filter(({ symbol }) => symbol === given);
-    if (added.length === 1) return added[0];
     if (typeof given !== "string" || finderAtEachVenue(markets)(given).length > 1) throw error;
     throw new TypeError(
       `${place}: market: ${absentMarketText(given, namesOf(markets))}, and name it in bars.watch unless it is to be traded`,

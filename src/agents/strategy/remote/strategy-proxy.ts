@@ -10,6 +10,7 @@ import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { Stretches } from "./stretches.ts";
+import { fullName, spansVenues } from "../../find-markets.ts";
 
 const NEXT: RemoteRequest = { kind: "next" };
 
@@ -22,6 +23,8 @@ export class StrategyProxy {
   readonly #instance: number;
   readonly #made: Made;
   readonly #places: ReadonlyMap<Market, number>;
+  /** As the other side names a market. */
+  readonly #nameOf: (market: Market) => string;
   readonly #calls: ReturnType<typeof remoteCalls>;
   readonly #series: RemoteSeries;
   /** Each bar gives a series a new `previous`, so the one that was sent tells whether the other side is up to date. */
@@ -36,6 +39,7 @@ export class StrategyProxy {
     this.#instance = made.instance;
     this.#made = made;
     this.#places = new Map(markets.map((market, at) => [market, at]));
+    this.#nameOf = spansVenues(markets) ? fullName : ({ symbol }) => symbol;
     this.#series = new RemoteSeries(indicators, (at, bar) => {
       this.#begin?.({ kind: "series", instance: this.#instance, at, bar: barRow(bar, this.#places) });
       return this.#computed;
@@ -143,7 +147,7 @@ export class StrategyProxy {
       equity: finite(agent.equity),
       cash: finite(agent.cash),
       hasOrders: agent.orders.length > 0,
-      holdings: Object.fromEntries(about.map(({ market }) => [market.symbol, holdingRow(agent, market)])),
+      holdings: Object.fromEntries(about.map(({ market }) => [this.#nameOf(market), holdingRow(agent, market)])),
       indicators: this.#changedIndicators(),
       state: known === this.#state ? undefined : this.#state,
     };
