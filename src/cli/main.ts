@@ -7,6 +7,7 @@ import { createProgram } from "./program.ts";
 import { styled } from "./shell/terminal.ts";
 import { useProxy } from "../store/proxy.ts";
 import { readProxySettings } from "../store/proxy-settings.ts";
+import { warnOfRepeatedOptions } from "./shell/repeated-options.ts";
 
 /** Runs one command line. @returns the exit code */
 export async function main(args: readonly string[]): Promise<number> {
@@ -24,6 +25,9 @@ export async function main(args: readonly string[]): Promise<number> {
   const program = createProgram((code) => {
     exitCode = code;
   }, root);
+  // A desk's or a watcher's command line is written by the command that owns it.
+  if (process.env["TRADESWARM_OWNER"] === undefined)
+    warnOfRepeatedOptions(program, (text) => void process.stderr.write(`warning: ${text}\n`));
   const fail = (error: unknown): void => {
     exitCode = report(error, args);
   };
