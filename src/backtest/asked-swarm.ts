@@ -21,6 +21,11 @@ export function askedSwarm(file: string | undefined, changes: Changes): Swarm | 
   return undefined;
 }
 
+/** Whether it is a swarm in which a member names its exchange. @throws {UserError} */
+export function namesExchanges(file: string): boolean {
+  return isSwarmFile(file) && readSwarmFile(file).members.some(({ exchanges }) => exchanges !== undefined);
+}
+
 /** @throws {UserError} for an AI trader, or a varied parameter of no member */
 export function checkSweptSwarm(swarm: Swarm, { axes }: Space): void {
   const trader = swarm.members.find((member) => isTrader(member));

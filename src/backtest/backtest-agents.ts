@@ -12,6 +12,7 @@ import { timeText } from "../data/bar-time.ts";
 import type { BacktestSettings } from "./settings.ts";
 import type { UsedModel } from "../agents/models/with-models.ts";
 import type { ColumnRequest } from "../agents/strategy/own-column.ts";
+import { sameAtEachVenue } from "../agents/find-markets.ts";
 
 export interface BacktestAgent {
   readonly name: string;
@@ -30,6 +31,8 @@ export interface Casting {
   readonly markets: readonly Market[];
   /** Those, and the markets that are only watched. */
   readonly readable: readonly Market[];
+  /** Those of the markets; empty if the data names none. */
+  readonly venues: readonly string[];
   readonly barMs: number;
   readonly traitsOf: (market: Market) => SeriesTraits;
   /** By market. */
@@ -37,22 +40,29 @@ export interface Casting {
   readonly originMs: number;
 }
 
-/** One agent for all markets if it has `onBars`, and otherwise one for each. An agent's failure ends the backtest. */
+/** One agent for all markets if it has `onBars`, and otherwise one for each symbol. An agent's failure ends the backtest. */
 export function backtestAgents(casting: Casting): BacktestAgent[] {
   const { markets } = casting;
   for (const market of casting.readable) makeReadOnly(market);
   const stoppedPeers = new Set<string>();
-  const first = agentOf(casting, 0, stoppedPeers);
+  const leads = casting.venues.length > 1 ? firstOfEachSymbol(markets) : markets;
+  const first = agentOf(casting, leads, 0, stoppedPeers);
   if (first.handlers.onBars !== undefined) return [first];
-  return markets.map((_, at) => (at === 0 ? first : agentOf(casting, at, stoppedPeers)));
+  return leads.map((_, at) => (at === 0 ? first : agentOf(casting, leads, at, stoppedPeers)));
 }
 
-function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): BacktestAgent {
+function firstOfEachSymbol(markets: readonly Market[]): Market[] {
+  return markets.filter((market) => sameAtEachVenue(market, markets)[0] === market);
+}
+
+/** @param leads each copy's own market */
+function agentOf(casting: Casting, leads: readonly Market[], at: number, stoppedPeers: Set<string>): BacktestAgent {
   const { create, name: file, settings, markets: all } = casting;
   const { timeoutMs, rules } = settings;
-  const market = all[at];
-  let name = all.length === 1 ? file : `${file}-${at + 1}`;
-  const markets = [market];
+  const market = leads[at];
+  let name = leads.length === 1 ? file : `${file}-${at + 1}`;
+  const venues = casting.venues.length > 1 ? casting.venues : undefined;
+  const markets = venues === undefined ? [market] : sameAtEachVenue(market, all);
   const guard: AgentGuard = new AgentGuard(name, {
     stoppedPeers,
     markets,
@@ -66,14 +76,14 @@ function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): Backt
     },
   });
   // Only the first one's handlers can tell whether it wants all markets.
-  const offered = at === 0 && rules["strategy-layer"] ? [...all] : [market];
+  const offered = at === 0 && rules["strategy-layer"] ? [...all] : [...markets];
   const setup: AgentSetup = {
     name,
     number: at + 1,
     market,
-    endNs: casting.endsNs[at],
+    endNs: casting.endsNs[venues === undefined ? at : all.indexOf(market)],
     parameters: structuredClone(settings.parameters),
-    peers: all.length,
+    peers: leads.length,
     markets: offered,
     fundamental: undefined,
   };
@@ -82,15 +92,16 @@ function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): Backt
     origin: name,
     rules,
     readable: casting.readable,
+    venues,
   });
   const { handlers, isOnBars, models } = declared;
   if (declared.isIdle)
     throw new UserError(`${name} would never be called: expected a handler onBar or onStart, found neither`);
   const universe = isOnBars ? declared.universe(casting.barMs, casting.traitsOf) : undefined;
-  if (handlers.onBars === undefined) offered.splice(0, Infinity, market);
+  if (handlers.onBars === undefined) offered.splice(0, Infinity, ...markets);
   else {
     name = file;
-    markets.splice(0, 1, ...(universe?.markets ?? []));
+    markets.splice(0, Infinity, ...(universe?.markets ?? []));
   }
   return {
     name,

@@ -13,6 +13,7 @@ import { TradeExtremes } from "./trade-extremes.ts";
 
 export interface BooksOptions {
   readonly agent: string;
+  readonly marketName: string;
   readonly instrument: Instrument;
   readonly account: MarginAccount;
   readonly recorder: TrackRecorder;
@@ -119,7 +120,7 @@ export class BacktestBooks {
   split(timeMs: number, ratio: number, restLots: number, price: number): void {
     const { agent, instrument, account, recorder } = this.#options;
     this.#splitFactor = (this.#splitFactor ?? 1) * ratio;
-    recorder.openTrades.split({ agent, instrument: instrument.symbol }, ratio);
+    recorder.openTrades.split({ agent, instrument: this.#options.marketName }, ratio);
     if (restLots === 0) return;
     const priceTicks = price * stepsPerUnit(instrument.tick);
     account.pay(0 - Math.round(restLots * priceTicks * instrument.tickLotUnits));
@@ -132,7 +133,7 @@ export class BacktestBooks {
     const { agent, instrument, account, recorder } = this.#options;
     const units = Math.round(account.valueAt(perShare * stepsPerUnit(instrument.tick)));
     account.pay(0 - units);
-    recorder.openTrades.dividend({ agent, instrument: instrument.symbol }, this.#money(units));
+    recorder.openTrades.dividend({ agent, instrument: this.#options.marketName }, this.#money(units));
   }
 
   /** In the account's currency. */
@@ -148,7 +149,7 @@ export class BacktestBooks {
     return {
       timeMs,
       agent,
-      instrument: instrument.symbol,
+      instrument: this.#options.marketName,
       side: SIDE_NAMES[side],
       price: numberOnGrid(priceTicks, instrument.tick),
       qty: numberOnGrid(qtyLots, instrument.lot),
@@ -192,9 +193,9 @@ export class BacktestBooks {
 
   #charge(kind: "funding" | "borrow", units: Units): void {
     if (units === 0) return;
-    const { agent, instrument, account, recorder } = this.#options;
+    const { agent, account, recorder } = this.#options;
     account.pay(units);
     this.totals.carry += this.#money(units);
-    recorder.charge({ kind, agent, instrument: instrument.symbol, amount: this.#money(units) });
+    recorder.charge({ kind, agent, instrument: this.#options.marketName, amount: this.#money(units) });
   }
 }

@@ -12,6 +12,7 @@ import { isSpareColumn, isVendorColumn } from "../data/own/further-table.ts";
 import { furtherNames } from "../data/own/further-values.ts";
 import { columnNames, extraNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
 import { ownFinding } from "./extra-data.ts";
+import { withBareSymbol } from "./venues/venue-names.ts";
 
 export interface ColumnOptions {
   /** The user's own data as a session has recorded it, in place of the files'. */
@@ -72,17 +73,23 @@ export class BacktestColumns {
   readonly open: OpenColumn = (request) => {
     if (this.#recorded !== undefined) return this.#recorded(request);
     const { name, market, staleAfterMs } = request;
-    const id = JSON.stringify([name, market.symbol, staleAfterMs]);
+    const symbol = this.#nameOf(market);
+    const id = JSON.stringify([name, symbol, staleAfterMs]);
     const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#startMs);
     this.#opened.set(id, column);
     // A member plots on the other history itself.
-    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, market.symbol) ?? column);
+    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol) ?? column);
   };
+
+  #nameOf({ symbol, venue }: ColumnRequest["market"]): string {
+    const fullName = `${symbol}@${venue}`;
+    return this.#bySymbol.has(fullName) ? fullName : symbol;
+  }
 
   #valuesOf(request: ColumnRequest): AsOfColumn {
     const { name, market } = request;
-    const source = this.#bySymbol.get(market.symbol);
-    if (source !== undefined && this.#names.includes(name)) return marketColumn(source, name);
+    const source = this.#bySymbol.get(this.#nameOf(market));
+    if (source !== undefined && this.#names.includes(name)) return marketColumn(withBareSymbol(source), name);
     if (this.isOfMember(name) && this.#plottedColumn !== undefined) return this.#plottedColumn(request);
     const ofSwarm = this.isOfMember(name) ? `. If another strategy plots it, give that one's file too` : "";
     throw new UserError(unknownColumn(name, this.#names).message + ofSwarm);

@@ -22,6 +22,8 @@ import { describedAs, respeltDescriptions } from "../model/respelt-descriptions.
 import { respelt } from "../core/symbol-spelling.ts";
 import { rulesOf } from "../core/rules.ts";
 import { namedAsWanted } from "./spellings.ts";
+import { openVenues, type VenueData, type VenueTag } from "./venues/venue-data.ts";
+import { withBareSymbol } from "./venues/venue-names.ts";
 
 /** A file or a folder, or a program's bars by symbol. */
 export type DataSource = string | Readonly<Record<string, BarArrays>>;
@@ -45,6 +47,8 @@ export interface DataSources<Source extends DataSource = string> extends Pick<Gi
   > & {
     /** Of the last items of `data`, which are not traded. */
     readonly roles?: readonly BarFacts["role"][];
+    /** Of the other items, in a backtest that keeps an account at each venue. */
+    readonly venues?: readonly VenueTag[];
   };
   /** Whether to load the order book too, if the data has one. */
   readonly readsBook?: boolean;
@@ -68,7 +72,7 @@ export async function loadData(
   const {
     data,
     instruments = [],
-    reading: { roles = [], ...reading },
+    reading: { roles = [], venues: tags, ...reading },
   } = sources;
   const { timeZone, dateOrder, decimalMark } = reading;
   const rules = rulesOf(sources);
@@ -82,10 +86,11 @@ export async function loadData(
       descriptionOf(isAsMeant ? describedAs(instruments, symbol) : instruments, symbol),
   };
   const own = data.slice(0, data.length - roles.length);
-  const { series: read, findings } = await open(own, { ...reading, ...shared, onProgress });
-  const naming = { ...shared, wantedSymbols: reading.wantedSymbols, findings };
-  const traded = namedAsWanted(chainContracts(read, instruments, findings), naming);
   const paths = own.filter((source) => typeof source === "string");
+  const options = { ...reading, ...shared, onProgress };
+  const atVenues = tags && (await openVenues({ paths, tags, instruments }, options));
+  const { read, traded, findings } = atVenues ?? (await openTraded(own, instruments, options));
+  const naming = { ...shared, wantedSymbols: reading.wantedSymbols, findings };
   if (traded.every(({ count }) => count < 2))
     throw new UserError(
       `${paths.at(0) ?? "data"}: expected at least 2 ${traded[0].kind}, one to decide on and one to trade in, found 1`,
@@ -118,21 +123,23 @@ export async function loadData(
     }
   }
   const symbols = traded.map(({ symbol }) => symbol);
-  const choice = chooseFiles(paths, { ...reading, ...shared });
+  const choice = chooseFiles(atVenues === undefined ? paths : [], { ...reading, ...shared });
   findings.push(...choice.notes.map((note) => readingNote(note)));
   const ofRates = { timeZone, dateOrder, decimalMark, rules };
   const funding =
-    sources.funding === undefined
+    atVenues?.funding ??
+    (sources.funding === undefined
       ? await fundingBeside(choice, symbols, { ...ofRates, findings })
-      : await openFundingOf(fundingFiles(sources.funding, ofRates), symbols, ofRates);
-  const extra = await loadExtraData(sources.extraData ?? [], series, { timeZone, dateOrder, decimalMark });
+      : await openFundingOf(fundingFiles(sources.funding, ofRates), symbols, ofRates));
+  const bare = series.map(({ source }) => spooledBars(withBareSymbol(source)));
+  const extra = await loadExtraData(sources.extraData ?? [], bare, { timeZone, dateOrder, decimalMark });
   const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));
   let book: BacktestData["book"];
-  if (sources.readsBook === true && paths.length > 0)
+  if (sources.readsBook === true && paths.length > 0 && atVenues === undefined)
     book = (await holdsDbn(paths[0]))
       ? await (await import("./layers/dbn-book.ts")).openDbnBook(paths, { symbols, findings, onProgress })
       : openBook(paths);
-  const finalSymbols = series.map(({ symbol }) => symbol);
+  const finalSymbols = bare.map(({ symbol }) => symbol);
   const readSymbols = respelt(
     read.map(({ symbol }) => symbol),
     finalSymbols,
@@ -143,11 +150,21 @@ export async function loadData(
     bars,
     others,
     sha256: others.length === 0 ? bars.sha256 : hash("sha256", series.map(({ sha256 }) => sha256).join("")),
-    dataFindings: [...unusedFindings(described, known), ...findings, ...extra.findings],
+    dataFindings: [...unusedFindings(described, known, bare), ...findings, ...extra.findings],
     extraSha256s: extra.sha256s,
     funding,
     book,
   };
+}
+
+async function openTraded(
+  sources: readonly DataSource[],
+  instruments: readonly InstrumentDescriptions[],
+  options: BarOptions,
+): Promise<VenueData> {
+  const { series: read, findings } = await open(sources, options);
+  const traded = namedAsWanted(chainContracts(read, instruments, findings), { ...options, findings });
+  return { read, traded, findings };
 }
 
 async function open(sources: readonly DataSource[], options: BarOptions): ReturnType<typeof openUniverse> {
@@ -176,9 +193,14 @@ async function open(sources: readonly DataSource[], options: BarOptions): Return
 }
 
 /** A misspelt symbol would leave its instrument as it was inferred. */
-function unusedFindings(layers: readonly InstrumentDescriptions[], symbols: readonly string[]): Finding[] {
+function unusedFindings(
+  layers: readonly InstrumentDescriptions[],
+  symbols: readonly string[],
+  series: readonly BarFacts[],
+): Finding[] {
   const unused = layers.flatMap((all) => {
-    const used = new Set(symbols.flatMap((symbol) => keysFor(all, symbol)));
+    const atVenues = series.flatMap(({ symbol, venue }) => keysFor(all, symbol, venue));
+    const used = new Set([...atVenues, ...symbols.flatMap((symbol) => keysFor(all, symbol))]);
     return Object.keys(all).filter((key) => !used.has(key));
   });
   if (unused.length === 0) return [];

@@ -15,6 +15,7 @@ import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
 import { resultHash } from "./order-tape.ts";
 import { resultFigures } from "../runs/performance/results.ts";
+import type { VenueSummary } from "./venues/backtest-venues.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary
@@ -30,6 +31,8 @@ export interface BacktestSummary
   readonly from: string;
   readonly to: string;
   readonly instruments: readonly InstrumentSummary[];
+  /** If the data names venues. */
+  readonly venues?: readonly VenueSummary[];
   readonly layers: CheckedBacktest["layers"];
   /** If it was asked for. */
   readonly luck?: CheckedBacktest["luck"];
@@ -57,6 +60,7 @@ export function backtestSummary(
     to,
     ...counts,
     instruments,
+    ...(record.venues && { venues: record.venues }),
     portfolio,
     findings,
     checklist,

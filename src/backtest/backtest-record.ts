@@ -7,6 +7,7 @@ import type { CandleTrader } from "./settings.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { OpenColumn } from "../agents/strategy/own-column.ts";
 import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
+import type { VenueSummary } from "./venues/backtest-venues.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */
@@ -20,6 +21,8 @@ export interface BacktestOptions extends StageOptions {
 export interface BacktestRecord extends TrackRecord {
   readonly counts: BacktestCounts;
   readonly instruments: readonly InstrumentSummary[];
+  /** If the data names venues. */
+  readonly venues?: readonly VenueSummary[];
   /** Length of the agent's bars. */
   readonly barMs: number;
   /** Whether the agent ran at every event. */

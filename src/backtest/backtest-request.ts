@@ -9,6 +9,10 @@ import { timeOption } from "../data/time-option.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
 import { rateText } from "./instruments/describe-instruments.ts";
 import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
+import { optionalRulesOff } from "../core/rules.ts";
+import { splitVenuePath } from "../data/venue-files.ts";
+import { hasSymbolAtTwoVenues, type VenueTag } from "./venues/venue-data.ts";
+import { splitByVenue, type VenueOptions } from "./venues/venue-options.ts";
 
 /** It is used without being named if it lies in a folder of data. */
 const INSTRUMENTS_FILE = "instruments.yaml";
@@ -16,14 +20,18 @@ const INSTRUMENTS_FILE = "instruments.yaml";
 /** A backtest as the command line or a program asks for it. */
 export interface BacktestRequest<Source extends DataSource>
   extends
-    Omit<GivenSettings, "instruments" | "benchmark">,
+    Omit<GivenSettings, "instruments" | "benchmark" | "byVenue" | keyof VenueOptions>,
+    VenueOptions,
     Pick<BarOptions, "symbol" | "dateOrder" | "columns">,
     Overrules {
+  /** A path may name its venue, as in `binance=spot.csv`. So may those of `funding`. */
   readonly data: readonly Source[];
+  /** Whether the data needs venues even if no option names one. */
+  readonly wantsVenues?: boolean;
   readonly rates?: readonly Source[] | undefined;
   /** A symbol of the data, or else data of its own. */
   readonly benchmark?: Source | undefined;
-  readonly funding?: string | undefined;
+  readonly funding?: string | readonly string[] | undefined;
   readonly extraData?: DataSources["extraData"];
   readonly from?: string | undefined;
   readonly to?: string | undefined;
@@ -36,13 +44,21 @@ export interface BacktestRequest<Source extends DataSource>
 export async function settleRequest<Source extends DataSource>(
   request: BacktestRequest<Source>,
 ): Promise<{ sources: DataSources<Source>; settings: BacktestSettings }> {
-  const { data, rates = [], benchmark, funding, extraData, symbol, timeZone, dateOrder, columns } = request;
+  const { rates = [], benchmark, extraData, symbol, timeZone, dateOrder, columns } = request;
+  const split = splitByVenue(request);
+  const { data, funding, venues } = taggedSources(request, request.wantsVenues === true || split.byVenue !== undefined);
   const [fromMs, toMs] = [timeOption(request, "from"), timeOption(request, "to")];
   if ((fromMs ?? -Infinity) >= (toMs ?? Infinity))
     throw new UserError(`--to: expected a date after --from ${request.from}, found ${request.to}`);
   const named = typeof benchmark === "string" && !existsSync(benchmark) ? benchmark : undefined;
   const own = benchmark === undefined || named !== undefined ? [] : [benchmark];
-  const settings = settingsOf({ ...request, benchmark: named, instruments: await layersOf(request) });
+  const layers = await layersOf({ ...request, data }, split.fee);
+  const given = { ...request, ...split } as GivenSettings;
+  const settings = settingsOf({ ...given, benchmark: named, instruments: layers });
+  if (venues !== undefined && optionalRulesOff(settings.rules).length > 0)
+    throw new UserError(
+      "--rules: earlier rules know only one account, and this data is by venue: leave the option out",
+    );
   const { leverage, maintenance, instruments, rules } = settings;
   if (leverage * maintenance >= 1)
     throw new UserError(
@@ -66,6 +82,7 @@ export async function settleRequest<Source extends DataSource>(
     priceScale,
     wantedIntervalMs: request.intervalMs,
     ...(roles.length > 0 && { roles }),
+    ...(venues !== undefined && { venues }),
   };
   return {
     settings,
@@ -73,8 +90,30 @@ export async function settleRequest<Source extends DataSource>(
   };
 }
 
-async function layersOf(request: BacktestRequest<DataSource>): Promise<InstrumentDescriptions[] | undefined> {
-  const { data, instruments, instrument = [], fee } = request;
+/** By venue, the files of funding rates join the data, and each path has a tag. */
+function taggedSources<Source extends DataSource>(
+  { data, funding = [] }: BacktestRequest<Source>,
+  wantsVenues: boolean,
+): Pick<DataSources<Source>, "data" | "funding"> & { readonly venues?: readonly VenueTag[] } {
+  const candles = data.flatMap((source) => (typeof source === "string" ? splitVenuePath(source) : []));
+  const givenRates = [funding].flat().map((text) => ({ ...splitVenuePath(text), isFunding: true }));
+  const rates = givenRates.filter((each) => each === givenRates.findLast(({ venue }) => venue === each.venue));
+  const all = [...candles, ...rates];
+  const namesVenue = wantsVenues || all.some(({ venue }) => venue !== undefined);
+  if (!namesVenue && !hasSymbolAtTwoVenues(candles.map(({ path }) => path)))
+    return { data, funding: rates.at(-1)?.path };
+  if (candles.length < data.length)
+    throw new UserError(
+      'data: bars in memory have no venue: give files, as in ["binance=spot.csv", "binance-usdm=perp.csv"]',
+    );
+  return { data: all.map(({ path }) => path as Source), venues: all.map(({ path: _path, ...tag }) => tag) };
+}
+
+async function layersOf(
+  request: BacktestRequest<DataSource>,
+  fee: number | undefined,
+): Promise<InstrumentDescriptions[] | undefined> {
+  const { data, instruments, instrument = [] } = request;
   const beside = data
     .flatMap((path) => (typeof path === "string" ? join(path, INSTRUMENTS_FILE) : []))
     .filter((path) => existsSync(path));

@@ -218,7 +218,7 @@ export class BarHost implements AgentHost {
   }
 
   #record(market: Market, command: BarCommand): void {
-    this.#options.onCommand(this.port.lanes.length === 1 ? command : { ...command, symbol: market.symbol });
+    this.#options.onCommand(this.port.lanes.length === 1 ? command : { ...command, symbol: this.port.nameOf(market) });
   }
 
   #showClose(bar: Bar): void {

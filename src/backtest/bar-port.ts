@@ -139,6 +139,7 @@ export class BarPort implements StrategyPort {
   /** With what they have brought in cash. */
   copies: (Copies & { cash(): number }) | undefined;
   isMember: StrategyPort["isMember"];
+  canShort?: (market: Market) => boolean;
   openColumn: StrategyPort["openColumn"];
   onWarm: StrategyPort["onWarm"];
   barsAhead: StrategyPort["barsAhead"];
@@ -163,6 +164,8 @@ export class BarPort implements StrategyPort {
     lane.desk.reports = this.lanes[0].desk.reports;
     if (lane.terms.membership !== undefined)
       this.isMember = (market, timeMs) => isMemberAt(this.laneOf(market).terms, timeMs);
+    if (lane.desk.account.terms.isLongOnly === true)
+      this.canShort = (market) => this.laneAsItIs(market).desk.account.terms.isLongOnly !== true;
     this.#byMarket.set(lane.desk.market, lane);
   }
 
@@ -226,6 +229,11 @@ export class BarPort implements StrategyPort {
     ticker.wake();
   }
 
+  /** As the results have it: with its venue, where the symbol is ambiguous. */
+  nameOf(market: Market): string {
+    return this.#termsOf(market).bars.symbol;
+  }
+
   feeRate(market: Market): number {
     return this.laneAsItIs(market).desk.rules.takerMillionths / 1e6;
   }
@@ -262,8 +270,8 @@ export class BarPort implements StrategyPort {
   }
 
   /** The funding rates that the agent may see. */
-  ratesOf({ symbol }: Market): RateCursor | undefined {
-    const paid = fundingOf(this.#options.funding, symbol);
+  ratesOf(market: Market): RateCursor | undefined {
+    const paid = fundingOf(this.#options.funding, this.nameOf(market));
     return paid && new RateCursor(paid);
   }
 

@@ -44,6 +44,8 @@ export const UNSUPPORTED: ReadonlySet<string> = new Set<LimitName>([
 /** The desk's risk stage over bars. It judges an order at the price at which the order arrives or its stop fires. */
 export class BarRisk {
   readonly hasLossLimits: boolean;
+  /** The equity at other venues, in the account's currency. Limits and sizes count it, and it pays for nothing. */
+  elsewhereUnits: Units = 0;
   readonly #engine: RiskEngine;
   readonly #account: MarginAccount;
   readonly #ticker: Ticker;
@@ -65,7 +67,12 @@ export class BarRisk {
       limits,
       currency,
       ticker,
-    }: Pick<BacktestSettings, "limits"> & { readonly currency: string; readonly ticker: Ticker },
+      cashElsewhere,
+    }: Pick<BacktestSettings, "limits"> & {
+      readonly currency: string;
+      readonly ticker: Ticker;
+      readonly cashElsewhere: number;
+    },
     sibling?: BarRisk,
   ) {
     const { instrument } = rules;
@@ -85,7 +92,8 @@ export class BarRisk {
     if ((grossExposureMax ?? netExposureMax ?? positionsMax) !== undefined)
       this.#sums = sibling === undefined ? new SummedLimits() : sibling.#sums;
     this.#scale = powerOfTen(instrument.quoteDecimals);
-    desk.equity.open(desk.scopes.portfolio.number, account.cashUnits);
+    this.elsewhereUnits = Math.round(cashElsewhere * this.#scale);
+    desk.equity.open(desk.scopes.portfolio.number, account.cashUnits + this.elsewhereUnits);
     this.#isSigned = (instrument.priceTicksMin ?? 1) < 1;
     // Own prices that were shifted at different times cannot be compared.
     const applies = ({ reason, limits: names }: RiskCheck): boolean =>
@@ -134,7 +142,7 @@ export class BarRisk {
   mark(markTicks: Ticks): "dailyLoss" | "drawdown" | undefined {
     const { desk } = this.#engine;
     const { portfolio } = desk.scopes;
-    desk.equity.update(portfolio.number, this.#account.equityAt(markTicks) * this.#account.rate);
+    desk.equity.update(portfolio.number, this.#account.equityAt(markTicks) * this.#account.rate + this.elsewhereUnits);
     if (!this.hasLossLimits) return undefined;
     if (isLossReached(desk, portfolio, "drawdown")) return "drawdown";
     return isLossReached(desk, portfolio, "dailyLoss") ? "dailyLoss" : undefined;
@@ -290,7 +298,10 @@ export class BarRisk {
     reference.bidTicks = reference.askTicks = this.#seen(marketTicks);
     valuation.setRate(listing.markets[0].listed.quoteAsset, this.#account.rate);
     reference.volatilityMillionths = this.#ticker.volatilityMillionths ?? reference.volatilityMillionths;
-    equity.update(scopes.portfolio.number, this.#account.equityAt(marketTicks) * this.#account.rate);
+    equity.update(
+      scopes.portfolio.number,
+      this.#account.equityAt(marketTicks) * this.#account.rate + this.elsewhereUnits,
+    );
   }
 
   /** The checks know only prices above 0. They see a market below it as far above, and other prices at their distance from it. */

@@ -16,6 +16,7 @@ import {
 import type { MarketTerms } from "./instruments/market-terms.ts";
 import type { Stage } from "./stage.ts";
 import { modelFindings } from "./model-findings.ts";
+import { divisionText, type VenueSummary } from "./venues/backtest-venues.ts";
 
 export interface BacktestCounts {
   readonly bars: number;
@@ -35,12 +36,14 @@ interface Backtest {
   readonly traded: readonly MarketTerms[];
   readonly instruments: readonly InstrumentSummary[];
   readonly counts: BacktestCounts;
+  readonly venues: readonly VenueSummary[];
   readonly layers: readonly [string, string][];
 }
 
 /** More instruments or notices than this are counted, and not listed. */
 const LISTED_MAX = 10;
 const FUNDS_HINT = "trade a smaller share of the equity, or raise --leverage";
+const VENUE_HINT = "each venue has only its part of --cash, and a spot venue lends neither cash nor coins";
 const HINTS: Readonly<Record<string, string>> = {
   freeBalance: FUNDS_HINT,
   insufficientFunds: FUNDS_HINT,
@@ -61,12 +64,13 @@ export function describeBacktest(
   } = backtest;
   const series = traded.map(({ bars }) => bars);
   const layer = settings.marketModel?.layer ?? "bars";
+  const liquidations = venueLiquidations(backtest);
   const notices = [...noticeFindings(backtest)];
   const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
   return {
     ...(stamps.length > 0 && { stamps }),
     market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${intervalText(barMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
-    assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
+    assumptions: [...new Map([...assumptionsOf(backtest), ...venueRows(backtest), ...backtest.layers])],
     findings: [
       ...findings,
       ...ruleFindings(settings.rules),
@@ -74,6 +78,7 @@ export function describeBacktest(
       ...findingsOfData(backtest),
       // The terminal shows the first warnings only, and these explain denied orders.
       ...notices.filter(({ check }) => check === "exits"),
+      ...liquidations,
       ...orderFindings(backtest),
       ...incidents.findings(),
       ...fundingFindings(backtest),
@@ -81,7 +86,8 @@ export function describeBacktest(
       ...instrumentFindings(traded, settings, barMs),
       ...benchmarkFindings(backtest),
     ],
-    limitsBroken: counts.lossLimitsReached + Number(counts.isLiquidated || incidents.has("marginCall")),
+    limitsBroken:
+      counts.lossLimitsReached + Number(counts.isLiquidated || liquidations.length > 0 || incidents.has("marginCall")),
   };
 }
 
@@ -139,6 +145,35 @@ function assumptionsOf({
   ];
 }
 
+/** They replace the rows of the same names. */
+function venueRows({ stage, venues, traded }: Backtest): [string, string][] {
+  if (venues.length === 0) return [];
+  const fees = stage.venues.map(({ name, settings: { fee, makerFee = fee, slippage } }) => {
+    const isStated = traded.some(({ bars, stated }) => bars.venue === name && stated.fees !== undefined);
+    const rates = isStated ? "by instrument" : `taker ${rateText(fee)}, maker ${rateText(makerFee)}`;
+    return `At ${name} ${rates}, slippage ${rateText(slippage)}`;
+  });
+  const margins = stage.venues.map(({ name, isSpot, settings: { leverage, maintenance, borrow } }) =>
+    isSpot
+      ? `At ${name} none`
+      : `At ${name} leverage up to ${leverage}, maintenance ${rateText(maintenance)}, borrowing at ${rateText(borrow)} a year`,
+  );
+  return [
+    ["Cash", divisionText(venues, stage.rates.currency)],
+    ["Fees", fees.join(". ")],
+    ["Margin", margins.join(". ")],
+  ];
+}
+
+function venueLiquidations({ venues, counts }: Backtest): Finding[] {
+  const places = venues.flatMap(({ name, liquidatedMs }) =>
+    liquidatedMs === undefined ? [] : `at ${name} in the bar of ${timeText(liquidatedMs)}`,
+  );
+  if (places.length === 0 || counts.isLiquidated) return [];
+  const sentence = `The account was liquidated ${places.join(" and ")}, since gains at another venue are no margin: give it more of --cash, or hold less.`;
+  return [{ check: "liquidation", severity: "critical", sentence }];
+}
+
 function dataRows(series: readonly BarFacts[]): [string, string][] {
   const textOf = ({ count, kind, sha256, assumptions }: BarFacts): string =>
     [series.length > LISTED_MAX ? `${kind}.` : `${count} ${kind}, SHA-256 ${sha256}.`, ...assumptions].join(" ");
@@ -148,7 +183,7 @@ function dataRows(series: readonly BarFacts[]): [string, string][] {
   ]);
 }
 
-function* orderFindings({ record, counts, stage: { settings, incidents } }: Backtest): Iterable<Finding> {
+function* orderFindings({ record, counts, venues, stage: { settings, incidents } }: Backtest): Iterable<Finding> {
   if (counts.isLiquidated) {
     const sentence = `The account was liquidated by ${timeText(record.endMs)}, which ended the run: use a stop or less leverage.`;
     yield { check: "liquidation", severity: "critical", sentence };
@@ -164,7 +199,9 @@ function* orderFindings({ record, counts, stage: { settings, incidents } }: Back
   const reasons = refusals.map(([reason, count]) => `${count} for ${reason}`).join(", ");
   const other =
     Object.keys(settings.limits).length > 0 ? "check the limits" : "check the orders' sizes, prices and flags";
-  const hint = [...new Set(refusals.map(([reason]) => HINTS[reason] ?? other))].join("; ");
+  const hints: typeof HINTS =
+    venues.length === 0 ? HINTS : { ...HINTS, freeBalance: VENUE_HINT, insufficientFunds: VENUE_HINT };
+  const hint = [...new Set(refusals.map(([reason]) => hints[reason] ?? other))].join("; ");
   // Now and then a stop closes the position just before the strategy's own order would.
   const isHarmless = refusals.length === 1 && counts.refusals["reducingOnly"] <= counts.orders / 20;
   const severity = isHarmless ? "note" : "warning";
@@ -180,6 +217,7 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
   if (funding === undefined) return;
   const sentences = series.flatMap((bars) => {
     const times = fundingOf(funding, bars.symbol)?.timeMs;
+    if (stage.venues.some(({ name, isSpot }) => isSpot && name === bars.venue)) return [];
     if (times === undefined) return `${bars.symbol} has no funding rates.`;
     const [firstMs, lastMs] = [times[0], times[times.length - 1]];
     const [startMs, endMs] = [

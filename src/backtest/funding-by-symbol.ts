@@ -94,7 +94,7 @@ export function fundingOfBars(series: readonly (readonly Bar[])[]): Funding | un
   return all.length === 0 ? undefined : joinedFunding(all);
 }
 
-function joinedFunding(all: readonly (Funding & { readonly symbol: string })[]): Funding {
+export function joinedFunding(all: readonly (Funding & { readonly symbol: string })[]): Funding {
   let to = 0;
   return {
     timeMs: Float64Array.from(all.flatMap(({ timeMs }) => Array.from(timeMs))),

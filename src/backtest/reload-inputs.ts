@@ -21,6 +21,10 @@ export async function reloadInputs(
     (layoutsOf(listed, { run }).find((layout) => layout.every(({ path }) => existsSync(path))) ?? listed).map(
       ({ path }) => path,
     );
+  if (options.data !== undefined && (manifest.reading.venues?.length ?? 0) > 1)
+    throw new UserError(
+      "--data stands for one file or folder, and this backtest read several, by venue: put them back where they were",
+    );
   const untraded = manifest.data.slice(manifest.data.length - (manifest.reading.roles?.length ?? 0));
   const data =
     options.data === undefined

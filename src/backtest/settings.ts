@@ -62,6 +62,26 @@ export interface BacktestSettings {
   readonly benchmark?: string | undefined;
   /** Bars if left out. */
   readonly marketModel?: MarketModel | undefined;
+  /** What differs at a venue, by its name in lower case. */
+  readonly byVenue?: Readonly<Record<string, VenueSettings>> | undefined;
+}
+
+export const VENUE_SETTINGS = [
+  "cash",
+  "fee",
+  "makerFee",
+  "slippage",
+  "leverage",
+  "maintenance",
+  "tick",
+  "lot",
+  "minNotional",
+] as const;
+
+export type VenueSettings = Partial<Pick<BacktestSettings, (typeof VENUE_SETTINGS)[number]>>;
+
+export function settingsAt(settings: BacktestSettings, venue: string | undefined): BacktestSettings {
+  return venue === undefined ? settings : { ...settings, ...settings.byVenue?.[venue] };
 }
 
 /** Settings as a file holds them. */
@@ -94,6 +114,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     cashRate: given.cashRate,
     ...(given.weights !== undefined && { weights: given.weights }),
     ...(given.traders !== undefined && { traders: given.traders }),
+    ...(given.byVenue !== undefined && { byVenue: given.byVenue }),
   };
 }
 

@@ -22,6 +22,8 @@ import { BarFeatures } from "./bar-features.ts";
 import { ratePaidBefore } from "../agents/strategy/paid-rates.ts";
 import { Ticker } from "./ticker.ts";
 import { BarCursor } from "./bar-cursor.ts";
+import type { BacktestVenue } from "./venues/backtest-venues.ts";
+import { isNamedForContracts } from "./venues/venue-names.ts";
 
 /** The first order fills at a later price than the first, so the cash that is advised leaves room. */
 const CASH_HEADROOM = 1.25;
@@ -29,6 +31,8 @@ const CASH_HEADROOM = 1.25;
 /** One instrument of a backtest, with its agent. */
 export interface Sleeve extends OpenMarket {
   readonly terms: MarketTerms;
+  /** Its place among the stage's venues. */
+  readonly venueAt: number;
   readonly desk: BarDesk;
   readonly lane: Lane;
   readonly books: BacktestBooks;
@@ -39,10 +43,17 @@ export interface Sleeve extends OpenMarket {
 /** @throws {UserError} if a rate is missing, or the cash buys nothing */
 export function openSleeves(stage: Stage): Sleeve[] {
   const sleeves: Sleeve[] = [];
-  for (const agent of stage.agents)
-    for (const market of agent.markets) sleeves.push(openSleeve(stage, agent, market, sleeves.at(0)));
-  const { cash } = stage.settings;
-  if (sleeves.some((sleeve) => sleeve.rate !== undefined || leastCash(sleeve) <= cash)) return sleeves;
+  for (const agent of stage.agents) {
+    const firstAt = sleeves.length;
+    for (const market of agent.markets)
+      sleeves.push(openSleeve(stage, agent, market, { first: sleeves.at(0), shared: sleeves.at(firstAt)?.host }));
+  }
+  for (const [at, own] of Map.groupBy(sleeves, ({ venueAt }) => venueAt)) checkCash(own, stage.venues[at]);
+  return sleeves;
+}
+
+function checkCash(sleeves: readonly Sleeve[], { name, settings: { cash } }: BacktestVenue): void {
+  if (sleeves.some((sleeve) => sleeve.rate !== undefined || leastCash(sleeve) <= cash)) return;
   const [{ terms }] = sleeves;
   const needed = leastCash(sleeves[0]);
   const enough = roundedUp(CASH_HEADROOM * needed);
@@ -52,7 +63,7 @@ export function openSleeves(stage: Stage): Sleeve[] {
       ? `, or state a contract's margin, as in --instrument margin.initial=${margin} --cash ${Math.max(cash, 2 * margin)}`
       : "";
   throw new UserError(
-    `--cash: ${cash} ${terms.currency} buys no lot: with a lot of ${terms.lot} at the first price of ${firstPrice(terms)}, the smallest order needs ${Number(needed.toPrecision(6))}; give --cash ${enough}${advice}`,
+    `--cash: ${cash} ${terms.currency} buys no lot: with a lot of ${terms.lot} at the first price of ${firstPrice(terms)}, the smallest order needs ${Number(needed.toPrecision(6))}; give --cash ${name === undefined ? "" : `${name}=`}${enough}${advice}`,
   );
 }
 
@@ -74,8 +85,19 @@ function firstPrice({ bars }: MarketTerms): number {
   return new BarCursor(bars, -Infinity).chunk.open[0];
 }
 
-/** @param first the backtest's first sleeve, unless this is it */
-function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, market: Market, first?: Sleeve): Sleeve {
+interface Earlier {
+  /** The backtest's first sleeve, unless this is it. */
+  readonly first: Sleeve | undefined;
+  /** The host of the agent's earlier markets. */
+  readonly shared: Sleeve["host"] | undefined;
+}
+
+function openSleeve(
+  stage: Stage,
+  { name, handlers, markets }: BacktestAgent,
+  market: Market,
+  { first, shared }: Earlier,
+): Sleeve {
   const {
     options,
     settings,
@@ -91,23 +113,28 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     hasMarginCalls,
   } = stage;
   const { seed, delayBars, borrow, volumeShare, cash } = settings;
-  const [{ book }, { instrument, symbol }, { currency }] = [options, market, rates];
+  const [{ book }, { instrument }, { currency }] = [options, market, rates];
   const terms = stage.markets.get(market);
   assert(terms !== undefined, "an agent's markets are those of the stage");
   const { bars } = terms;
-  const account = new MarginAccount(marginTermsOf(terms, instrument, settings, { currency, hasMarginCalls }));
+  const { symbol } = bars;
+  const venueAt = stage.venues.findIndex((each) => each.name === bars.venue);
+  const venue = stage.venues[venueAt];
+  const lending = { currency, hasMarginCalls: venue.hasMarginCalls, isLongOnly: venue.isSpot };
+  const account = new MarginAccount(marginTermsOf(terms, instrument, venue.settings, lending));
+  const cashElsewhere = cash - venue.settings.cash;
   const funding = fundingOf(options.funding, symbol);
   // Only a spot exchange keeps a small position from being closed.
-  const isSpot =
-    terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && settings.rules["instrument-kinds"];
+  const lendsNothing = venue.name === undefined ? funding === undefined && settings.leverage <= 1 : venue.isSpot;
+  const isSpot = terms.kind === "coin" && lendsNothing && settings.rules["instrument-kinds"];
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
-  const rules = { ...fillRulesOf(terms, instrument, settings, options.feeScale), sales };
+  const rules = { ...fillRulesOf(terms, instrument, venue.settings, options.feeScale), sales };
   const ticker = new Ticker(market, originMs);
   const desk = new BarDesk({
     ticker,
     account,
     rules,
-    risk: new BarRisk(account, rules, { limits: settings.limits, currency, ticker }, first?.desk.risk),
+    risk: new BarRisk(account, rules, { limits: settings.limits, currency, ticker, cashElsewhere }, first?.desk.risk),
     onFill: (fill) => {
       books.fill(loop.closingMs ?? ticker.nowMs, fill);
       loop.isRuined ||= fill.exit === "liquidation";
@@ -120,10 +147,17 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     funding,
     borrow,
     interest: stage.interest,
-    isPaidInCash: !isMargined(terms) && funding === undefined,
+    isPaidInCash: !isMargined(terms) && funding === undefined && !isNamedForContracts(venue.name ?? ""),
     daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
   };
-  const books: BacktestBooks = new BacktestBooks({ agent: name, instrument, account, recorder, ...carry });
+  const books: BacktestBooks = new BacktestBooks({
+    agent: name,
+    marketName: symbol,
+    instrument,
+    account,
+    recorder,
+    ...carry,
+  });
   const shown = settings.rules.series ? (options.shownFunding ?? options.funding) : undefined;
   const paid = fundingOf(shown, symbol);
   const features = new BarFeatures(delayBars, {
@@ -132,7 +166,6 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     notice: (text) => void notices.set(text, 1),
   });
   const lane = new Lane(desk, terms, features);
-  const shared = markets.length > 1 ? first?.host : undefined;
   const onCommand = (command: BarCommand): void =>
     options.onCommand?.(
       markets.length > 1 ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs,
@@ -140,7 +173,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
       command.symbol ?? symbol,
     );
   // With margins by instrument no sum of weights is too large in itself.
-  const leverage = hasMarginCalls ? Infinity : settings.leverage;
+  const leverage = hasMarginCalls ? Infinity : Math.max(...stage.venues.map((each) => each.settings.leverage));
   const hosting = {
     name,
     seed,
@@ -165,7 +198,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   const gatherMs = barMs === bars.intervalMs ? 0 : barMs;
   const staysAwake = options.staysAwake === true;
   const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared, staysAwake });
-  const sleeve = { terms, desk, lane, books, host, loop, rate: rates.of(terms) };
+  const sleeve = { terms, desk, lane, books, host, loop, venueAt, rate: rates.of(terms) };
   // A portfolio puts its own in place of this.
   host.onClosing = ([{ closeMs }]) => tradeAloneAtClose(sleeve, closeMs, recorder);
   return sleeve;

@@ -6,6 +6,7 @@ import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import type { BacktestOptions } from "./stage.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
 import { readingNote } from "../data/data-findings.ts";
+import { bareSymbolOf } from "./venues/venue-names.ts";
 
 /** Gives each series the spelling by which the strategy names it, so that its code can compare symbols. */
 export function namedAsWanted(
@@ -37,9 +38,10 @@ export function speltAsBars<Options extends Omit<BacktestOptions, "agent">>(opti
   const { bars, others = [], instruments, benchmark } = options;
   if (!rulesOf(options)["files-as-meant"]) return options;
   const symbols = [bars, ...others].map(({ symbol }) => symbol);
+  const bareSymbols = [bars, ...others].map((each) => bareSymbolOf(each));
   return {
     ...options,
-    ...(instruments !== undefined && { instruments: respeltDescriptions(instruments, symbols) }),
+    ...(instruments !== undefined && { instruments: respeltDescriptions(instruments, bareSymbols) }),
     ...(benchmark !== undefined && { benchmark: spellingsIn(symbols)(benchmark) ?? benchmark }),
   };
 }

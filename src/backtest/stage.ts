@@ -39,6 +39,9 @@ import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { checkWatchedRows } from "./watched-bars.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import { CashInterest } from "./cash-interest.ts";
+import { type BacktestVenue, isContract, venuesOf } from "./venues/backtest-venues.ts";
+import { isMeantBy, venueNamesOf } from "./venues/venue-names.ts";
+import { checkVenueOptions } from "./venues/venue-options.ts";
 
 export interface BacktestOptions extends GivenSettings, ColumnOptions {
   readonly agent: AgentFactory<never>;
@@ -110,6 +113,8 @@ export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "metRu
   readonly options: BacktestOptions;
   readonly name: string;
   readonly settings: BacktestSettings;
+  /** In the order of the data. There is always one. */
+  readonly venues: readonly BacktestVenue[];
   readonly recorder: TrackRecorder;
   readonly calendar: Calendar;
   readonly startMs: number;
@@ -134,6 +139,8 @@ export function stageOf(options: BacktestOptions): Stage {
     all.filter((terms) => options.untraded?.includes(terms.bars.symbol) !== true),
     declared,
   );
+  checkVenues(all, settings, options);
+  const venues = venuesOf(traded, settings, options.funding);
   const series = traded.map((terms) => terms.bars);
   const starts = series.map((each) => new BarCursor(each, fromMs));
   const { startMs = Math.min(...starts.map(({ openMs }) => openMs)) } = options;
@@ -179,6 +186,7 @@ export function stageOf(options: BacktestOptions): Stage {
     readable: [...readable.keys()],
     barMs,
     endsNs,
+    venues: venueNamesOf(series),
     traitsOf,
     ...times,
   };
@@ -191,6 +199,7 @@ export function stageOf(options: BacktestOptions): Stage {
     options,
     name,
     settings,
+    venues,
     barMs,
     markets,
     readable,
@@ -220,7 +229,7 @@ export function stageOf(options: BacktestOptions): Stage {
     interest: cashRate === 0 ? undefined : new CashInterest(cashRate, settings.cash),
     calendar: calendarOf(calendar),
     mail: new BarMail({ isTrusted: cast !== undefined }),
-    hasMarginCalls: traded.some(({ stated }) => stated.margin !== undefined),
+    hasMarginCalls: venues.some(({ hasMarginCalls }) => hasMarginCalls),
     benchmark: followed && new Benchmark(followed.name, followed.members, rates, startMs),
   };
 }
@@ -228,15 +237,41 @@ export function stageOf(options: BacktestOptions): Stage {
 /** A strategy gets the instruments that it names, in an order that the files have no say in. */
 function tradedOf(all: readonly MarketTerms[], declared: BarSettings | undefined): MarketTerms[] {
   const watched = watchedSymbols(declared);
-  const given = all.filter(({ bars }) => bars.role === undefined && !watched.includes(bars.symbol));
+  const given = all.filter(({ bars }) => bars.role === undefined && !watched.some((name) => isMeantBy(name, bars)));
   if (declared === undefined) return given;
   if (given.length === 0)
     throw new UserError(
       `--data: the strategy only watches ${namesText(watched)}: add the data of a market that it is to trade`,
     );
   const { symbols } = declared;
-  const named = Array.isArray(symbols) ? given.filter(({ bars }) => symbols.includes(bars.symbol)) : [];
-  return (named.length === (symbols?.length || NaN) ? named : given).sort((a, b) => bySymbol(a.bars, b.bars));
+  const names = Array.isArray(symbols) ? symbols.map(String) : [];
+  const named = given.filter(({ bars }) => names.some((name) => isMeantBy(name, bars)));
+  const venues = venueNamesOf(given.map(({ bars }) => bars));
+  const areAllFound =
+    venues.length === 0
+      ? named.length === names.length
+      : names.every((name) => named.some(({ bars }) => isMeantBy(name, bars)));
+  const rankOf = ({ bars }: MarketTerms): number => venues.indexOf(bars.venue ?? "");
+  return (names.length > 0 && areAllFound ? named : given).sort(
+    (a, b) => rankOf(a) - rankOf(b) || bySymbol(a.bars, b.bars),
+  );
+}
+
+/** @throws {UserError} for what does not go with the data's venues */
+function checkVenues(
+  all: readonly MarketTerms[],
+  settings: BacktestSettings,
+  { cast, funding }: BacktestOptions,
+): void {
+  const venues = venueNamesOf(all.map(({ bars }) => bars));
+  checkVenueOptions(settings, venues);
+  if (venues.length === 0) return;
+  if (cast !== undefined)
+    throw new UserError("--data: an AI trader is tested on one account: give the data of one venue, without its name");
+  if (settings.leverage > 1 && !all.some((terms) => terms.bars.venue !== undefined && isContract(terms, funding)))
+    throw new UserError(
+      `--leverage: a spot venue lends nothing, and the data is of ${namesText(venues)}: a venue of contracts has --funding, or a name such as okx-perp`,
+    );
 }
 
 /** A benchmark's file can be watched too. */

@@ -11,6 +11,9 @@ import { rowsAheadOf } from "./rows-ahead.ts";
 import type { BacktestOptions, BacktestRecord } from "./backtest-record.ts";
 import { openSleeves, type Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
+import { netProfit } from "../runs/performance/performance.ts";
+import type { TrackRecord } from "../runs/performance/track-record.ts";
+import type { VenueSummary } from "./venues/backtest-venues.ts";
 
 export interface Started {
   readonly sleeves: readonly Sleeve[];
@@ -45,8 +48,8 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
     throw new UserError(`${name} has too little history: ${lacks[0]}`);
   for (const { desk } of sleeves) if (desk.holdsRemainder) desk.note("remainder");
   const marks = new Map(
-    sleeves.map(({ desk, books }, at) => [
-      desk.market.symbol,
+    sleeves.map(({ desk, books, terms }, at) => [
+      terms.bars.symbol,
       { price: portfolio?.holdings[at].price ?? desk.ticker.lastClose, pointValue: books.pointValue },
     ]),
   );
@@ -54,7 +57,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
     {
       name,
       mode: "backtest",
-      instrument: benchmark?.name ?? sleeves[0].desk.market.symbol,
+      instrument: benchmark?.name ?? sleeves[0].terms.bars.symbol,
       ...(plots &&
         (options.plots === "columns" ? { plotColumns: plots.columns } : { plots: plotPointsOf(plots.columns) })),
       parameters: settings.parameters,
@@ -62,7 +65,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
       interest: stage.interest?.earned,
       ...(sleeves.length > 1 && {
         weights: portfolio?.weights,
-        marketCalendars: new Map(sleeves.map(({ desk, terms }) => [desk.market.symbol, terms.days])),
+        marketCalendars: new Map(sleeves.map(({ terms }) => [terms.bars.symbol, terms.days])),
       }),
     },
     ({ instrument }) => marks.get(instrument),
@@ -71,12 +74,14 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
   const [counts, layers] = [countsOf(sleeves), layerAssumptions(plan, options)];
   const traded = sleeves.map(({ terms }) => terms);
   const instruments = traded.map((terms) => summaryOf(terms, settings));
+  const venues = venueSummaries(stage, portfolio, record);
   options.onMetRules?.(rulesMetBy(stage, sleeves));
   return {
     ...record,
     // A fill bears its row's opening time, and rows of other zones open in between.
     ...(portfolio && settings.rules["own-clocks"] && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
-    ...describeBacktest({ stage, record, traded, instruments, counts, layers }),
+    ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues }),
+    ...(venues.length > 0 && { venues }),
     counts,
     instruments,
     ownColumns: stage.columns.madeByUser,
@@ -84,6 +89,23 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
     isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
     barMs,
   };
+}
+
+function venueSummaries({ venues }: Stage, portfolio: Portfolio | undefined, record: TrackRecord): VenueSummary[] {
+  return venues.flatMap(({ name, isSpot, settings }, at) => {
+    if (name === undefined) return [];
+    const own = venues.length > 1 ? portfolio?.account.all[at] : undefined;
+    const finalEquity = own?.account.equity ?? settings.cash + netProfit(record);
+    const liquidatedMs =
+      own === undefined ? record.fills.find(({ exit }) => exit === "liquidation")?.timeMs : own.liquidatedMs;
+    return {
+      name,
+      isSpot,
+      startingCash: settings.cash,
+      finalEquity,
+      ...(liquidatedMs !== undefined && { liquidatedMs }),
+    };
+  });
 }
 
 function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {

@@ -20,7 +20,10 @@ export interface Bars extends BarFacts {
 export interface BarFacts {
   /** Only `openSeries` gives funding rates, as bars whose price is the rate. */
   readonly kind: "candles" | "trades" | "funding";
+  /** In a backtest that has the symbol at several venues, it is the market's full name, such as `BTCUSDT@binance`. */
   readonly symbol: string;
+  /** In lower case. Set only in a backtest that keeps an account at each venue. */
+  readonly venue?: string | undefined;
   /** The most frequent step between candles; 0 for trades and for a single candle. */
   readonly intervalMs: number;
   /** A power of ten: the coarsest that the prices fit, but for the noise of float32. Prices are not rounded to it. */

@@ -57,6 +57,11 @@ export function chooseFiles(paths: readonly string[], options: BarOptions): File
   return choice;
 }
 
+/** A file itself, or all data files of a folder. */
+export function dataFilesAt(path: string): string[] {
+  return isFolder(path) ? filesIn(path, {}) : [path];
+}
+
 /** The files of `--funding`. Of Freqtrade's folder, only those with funding rates. */
 export function fundingFiles(path: string, options: BarOptions): string[] {
   if (!isFolder(path)) return [path];

@@ -110,8 +110,13 @@ export function foreignFields(described: InstrumentDescription): string[] {
 
 const indexes = new WeakMap<InstrumentDescriptions, readonly string[]>();
 
-/** The entries that concern a symbol, the most general first: patterns, a future's root, and its own. */
-export function keysFor(all: InstrumentDescriptions, symbol: string): string[] {
+/** The entries that concern a symbol, the most general first: patterns, a future's root, its own, and those for its venue. */
+export function keysFor(all: InstrumentDescriptions, symbol: string, venue?: string): string[] {
+  if (venue !== undefined) {
+    const names = [`*@${venue}`, `${symbol}@${venue}`].map((name) => name.toLowerCase());
+    const atVenue = names.flatMap((name) => Object.keys(all).filter((key) => key.toLowerCase() === name));
+    return [...keysFor(all, symbol), ...atVenue];
+  }
   const general =
     indexes.get(all) ??
     Object.keys(all)
@@ -125,9 +130,13 @@ export function keysFor(all: InstrumentDescriptions, symbol: string): string[] {
 }
 
 /** All that is stated about a symbol. A later layer, such as the options, overrides an earlier one, such as a file. */
-export function descriptionOf(layers: readonly InstrumentDescriptions[], symbol: string): InstrumentDescription {
+export function descriptionOf(
+  layers: readonly InstrumentDescriptions[],
+  symbol: string,
+  venue?: string,
+): InstrumentDescription {
   return layers
-    .flatMap((all) => keysFor(all, symbol).map((key) => all[key]))
+    .flatMap((all) => keysFor(all, symbol, venue).map((key) => all[key]))
     .reduce<InstrumentDescription>(
       (sum, next) => ({
         ...sum,

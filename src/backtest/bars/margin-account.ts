@@ -19,6 +19,8 @@ export interface MarginTerms {
   readonly maintenance: Margin;
   /** Whether a position is then closed like any other. Otherwise the venue keeps all that is left. */
   readonly hasMarginCalls: boolean;
+  /** Whether only what is held can be sold, as at a spot venue. */
+  readonly isLongOnly?: boolean;
   readonly bearsInterest: boolean;
   /** In a foreign currency: what is exchanged at a fill. */
   readonly converts: "value" | "profit" | undefined;
@@ -100,7 +102,8 @@ export class MarginAccount {
 
   /** The most that can be bought (sign 1) or sold (-1), fees included. A position can always be closed. */
   affordableLots(sign: number, priceTicks: Ticks, feeMillionths: number, fees: FixedFees, tiedUnits: Units = 0): Lots {
-    const { leverage } = this.terms;
+    const { leverage, isLongOnly } = this.terms;
+    if (sign < 0 && isLongOnly === true) return this.lots;
     const value = this.#sizeOfLot(priceTicks);
     const ofLot = this.exposureOfLot(priceTicks);
     const power = this.equityAt(priceTicks) * leverage;

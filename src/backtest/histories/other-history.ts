@@ -14,6 +14,7 @@ import { fittingTick, pricedBars } from "./priced-bars.ts";
 import { longestRowMs, RealSeries } from "./real-series.ts";
 import { RedrawnDays } from "./redrawn-days.ts";
 import { type Strike, struckMoves } from "./strike.ts";
+import { restoreBasis } from "./real-basis.ts";
 
 interface Draw {
   /** `flipped` has no edge: coins decide each candle's direction. `redrawn` is made of blocks of real days. */
@@ -66,10 +67,13 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
   }
 
   const days = new RedrawnDays(all, { fromMs, rowMs }, streamFor("days"));
+  const settings = settingsOf(real);
   const redrawn = all.map((each) => {
     const { moves, realTimeOf } = days.seriesOf(each);
-    return { bars: priced(moves), realTimeOf };
+    const bars = priced(moves);
+    return { real: each, bars, tick: termsOf(bars, settings).tick, realTimeOf };
   });
+  restoreBasis(redrawn, fromMs);
   const moveColumn: History["moveColumn"] = (column, symbol) => {
     const found = redrawn.find(({ bars }) => bars.symbol === symbol);
     assert(found !== undefined, "a column belongs to one of the instruments");

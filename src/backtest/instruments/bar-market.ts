@@ -7,10 +7,11 @@ import { createInstrument, PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import type { FillRules } from "../bars/bar-order.ts";
 import type { Margin, MarginTerms } from "../bars/margin-account.ts";
-import type { BacktestSettings } from "../settings.ts";
+import { type BacktestSettings, settingsAt } from "../settings.ts";
 import { isMargined } from "./market-terms.ts";
 import type { MarketTerms } from "./market-terms.ts";
 import { fixedFeesOf } from "../../model/order-fee.ts";
+import { bareSymbolOf } from "../venues/venue-names.ts";
 
 const MONEY_DECIMALS = 5;
 /** Leaves room for far targets, and keeps a price exact. */
@@ -19,7 +20,7 @@ const TICKS_MAX = 2 ** 50;
 /** @param wantsFineMoney whether a coin's money, too, has at least five decimals @throws {UserError} if the grid does not fit */
 export function marketOfTerms(terms: MarketTerms, settings: BacktestSettings, wantsFineMoney: boolean): Market {
   const {
-    bars: { symbol },
+    bars,
     base,
     currency: quote,
     tick,
@@ -29,6 +30,7 @@ export function marketOfTerms(terms: MarketTerms, settings: BacktestSettings, wa
     survey: { lowest, highest, reachesZero },
   } = terms;
   const { rules } = settings;
+  const symbol = bareSymbolOf(bars);
   const spec = { symbol, base: base === quote ? "BASE" : base, quote, tick, lot, minNotional, multiplier };
   let instrument: Instrument = rules["large-quantities"]
     ? {
@@ -40,7 +42,7 @@ export function marketOfTerms(terms: MarketTerms, settings: BacktestSettings, wa
   const { priceTicksMax = PRICE_TICKS_MAX } = instrument;
   if ((lowest < Number(tick) * 0.999 && !reachesZero) || highest / Number(tick) > priceTicksMax)
     throw new UserError(
-      `--tick: expected prices of 1 to ${priceTicksMax} ticks of ${tick}, found ${lowest} to ${highest} in ${symbol}`,
+      `--tick: expected prices of 1 to ${priceTicksMax} ticks of ${tick}, found ${lowest} to ${highest} in ${bars.symbol}`,
     );
   const isFine = rules["five-decimals"]
     ? wantsFineMoney || terms.kind !== "coin" || terms.stated.fees !== undefined
@@ -54,16 +56,18 @@ export function marketOfTerms(terms: MarketTerms, settings: BacktestSettings, wa
     };
     instrument = { ...instrument, ...units, quoteDecimals: MONEY_DECIMALS };
   }
-  return { symbol, venue: "bars", instrument, venueActor: 0, index: 0 };
+  return { symbol, venue: bars.venue ?? "bars", instrument, venueActor: 0, index: 0 };
 }
 
 /** An instrument's own fees replace those of the settings. */
 export function feesOf(
-  { stated: { fees } }: MarketTerms,
-  { fee, makerFee }: BacktestSettings,
+  { stated: { fees }, bars: { venue } }: MarketTerms,
+  settings: BacktestSettings,
 ): Record<"rate" | "makerRate" | "perUnit" | "perOrder" | "minimum", number> {
   const { perShare, perContract, perOrder = 0, minimum = 0 } = fees ?? {};
-  const rate = fees === undefined ? fee : fractionOf(fees.rate ?? 0);
+  const { fee, makerFee } = settingsAt(settings, venue);
+  const hasVenueFee = venue !== undefined && settings.byVenue?.[venue]?.fee !== undefined;
+  const rate = fees === undefined || hasVenueFee ? fee : fractionOf(fees.rate ?? 0);
   const makerRate = makerFee ?? (fees?.makerRate === undefined ? rate : fractionOf(fees.makerRate));
   return { rate, makerRate, perUnit: perContract ?? perShare ?? 0, perOrder, minimum };
 }
@@ -92,7 +96,7 @@ export function marginTermsOf(
   terms: MarketTerms,
   instrument: Instrument,
   settings: BacktestSettings,
-  account: { readonly currency: string; readonly hasMarginCalls: boolean },
+  account: { readonly currency: string; readonly hasMarginCalls: boolean; readonly isLongOnly?: boolean },
 ): MarginTerms {
   const scale = powerOfTen(instrument.quoteDecimals);
   const marginOf = (amount: MarginAmount): Margin =>
@@ -116,6 +120,7 @@ export function marginTermsOf(
     initial,
     maintenance,
     hasMarginCalls: account.hasMarginCalls,
+    isLongOnly: account.isLongOnly === true,
     bearsInterest: terms.kind !== "future",
     converts: isForeign ? (isMargined(terms) ? "profit" : "value") : undefined,
     ownRateTicks: isForeign && terms.base === account.currency ? stepsPerUnit(instrument.tick) : undefined,

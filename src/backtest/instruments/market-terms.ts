@@ -9,11 +9,12 @@ import type { Calendar, CalendarOptions, Period } from "../../runs/performance/c
 import type { Bars, CorporateAction, SessionHours } from "../../data/bar-types.ts";
 import { daysOf } from "../../data/market-calendar.ts";
 import { calendarOf } from "../../data/time-zones.ts";
-import type { BacktestSettings } from "../settings.ts";
+import { type BacktestSettings, settingsAt } from "../settings.ts";
 import { describedAsCoin, describedInBacktest } from "../../model/known-symbols.ts";
 import { dayNamed } from "./market-days.ts";
 import { hasSundays, offGrid, surveyOf } from "./survey.ts";
 import type { Survey } from "./survey.ts";
+import { bareSymbolOf } from "../venues/venue-names.ts";
 
 /** Without other signs of a share, a series that begins above this price may as well be an index. */
 const SHARE_PRICE_MAX = 5_000;
@@ -53,9 +54,10 @@ const inherited = new WeakMap<Bars, MarketTerms>();
  * @param session the hours of its exchange, where other files show them better
  * @throws {UserError}
  */
-export function termsOf(bars: Bars, settings: BacktestSettings, session = bars.session): MarketTerms {
+export function termsOf(bars: Bars, given: BacktestSettings, session = bars.session): MarketTerms {
   const ofOriginal = inherited.get(bars);
   if (ofOriginal !== undefined) return ofOriginal;
+  const settings = settingsAt(given, bars.venue);
   const { instruments = [], tick, lot, minNotional, timeZone, cash, leverage, rules } = settings;
   const hours = JSON.stringify(session);
   const layers = [instruments.length, ...instruments];
@@ -88,9 +90,10 @@ export function isMargined({ kind }: MarketTerms): boolean {
 }
 
 function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHours | undefined): MarketTerms {
-  const stated = descriptionOf(settings.instruments ?? [], bars.symbol);
+  const symbol = bareSymbolOf(bars);
+  const stated = descriptionOf(settings.instruments ?? [], symbol, bars.venue);
   const byName: InstrumentDescription = {
-    ...(bars.contract?.kind !== "share" && describedInBacktest(bars.symbol, isFuture(stated), settings.rules)),
+    ...(bars.contract?.kind !== "share" && describedInBacktest(symbol, isFuture(stated), settings.rules)),
     ...bars.contract,
   };
   const rolls = stated.rollGaps === undefined ? (bars.contract?.rolls ?? []) : [];
@@ -138,7 +141,7 @@ function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHour
     survey,
     stated,
     kind,
-    base: stated.base ?? named.base ?? bars.symbol,
+    base: stated.base ?? named.base ?? symbol,
     currency: stated.currency ?? named.currency ?? "USD",
     isCurrencyAssumed: (stated.currency ?? named.currency) === undefined,
     tick,

@@ -1,7 +1,7 @@
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
 import { buy } from "./purchases.ts";
-import type { SharedAccount } from "./shared-account.ts";
+import type { VenueAccounts } from "./venue-accounts.ts";
 
 interface Closing {
   readonly closeMs: number;
@@ -16,7 +16,7 @@ interface Closing {
  */
 export function tradeAtClose(
   due: readonly Holding[],
-  account: SharedAccount,
+  account: VenueAccounts,
   { closeMs, settings, afterTrading }: Closing,
 ): boolean {
   const traders = due.filter(({ loop }) => loop.callForClose(closeMs));

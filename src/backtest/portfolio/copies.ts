@@ -3,28 +3,29 @@ import type { Market } from "../../agents/market.ts";
 import { assert } from "../../core/assert.ts";
 import type { Stage } from "../stage.ts";
 import type { Holding } from "./holding.ts";
-import type { SharedAccount } from "./shared-account.ts";
+import type { VenueAccounts } from "./venue-accounts.ts";
 
 /**
  * Gives the copies of a strategy one equity and one cash, and lets each read the others.
  * @returns false if there are none, or if each counts only its own profit
  */
-export function joinCopies(holdings: readonly Holding[], account: SharedAccount, stage: Stage): boolean {
+export function joinCopies(holdings: readonly Holding[], account: VenueAccounts, stage: Stage): boolean {
   const { agents, settings } = stage;
   if (agents.length < 2 || !settings.rules["one-budget"]) return false;
   const byMarket = new Map(holdings.map((holding) => [holding.sleeve.desk.market, holding]));
-  const symbols = holdings.map(({ sleeve }) => sleeve.desk.market.symbol).sort();
+  const symbols = [...new Set(holdings.map(({ sleeve }) => sleeve.desk.market.symbol))].sort();
   const holdingIn = (market: Market): Holding => {
     const holding = byMarket.get(market);
     assert(holding !== undefined, "a copy is read only in its own market");
     return holding;
   };
-  for (const own of holdings)
-    own.sleeve.host.port.copies = {
+  for (const [host, held] of Map.groupBy(holdings, ({ sleeve }) => sleeve.host)) {
+    const [own] = held;
+    host.port.copies = {
       symbols,
-      cash: () => account.cashBeside(own),
-      value: () => account.valueBeside(own),
-      has: (market) => (byMarket.get(market) ?? own) !== own,
+      cash: () => account.cashBeside(held),
+      value: () => account.valueBeside(held),
+      has: (market) => (byMarket.get(market) ?? own).sleeve.host !== host,
       holding: (market) => {
         const other = holdingIn(market);
         const coming =
@@ -33,6 +34,7 @@ export function joinCopies(holdings: readonly Holding[], account: SharedAccount,
       },
       trades: (market, count) => holdingIn(market).sleeve.host.agent.strategy?.trades.last(market, count) ?? [],
     };
+  }
   return true;
 }
 

@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import { STALE_MS } from "../ticker.ts";
 import type { Holding } from "./holding.ts";
-import type { SharedAccount } from "./shared-account.ts";
+import type { VenueAccounts } from "./venue-accounts.ts";
 
 // A market without orders dozes: the account values it and the agent gets its bars, but its ticker and books are not
 // visited. They are told of the rows when it wakes. In a wide portfolio each visit is a cache miss.
@@ -40,7 +40,7 @@ export function dozesThroughRow({ cursor, closeMs, closedMs, actionMs }: Holding
   return !cursor.isAtEndOfTile && cursor.closeMs === closeMs && actionMs > openMs && openMs - closedMs <= STALE_MS;
 }
 
-export function closeDozedRow(holding: Holding, account: SharedAccount): void {
+export function closeDozedRow(holding: Holding, account: VenueAccounts): void {
   account.mark(holding, holding.cursor.close);
   holding.closedMs = holding.closeMs;
   holding.dozedRows++;

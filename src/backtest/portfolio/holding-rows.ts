@@ -1,6 +1,6 @@
 import { onlyReduces } from "../bars/bar-order.ts";
 import type { Holding } from "./holding.ts";
-import type { SharedAccount } from "./shared-account.ts";
+import type { VenueAccounts } from "./venue-accounts.ts";
 import type { Rules } from "../../core/rules.ts";
 
 /** Rows of one length that open together close together: a short day or month shows only in a series that has a next row. */
@@ -15,7 +15,7 @@ export function setCloses(due: readonly Holding[]): void {
 }
 
 /** Values a market that does not doze at the close of its row. */
-export function closeRow(holding: Holding, account: SharedAccount, rules: Rules): void {
+export function closeRow(holding: Holding, account: VenueAccounts, rules: Rules): void {
   const { cursor, ticker } = holding;
   if (holding.state === "idle") holding.loop.pass(cursor);
   ticker.markedMs = holding.closeMs;
@@ -25,7 +25,7 @@ export function closeRow(holding: Holding, account: SharedAccount, rules: Rules)
 }
 
 /** Ends the orders and the position of a market that has no more rows. @param openedMs the portfolio's last opening */
-export function endTrading(holding: Holding, account: SharedAccount, openedMs: number): void {
+export function endTrading(holding: Holding, account: VenueAccounts, openedMs: number): void {
   const { terms, desk, host, lane } = holding.sleeve;
   const { orders } = desk.venue;
   // No close is to come, so the orders that wait for one end with the others.
@@ -50,7 +50,7 @@ export function closeOut({ loop, sleeve, markTicks }: Holding, openedMs: number)
 /** An instrument needs its rate only while it trades or is held. */
 export function updateRates(
   foreign: readonly Holding[],
-  account: SharedAccount,
+  account: VenueAccounts,
   timeMs: number,
   phase: "open" | "close",
 ): void {

@@ -16,6 +16,9 @@ export type Stake = Record<"lots" | "dustLots" | "earnedUnits" | "tickLotUnits" 
 /** One instrument's part of a shared account. */
 export class Holding implements ClosedBars {
   readonly sleeve: Sleeve;
+  readonly venueAt: number;
+  /** Whether it is the last market of an agent that has several. */
+  readonly completesBars: boolean;
   readonly account: MarginAccount;
   readonly risk: BarRisk;
   readonly loop: BarLoop;
@@ -65,6 +68,9 @@ export class Holding implements ClosedBars {
   constructor(sleeve: Sleeve, fromMs: number) {
     const { terms, desk } = sleeve;
     this.sleeve = sleeve;
+    this.venueAt = sleeve.venueAt;
+    const { lanes } = sleeve.host.port;
+    this.completesBars = lanes.length > 1 && lanes.at(-1) === sleeve.lane;
     this.account = desk.account;
     this.risk = desk.risk;
     this.bearsInterest = desk.account.terms.bearsInterest;

@@ -13,14 +13,14 @@ import { closeDozedRow, deliverToDozer, dozeIfIdle, dozesThroughRow, isFitToDoze
 import { Holding } from "./holding.ts";
 import { closeOut, closeRow, endTrading, setCloses, updateRates } from "./holding-rows.ts";
 import { buy } from "./purchases.ts";
-import { SharedAccount } from "./shared-account.ts";
+import { type VenueAccount, VenueAccounts } from "./venue-accounts.ts";
 import { WeightLog } from "./weight-log.ts";
 
 /** A market that has been shut for longer than a long weekend holds no purchase up. */
 const SALE_MS_MAX = 5 * DAY_MS;
 
 /**
- * Instruments on one margin account. Openings and closes happen in the order of their times, and all that open together do
+ * Instruments on one margin account, or on one at each venue. Openings and closes happen in the order of their times, and all that open together do
  * so before any moves, so none trades on another's future.
  */
 export class Portfolio {
@@ -28,7 +28,7 @@ export class Portfolio {
   /** When the next rows open; Infinity at the end. */
   nextMs = Infinity;
   readonly #stage: Stage;
-  readonly #account: SharedAccount;
+  readonly #account: VenueAccounts;
   readonly #foreign: readonly Holding[];
   /** Of the shortest rows. */
   readonly #rowMs: number;
@@ -64,7 +64,7 @@ export class Portfolio {
     this.#stage = stage;
     const markets = stage.settings.rules["session-bars"] ? sleeves.map(({ terms }) => terms) : [];
     this.#lasting = lastingToTheEnd(markets);
-    this.#account = new SharedAccount(stage.settings);
+    this.#account = new VenueAccounts(stage.venues, this.holdings);
     this.#hasCopies = joinCopies(this.holdings, this.#account, stage);
     this.#weights = new WeightLog(this.holdings, this.#account);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
@@ -77,15 +77,15 @@ export class Portfolio {
     return this.#weights.finish(this.#closedMs);
   }
 
-  get account(): SharedAccount {
+  get account(): VenueAccounts {
     return this.#account;
   }
 
   /** The record has started anew, after a warm-up. */
   onStart(): void {
     const { interest, recorder } = this.#stage;
-    if (interest !== undefined) this.#account.payInterest(interest, recorder.markedMs, this.holdings);
-    this.#account.recount(this.holdings);
+    if (interest !== undefined) this.#account.payInterest(interest, recorder.markedMs);
+    this.#account.recount();
     this.#weights = new WeightLog(this.holdings, this.#account);
     this.#weights.onClose(this.#closedMs);
   }
@@ -188,8 +188,8 @@ export class Portfolio {
       if (each.isBarDue) deliverToDozer(each);
       else if (!each.isDozing && each.closeMs === Infinity) each.loop.closeIfDue(endMs);
       if (!each.isDozing && each.closeMs === Infinity) dozeIfIdle(each);
+      if (each.completesBars) each.sleeve.host.closeTogether();
     }
-    holdings[0].sleeve.host.closeTogether();
   }
 
   #open(openMs: number): void {
@@ -231,8 +231,8 @@ export class Portfolio {
       this.#afterTrading(each);
       if (desk.venue.isHolding) buyers.push(each);
     }
-    const awaitsSale = (): boolean =>
-      this.holdings.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling);
+    const awaitsSale = (atVenue: readonly Holding[]): boolean =>
+      atVenue.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling);
     if (buyers.length > 0) buy(buyers, { account, settings, awaitsSale });
   }
 
@@ -289,9 +289,11 @@ export class Portfolio {
       each.cursor.next();
       each.closeMs = Infinity;
     }
-    if (interest !== undefined) account.payInterest(interest, closeMs, holdings);
-    account.recount(holdings);
-    if (account.isBelowMargin) this.#callMargin();
+    if (interest !== undefined) account.payInterest(interest, closeMs);
+    account.recount();
+    for (const venue of account.all) if (venue.account.isBelowMargin) this.#callMargin(venue);
+    // The debt that a gap leaves at one venue may exceed all that the others have.
+    if (account.all.length > 1 && account.equity <= 0) this.#ruin();
     for (const each of this.#isWatched ? holdings : []) {
       account.share(each);
       const { desk } = each.sleeve;
@@ -338,8 +340,8 @@ export class Portfolio {
     for (const each of due) wakeUp(each);
     if (!tradeAtClose(due, account, { closeMs, settings, afterTrading: (each) => this.#afterTrading(each) })) return;
 
-    if (interest !== undefined) account.payInterest(interest, this.#closedMs, holdings);
-    account.recount(holdings);
+    if (interest !== undefined) account.payInterest(interest, this.#closedMs);
+    account.recount();
     recorder.retractMark();
     this.#mark();
     this.#weights.correct(this.#closedMs);
@@ -347,7 +349,7 @@ export class Portfolio {
 
   #afterTrading(holding: Holding): void {
     this.#account.value(holding);
-    if (holding.loop.isRuined) this.#liquidate();
+    if (holding.loop.isRuined) this.#liquidate(this.#account.all[holding.venueAt]);
   }
 
   /** Its data has ended while that of others goes on. Unless only the period has, the position is closed at the last price. */
@@ -358,26 +360,36 @@ export class Portfolio {
   }
 
   /** A broker closes positions until the rest is covered, the worst loser first. */
-  #callMargin(): void {
-    const account = this.#account;
-    for (const each of this.holdings) wakeUp(each);
+  #callMargin(venue: VenueAccount): void {
+    const { account, holdings } = venue;
+    for (const each of holdings) wakeUp(each);
     const gainOf = (each: Holding): number => each.value - (each.account.costUnits * each.rate) / each.unitsPerMoney;
-    const held = this.holdings.filter((each) => each.account.lots !== 0 && each.account.terms.hasMarginCalls);
+    const held = holdings.filter((each) => each.account.lots !== 0 && each.account.terms.hasMarginCalls);
     for (const each of held.sort((a, b) => gainOf(a) - gainOf(b))) {
       if (account.isBelowMargin) closeOut(each, this.#openedMs);
       account.value(each);
     }
-    if (account.isBelowMargin) this.#liquidate();
+    if (account.isBelowMargin) this.#liquidate(venue);
   }
 
-  #liquidate(): void {
-    for (const each of this.holdings) wakeUp(each);
-    this.#isOver = true;
-    for (const each of this.holdings) {
-      each.loop.isRuined = true;
+  /** Closes all positions at a venue. The run goes on for as long as another venue is left. */
+  #liquidate(venue: VenueAccount): void {
+    for (const each of venue.holdings) wakeUp(each);
+    venue.liquidatedMs ??= this.#openedMs;
+    if (this.#account.all.every(({ liquidatedMs }) => liquidatedMs !== undefined)) this.#ruin();
+    for (const each of venue.holdings) {
       this.#account.share(each);
       if (each.account.lots !== 0) closeOut(each, this.#openedMs);
       this.#account.value(each);
+      each.loop.isRuined = this.#isOver;
+    }
+  }
+
+  #ruin(): void {
+    this.#isOver = true;
+    for (const each of this.holdings) {
+      wakeUp(each);
+      each.loop.isRuined = true;
     }
   }
 }

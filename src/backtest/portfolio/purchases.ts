@@ -6,7 +6,7 @@ import { TRIM_MAX } from "../bar-desk.ts";
 import { type BarOrder, signOf, takerTicks } from "../bars/bar-order.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
-import type { SharedAccount } from "./shared-account.ts";
+import type { VenueAccounts } from "./venue-accounts.ts";
 
 /** An order that waits for cash, and the buying power that it takes. */
 interface HeldPurchase extends Purchase {
@@ -15,14 +15,19 @@ interface HeldPurchase extends Purchase {
 }
 
 export interface Buying {
-  readonly account: SharedAccount;
+  readonly account: VenueAccounts;
   readonly settings: BacktestSettings;
   /** Whether a market that opens at another time has yet to sell. If cash is short, all then wait for their next opening. */
-  readonly awaitsSale: () => boolean;
+  readonly awaitsSale: (atVenue: readonly Holding[]) => boolean;
 }
 
 /** Trades the purchases of an opening or a close, once all its sales are done. */
 export function buy(buyers: Holding[], buying: Buying): void {
+  if (buying.account.all.length === 1) return buyAtVenue(buyers, buying);
+  for (const own of Map.groupBy(buyers, ({ venueAt }) => venueAt).values()) buyAtVenue(own, buying);
+}
+
+function buyAtVenue(buyers: Holding[], buying: Buying): void {
   if (buying.settings.rules["turns-for-cash"]) buyInTurn(buyers, buying);
   else shareAmongAll(buyers, buying);
   for (const each of buyers) {
@@ -33,18 +38,19 @@ export function buy(buyers: Holding[], buying: Buying): void {
 }
 
 function buyInTurn(buyers: readonly Holding[], { account, settings, awaitsSale }: Buying): void {
+  const venue = account.all[buyers[0].venueAt];
   const wanted = buyers.flatMap((holding) => pricedPurchasesOf(holding, account));
-  const room = account.roomFor(buyers);
+  const room = venue.account.roomFor(buyers);
   // Where nothing is scarce the order changes no amount, so the fills stay in the order of the files.
   if (Object.keys(settings.limits).length === 0 && mostTakenBy(buyers, wanted) <= room) return;
   const purchases = inTurn(wanted);
-  const trimMax = TRIM_MAX * account.buyingPower;
-  if (costOfAll(purchases) > Math.max(0, room) + trimMax && awaitsSale()) {
+  const trimMax = TRIM_MAX * venue.account.buyingPower;
+  if (costOfAll(purchases) > Math.max(0, room) + trimMax && awaitsSale(venue.holdings)) {
     for (const { lane } of buyers) lane.postpone();
     return;
   }
 
-  const allotments = allot(purchases, { cash: room, buyingPower: account.buyingPower }, capsOf(account));
+  const allotments = allot(purchases, { cash: room, buyingPower: venue.account.buyingPower }, capsOf(account));
   // The risk stage cuts the other kinds of orders itself.
   const cuts = purchases.flatMap((purchase, at) => {
     const { lots, lacksCash } = allotments[at];
@@ -72,7 +78,7 @@ function mostTakenBy(buyers: readonly Holding[], purchases: readonly HeldPurchas
   return tied + costOfAll(purchases) + (costOfAll(limitOrders) * FEE_RESERVE_MILLIONTHS) / 1e6;
 }
 
-function capsOf(account: SharedAccount): Caps<HeldPurchase> {
+function capsOf(account: VenueAccounts): Caps<HeldPurchase> {
   return {
     allowedLots: ({ holding, order, lots }) => {
       account.share(holding);
@@ -84,17 +90,18 @@ function capsOf(account: SharedAccount): Caps<HeldPurchase> {
 
 /** Before the rule `turns-for-cash`, all market orders of `buy`, `sell` and `target` shared the cash, whatever the limits. */
 function shareAmongAll(buyers: Holding[], { account, settings, awaitsSale }: Buying): void {
+  const venue = account.all[buyers[0].venueAt];
   const { rules, limits } = settings;
   const purchases = buyers.flatMap((holding) => heldOrdersOf(holding).map((order) => purchaseOf(holding, order)));
   const targets = purchases.filter(({ order }) => order.request.isTarget === true);
-  const power = account.buyingPower;
-  const room = Math.max(0, account.roomFor(buyers) - targets.reduce((sum, { orderCost }) => sum + orderCost, 0));
+  const power = venue.account.buyingPower;
+  const room = Math.max(0, venue.account.roomFor(buyers) - targets.reduce((sum, { orderCost }) => sum + orderCost, 0));
   const lots = cutToFit(targets, room);
   const isTrim = targets.reduce((sum, each) => sum + each.lots * each.lotCost, 0) - room <= TRIM_MAX * power;
 
   // An order with `size` has no lots yet.
   const cost = purchases.reduce((sum, each) => sum + (each.lots || Infinity) * each.lotCost + each.orderCost, 0);
-  if (rules["own-clocks"] && cost > room + TRIM_MAX * power && awaitsSale()) {
+  if (rules["own-clocks"] && cost > room + TRIM_MAX * power && awaitsSale(venue.holdings)) {
     for (const { lane } of buyers) lane.postpone();
   } else for (const [at, { holding, order }] of targets.entries()) holding.sleeve.desk.cut(order, lots[at], isTrim);
   if (rules["own-clocks"] && (cost > room || Object.keys(limits).length > 0))
@@ -106,7 +113,7 @@ function heldOrdersOf({ sleeve }: Holding): BarOrder[] {
 }
 
 /** Each order at its own price and size. A stop entry takes neither cash nor a slot before it fires, and an order that may close never does. */
-function pricedPurchasesOf(holding: Holding, account: SharedAccount): HeldPurchase[] {
+function pricedPurchasesOf(holding: Holding, account: VenueAccounts): HeldPurchase[] {
   const { markTicks, risk, sleeve } = holding;
   const orders = heldOrdersOf(holding).filter(({ request }) => {
     const mayClose = request.isTarget !== true && signOf(request.side) * holding.account.lots < 0;

@@ -6,14 +6,15 @@ import type { BarDesk } from "../bar-desk.ts";
 import { type GivenSettings, settingsOf } from "../settings.ts";
 import type { Holding } from "./holding.ts";
 import { buy } from "./purchases.ts";
-import { SharedAccount } from "./shared-account.ts";
+import { VenueAccounts } from "./venue-accounts.ts";
 
 /** 1,000 in cash at a leverage of 2. Instruments count in cents, and have a price of 10 in their own currency. */
 function openAccount(settings: GivenSettings = {}) {
   const all = settingsOf({ cash: 1_000, leverage: 2, rules: "no-one-budget", ...settings });
-  const shared = new SharedAccount(all);
+  const accounts = new VenueAccounts([{ name: undefined, isSpot: false, hasMarginCalls: true, settings: all }], []);
+  const shared = accounts.all[0].account;
   const buyAll = (buyers: Holding[], awaitsSale: () => boolean) =>
-    buy(buyers, { account: shared, settings: all, awaitsSale });
+    buy(buyers, { account: accounts, settings: all, awaitsSale });
   const released: string[] = [];
   const add = (
     symbol: string,
@@ -44,6 +45,7 @@ function openAccount(settings: GivenSettings = {}) {
     const sums = { profit: 0, value: 0, exposure: 0, maintenance: 0, tied: 0 };
     const holding = {
       ...sums,
+      venueAt: 0,
       account,
       rate,
       lane,

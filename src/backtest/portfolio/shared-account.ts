@@ -1,13 +1,13 @@
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
-import type { CashInterest } from "../cash-interest.ts";
 
-/** The sums over all instruments, in the account's currency. Each keeps its own books, in its own unit. */
+/** The sums over the instruments of one venue, in the account's currency. Each keeps its own books, in its own unit. */
 export class SharedAccount {
+  /** What its cash has earned. `recount` must follow a change. */
+  interest = 0;
   readonly #settings: BacktestSettings;
   readonly #hasLimits: boolean;
   readonly #countsOrders: boolean;
-  #interest = 0;
   /** With the interest. */
   #profit = 0;
   #value = 0;
@@ -36,14 +36,13 @@ export class SharedAccount {
     return this.buyingPower - this.#exposure - tiedElsewhere;
   }
 
-  /** The value of the other instruments' positions. */
-  valueBeside({ value }: Holding): number {
-    return this.#value - value;
+  get positionsValue(): number {
+    return this.#value;
   }
 
-  /** What the other instruments have brought in cash. */
-  cashBeside(holding: Holding): number {
-    return this.#profit - this.#interest - holding.profit - this.valueBeside(holding);
+  /** Without the interest. */
+  get tradingProfit(): number {
+    return this.#profit - this.interest;
   }
 
   get isBelowMargin(): boolean {
@@ -96,18 +95,17 @@ export class SharedAccount {
     if (this.#hasLimits) holding.risk.share(markTicks);
   }
 
-  /** `recount` must follow. */
-  payInterest(interest: CashInterest, closeMs: number, holdings: readonly Holding[]): void {
+  /** The equity that no long position ties up, without the interest. */
+  idleCash(holdings: readonly Holding[]): number {
     let idleCash = this.#settings.cash;
     for (const { profit, value, sleeve } of holdings)
       idleCash += value > 0 && sleeve.books.isPaidInCash ? profit - value : profit;
-    interest.onClose(closeMs, idleCash);
-    this.#interest = interest.earned;
+    return idleCash;
   }
 
   /** Sums anew, so that rounding errors do not pile up. */
   recount(holdings: readonly Holding[]): void {
-    this.#profit = this.#interest;
+    this.#profit = this.interest;
     this.#value = this.#tied = this.#exposure = this.#maintenance = this.#borrowing = 0;
     for (const holding of holdings) this.#add(holding, 1);
   }

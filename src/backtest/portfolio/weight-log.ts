@@ -1,6 +1,6 @@
 import type { WeightSeries } from "../../runs/performance/track-record.ts";
 import type { Holding } from "./holding.ts";
-import type { SharedAccount } from "./shared-account.ts";
+import type { VenueAccounts } from "./venue-accounts.ts";
 
 /** A full series of weights drops every other row. */
 const ROWS_MAX = 512;
@@ -8,12 +8,12 @@ const ROWS_MAX = 512;
 /** Each instrument's share of the equity, at evenly spaced closes. */
 export class WeightLog {
   readonly #holdings: readonly Holding[];
-  readonly #account: SharedAccount;
+  readonly #account: VenueAccounts;
   #rows: { readonly timeMs: number; readonly weights: number[] }[] = [];
   #closesPerRow = 1;
   #closes = 0;
 
-  constructor(holdings: readonly Holding[], account: SharedAccount) {
+  constructor(holdings: readonly Holding[], account: VenueAccounts) {
     this.#holdings = holdings;
     this.#account = account;
   }
@@ -33,7 +33,7 @@ export class WeightLog {
   finish(closeMs: number): WeightSeries {
     if (this.#rows.at(-1)?.timeMs !== closeMs && this.#closes > 0) this.#weigh(closeMs);
     return {
-      symbols: this.#holdings.map(({ ticker }) => ticker.market.symbol),
+      symbols: this.#holdings.map(({ sleeve }) => sleeve.terms.bars.symbol),
       timeMs: this.#rows.map(({ timeMs }) => timeMs),
       rows: this.#rows.map(({ weights }) => weights),
     };

@@ -12,7 +12,7 @@ import { nearest } from "../../core/suggestion.ts";
 import { fractionOf, type InstrumentDescriptions, type RateText } from "../../model/instrument-description.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
 import { fileOfList } from "../../runs/inputs/swarm-list.ts";
-import { askedSwarm } from "../asked-swarm.ts";
+import { askedSwarm, namesExchanges } from "../asked-swarm.ts";
 import { QUEUE_MODELS } from "../ticks/queue-models.ts";
 import type { DataSource, DataSources } from "../backtest-data.ts";
 import { loadInputs, type BacktestInputs } from "../backtest-inputs.ts";
@@ -24,10 +24,11 @@ import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { rulesOf } from "../../core/rules.ts";
 import { type ExtraData, extraSources } from "./extra-option.ts";
 import type { Overrules } from "../../data/bar-types.ts";
+import type { ByVenue } from "../venues/venue-options.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
-/** Files and folders, or bars by symbol. */
+/** Files and folders, or bars by symbol. A path may name its venue, as in "binance=spot.csv". */
 export type Data = string | readonly string[] | Readonly<Record<string, BarArrays>>;
 
 /** What `backtest` and `sweep` share. Each option means what the flag of that name does (docs/reference/cli.md). */
@@ -42,24 +43,24 @@ export interface LabOptions extends Overrules {
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly from?: string | Date;
   readonly to?: string | Date;
-  readonly cash?: number;
-  readonly fee?: Rate;
-  readonly makerFee?: Rate;
-  readonly slippage?: Rate;
+  readonly cash?: ByVenue<number>;
+  readonly fee?: ByVenue<Rate>;
+  readonly makerFee?: ByVenue<Rate>;
+  readonly slippage?: ByVenue<Rate>;
   readonly volumeShare?: Rate;
-  readonly leverage?: number;
-  readonly maintenance?: Rate;
+  readonly leverage?: ByVenue<number>;
+  readonly maintenance?: ByVenue<Rate>;
   readonly borrow?: Rate;
   readonly cashRate?: Rate;
-  readonly funding?: string;
+  readonly funding?: string | readonly string[];
   /** Your own data, for `indicators.column`: one table, or a list of them. */
   readonly extraData?: ExtraData;
   /** Such as "2h", for every table that states no delay of its own. */
   readonly extraDelay?: string | readonly string[];
   readonly limits?: Readonly<Record<string, string | number | boolean>>;
-  readonly tick?: string | number;
-  readonly lot?: string | number;
-  readonly minNotional?: string | number;
+  readonly tick?: ByVenue<string | number>;
+  readonly lot?: ByVenue<string | number>;
+  readonly minNotional?: ByVenue<string | number>;
   /** A file, or what it would hold. */
   readonly instruments?: string | InstrumentDescriptions;
   readonly currency?: string;
@@ -91,6 +92,11 @@ const rate = (min: number, max: number): z.ZodType =>
   );
 const text = z.string();
 const positive = z.number().positive();
+const orByVenue = (one: z.ZodType): z.ZodType =>
+  z.unknown().superRefine((value, context) => {
+    const issues = (isObject(value) ? z.record(text, one) : one).safeParse(value).error?.issues ?? [];
+    for (const { path, message } of issues) context.addIssue({ code: "custom", path, message });
+  });
 const bySymbol = z.record(text, z.unknown());
 const data = z.union(
   [text, z.array(text).min(1), bySymbol],
@@ -119,25 +125,25 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   parameters: bySymbol,
   from: text.or(z.date()),
   to: text.or(z.date()),
-  cash: positive,
-  fee: rate(0, 0.1),
-  makerFee: rate(-0.01, 0.1),
-  slippage: rate(0, 0.5),
+  cash: orByVenue(positive),
+  fee: orByVenue(rate(0, 0.1)),
+  makerFee: orByVenue(rate(-0.01, 0.1)),
+  slippage: orByVenue(rate(0, 0.5)),
   volumeShare: rate(0, 1),
-  leverage: positive,
-  maintenance: rate(0, 0.5),
+  leverage: orByVenue(positive),
+  maintenance: orByVenue(rate(0, 0.5)),
   borrow: rate(0, 10),
   cashRate: rate(-0.1, 1),
-  funding: text,
+  funding: text.or(z.array(text)),
   extraData: z.union(
     [text, z.array(text.or(bySymbol).or(z.array(z.unknown()))), bySymbol],
     "expected a path, rows, columns, or a list of tables",
   ),
   extraDelay: text.or(z.array(text)),
   limits: bySymbol,
-  tick: text.or(positive),
-  lot: text.or(positive),
-  minNotional: text.or(positive),
+  tick: orByVenue(text.or(positive)),
+  lot: orByVenue(text.or(positive)),
+  minNotional: orByVenue(text.or(positive)),
   instruments: text.or(bySymbol),
   currency: text,
   rates: data,
@@ -202,12 +208,17 @@ async function load(
 ): Promise<Omit<Prepared, keyof Disposable>> {
   const { bars, market } = options;
   const [from, to] = [options.from, options.to].map((time) => (time instanceof Date ? time.toISOString() : time));
-  const [tick, lot, minNotional] = [options.tick, options.lot, options.minNotional].map((step) =>
-    typeof step === "number" ? plainDecimal(String(step)) : step,
+  const [tick, lot, minNotional] = [options.tick, options.lot, options.minNotional].map((given) =>
+    eachValue<string | number, string>(given, (step) =>
+      typeof step === "number" ? (plainDecimal(String(step)) ?? String(step)) : step,
+    ),
   );
-  const [fee, makerFee, slippage, volumeShare, maintenance, borrow] = (
-    ["fee", "makerFee", "slippage", "volumeShare", "maintenance", "borrow"] as const
-  ).map((name) => (options[name] === undefined ? undefined : fraction(options[name])));
+  const [fee, makerFee, slippage, maintenance] = (["fee", "makerFee", "slippage", "maintenance"] as const).map((name) =>
+    eachValue(options[name], fraction),
+  );
+  const [volumeShare, borrow] = (["volumeShare", "borrow"] as const).map((name) =>
+    options[name] === undefined ? undefined : fraction(options[name]),
+  );
   const { sources, settings } = await settleRequest<DataSource>({
     ...options,
     from,
@@ -228,6 +239,7 @@ async function load(
     intervalMs: parseInterval(options.interval ?? ""),
     delayBars: options.delay,
     marketModel: market && { ...DEFAULT_MODEL, ...(typeof market === "string" ? { layer: market } : market) },
+    wantsVenues: typeof strategy === "string" && namesExchanges(strategy),
   });
   const file = typeof strategy === "string" ? strategy : undefined;
   const swarm = askedSwarm(file, settings);
@@ -268,6 +280,15 @@ function checkOptions(call: string, options: unknown, shape: Readonly<Record<str
     );
   });
   if (problems.length > 0) throw new UserError(`${call}: ${problems.join("; ")}`);
+}
+
+function eachValue<Given extends string | number, Value>(
+  given: ByVenue<Given> | undefined,
+  convert: (one: Given) => Value,
+): ByVenue<Value> | undefined {
+  if (given === undefined) return undefined;
+  if (typeof given !== "object") return convert(given);
+  return Object.fromEntries(Object.entries(given).map(([venue, one]) => [venue, convert(one)]));
 }
 
 function fraction(given: Rate): number {

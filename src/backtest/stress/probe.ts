@@ -70,6 +70,9 @@ export function probeRun(
     struckMs === undefined
       ? { startMs: worst.peakMs, endMs: worst.bottomMs }
       : { startMs: struckMs, endMs: record.endMs };
+  // The liquidation of one venue among several does not show in the sum.
+  const isForced = (exit: string | undefined): boolean =>
+    exit === "marginCall" || (exit === "liquidation" && (record.venues?.length ?? 0) > 1);
   const covers = ({ startMs, endMs }: Period): boolean => endMs > record.startMs && startMs < record.endMs;
   return {
     loss: lossIn(run, fall),
@@ -77,7 +80,7 @@ export function probeRun(
     years: years.filter((year) => isWhole(year, 12)),
     whole,
     hasMetLimit: record.counts.lossLimitsReached > 0,
-    hasMarginCall: record.fills.some(({ exit, timeMs }) => exit === "marginCall" && timeMs >= (struckMs ?? -Infinity)),
+    hasMarginCall: record.fills.some(({ exit, timeMs }) => isForced(exit) && timeMs >= (struckMs ?? -Infinity)),
     largest: findsLargest ? largestHoldings(run, record, "held") : [],
     largestOrdered: findsLargest ? largestHoldings(run, record, "ordered") : [],
     windowLosses: windows.map((window) => (covers(window) ? fallIn(path, window).share : null)),

@@ -7,12 +7,15 @@ import type { Strike } from "../histories/strike.ts";
 import { percentOf } from "./stress-size.ts";
 import { type Episode, Episodes, moveAgainst } from "./episodes.ts";
 import type { Holdings } from "./positions.ts";
+import { twinKeyOf } from "../venues/venue-names.ts";
 
 export const DEFAULT_SHOCKS = ["gap", "outage"] as const;
 const OUTAGE_MS = 4 * HOUR_MS;
 /** A backtest refuses an exchange rate that is much older. */
 const OUTAGE_MS_MAX = WEEK_MS;
 const PERCENT_MAX = { gap: 99, crash: 99, rally: 1_000 };
+/** Legs whose net value is at most this share of their gross value are balanced. */
+const BALANCED_SHARE = 0.05;
 const EPISODE_LENGTHS = [
   { name: "day", lengthMs: DAY_MS },
   { name: "week", lengthMs: WEEK_MS },
@@ -83,12 +86,15 @@ export function blowsAt({ held, ordered }: Target, shocks: readonly Shock[], { a
   const traded = all.map(({ terms }) => terms.bars).filter(({ role }) => role === undefined);
   const rowMs = longestRowMs(all);
   const moment = { fromMs: held.atMs, stillMs: 2 * barMs };
-  const symbols = traded.map(({ symbol }) => symbol);
+  const twins = [...Map.groupBy(traded, (bars) => twinKeyOf(bars)).values()].map((alike) =>
+    alike.map(({ symbol }) => symbol),
+  );
 
   const ofShocks = shocks.map(({ move, outageMs = 0 }): Blow => {
     const pauseMs = Math.ceil(outageMs / rowMs) * rowMs;
     const worst = move === undefined ? new Episodes(all, held, rates).worst(pauseMs, 1).at(0) : undefined;
-    const gaps = worst?.moves ?? gapsOf(move ?? { kind: "gap", percent: 0 }, held, symbols);
+    const gaps =
+      worst === undefined ? gapsOf(move ?? { kind: "gap", percent: 0 }, held, twins) : atAllVenues(worst.moves, twins);
     const names = [move && `${move.kind} of ${move.percent}%`, pauseMs > 0 && `outage of ${intervalText(pauseMs)}`];
     const name = names.filter(Boolean).join(" in an ") + (worst === undefined ? "" : ` (as on ${dateOf(worst)})`);
     return { kind: "shock", name, strike: { ...moment, pauseMs, gaps }, move: moveAgainst(held, gaps) };
@@ -109,11 +115,37 @@ export function blowsAt({ held, ordered }: Target, shocks: readonly Shock[], { a
   return [...ofShocks, ...ofEpisodes];
 }
 
-function gapsOf({ kind, percent }: NonNullable<Shock["move"]>, held: Holdings, all: string[]): Episode["moves"] {
+/** For each symbol, its markets at all venues. */
+type Twins = readonly (readonly string[])[];
+
+function gapsOf({ kind, percent }: NonNullable<Shock["move"]>, held: Holdings, twins: Twins): Episode["moves"] {
   const size = percent / 100;
-  if (kind === "gap")
-    return Object.fromEntries(held.positions.map(({ symbol, qty }) => [symbol, -Math.sign(qty) * size]));
-  return Object.fromEntries(all.map((symbol) => [symbol, kind === "crash" ? -size : size]));
+  if (kind !== "gap")
+    return Object.fromEntries(twins.flat().map((symbol) => [symbol, kind === "crash" ? -size : size]));
+  const gaps = held.positions.flatMap(({ symbol }) => {
+    const alike = twins.find((names) => names.includes(symbol)) ?? [symbol];
+    const sign = signAgainst(held.positions.filter((leg) => alike.includes(leg.symbol)));
+    return alike.map((name) => [name, sign * size] as const);
+  });
+  return Object.fromEntries(gaps);
+}
+
+/** Against the net position in one symbol. A balanced pair meets a rise, which takes the short leg's margin. */
+function signAgainst(legs: Holdings["positions"]): number {
+  if (legs.length === 1) return -Math.sign(legs[0].qty);
+  const net = legs.reduce((sum, { share }) => sum + share, 0);
+  const gross = legs.reduce((sum, { share }) => sum + Math.abs(share), 0);
+  return net > BALANCED_SHARE * gross ? -1 : 1;
+}
+
+/** A market without a position moves like its symbol at a venue with one. */
+function atAllVenues(moves: Episode["moves"], twins: Twins): Episode["moves"] {
+  const all = { ...moves };
+  for (const alike of twins) {
+    const moved = alike.find((name) => Object.hasOwn(moves, name));
+    if (moved !== undefined) for (const name of alike) all[name] ??= moves[moved];
+  }
+  return all;
 }
 
 function dateOf({ namedMs }: Episode): string {

@@ -9,7 +9,7 @@ import type { Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
 import type { Started } from "../started-backtest.ts";
 
-/** A member's money as its swarm sees and moves it, at a close. Amounts are in the account's currency. */
+/** A member's money as its swarm sees and moves it, at a close. Amounts are in the account's currency. Only a member at one venue gives or receives. */
 export class MemberAccount {
   /** The share of each position that is sold once the member has decided. */
   saleShare = 0;
@@ -49,7 +49,7 @@ export class MemberAccount {
 
   /** The part of the equity that its positions take. */
   get invested(): number {
-    const { leverage } = this.#stage.settings;
+    const { leverage } = this.#stage.venues[0].settings;
     if (this.#portfolio !== undefined)
       return this.#portfolio.holdings.reduce((sum, { exposure }) => sum + exposure, 0) / leverage;
     const { account, ticker } = this.#home.desk;
@@ -59,8 +59,8 @@ export class MemberAccount {
 
   /** What neither positions nor resting orders take. It is below 0 where a short position has outgrown the equity. */
   get freeCash(): number {
-    const { leverage } = this.#stage.settings;
-    if (this.#portfolio !== undefined) return this.#portfolio.account.roomFor([]) / leverage;
+    const { leverage } = this.#stage.venues[0].settings;
+    if (this.#portfolio !== undefined) return this.#portfolio.account.all[0].account.roomFor([]) / leverage;
     const { risk, ticker } = this.#home.desk;
     const tied = risk.tiedUnits(ticker.closeTicks) / powerOfTen(this.decimals) / leverage;
     return this.equity - this.invested - tied;

@@ -14,6 +14,8 @@ import { ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
 import { type BacktestSettings, type FittedTrader, settingsOf } from "../settings.ts";
+import { isMeantBy, venueNamesOf } from "../venues/venue-names.ts";
+import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
 
 export interface MemberOptions {
   readonly name: string;
@@ -56,12 +58,14 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const limitsOfSum = isOneFunded ? {} : ofSum;
   const isInStep = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
   checkLayer(options, isInStep);
+  checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]), settings);
   checkPeriod(swarm, options.bars.intervalMs);
 
   const members = swarm.members.map((member, at): MemberOptions => {
     const { name, weight } = member;
     if (weight > 0 && shares[at] === 0)
       throw new UserError(`the member ${name} would get nothing of ${settings.cash}: raise its weight, or --cash`);
+    const cash = weight > 0 ? shares[at] : settings.cash;
     const own: BacktestOptions = {
       ...options,
       // An AI trader has no code, and one without weight is not run.
@@ -70,7 +74,8 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
       weights: undefined,
       traders: undefined,
       parameters: member.parameters,
-      cash: weight > 0 ? shares[at] : settings.cash,
+      cash,
+      byVenue: venueSettingsFor(cash, settings),
       limits: isOneFunded ? withStricter(byMember[at], ofSum) : byMember[at],
       intervalMs: member.intervalMs ?? settings.intervalMs,
       untraded: untradedBy(member, options),
@@ -99,17 +104,24 @@ function withStricter(own: LimitTexts, further: LimitTexts): LimitTexts {
   return { ...own, ...Object.fromEntries(chosen) };
 }
 
-function untradedBy({ name, symbols }: Member, { bars, others = [], untraded }: BacktestOptions): typeof untraded {
-  if (symbols === undefined) return untraded;
-  const listed = [bars, ...others].filter(({ role }) => role === undefined).map(({ symbol }) => symbol);
+function untradedBy(
+  { name, symbols, exchanges }: Member,
+  { bars, others = [], untraded }: BacktestOptions,
+): typeof untraded {
+  if ((symbols ?? exchanges) === undefined) return untraded;
+  const series = [bars, ...others].filter(({ role }) => role === undefined);
+  const reached = series.filter(({ venue = "" }) => exchanges?.includes(venue) ?? true);
+  const listed = reached.map(({ symbol }) => symbol);
   const listedAs = spellingsIn(listed);
-  const traded = symbols.map((symbol) => {
+  const traded = (symbols ?? listed).flatMap((symbol) => {
+    const meant = reached.filter((each) => isMeantBy(symbol, each));
+    if (meant.length > 0) return meant.map((each) => each.symbol);
     const found = listedAs(symbol);
     if (found !== undefined) return found;
     const hint = didYouMean(symbol, listed) || `; it has ${namesText(listed)}`;
     throw ofMember(name, new UserError(`symbols: the data has no ${symbol}${hint}`));
   });
-  return listed.filter((symbol) => !traded.includes(symbol));
+  return series.map(({ symbol }) => symbol).filter((symbol) => !traded.includes(symbol));
 }
 
 function checkPeriod({ rebalancing }: Swarm, rowMs: number): void {

@@ -46,7 +46,7 @@ export class MemberRun implements Pace {
   }
 
   get symbols(): string[] {
-    return [...this.stage.markets.keys()].map(({ symbol }) => symbol);
+    return [...this.stage.markets.values()].map(({ bars }) => bars.symbol);
   }
 
   /** Whether it is ruined, or its data has ended. A period that ends while its market is shut is neither. */

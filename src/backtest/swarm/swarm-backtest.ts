@@ -14,6 +14,7 @@ import { Rebalancer } from "./rebalancer.ts";
 import { SummedLosses } from "./summed-losses.ts";
 import type { SwarmEvents } from "./played-swarm.ts";
 import { swarmRecord } from "./swarm-record.ts";
+import { checkNoTransfer } from "./member-venues.ts";
 
 type SentCommand = readonly [timeMs: number, command: BarCommand, symbol: string | undefined];
 
@@ -42,6 +43,8 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
       });
     });
     checkCurrency(runs);
+    if (plan.isInStep && plan.swarm.rebalancing !== undefined)
+      checkNoTransfer(runs.filter(({ weight }) => weight > 0).map(({ stage }) => stage));
     const ordered = board.connect(runs);
 
     let events: SwarmEvents = { transfers: [], rebalancings: 0, lossLimitsReached: 0 };

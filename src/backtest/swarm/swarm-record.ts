@@ -12,6 +12,8 @@ import { idleAgent } from "./member-options.ts";
 import { MemberRun } from "./member-run.ts";
 import { memberTrack } from "./member-track.ts";
 import type { FinishedMember, PlayedSwarm, SwarmEvents } from "./played-swarm.ts";
+import { venueNamesOf } from "../venues/venue-names.ts";
+import { summedVenues } from "./member-venues.ts";
 
 export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   const { options, plan, runs, events } = played;
@@ -25,6 +27,10 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
 
   const plotColumns = options.plots === "none" ? undefined : joinedPlots(all.map(({ record }) => record.plotColumns));
   const instruments = new Map(records.flatMap((record) => record.instruments).map((each) => [each.symbol, each]));
+  const venues = summedVenues(
+    records.flatMap((each) => each.venues ?? []),
+    venueNamesOf([options.bars, ...(options.others ?? [])]),
+  );
   const counts = summedCounts(records, events);
   const record: TrackRecord = {
     ...sum,
@@ -54,6 +60,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ...record,
     ...describeSwarm(played, all, record.fills),
     counts,
+    ...(venues.length > 0 && { venues }),
     instruments: [...instruments.values()].sort(bySymbol),
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
     hasTicks: first.hasTicks,

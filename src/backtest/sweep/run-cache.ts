@@ -43,6 +43,7 @@ export class RunCache {
         bars.actions,
         bars.timeZone,
         bars.role,
+        bars.venue,
         bars.hasClosesOnly,
       ]),
       inputs.book && inputs.sha256,

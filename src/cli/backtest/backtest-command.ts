@@ -7,7 +7,7 @@ import { loadInputs, type BacktestInputs, type BacktestSources } from "../../bac
 import { codeFiles } from "../../backtest/backtest-manifest.ts";
 import { backtestSummary, storeBacktest } from "../../backtest/backtest-output.ts";
 import { runChecked, type CheckedBacktest, type Checks } from "../../backtest/checked-backtest.ts";
-import { instrumentRows, type InstrumentSummary } from "../../backtest/instruments/describe-instruments.ts";
+import { instrumentRows } from "../../backtest/instruments/describe-instruments.ts";
 import { layersText } from "../../backtest/layers/compare-layers.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import { unrecordedModelOf } from "../../backtest/paid-calls.ts";
@@ -37,6 +37,9 @@ import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
 import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
+import type { BacktestRecord } from "../../backtest/backtest-record.ts";
+import { divisionText } from "../../backtest/venues/backtest-venues.ts";
+import { paperVenueArgs } from "./paper-venues.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -127,7 +130,7 @@ export async function backtestCommand(
       settings,
     });
     const { record, layers } = checked;
-    if (options.json !== true && !terminal.isQuiet) logInstruments(terminal, record.instruments);
+    if (options.json !== true && !terminal.isQuiet) logInstruments(terminal, record);
     notices.notes(record.findings);
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
     else {
@@ -142,8 +145,14 @@ export async function backtestCommand(
       ? inputs.bars.intervalMs || undefined
       : undefined;
     const described = respeltDescriptions(settings.instruments ?? [], symbols);
+    const traded = [inputs.bars, ...inputs.others].filter(
+      ({ symbol, role }) => role === undefined && symbols.includes(symbol),
+    );
+    const venueArgs = record.venues && paperVenueArgs(record.venues, traded, settings);
     const carried = {
       ...options,
+      cash: options.cash === undefined ? undefined : settings.cash,
+      venueArgs,
       interval: options.interval ?? ofData,
       instruments:
         typeof options.instruments === "string"
@@ -155,7 +164,9 @@ export async function backtestCommand(
       namesSymbols: declared.every((bars) => bars?.symbols !== undefined),
       hasShorts: record.trades.some(({ side }) => side === "short"),
     };
-    if (options.json !== true && !terminal.isQuiet) terminal.out(stepAfterBacktest(named, symbols, carried));
+    const hasNextStep = record.venues === undefined || (venueArgs !== undefined && carried.suitsExchange);
+    if (options.json !== true && !terminal.isQuiet && hasNextStep)
+      terminal.out(stepAfterBacktest(named, symbols, carried));
     if (options.dashboard === true)
       return await (await import("../start/dashboard-command.ts")).showBacktest(directory.path, options);
     return ExitCode.ok;
@@ -166,8 +177,9 @@ export async function backtestCommand(
 
 export function logInstruments(
   terminal: ReturnType<typeof createTerminal>,
-  instruments: readonly InstrumentSummary[],
+  { instruments, venues, currency }: Pick<BacktestRecord, "instruments" | "venues" | "currency">,
 ): void {
+  if (venues !== undefined) terminal.log(`Cash: ${divisionText(venues, currency)}`);
   const rows = instrumentRows(instruments);
   for (const [symbols, text] of rows.slice(0, INSTRUMENT_ROWS_MAX)) terminal.log(`${symbols}: ${text}`);
   if (rows.length > INSTRUMENT_ROWS_MAX) terminal.log("The report describes the other instruments.");

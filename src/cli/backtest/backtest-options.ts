@@ -12,6 +12,7 @@ import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
 import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
+import { byVenue } from "./venue-flags.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData" | "weights"> {
@@ -32,7 +33,10 @@ export function addBacktestFlags(command: Command): Command {
     .addOption(
       usedAs(
         "input",
-        new Option("--data <file>", "candles or trades: a file or a folder; repeat it for more periods or instruments"),
+        new Option(
+          "--data <file>",
+          "candles or trades: a file or a folder; repeat it for more periods or instruments; binance=FILE names its venue",
+        ),
       )
         .argParser((file, files?: string[]) => collect(file, files ?? []))
         .makeOptionMandatory(),
@@ -40,22 +44,33 @@ export function addBacktestFlags(command: Command): Command {
     .option("--from <date>", "first day or time, such as 2022-01-01")
     .option("--to <date>", "end of the period, which is not included")
     .option("--set <parameter=value>", "set a strategy parameter; may be repeated", collect, [])
-    .option("--cash <amount>", "starting balance (default: 10000)", positive)
-    .option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: 0.1%)", rate(0, 10))
-    .option("--maker-fee <rate>", "fee for resting orders, negative for a rebate (default: --fee)", rate(-1, 10))
-    .option("--slippage <rate>", "how much worse market and stop orders fill (default: 0)", rate(0, 50))
+    .option("--cash <amount>", "starting balance; binance=6000 is one venue's part (default: 10000)", byVenue(positive))
+    .option(
+      "--fee <rate>",
+      "fee on each fill, such as 0.05% or 5bp; binance=5bp at one venue (default: 0.1%)",
+      byVenue(rate(0, 10)),
+    )
+    .option(
+      "--maker-fee <rate>",
+      "fee for resting orders, negative for a rebate (default: --fee)",
+      byVenue(rate(-1, 10)),
+    )
+    .option("--slippage <rate>", "how much worse market and stop orders fill (default: 0)", byVenue(rate(0, 50)))
     .option(
       "--volume-share <rate>",
       "maximum share of a bar's volume to fill; 0 for no limit (default: 10%)",
       rate(0, 100),
     )
-    .option("--leverage <factor>", "largest position as a multiple of equity (default: 1)", positive)
-    .option("--maintenance <rate>", "margin at which the account is liquidated (default: 0.5%)", rate(0, 50))
+    .option("--leverage <factor>", "largest position as a multiple of equity (default: 1)", byVenue(positive))
+    .option("--maintenance <rate>", "margin at which the account is liquidated (default: 0.5%)", byVenue(rate(0, 50)))
     .addOption(
       usedAs(
         "input",
-        new Option("--funding <file>", "file of funding rates for a perpetual, or a folder with a file per symbol"),
-      ),
+        new Option(
+          "--funding <file>",
+          "file of funding rates for a perpetual, or a folder with a file per symbol; okx-perp=FILE at one venue",
+        ),
+      ).argParser((file, files?: string[]) => collect(file, files ?? [])),
     )
     .addOption(extraDataOption())
     .addOption(extraDelayOption())
@@ -87,9 +102,9 @@ export function addBacktestFlags(command: Command): Command {
     )
     .option("--rate <currency=number>", "a fixed rate into the account's currency, such as USDT=1", collect, [])
     .option("--benchmark <symbol>", "symbol or file to compare with (default: all instruments, equally weighted)")
-    .option("--tick <step>", "price step (default: from the data)")
-    .option("--lot <step>", "quantity step (default: from the data)")
-    .option("--min-notional <amount>", "smallest value of an order that opens a position")
+    .option("--tick <step>", "price step (default: from the data)", byVenue(String))
+    .option("--lot <step>", "quantity step (default: from the data)", byVenue(String))
+    .option("--min-notional <amount>", "smallest value of an order that opens a position", byVenue(String))
     .option("--interval <length>", "give the agent longer bars, such as 4h or 1mo; fills still use every row", interval)
     .option("--delay <bars>", "let the agent act this many bars late (default: 0)", wholeNumber)
     .option("--symbol <symbol>", "instrument to use, if the data has several")
@@ -165,7 +180,7 @@ export async function requestOfFlags(
   flags: BacktestFlags,
 ): Promise<{ sources: BacktestSources; settings: BacktestSettings; swarm: Swarm | undefined }> {
   // Loaded late, because every command reads this file.
-  const [{ settleRequest }, { parseColumns }, { askedSwarm }] = await Promise.all([
+  const [{ settleRequest }, { parseColumns }, { askedSwarm, namesExchanges }] = await Promise.all([
     import("../../backtest/backtest-request.ts"),
     import("../../data/named-columns.ts"),
     import("../../backtest/asked-swarm.ts"),
@@ -184,7 +199,12 @@ export async function requestOfFlags(
     intervalMs: flags.interval,
     delayBars: flags.delay,
     timeoutMs: flags.timeout,
+    wantsVenues: namesExchanges(agent),
   });
+  if (agent === "" && sources.reading.venues !== undefined)
+    throw new UserError(
+      "--data: only a strategy's backtest, sweep and stress keep venues apart: give the data of one venue, without its name",
+    );
   return { sources: { ...sources, agent }, settings, swarm: askedSwarm(agent, settings) };
 }
 

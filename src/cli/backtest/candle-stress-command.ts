@@ -75,7 +75,7 @@ export async function candleStressCommand(
   stateKind(directory.path, "candle-stress");
   directory.writeJson("stress.json", summary);
   writeFileSync(directory.report, candleStressPage(stress, command));
-  if (options.json !== true) logInstruments(terminal, record.instruments);
+  if (options.json !== true) logInstruments(terminal, record);
   if (options.json === true) terminal.outJson(summary);
   else
     terminal.out(`${stressText(stress, notices.withoutRepeats({ findings }).findings)}\nReport: ${directory.report}`);

@@ -141,6 +141,7 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
   const symbols = training.map(({ symbol }) => symbol);
   const next = stepAfterBacktest([files.strategy], symbols, {
     ...options,
+    cash: options.cash === undefined ? undefined : plan.settings.cash,
     instruments:
       typeof options.instruments === "string"
         ? options.instruments

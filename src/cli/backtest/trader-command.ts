@@ -113,7 +113,7 @@ export async function traderCommand(
   );
   if (options.json === true) terminal.outJson({ ...summary, against: rivals.map((rival) => rival.summary) });
   else {
-    if (!terminal.isQuiet) logInstruments(terminal, runs[0].record.instruments);
+    if (!terminal.isQuiet) logInstruments(terminal, runs[0].record);
     const tables = (results.record.tables ?? []).map((each) => `${reportTableText(each)}\n`);
     terminal.out(
       [

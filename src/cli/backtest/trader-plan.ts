@@ -74,7 +74,7 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
   const settings = {
     ...given,
     intervalMs,
-    cash: flags.cash ?? first.cash ?? given.cash,
+    cash: flags.cash === undefined ? (first.cash ?? given.cash) : given.cash,
     limits: Object.fromEntries(limits),
   };
   const entrants = read.map((own) =>

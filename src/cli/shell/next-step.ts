@@ -51,6 +51,8 @@ interface Backtested extends CarriedFlags {
   readonly timeZone?: string | undefined;
   readonly decimalMark?: string | undefined;
   readonly dateOrder?: string | undefined;
+  /** Exchanges, symbols and cash, after a backtest by venue. */
+  readonly venueArgs?: readonly string[] | undefined;
   readonly hasShorts: boolean;
   /** Whether all are coins, with no terms that an exchange would refuse. */
   readonly suitsExchange: boolean;
@@ -83,6 +85,10 @@ function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder, decimalMar
 /** Pairs of coins go on to an exchange's market data. For anything else there is only a simulated market. */
 export function stepAfterBacktest(files: readonly string[], symbols: readonly string[], flags: Backtested): string {
   const subject = [...files, ...repeated("--weight", flags.weight ?? [])];
+  if (flags.venueArgs !== undefined) {
+    const rest = [...carriedArgs(flags), ...extraArgs(flags), ...repeated("--limit", flags.limit ?? [])];
+    return nextStep(["paper", ...subject, ...flags.venueArgs, ...rest]);
+  }
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
     return nextStep(["run", ...subject, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
   const pairs = symbols.map((symbol) => joinedPair(symbol));

@@ -40,6 +40,8 @@ export class Staging {
       return paths;
     }
     const use = useOf(parameter);
+    const atVenue = use === "input" && typeof value === "string" ? /^([\w-]+=)(s3:.*)$/s.exec(value) : null;
+    if (atVenue !== null) return atVenue[1] + String(await this.#local(command, parameter, atVenue[2]));
     if (!isStoreUrl(value) || use === "text") return value;
     const name = parameter instanceof Option ? `--${parameter.name()}` : parameter.name();
     const parts = partsOf(value);

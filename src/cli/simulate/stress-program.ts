@@ -10,6 +10,7 @@ import { aboveZero, wholeNumber } from "../shell/option-values.ts";
 import { usedAs, useOf } from "../shell/path-use.ts";
 import { addStrategyFlags } from "../trade/strategy-options.ts";
 import type { StressCommandOptions } from "./stress-command.ts";
+import { byVenue } from "../backtest/venue-flags.ts";
 
 export const STRESS_EXAMPLES = [
   ["tradeswarm stress dip.ts --data data/", "a gap, an outage, the worst real days, and redrawn histories"],
@@ -19,6 +20,8 @@ export const STRESS_EXAMPLES = [
 ] as const;
 
 const TWIN_ONLY = ["days", "duration", "latency"];
+/** Options of a twin too, which with `--data` may name a venue. */
+const BY_VENUE = ["cash", "fee", "makerFee", "leverage"] as const;
 /** Options that mean more here than in `run`. */
 const DESCRIPTIONS: Partial<Record<string, string>> = {
   "--market": "a twin from calibrate; with --data, how realistic the market is, as for a backtest",
@@ -60,6 +63,8 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
     if (flags.market === undefined) throw new UserError("expected --data with candles, or --market with a twin");
     const foreign = dataOnly.find((option) => isGiven(option.attributeName()));
     if (foreign !== undefined) throw new UserError(`${foreign.long} needs --data, found --market ${flags.market}`);
+    if (BY_VENUE.some((name) => typeof flags[name] === "object"))
+      throw new UserError("a twin is one venue: give --cash, --fee, --maker-fee and --leverage without a venue's name");
     if ((flags.leverage ?? 1) > 1)
       throw new UserError(
         "--leverage above 1 needs --data. On a twin, state a future's margin instead, as in --instrument ES:margin.initial=12000",
@@ -86,6 +91,10 @@ function addDataFlags(command: Command): Option[] {
       command.addOption(option.helpGroup("With --data:"));
       added.push(option);
     } else if (use !== undefined) usedAs(use, present);
+    else if (BY_VENUE.some((name) => name === option.attributeName())) {
+      const parse = present.parseArg as (text: string) => number;
+      present.argParser(byVenue(parse));
+    }
   }
   return added;
 }

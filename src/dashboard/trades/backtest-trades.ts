@@ -87,7 +87,9 @@ export class BacktestTrades implements TradeSource {
     const isSwarm = this.#record.members !== undefined;
     const onAgent = (agent: HostedAgent): void => {
       if (agent.name !== trade.agent) return;
-      market = agent.host.port.markets.find(({ symbol }) => symbol === trade.instrument);
+      market = agent.host.port.markets.find(({ symbol, venue }) =>
+        [symbol, `${symbol}@${venue}`].includes(trade.instrument),
+      );
       agent.onSight = (sight) => {
         const bar = sight.bars.find((each) => each.market === market);
         if (bar === undefined) return;

@@ -1,0 +1,195 @@
+// Reads the candles and funding rates of each venue apart, so that one symbol's series are not joined.
+import { existsSync } from "node:fs";
+import { basename } from "node:path";
+import { marketName, splitMarketName } from "../../agents/market-name.ts";
+import { UserError } from "../../core/errors.ts";
+import { namesText } from "../../core/names-text.ts";
+import { pairKey } from "../../core/symbol-spelling.ts";
+import type { BarOptions, Funding } from "../../data/bar-types.ts";
+import { dataFinding, readingNote } from "../../data/data-findings.ts";
+import { chooseFiles, dataFilesAt, fundingFiles } from "../../data/folder-choice.ts";
+import { spooledBars, type SpooledBars } from "../../data/spooled-bars.ts";
+import { openUniverse } from "../../data/universe.ts";
+import { downloadOf } from "../../data/venue-files.ts";
+import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
+import { describedAs } from "../../model/respelt-descriptions.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { fundingBeside, fundingOf, joinedFunding, openFundingOf } from "../funding-by-symbol.ts";
+import { chainContracts } from "../instruments/contract-chain.ts";
+import { namedAsWanted } from "../spellings.ts";
+import { isNamedForContracts } from "./venue-names.ts";
+import { checkVenue } from "./venue-options.ts";
+
+/** What the user has said about a file or a folder. */
+export interface VenueTag {
+  /** Left out where the files' names tell it. */
+  readonly venue?: string | undefined;
+  readonly isFunding?: boolean;
+}
+
+interface VenueSources {
+  readonly paths: readonly string[];
+  /** One for each path. */
+  readonly tags: readonly VenueTag[];
+  readonly instruments: readonly InstrumentDescriptions[];
+}
+
+interface VenueFiles {
+  readonly candles: string[];
+  /** Those of `--funding`. */
+  readonly funding: string[];
+}
+
+export interface VenueData {
+  /** As the files name them, before contracts are chained. */
+  readonly read: readonly SpooledBars[];
+  readonly traded: readonly SpooledBars[];
+  readonly findings: Finding[];
+  readonly funding?: Funding | undefined;
+}
+
+/** Whether these files and folders hold downloads of one symbol from several venues. */
+export function hasSymbolAtTwoVenues(paths: readonly string[]): boolean {
+  const downloads = paths.flatMap((path) => dataFilesAt(path)).flatMap((file) => downloadOf(file) ?? []);
+  const prices = downloads.filter(({ isFunding }) => !isFunding);
+  const bySymbol = Map.groupBy(prices, ({ symbol }) => pairKey(symbol));
+  return [...bySymbol.values()].some((alike) => alike.some(({ venue }) => venue !== alike[0].venue));
+}
+
+/** @throws {UserError} */
+export async function openVenues(sources: VenueSources, options: BarOptions): Promise<VenueData> {
+  const findings: Finding[] = [];
+  const read: SpooledBars[] = [];
+  const markets: { symbol: string; venue: string; bars: SpooledBars; funding: Funding | undefined }[] = [];
+  const byVenue = filesByVenue(sources, options, findings);
+  const chosenVenue = splitMarketName(options.symbol ?? "").venue;
+  if (chosenVenue !== undefined) checkVenue("--symbol", chosenVenue, [...byVenue.keys()]);
+  for (const [venue, files] of byVenue) {
+    if ((chosenVenue ?? venue) !== venue) continue;
+    const own = await openVenue(venue, files, sources.instruments, options);
+    read.push(...own.read);
+    findings.push(...own.findings.map((finding) => ({ ...finding, sentence: `At ${venue}: ${finding.sentence}` })));
+    for (const bars of own.traded)
+      markets.push({ symbol: bars.symbol, venue, bars, funding: fundingOf(own.funding, bars.symbol) });
+  }
+
+  const named = markets.map((market) => ({ ...market, symbol: marketName(market, markets) }));
+  const traded = named.map(({ bars: { source }, symbol, venue }) =>
+    spooledBars({ ...source, facts: { ...source.facts, symbol, venue } }),
+  );
+  const rates = named.flatMap(({ funding, symbol }) => (funding === undefined ? [] : { ...funding, symbol }));
+  return { read, traded, findings, funding: rates.length === 0 ? undefined : joinedFunding(rates) };
+}
+
+async function openVenue(
+  venue: string,
+  files: VenueFiles,
+  instruments: VenueSources["instruments"],
+  given: BarOptions,
+): Promise<VenueData> {
+  const wanted = given.wantedSymbols?.map((name) => splitMarketName(name));
+  const options: BarOptions = {
+    ...given,
+    symbol: given.symbol && splitMarketName(given.symbol).symbol,
+    wantedSymbols: wanted?.filter((name) => (name.venue ?? venue) === venue).map(({ symbol }) => symbol),
+    termsOf: (symbol) => descriptionOf(describedAs(instruments, symbol), symbol, venue),
+  };
+  const paths = files.candles.filter((path) => downloadOf(path)?.isFunding !== true);
+  const { series: read, findings } = await openUniverse(paths, options);
+  if (read.some(({ kind }) => kind !== "candles"))
+    throw new UserError(
+      `--data: a backtest by venue takes only candles, found trades or an order book at ${venue}: make candles with tradeswarm data resample`,
+    );
+  const traded = namedAsWanted(chainContracts(read, instruments, findings), { ...options, findings });
+  const symbols = traded.map(({ symbol }) => symbol);
+  const choice = chooseFiles(paths, options);
+  findings.push(...choice.notes.map((note) => readingNote(note)));
+
+  const { timeZone, dateOrder, decimalMark, rules } = options;
+  const ofRates = { timeZone, dateOrder, decimalMark, rules };
+  const rateFiles =
+    files.funding.length > 0 ? files.funding : downloadedRates([...files.candles, ...choice.files], symbols);
+  const funding =
+    rateFiles.length > 0
+      ? await openFundingOf(rateFiles, symbols, ofRates)
+      : await fundingBeside(choice, symbols, { ...ofRates, findings });
+  if (rateFiles.length > 0)
+    findings.push(
+      readingNote(`Funding is paid at the rates of ${namesText(rateFiles.map((file) => basename(file)))}.`),
+    );
+  if (funding === undefined && isNamedForContracts(venue))
+    findings.push(dataFinding("warning", `No funding is paid: give its rates with --funding ${venue}=FILE.`));
+  return { read, traded, findings, funding };
+}
+
+/** The funding rates of these symbols that lie beside their downloads. */
+function downloadedRates(files: readonly string[], symbols: readonly string[]): string[] {
+  const pairs = new Set(symbols.map((symbol) => pairKey(symbol)));
+  const downloads = files.flatMap((file) => downloadOf(file) ?? []).filter(({ symbol }) => pairs.has(pairKey(symbol)));
+  return [...new Set(downloads.map(({ fundingPath }) => fundingPath))].filter((path) => existsSync(path));
+}
+
+/** In the order of the paths, and within a folder in that of the venues' names. */
+function filesByVenue(
+  { paths, tags }: VenueSources,
+  options: BarOptions,
+  findings: Finding[],
+): Map<string, VenueFiles> {
+  const byVenue = new Map<string, VenueFiles>();
+  for (const [at, { venue: stated, isFunding }] of tags.entries()) {
+    if (isFunding === true) continue;
+    const found =
+      stated === undefined ? downloadsAt(paths[at], options, findings) : statedAt(stated, paths[at], options);
+    for (const { venue, path } of found) {
+      const files = byVenue.get(venue) ?? { candles: [], funding: [] };
+      files.candles.push(path);
+      byVenue.set(venue, files);
+    }
+  }
+  for (const [venue, { candles }] of byVenue)
+    if (candles.every((path) => downloadOf(path)?.isFunding === true))
+      throw new UserError(`--data: expected candles of ${venue}, found only the funding rates ${candles[0]}`);
+
+  const venues = [...byVenue.keys()];
+  for (const [at, { venue: stated, isFunding }] of tags.entries()) {
+    if (isFunding !== true) continue;
+    const rates = fundingFiles(paths[at], options).filter((file) => downloadOf(file)?.isFunding !== false);
+    if (rates.length === 0) throw new UserError(`--funding: expected funding rates in ${paths[at]}, found only prices`);
+    for (const file of rates) {
+      const venue = stated ?? payingVenueOf(file, venues);
+      checkVenue("--funding", venue, venues);
+      byVenue.get(venue)?.funding.push(file);
+    }
+  }
+  return byVenue;
+}
+
+type FileAtVenue = Readonly<Record<"venue" | "path", string>>;
+
+/** Of a folder with the downloads of several venues, a venue takes its own. */
+function statedAt(venue: string, path: string, options: BarOptions): FileAtVenue[] {
+  if (!hasSymbolAtTwoVenues([path])) return [{ venue, path }];
+  const own = chooseFiles([path], options).files.filter((file) => downloadOf(file)?.venue === venue);
+  if (own.length === 0) throw new UserError(`--data: ${path} has downloads of several venues, and none of ${venue}`);
+  return own.map((file) => ({ venue, path: file }));
+}
+
+function downloadsAt(given: string, options: BarOptions, findings: Finding[]): FileAtVenue[] {
+  const { files, notes, skipped } = chooseFiles([given], options);
+  findings.push(...notes.map((note) => readingNote(note)));
+  if (skipped.length > 0) findings.push(dataFinding("warning", `Passed over: ${namesText(skipped, "; ")}.`));
+  const found = files.map((path) => {
+    const venue = downloadOf(path)?.venue;
+    if (venue !== undefined) return { venue, path };
+    throw new UserError(`--data: nothing tells the venue of ${path}: name it, as in --data binance=${path}`);
+  });
+  return found.sort((a, b) => Number(a.venue > b.venue) - Number(a.venue < b.venue));
+}
+
+function payingVenueOf(file: string, venues: readonly string[]): string {
+  const downloadedAt = downloadOf(file)?.venue ?? "";
+  if (venues.includes(downloadedAt)) return downloadedAt;
+  const paying = venues.filter((venue) => isNamedForContracts(venue));
+  if (paying.length === 1) return paying[0];
+  throw new UserError(`--funding: name the venue that pays these rates, as in --funding ${venues.at(-1)}=${file}`);
+}
