@@ -7,6 +7,8 @@ import { DeskAction, deskOperation } from "../model/desk-control.ts";
 import { PRICE_TICKS_MAX } from "../model/instrument.ts";
 import { Side } from "../model/side.ts";
 import type { Desk } from "./desk.ts";
+import { splitMarketName } from "../agents/market-name.ts";
+import type { DeskMarket } from "../desk/model/listing.ts";
 
 export interface GiveUpRequest {
   readonly symbol: string;
@@ -18,15 +20,23 @@ export interface GiveUpRequest {
 export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }: GiveUpRequest): Int32Array {
   const { listing, rules, exposure, scopes, lastPrices } = path.risk.desk;
   const held = listing.markets.filter(({ number }) => exposure.held(scopes.portfolio.row, number) !== 0);
-  const named = held.filter(({ listed }) => listed.instrument.symbol === symbol);
+  const fullNameOf = ({ listed, venue }: DeskMarket): string =>
+    `${listed.instrument.symbol}@${listing.venues[venue].toLowerCase()}`;
+  const wanted = splitMarketName(symbol);
+  const named = held.filter(
+    (each) => each.listed.instrument.symbol === symbol || fullNameOf(each) === `${wanted.symbol}@${wanted.venue}`,
+  );
   if (named.length === 0) {
     const symbols = held.map(({ listed }) => listed.instrument.symbol);
     throw new UserError(`the desk holds no ${symbol}: it holds ${symbols.join(", ") || "nothing"}`);
   }
-  const market = named.find(({ number }) => stuckLots(path.risk.desk, number) !== 0);
+  const stuck = named.filter(({ number }) => stuckLots(path.risk.desk, number) !== 0);
+  if (stuck.length > 1)
+    throw new UserError(`${symbol} is stuck at several venues, so write ${stuck.map(fullNameOf).join(" or ")}`);
+  const market = stuck.at(0);
   if (market === undefined)
     throw new UserError(
-      `${symbol} still trades: close it with tradeswarm kill --grade flatten --scope instrument --of ${symbol}`,
+      `${symbol} still trades: close it with tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}`,
     );
   if (rules[market.number]?.kind !== "spot" || exposure.held(scopes.portfolio.row, market.number) < 0)
     throw new UserError(

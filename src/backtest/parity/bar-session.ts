@@ -22,6 +22,7 @@ import { SessionColumns } from "./session-columns.ts";
 import { fundingOfBars } from "../funding-by-symbol.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
+import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[]; readonly untilMs?: number } & (
   | BarComparison
@@ -271,6 +272,9 @@ function noteWarmth(watched: Watched): void {
 
 function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
   const [{ spec, venue, intervalMs, cash, closes, isCopy }] = group;
+  if ((spec.venues?.length ?? 1) > 1)
+    throw new UserError("it trades at several exchanges, and this comparison takes one");
+  const lendsNothing = spec.venues !== undefined && venue.exchange !== undefined && isSpotExchange(venue.exchange);
   const bySymbol = Map.groupBy(
     group.flatMap(({ candles }) => [...candles]),
     ([symbol]) => symbol,
@@ -298,7 +302,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     intervalMs,
     name: spec.name,
     parameters: spec.parameters,
-    leverage: spec.leverage,
+    leverage: lendsNothing ? Math.min(1, spec.leverage ?? 1) : spec.leverage,
     ...venueTermsOf(venue),
     rules: { ...rules, "one-budget": isCopy },
     untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),

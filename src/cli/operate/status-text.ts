@@ -14,6 +14,7 @@ import { styled, table } from "../shell/terminal.ts";
 import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
 import { memberStateText, weightText } from "../../runs/summary/swarm-summary.ts";
+import { marketName } from "../../agents/market-name.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -77,10 +78,12 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...holdings
       .filter((each) => each.stopPrices.length + each.targetPrices.length > 0)
       .map((each) => `  ${holdingText(each)}`),
-    ...(status.limitOrders ?? []).map((each) => `  ${limitOrdersText(each)}`),
+    ...(status.limitOrders ?? []).map(
+      (each) => `  ${limitOrdersText({ ...each, symbol: marketName(each, positions) })}`,
+    ),
     ...waiting.map(
-      ({ agent, side, qty, symbol, triggerPrice }) =>
-        `  ${agent} waits to ${side} ${qty} ${symbol} at a stop of ${triggerPrice}`,
+      ({ agent, side, qty, symbol, venue, triggerPrice }) =>
+        `  ${agent} waits to ${side} ${qty} ${marketName({ symbol, venue }, positions)} at a stop of ${triggerPrice}`,
     ),
     "",
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { Argument, Option } from "commander";
+import { Argument, InvalidArgumentError, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import type { CheckFlightOptions } from "./check-flight-command.ts";
 import { httpAddress, milliseconds } from "../shell/option-values.ts";
@@ -30,7 +30,7 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .argument("[scenario]", "scenario file with a venue at an exchange")
     .option("--venue <name>", "which of the scenario's exchanges, if it has several")
     .option("--symbol <symbol>", "symbol to trade, such as BTCUSDT (default: the venue's first)")
-    .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …")
+    .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …", oneExchange)
     .option("--testnet", "use the exchange's testnet")
     .option("--address <url>", "connect to this URL instead of the real exchange, such as a local tradeswarm exchange")
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
@@ -92,4 +92,9 @@ export async function acceptRawData(command: Command): Promise<void> {
   const { importRawData } = await import("./raw-data.ts");
   const imported = await importRawData([data].flat(), runs);
   command.setOptionValue("data", Array.isArray(data) ? [imported] : imported);
+}
+
+function oneExchange(text: string, earlier: string | undefined): string {
+  if (earlier === undefined) return text;
+  throw new InvalidArgumentError("A flight tests one exchange: run it once for each.");
 }

@@ -18,6 +18,7 @@ import type { ServeCommandOptions } from "../simulate/serve-command.ts";
 import type { StatusCommandOptions } from "../operate/status-command.ts";
 import type { WatchCommandOptions } from "../operate/watch-command.ts";
 import { addStrategyFlags, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
+import { withExchangeFlags } from "./exchange-options.ts";
 
 /** Commands around a desk that is a process of its own. */
 export function addDeskCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
@@ -51,7 +52,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(quiet)
     .action(async (file: string, more: string[], options: TradeOptions) => {
       const { tradeCommand } = await import("./trade-command.ts");
-      exitWith(await tradeCommand("paper", [file, ...more], options));
+      exitWith(await tradeCommand("paper", [file, ...more], withExchangeFlags(options)));
     });
 
   command("rehearse")
@@ -185,7 +186,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
         return exitWith(await deskCommand(file, options));
       }
       const { tradeCommand } = await import("./trade-command.ts");
-      exitWith(await tradeCommand("live", [file, ...more], options));
+      exitWith(await tradeCommand("live", [file, ...more], withExchangeFlags(options)));
     });
 
   addControlCommands(command, exitWith);

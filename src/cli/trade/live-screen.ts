@@ -3,6 +3,7 @@ import type { PaperDesk, Quiet } from "../../live/paper/paper-trading.ts";
 import { statusText } from "../operate/status-text.ts";
 import { styled } from "../shell/terminal.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
+import { marketName } from "../../agents/market-name.ts";
 
 /**
  * A screen of its own, so that what was on the terminal before is there again afterwards. Long lines are cut off: one that
@@ -111,9 +112,9 @@ function stoppageText({ kills, blocks }: DeskStatus): string {
   return block === undefined ? "" : `, HELD BACK (${block.name})`;
 }
 
-function heldText({ holdings }: DeskStatus): string {
+function heldText({ holdings, positions }: DeskStatus): string {
   if (holdings.length > 3) return `, holds ${holdings.length} positions`;
-  return holdings.map(({ qty, symbol }) => `, holds ${qty} ${symbol}`).join("");
+  return holdings.map((held) => `, holds ${held.qty} ${marketName(held, positions)}`).join("");
 }
 
 function moneyText(exact: string): string {

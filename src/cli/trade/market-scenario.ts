@@ -49,6 +49,8 @@ export function scenarioInMarket(
   flags: StrategyFlags & { readonly seed?: number | undefined },
 ): StrategyScenario {
   const { file, fields, scenario } = market;
+  if (strategy.listings !== undefined)
+    throw new UserError(`--market: ${file} has one venue of its own, so neither --exchange nor a member can name one`);
   const { seed = scenario.seed, cash = CASH, leverage = 1, stress = [CALM] } = flags;
   const [venue] = scenario.venues;
   const traded = strategy.symbols.map((symbol) => {

@@ -19,6 +19,7 @@ import { extraDataOf } from "./extra-data.ts";
 import { layersFor, type OpenedMember, openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";
 import { isStrategyFile, type StrategyFlags } from "./strategy-options.ts";
 import { openTraderMember } from "./trader-member.ts";
+import { checkFullNames, checkKeptApart, joinedMarkets, listingsOfSwarm, symbolsAt } from "./exchange-listings.ts";
 
 /** @returns undefined for the file of one strategy @throws {UserError} */
 export function namedSwarm(files: readonly string[], { weight, set = [] }: StrategyFlags): Swarm | undefined {
@@ -47,9 +48,19 @@ export function namedSwarm(files: readonly string[], { weight, set = [] }: Strat
 export async function openSwarm(swarm: Swarm, flags: StrategyFlags, listed?: readonly string[]): Promise<StrategyFile> {
   if (flags.oneBudget === true) throw new UserError("--one-budget: the copies of a member always share one budget");
   const opened: OpenedMember[] = [];
-  for (const member of swarm.members) opened.push(await openMember(member, flags, listed));
-  const symbols = [...new Set(opened.flatMap((member) => member.symbols))];
-  const watched = [...new Set(opened.flatMap((member) => member.watched))].filter((each) => !symbols.includes(each));
+  const given = flags.exchanges ?? [];
+  const own = swarm.members.flatMap(({ exchanges }) => exchanges ?? []);
+  const homeless = swarm.members.find(({ exchanges }) => exchanges === undefined);
+  if (own.length > 0 && given.length === 0 && homeless !== undefined)
+    throw new UserError(`the member ${homeless.name} names no exchange: give it one, or add --exchange`);
+  const symbol = flags.symbol?.flatMap((each) => each.split(","));
+  checkFullNames("--symbol", symbol ?? [], [...new Set([...given, ...own])]);
+  for (const member of swarm.members) opened.push(await openMember(member, { ...flags, symbol }, listed));
+  const { symbols, watched } = joinedMarkets(opened);
+  const ofMembers = opened.flatMap((member) => member.listings ?? []);
+  const listings = listingsOfSwarm(ofMembers, given);
+  for (const member of opened)
+    if (member.namesSymbols !== true) checkKeptApart(member.name, member.listings ?? [], listings);
   const intervals = opened.flatMap(({ intervalMs }) => intervalMs ?? []);
   const fileColumns = await fileColumnsOf(opened, flags);
   if (fileColumns !== undefined) checkColumns(opened, fileColumns);
@@ -58,6 +69,7 @@ export async function openSwarm(swarm: Swarm, flags: StrategyFlags, listed?: rea
     name: strategyNameOf(`${swarm.name}.yaml`),
     symbols,
     watched,
+    listings: listings.length === 0 ? undefined : listings,
     layers: layersFor(flags, [...symbols, ...watched]),
     parameters: {},
     isPortfolio: false,
@@ -69,7 +81,15 @@ export async function openSwarm(swarm: Swarm, flags: StrategyFlags, listed?: rea
 }
 
 async function openMember(member: Member, flags: StrategyFlags, listed?: readonly string[]): Promise<OpenedMember> {
-  const own = { ...flags, symbol: member.symbols ?? flags.symbol, interval: member.intervalMs ?? flags.interval };
+  const { exchanges = flags.exchanges } = member;
+  const isWithin = (name: string): boolean => exchanges?.some((each) => symbolsAt([name], each).length > 0) ?? true;
+  const own = {
+    ...flags,
+    exchanges,
+    exchange: flags.exchange && (exchanges?.[0] ?? flags.exchange),
+    symbol: member.symbols ?? flags.symbol?.filter(isWithin),
+    interval: member.intervalMs ?? flags.interval,
+  };
   try {
     const file = isTrader(member)
       ? openTraderMember(member, own)

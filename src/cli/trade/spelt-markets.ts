@@ -1,6 +1,7 @@
 import { respelt } from "../../core/symbol-spelling.ts";
 import { pairAt } from "./named-exchange.ts";
 import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-settings.ts";
+import { splitMarketName } from "../../agents/market-name.ts";
 
 /**
  * The symbols that a strategy's file names, as its desk will list them.
@@ -21,7 +22,7 @@ export function spellingWarnings(
   source: string,
   { settings, symbols }: { readonly settings: BarSettings | undefined; readonly symbols: readonly string[] },
 ): string[] {
-  const named = [...(settings?.symbols ?? []), ...watchedSymbols(settings)];
+  const named = [...(settings?.symbols ?? []), ...watchedSymbols(settings)].map((name) => splitMarketName(name).symbol);
   const written = named.find((symbol) => !symbols.includes(symbol));
   if (written === undefined || !/\bsymbol\b/.test(source)) return [];
   const [listed] = respelt([written], symbols);

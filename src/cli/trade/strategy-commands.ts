@@ -26,6 +26,9 @@ import type { Mode, TradeOptions, TradePlan } from "./trade-plan.ts";
 import { codeOfStart, takeFiles } from "./start-code.ts";
 import { namedSwarm, openSwarm } from "./open-swarm.ts";
 import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
+import { hasOwnExchanges } from "./cash-division.ts";
+import { checkRestart, earlierDeskWarnings } from "./changed-exchanges.ts";
+import { checkNamedExchanges, namedArgs, withExchangeFlags } from "./exchange-options.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
 /** Options of `live` that suit no desk that is started again by itself. */
@@ -44,10 +47,8 @@ const SCENARIO_ONLY = [
 ] as const;
 
 /** `tradeswarm run <strategy>` @returns the exit code */
-export async function runStrategyCommand(
-  files: readonly string[],
-  options: StrategyFlags & RunCommandOptions,
-): Promise<number> {
+export async function runStrategyCommand(files: readonly string[], parsed: RunCommandOptions): Promise<number> {
+  const options: StrategyFlags & RunCommandOptions = { ...withExchangeFlags(parsed), exchange: undefined };
   const terminal = createTerminal(options);
   const market = options.market === undefined ? undefined : readMarket(options.market);
   if (market === undefined && (options.stress ?? options.latency) !== undefined)
@@ -78,16 +79,17 @@ export async function runStrategyCommand(
 /** The scenario that `paper` or `live` makes of a strategy's file or a swarm. @throws {UserError} */
 export async function planOfStrategy(mode: Mode, files: readonly string[], given: TradeOptions): Promise<TradePlan> {
   const [file] = files;
-  checkOptions(mode, files, given);
-  const options = { ...given, exchange: given.exchange?.toLowerCase() ?? "local" };
-  const place = `${options.exchange}${options.testnet === true ? "-testnet" : ""}`;
-  const folder = new DeskFolder(
-    options.desk ??
-      join(options.desks ?? DESKS, `${files.length > 1 ? LIST_NAME : strategyNameOf(file)}-${mode}-${place}`),
-  );
+  const named = given.exchanges ?? exchangesOfMembers(files, given);
+  checkOptions(mode, files, { ...given, exchanges: named });
+  const exchanges = named ?? ["local"];
+  const options = { ...given, exchanges, exchange: exchanges[0] };
+  const prefix = `${files.length > 1 ? LIST_NAME : strategyNameOf(file)}-${mode}-`;
+  const folder = new DeskFolder(options.desk ?? join(options.desks ?? DESKS, prefix + placeOf(exchanges, options)));
   const code = codeOfStart(file, folder, options);
   takeFiles(code, files);
   const strategy = await openStrategy(files, options);
+  const used = strategy.listings?.map(({ exchange }) => exchange) ?? exchanges;
+  checkTogether(mode, used);
   const unpaced = (strategy.swarm?.opened ?? [strategy]).find(({ lacksInterval }) => lacksInterval);
   if (mode === "live" && unpaced !== undefined && !isLocal(options))
     throw new UserError(
@@ -99,6 +101,10 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   if (strategy.swarm === undefined && existing?.scenario?.desks[0]?.swarm !== undefined)
     throw new UserError(`${folder.path} is the desk of a swarm: start it with its members, or use another --desk`);
   const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
+  const restart = { mode, path: folder.path, namesParts: namedArgs(options, "cash").length > 0 };
+  const warnings = existing?.scenario === undefined ? [] : checkRestart(existing.scenario, scenario, restart);
+  if (existing === undefined && options.desk === undefined)
+    warnings.push(...earlierDeskWarnings(folder, prefix, scenario));
   const [{ name }] = scenario.desks;
   const results = options.results ?? folder.file("results");
   const again = [
@@ -113,12 +119,37 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
     path: folder.file(SCENARIO_FILE),
     text,
     cash: options.cash ?? CASH,
-    place,
+    place: placeOf(used, options),
+    warnings,
     lines: [...lines, ...closeLines(strategy, scenario, options)],
     results,
     next: mode === "live" ? ["parity", results] : argsAfterPaper(files, strategy, options),
   };
   return { scenario, code, desks: [{ spec: scenario.desks[0], folder, account: mode }], made };
+}
+
+/** They stand in for `--exchange` if each member names its own. Kept code can be read only once the folder is known. */
+function exchangesOfMembers(files: readonly string[], options: TradeOptions): string[] | undefined {
+  const swarm = options.keptCode === true ? undefined : namedSwarm(files, options);
+  if (swarm === undefined || swarm.members.some(({ exchanges }) => exchanges === undefined)) return undefined;
+  return [...new Set(swarm.members.flatMap(({ exchanges }) => exchanges ?? []))].toSorted();
+}
+
+/** Sorted, so that another order does not begin a second desk on the same accounts. */
+function placeOf(exchanges: readonly string[], { testnet }: TradeOptions): string {
+  return `${exchanges.toSorted().join("+")}${testnet === true ? "-testnet" : ""}`;
+}
+
+function checkTogether(mode: Mode, exchanges: readonly string[]): void {
+  const twice = exchanges.find((name) => exchanges.includes(`${name}-spot`));
+  if (twice !== undefined)
+    throw new UserError(`--exchange: ${twice} and ${twice}-spot are the same: expected each exchange once`);
+  const local = exchanges.find((exchange) => isLocal({ exchange }));
+  const real = exchanges.find((exchange) => !isLocal({ exchange }));
+  if (mode === "live" && local !== undefined && real !== undefined)
+    throw new UserError(
+      `--exchange: ${local} has play money and made-up prices, so a live desk cannot have it beside ${real}`,
+    );
 }
 
 function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
@@ -148,7 +179,7 @@ function checkOptions(mode: Mode, files: readonly string[], options: TradeOption
   if (mode === "paper") return;
   const name = confirmationOf(files);
   const problems = [
-    ...(options.exchange === undefined
+    ...(options.exchanges === undefined
       ? ["--exchange: missing; expected an exchange such as binance, or local to rehearse"]
       : []),
     ...(options.cash === undefined
@@ -171,6 +202,7 @@ export async function openStrategy(
   const strategy = await withConsole("stderr", () =>
     swarm === undefined ? openStrategyFile(files[0], options, listed) : openSwarm(swarm, options, listed),
   );
+  checkNamedExchanges(options, strategy.listings?.map(({ exchange }) => exchange) ?? []);
   for (const warning of strategy.warnings) process.stderr.write(`warning: ${warning}\n`);
   return strategy;
 }
@@ -191,34 +223,41 @@ function closeLines({ intervalMs = 0 }: StrategyFile, scenario: Scenario, option
 /** A rehearsal leads to real market data, without its short bars. */
 function argsAfterPaper(
   files: readonly string[],
-  { symbols, swarm }: StrategyFile,
+  { symbols, swarm, namesSymbols }: StrategyFile,
   options: TradeOptions & NamedExchange,
 ): string[] {
-  const { exchange, interval = 0, cash = 500 } = options;
+  const { exchange, exchanges = [exchange], interval = 0, cash = 500 } = options;
   const notify = repeated("--notify", options.notify ?? []);
-  if (isLocal(options))
+  const fullNames = options.symbol?.some((name) => name.includes("@")) === true ? options.symbol : undefined;
+  const ownSymbols = namesSymbols === true && exchanges.length > 1 ? [] : (fullNames ?? symbols);
+  // Only an edit takes members that name their exchanges elsewhere.
+  if (isLocal(options) && (swarm === undefined || !hasOwnExchanges(swarm)))
     return [
       "paper",
       ...files,
-      "--exchange",
-      exchange.replace("local", "binance"),
+      ...repeated(
+        "--exchange",
+        exchanges.map((name) => name.replace("local", "binance")),
+      ),
       ...tradedArgs({
         ...options,
-        symbol: swarm === undefined ? symbols : (options.symbol ?? swarm.opened[0].symbols),
+        symbol: (swarm === undefined ? ownSymbols : (options.symbol ?? swarm.opened[0].symbols)).map((name) =>
+          name.replaceAll(/@local/gi, "@binance"),
+        ),
         interval: interval < 60_000 ? undefined : interval,
       }),
       ...repeated("--limit", options.limit ?? []),
       ...notify,
     ];
   const where = [
-    "--exchange",
-    exchange,
+    ...repeated("--exchange", exchanges),
     ...(options.testnet === true ? ["--testnet"] : []),
     ...optional("--address", options.address),
+    ...namedArgs(options, "address"),
   ];
   // Databento takes no orders, and a broker needs a scenario.
   if (exchange.startsWith("databento"))
-    return ["paper", ...files, ...where, ...tradedArgs(options), "--cash", String(cash), "--print-scenario"];
+    return ["paper", ...files, ...where, ...tradedArgs(options), ...cashArgs({ ...options, cash }), "--print-scenario"];
   return [
     "live",
     ...files,
@@ -226,27 +265,34 @@ function argsAfterPaper(
     ...tradedArgs(options),
     ...repeated("--limit", options.limit ?? []),
     ...notify,
-    "--cash",
-    String(cash),
+    ...cashArgs({ ...options, cash }),
     `--confirm=${confirmationOf(files)}`,
   ];
 }
 
 /** The options that give the same scenario again. */
 export function simulatedArgs(flags: StrategyFlags): string[] {
-  const { market, limit = [], stress = [], cash, duration, latency } = flags;
+  const { market, limit = [], stress = [], duration, latency } = flags;
   const { makerBps, takerBps } = feesOf(flags);
   return [
     ...optional("--market", market),
     ...tradedArgs(flags),
     ...repeated("--limit", limit),
-    ...optional("--cash", cash),
+    ...repeated("--exchange", flags.exchanges ?? []),
+    ...cashArgs(flags),
     ...optional("--duration", duration && intervalText(duration)),
     ...(takerBps === undefined ? [] : [`--fee=${takerBps}bp`]),
     ...(makerBps === takerBps ? [] : [`--maker-fee=${makerBps}bp`]),
+    ...namedArgs(flags, "fee"),
+    ...namedArgs(flags, "makerFee"),
     ...optional("--latency", latency && formatDuration(Math.round(latency * NS_PER_MILLISECOND))),
     ...repeated("--stress", stress),
   ];
+}
+
+function cashArgs(flags: StrategyFlags): string[] {
+  const parts = namedArgs(flags, "cash");
+  return parts.length > 0 ? parts : optional("--cash", flags.cash);
 }
 
 function tradedArgs(flags: StrategyFlags): string[] {

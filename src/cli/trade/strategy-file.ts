@@ -29,6 +29,15 @@ import { pairKey } from "../../core/symbol-spelling.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import { spellingWarnings, speltForDesk } from "./spelt-markets.ts";
 import type { LimitTexts, Swarm } from "../../runs/inputs/swarm-file.ts";
+import {
+  checkFullNames,
+  listedIn,
+  type Listing,
+  type Markets,
+  overAll,
+  symbolsAt,
+  venueOf,
+} from "./exchange-listings.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -38,6 +47,10 @@ export interface StrategyFile {
   readonly symbols: readonly string[];
   /** Those of `bars.watch`, which are listed and not traded. */
   readonly watched: readonly string[];
+  /** The same by exchange. Undefined if none is named. */
+  readonly listings?: readonly Listing[] | undefined;
+  /** Whether its `bars.symbols` choose its markets. */
+  readonly namesSymbols?: boolean;
   /** Of `--instruments` and `--instrument`, if either is given. */
   readonly layers: readonly InstrumentDescriptions[] | undefined;
   readonly parameters: Record<string, unknown>;
@@ -93,23 +106,25 @@ export async function openStrategyFile(
   const name = strategyNameOf(file);
   const create = await loadFreshAgent(path);
   const settings = barSettingsOf(create);
-  const onDesk = (written: readonly string[]): string[] => speltForDesk(written, flags.exchange, listed);
-  const watched = onDesk(watchedSymbols(settings));
-  const asNamed = namedSymbols(file, settings, flags);
-  const named = asNamed && onDesk(asNamed);
-  const symbols = named ?? listed.filter((symbol) => !watched.includes(symbol));
+  const { exchanges = [] } = flags;
+  const offered = marketsByExchange({ file, settings, listed }, flags);
+  const symbols = overAll(offered.map((each) => each.symbols));
+  const watched = overAll(offered.map((each) => each.watched));
   if (symbols.length === 0)
     throw new UserError(`${file} only watches ${watched.join(", ")}: add --symbol for a market that it is to trade`);
   const barInterval = flags.interval && intervalText(flags.interval);
+  const venues = offered.map((markets, at) => ({
+    name: venueOf(exchanges.at(at) ?? "trial").replaceAll(/^[^A-Z]|[^\w.-]/g, "X"),
+    instruments: Array.from(new Set(listedIn(markets)), (symbol) => instrumentOf(symbol)),
+  }));
+  const reach = venues.length > 1 && { venues: venues.map((venue) => venue.name) };
   const trial = scenarioOfFields({
     version: 1,
     name,
     duration: "1h",
-    venues: [
-      { name: "TRIAL", instruments: [...new Set([...symbols, ...watched])].map((symbol) => instrumentOf(symbol)) },
-    ],
+    venues,
     desks: [{ name: deskNameOf(`${name} on trial`) }],
-    agents: [{ name, file, desk: deskNameOf(`${name} on trial`), barInterval, parameters }],
+    agents: [{ name, file, desk: deskNameOf(`${name} on trial`), barInterval, parameters, ...reach }],
   });
   let isPortfolio = false;
   const observed: AgentFactory = (setup) => {
@@ -132,13 +147,21 @@ export async function openStrategyFile(
     ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
     : [];
   warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
-  if (readsFundingRate(source) && !/-(?:usdm|perp)$/.test(flags.exchange ?? ""))
+  const hasPerpetuals =
+    flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => /-(?:usdm|perp)$/.test(each));
+  if (readsFundingRate(source) && !hasPerpetuals)
     warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
+  const chosen = offered.map((each) => ({
+    symbols: each.isNamed || isPortfolio ? each.symbols : each.symbols.slice(0, 1),
+    watched: each.watched,
+  }));
   return {
     path,
     name,
-    symbols: named ?? symbols.slice(0, isPortfolio ? undefined : 1),
+    symbols: overAll(chosen.map((each) => each.symbols)),
     watched,
+    listings: flags.exchanges?.map((exchange, at) => ({ exchange, ...chosen[at] })),
+    namesSymbols: settings?.symbols !== undefined,
     layers: layersFor(flags, [...symbols, ...watched]),
     parameters,
     isPortfolio,
@@ -177,19 +200,57 @@ function layersOf({ instruments: file, instrument = [] }: StrategyFlags): Instru
   return [parseInstruments(text, file), ...options];
 }
 
+interface Offer {
+  readonly file: string;
+  readonly settings: BarSettings | undefined;
+  readonly listed: readonly string[];
+}
+
+/** One entry for each exchange, or one for a market without a name. @throws {UserError} */
+function marketsByExchange(
+  { file, settings, listed }: Offer,
+  flags: StrategyFlags,
+): (Markets & { isNamed: boolean })[] {
+  const { exchanges = [] } = flags;
+  const typed = flags.symbol?.flatMap((each) => each.split(","));
+  // The settings are checked later, when the agent is made.
+  const declared = Array.isArray(settings?.symbols) ? settings.symbols.map(String) : [];
+  checkFullNames("--symbol", typed ?? [], exchanges);
+  checkFullNames(`${file} names`, [...declared, ...watchedSymbols(settings)], exchanges);
+  return (flags.exchanges ?? [flags.exchange]).map((name) => {
+    const exchange = flags.exchange && name;
+    const watch = symbolsAt(watchedSymbols(settings), name);
+    const own = declared.length === 0 ? undefined : symbolsAt(declared, name);
+    const named = namedSymbols(
+      file,
+      { symbols: own, watch },
+      { ...flags, exchange, symbol: typed && symbolsAt(typed, name) },
+    );
+    if (named?.length === 0 && watch.length === 0)
+      throw new UserError(`${file} has no symbol at ${name}: name one, or leave that exchange out`);
+    const watched = speltForDesk(watch, exchange, listed);
+    const symbols =
+      named === undefined ? listed.filter((each) => !watched.includes(each)) : speltForDesk(named, exchange, listed);
+    return { symbols, watched, isNamed: named !== undefined };
+  });
+}
+
 /** @returns undefined if a made-up market may choose them */
-function namedSymbols(file: string, settings: BarSettings | undefined, flags: StrategyFlags): string[] | undefined {
+function namedSymbols(
+  file: string,
+  { symbols: declared, watch }: { readonly symbols: readonly string[] | undefined; readonly watch: readonly string[] },
+  flags: StrategyFlags,
+): string[] | undefined {
   const { symbol, exchange = "local" } = flags;
   // In a made-up market, BRK-B must keep the name by which it is described.
   const isAsTyped =
     flags.exchange === undefined && (flags.market ?? flags.instruments ?? flags.instrument) !== undefined;
   const nameOf = (typed: string): string => (isAsTyped ? typed.trim() : symbolAt(exchange, typed));
-  const declared = settings?.symbols;
-  const watched = new Set(watchedSymbols(settings).map((each) => pairKey(nameOf(each))));
-  const typed = symbol?.flatMap((each) => each.split(",")).map((each) => nameOf(each));
+  const watched = new Set(watch.map((each) => pairKey(nameOf(each))));
+  const typed = symbol?.map((each) => nameOf(each));
   const given = typed && [...new Set(typed)].filter((each) => !watched.has(pairKey(each)));
-  if (Array.isArray(declared) && declared.length > 0) {
-    const own = [...new Set(declared.map(String))];
+  if (declared !== undefined) {
+    const own = [...new Set(declared)];
     if (
       given === undefined ||
       given

@@ -10,29 +10,24 @@ import { fixedInterval, interval, rate, weightOption } from "../backtest/backtes
 import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";
 import { decimalMarkOption } from "../shell/reading-options.ts";
+import { byExchange, type ExchangeFlags, exchangeNames } from "./exchange-options.ts";
 
 /** What stands in for a scenario where a command gets a strategy's file. */
-export interface StrategyFlags extends CarriedFlags {
+export interface StrategyFlags extends CarriedFlags, ExchangeFlags {
   readonly symbol?: readonly string[] | undefined;
   readonly extraData?: readonly string[] | undefined;
   readonly extraDelay?: readonly string[] | undefined;
   readonly timeZone?: string | undefined;
   readonly decimalMark?: "point" | "comma" | undefined;
   readonly dateOrder?: "dmy" | "mdy" | undefined;
-  readonly cash?: number | undefined;
   readonly limit?: readonly string[] | undefined;
   readonly duration?: number | undefined;
   readonly printScenario?: boolean | undefined;
   readonly market?: string | undefined;
   readonly stress?: readonly string[] | undefined;
-  /** Fractions of a fill's value. */
-  readonly fee?: number | undefined;
-  readonly makerFee?: number | undefined;
   /** In milliseconds, as is the duration. */
   readonly latency?: number | undefined;
-  readonly exchange?: string | undefined;
   readonly testnet?: boolean | undefined;
-  readonly address?: string | undefined;
   readonly uncheckedKey?: boolean | undefined;
   readonly leverage?: number | undefined;
   readonly oneBudget?: boolean | undefined;
@@ -69,17 +64,24 @@ export function addStrategyFlags(command: Command): Command {
   const isStress = command.name() === "stress";
   const isSimulated = isStress || command.name() === "run";
   const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(append);
+  const forEach = (flags: string, text: string, parse: (text: string) => number | string): Option =>
+    isStress
+      ? new Option(flags, text).argParser(parse)
+      : new Option(flags, `${text}; may be repeated as EXCHANGE=VALUE`).argParser(byExchange(parse));
+  const exchange = (text: string): Option =>
+    new Option("--exchange <name>", `${text}; may be repeated`).argParser(exchangeNames);
   const fees = [
-    new Option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)").argParser(rate(0, 10)),
-    new Option("--maker-fee <rate>", "fee for resting orders, negative for a rebate").argParser(rate(-1, 10)),
+    forEach("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)", rate(0, 10)),
+    forEach("--maker-fee <rate>", "fee for resting orders, negative for a rebate", rate(-1, 10)),
   ];
   const atExchange = [
-    new Option("--exchange <name>", "binance, binance-usdm, okx, bybit-perp, …; local or local-usdm to rehearse"),
+    exchange("binance, binance-usdm, okx, bybit-perp, …; local or local-usdm to rehearse"),
     new Option("--testnet", "use the exchange's testnet"),
-    new Option(
+    forEach(
       "--address <url>",
       "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
-    ).argParser(httpAddress),
+      httpAddress,
+    ),
     new Option("--one-budget", "from now on, let the copies on a desk of an earlier release share one budget"),
     new Option("--rebalance-now", "bring a swarm's members to their weights at this start, with sales if need be"),
     ...(command.name() === "paper" ? fees : [new Option("--unchecked-key", UNCHECKED_KEY)]),
@@ -89,6 +91,7 @@ export function addStrategyFlags(command: Command): Command {
     "if the desk dies, have the exchange cancel all of the account's orders, including other people's",
   ).choices(["unlessStops", "always", "never"]);
   const simulated = [
+    ...(isStress ? [] : [exchange("name of a venue in the made-up market")]),
     new Option("--market <scenario>", "market to trade in, such as a twin from calibrate"),
     new Option(
       "--stress <condition>",
@@ -99,10 +102,11 @@ export function addStrategyFlags(command: Command): Command {
       milliseconds,
     ),
   ];
-  const cash = new Option(
+  const cash = forEach(
     "--cash <amount>",
     `starting equity, which caps how much of the account is used (${CASH_DEFAULTS[command.name()] ?? "default: 10000"})`,
-  ).argParser(positive);
+    positive,
+  );
   const notify = new Option(
     "--notify <service>",
     `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,

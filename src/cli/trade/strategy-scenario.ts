@@ -18,6 +18,9 @@ import { extraDataOf } from "./extra-data.ts";
 import { withStandIns } from "../../runs/inputs/stand-ins.ts";
 import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
 import { membersOnDesk } from "./swarm-scenario.ts";
+import { type CashDivision, divisionOf, divisionText, venuesOf } from "./cash-division.ts";
+import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listings.ts";
+import { flagsAt } from "./exchange-options.ts";
 
 export const CASH = 10_000;
 /** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
@@ -57,31 +60,57 @@ export async function scenarioAtExchange(
   flags: StrategyFlags & NamedExchange,
   existing?: ExistingDesk,
 ): Promise<StrategyScenario> {
-  const { exchange, testnet, address, uncheckedKey, notify } = flags;
-  if ((flags.leverage ?? 1) > 1 && isSpotExchange(exchange))
+  const { testnet, uncheckedKey, notify } = flags;
+  const listings = listingsOf(strategy, flags.exchange);
+  const [{ exchange }] = listings;
+  if ((flags.leverage ?? 1) > 1 && listings.every((each) => isSpotExchange(each.exchange)))
     throw new UserError(
       `--leverage: expected at most 1, since ${exchange} is a spot market and lends nothing. Perpetuals allow more, as at --exchange ${exchange === "local" ? "local" : "binance"}-usdm`,
     );
-  const fees = paperFeesOf(flags);
-  const quote = onlyQuote(
-    await quotesAt(flags, strategy.symbols, strategy.layers, {
-      known: lastQuotes(existing?.scenario, strategy),
-      folder: existing?.folder,
-    }),
-  );
-  const instruments = [...strategy.symbols, ...strategy.watched].map((symbol) => ({ symbol }));
+  const venues = listings.map((listing) => {
+    const own = flagsAt(flags, listing.exchange);
+    const instruments = listedIn(listing).map((symbol) => ({ symbol }));
+    return {
+      name: venueOf(own.exchange),
+      exchange: own.exchange,
+      testnet,
+      address: own.address,
+      uncheckedKey,
+      fees: paperFeesOf(own),
+      instruments,
+    };
+  });
+  const quotes = new Map<string, string>();
+  for (const listing of listings.filter(({ symbols }) => symbols.length > 0)) {
+    const earlier = { known: lastQuotes(existing?.scenario, listing), folder: existing?.folder };
+    const found = await quotesAt(flagsAt(flags, listing.exchange), listing.symbols, strategy.layers, earlier);
+    quotes.set(listing.exchange, onlyQuote(found));
+  }
   // Kraken allows a read every three seconds, and a comparison takes several for each instrument.
-  const reconcileEvery = exchange === "kraken" ? `${instruments.length}m` : undefined;
+  const kraken = venues.find((venue) => venue.exchange === "kraken");
+  const reconcileEvery = kraken && `${kraken.instruments.length}m`;
   return buildScenario(strategy, flags, {
-    quote,
-    market: { venues: [{ name: exchange.toUpperCase(), exchange, testnet, address, uncheckedKey, fees, instruments }] },
+    quote: commonQuote(quotes),
+    market: { venues },
     desk: { monitor: notify && { notify }, reconcileEvery, deadManSwitch: flags.deadManSwitch },
     existing,
   });
 }
 
+function listingsOf({ listings, symbols, watched }: StrategyFile, exchange: string): readonly Listing[] {
+  return listings ?? [{ exchange, symbols, watched }];
+}
+
+/** @param quotes by exchange @throws {UserError} unless they are the same */
+export function commonQuote(quotes: ReadonlyMap<string, string>): string {
+  const [quote, ...others] = new Set(quotes.values());
+  if (others.length === 0) return quote;
+  const found = Array.from(quotes, ([exchange, own]) => `${own} at ${exchange}`).join(" and ");
+  throw new UserError(`--symbol: there is no rate between ${found}: expected one quote asset, in which --cash counts`);
+}
+
 /** The quote asset of a desk's last start, if that had all of these symbols. */
-function lastQuotes(last: Scenario | undefined, { symbols }: StrategyFile): string[] | undefined {
+function lastQuotes(last: Scenario | undefined, { symbols }: Listing): string[] | undefined {
   const listed = last?.venues.flatMap(({ instruments }) => instruments.map(({ symbol }) => symbol)) ?? [];
   return symbols.every((symbol) => listed.includes(symbol))
     ? last?.desks.flatMap(({ cash }) => Object.keys(cash))
@@ -101,15 +130,21 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
   if ((flags.cash ?? 0) > SIMULATED_CASH_MAX)
     throw new UserError(`--cash: expected at most ${SIMULATED_CASH_MAX} in this small market, found ${flags.cash}`);
   const stepMs = Math.ceil(Math.min(intervalMs / 20, 120_000));
+  const listings = listingsOf(strategy, "sim");
+  const names = listings.map(({ exchange }) => venueOf(exchange));
   // An order at a close meets the old quotes, even from Python, which takes a nanosecond for each call.
   const market = practiceMarket({
-    venues: ["SIM"],
-    symbols: [...symbols, ...strategy.watched],
+    venues: names,
+    symbols: [...new Set(listings.flatMap((listing) => listedIn(listing)))],
+    symbolsByVenue: listings.map((listing) => listedIn(listing)),
     stepMs,
     offset: "10us",
     layers,
   });
-  const venues = market.venues.map((venue) => ({ ...venue, fees: { makerBps: 10, takerBps: 10, ...feesOf(flags) } }));
+  const venues = market.venues.map((venue, at) => ({
+    ...venue,
+    fees: { makerBps: 10, takerBps: 10, ...feesOf(flagsAt(flags, listings[at].exchange)) },
+  }));
   const instruments = symbols.map((symbol) => practiceInstrument(symbol, layers));
   const credit = instruments.map(({ base, referencePrice }) => [base, Math.ceil(1e7 / referencePrice)] as const);
   const built = buildScenario(
@@ -124,7 +159,11 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
         ...market,
         venues,
       },
-      desk: { credit: Object.fromEntries(credit), feeds: [{ venue: "SIM", maxAge: "10m" }], reconcileEvery: "50s" },
+      desk: {
+        credit: Object.fromEntries(credit),
+        feeds: names.map((venue) => ({ venue, maxAge: "10m" })),
+        reconcileEvery: "50s",
+      },
     },
   );
   const idle = (strategy.swarm?.opened ?? []).filter((member) => (member.intervalMs ?? 0) > duration);
@@ -185,7 +224,9 @@ export function buildScenario(
   const { name, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, flags, existing);
-  const hasOneBudget = sharesOneBudget(strategy, flags, existing);
+  const division = divisionOf(strategy, flags, cash);
+  const isDivided = division !== undefined;
+  const hasOneBudget = isDivided || sharesOneBudget(strategy, flags, existing);
   const fields = {
     version: 1,
     name,
@@ -197,6 +238,7 @@ export function buildScenario(
         name: deskNameOf(name),
         cash: { [quote]: cash },
         budget: cash,
+        division,
         strategies: hasOneBudget ? [{ name, budget: cash }] : undefined,
         // The portfolio's losses would include those of the owner's other coins.
         limits: limits.map(([limit, value]) => ({ scope: "strategy", of: name, limit, value })),
@@ -205,7 +247,7 @@ export function buildScenario(
         credit: creditFor(flags, quote, desk.credit),
       },
     ],
-    agents: groupsOf(strategy, { desk: deskNameOf(name), leverage }),
+    agents: groupsOf(strategy, { desk: deskNameOf(name), leverage, isDivided }),
   };
   return {
     scenario: scenarioOfFields(fields),
@@ -220,7 +262,9 @@ export function buildScenario(
               .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
               .join(", ")}`,
           ]),
+      ...exchangeLines(strategy),
       termLine("budget", budgetText(cash, quote)),
+      ...divisionLines(division, flags),
       ...(hasOneBudget || isPortfolio || symbols.length === 1
         ? []
         : [
@@ -250,7 +294,10 @@ function buildSwarm(
   const { cash = CASH, duration, leverage } = flags;
   const { ofLosses, given } = limitsOf(strategy, flags, existing);
   const limits = { ...ofLosses, ...given } as LimitTexts;
+  const division = divisionOf(strategy, flags, cash);
+  const isDivided = division !== undefined;
   const members = membersOnDesk(swarm, {
+    isDivided,
     desk: deskNameOf(name),
     cash,
     limits,
@@ -271,6 +318,7 @@ function buildSwarm(
         name: deskNameOf(name),
         cash: { [quote]: cash },
         budget: cash,
+        division,
         swarm: members.swarm,
         limits: members.limits,
         extraData: extraDataOf(flags),
@@ -280,7 +328,12 @@ function buildSwarm(
     ],
     agents: swarm.opened.flatMap((member) =>
       member.trader === undefined
-        ? groupsOf(member, { desk: deskNameOf(name), leverage, markets: [...member.symbols, ...member.watched] })
+        ? groupsOf(member, {
+            desk: deskNameOf(name),
+            leverage,
+            isDivided,
+            markets: listedIn(joinedMarkets(member.listings ?? [member])),
+          })
         : [],
     ),
   };
@@ -291,7 +344,9 @@ function buildSwarm(
     lines: [
       `${name} trades ${symbols.join(", ")}`,
       ...members.lines,
+      ...exchangeLines(strategy),
       termLine("budget", budgetText(cash, quote)),
+      ...divisionLines(division, flags),
       ...((leverage ?? 1) > 1
         ? [termLine("leverage", `each member may hold ${leverage} times its equity, and can lose more than that`)]
         : []),
@@ -300,13 +355,39 @@ function buildSwarm(
   };
 }
 
+function exchangeLines(strategy: StrategyFile): string[] {
+  const { listings = [], swarm } = strategy;
+  if (listings.length < 2) return [];
+  const places = listings.map((listing) => `${listedIn(listing).join(", ")} at ${listing.exchange}`);
+  const copied = (swarm?.opened ?? [strategy]).filter((each) => !each.isPortfolio && venuesOf(each).length > 1);
+  const copies = "one copy for each symbol, which gets the first exchange's bars and can trade at each";
+  return [termLine("markets", places.join("; ")), ...copied.map(({ name }) => termLine("", `${name} has ${copies}`))];
+}
+
+function divisionLines(division: CashDivision | undefined, { leverage = 1, exchange }: StrategyFlags): string[] {
+  if (division === undefined) return [];
+  const lines = [termLine("", `${divisionText(division)}; money at one exchange never pays at another`)];
+  const spot = Object.keys(division)
+    .map((venue) => venue.toLowerCase())
+    .filter((name) => isSpotExchange(name));
+  if (leverage > 1 && exchange !== undefined && spot.length > 0)
+    lines.push(termLine("", `nothing is borrowed at ${spot.join(" or ")}: --leverage is for contracts`));
+  return lines;
+}
+
+interface Seat {
+  readonly desk: string;
+  readonly leverage: number | undefined;
+  readonly markets?: readonly string[];
+  readonly isDivided: boolean;
+}
+
 /** Positions and state belong to an agent's name, which must therefore not depend on the other symbols. */
-function groupsOf(
-  { name, path: file, symbols, parameters, isPortfolio, intervalMs }: StrategyFile,
-  { desk, leverage, markets }: { desk: string; leverage: number | undefined; markets?: readonly string[] },
-): object[] {
+function groupsOf(strategy: StrategyFile, { desk, leverage, markets, isDivided }: Seat): object[] {
+  const { name, path: file, symbols, parameters, isPortfolio, intervalMs } = strategy;
+  const venues = isDivided ? venuesOf(strategy) : undefined;
   const barInterval = intervalMs && (isInMonths(intervalMs) ? intervalText(intervalMs) : durationText(intervalMs));
-  const group = { file, desk, strategy: name, markets, barInterval, leverage, parameters };
+  const group = { file, desk, strategy: name, venues, markets, barInterval, leverage, parameters };
   if (isPortfolio) return [{ name: `${name}.all`, ...group }];
   return symbols.map((symbol) => ({
     name: `${name}.${symbol.replaceAll(/[^\w.-]/g, (letter) => letter.charCodeAt(0).toString(36))}`,

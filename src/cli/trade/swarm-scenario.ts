@@ -6,6 +6,8 @@ import { limitsOfSwarm } from "../../runs/inputs/swarm-limits.ts";
 import { AI_TRADER } from "../../world/scenario/ai-trader-schema.ts";
 import type { OpenedMember, OpenedSwarm } from "./strategy-file.ts";
 import { termLine } from "./terms-text.ts";
+import { UserError } from "../../core/errors.ts";
+import { hasOwnExchanges, venuesOf } from "./cash-division.ts";
 
 export interface MembersOnDesk {
   readonly swarm: object;
@@ -21,6 +23,8 @@ interface SwarmTerms {
   readonly limits: LimitTexts;
   /** Each member has these unless it or the swarm says otherwise. */
   readonly defaultsOf: (member: OpenedMember) => LimitTexts;
+  /** Whether the desk has several exchanges. */
+  readonly isDivided: boolean;
   readonly rebalancesNow: boolean;
   /** The `fileColumns` of the desk's last start. */
   readonly lastFileColumns: readonly string[] | undefined;
@@ -29,6 +33,8 @@ interface SwarmTerms {
 /** @throws {UserError} for a limit that a swarm cannot divide */
 export function membersOnDesk(swarm: OpenedSwarm, terms: SwarmTerms): MembersOnDesk {
   const { members, opened, rebalancing } = swarm;
+  const isApart = terms.isDivided && hasOwnExchanges(swarm);
+  if (isApart && (rebalancing !== undefined || terms.rebalancesNow)) checkRebalancing(swarm);
   const withOwn = members.map((member, at) => ({
     ...member,
     limits: { ...opened[at].trader?.limits, ...member.limits },
@@ -43,6 +49,7 @@ export function membersOnDesk(swarm: OpenedSwarm, terms: SwarmTerms): MembersOnD
   return {
     swarm: {
       weights: Object.fromEntries(members.map(({ name, weight }) => [name, weight])),
+      venues: isApart ? Object.fromEntries(opened.map((member) => [member.name, venuesOf(member)])) : undefined,
       rebalance: rebalancing && intervalText(rebalancing.everyMs),
       rebalanceBy: rebalancing?.rule,
       rebalanceNow: terms.rebalancesNow ? new Date().toISOString() : undefined,
@@ -52,7 +59,7 @@ export function membersOnDesk(swarm: OpenedSwarm, terms: SwarmTerms): MembersOnD
       ...settingsOf("swarm", "swarm", ofSum),
       ...members.flatMap(({ name }, at) => settingsOf("strategy", name, ownLimits[at])),
     ],
-    population: opened.flatMap(({ name, symbols, trader }) =>
+    population: opened.flatMap(({ name, symbols, trader }, at) =>
       trader === undefined
         ? []
         : {
@@ -60,6 +67,7 @@ export function membersOnDesk(swarm: OpenedSwarm, terms: SwarmTerms): MembersOnD
             name: `${name}.trader`,
             desk: terms.desk,
             strategy: name,
+            venue: terms.isDivided ? venuesOf(opened[at])[0] : undefined,
             symbol: symbols[0],
             parameters: trader.parameters,
           },
@@ -68,7 +76,8 @@ export function membersOnDesk(swarm: OpenedSwarm, terms: SwarmTerms): MembersOnD
       ...members.map(({ weight }, at) =>
         termLine(
           at === 0 ? "members" : "",
-          memberText(opened[at], { weight, share: shares[at], limits: byMember[at] }),
+          memberText(opened[at], { weight, share: shares[at], limits: byMember[at] }) +
+            (isApart ? `; at ${placeOf(opened[at])}` : ""),
         ),
       ),
       ...(rebalancing === undefined
@@ -76,11 +85,25 @@ export function membersOnDesk(swarm: OpenedSwarm, terms: SwarmTerms): MembersOnD
         : [
             termLine(
               "moves",
-              `money goes back to the weights every ${intervalText(rebalancing.everyMs)} (${rebalancing.rule})`,
+              `money goes back to the weights every ${intervalText(rebalancing.everyMs)} (${rebalancing.rule})${isApart ? ", only between members at the same exchanges" : ""}`,
             ),
           ]),
     ],
   };
+}
+
+function placeOf(member: OpenedMember): string {
+  return venuesOf(member).toSorted().join(" and ").toLowerCase();
+}
+
+/** @throws {UserError} if no two members could give each other money */
+function checkRebalancing({ opened, rebalancing }: OpenedSwarm): void {
+  const places = opened.map((member) => placeOf(member));
+  if (new Set(places).size < places.length) return;
+  const found = opened.map(({ name }, at) => `${name} is at ${places[at]}`).join(", ");
+  throw new UserError(
+    `${rebalancing === undefined ? "--rebalance-now" : "rebalance"}: money never moves between exchanges, and ${found}: leave it out`,
+  );
 }
 
 function settingsOf(scope: string, of: string, limits: LimitTexts): object[] {

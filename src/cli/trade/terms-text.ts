@@ -4,6 +4,7 @@ import { marginedAssets } from "../../world/scenario/described-instruments.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { chatsOfDesk, type SettledDesk } from "./settle-terms.ts";
+import { venueSharesOf } from "../../world/scenario/division.ts";
 
 /** A row of the terms that a start prints. */
 export function termLine(label: string, text: string): string {
@@ -55,6 +56,10 @@ function moneyLines(scenario: Scenario, { spec, account, kept, stated }: Settled
   if (budget === undefined && account !== "live") return [termLine("cash", cash.join(", ") || "none")];
   if (budget === undefined) return [termLine("budget", "none: it may use the whole account (--cash bounds it)")];
   const lines = [termLine("budget", budgetText(budget, stated?.asset))];
+  const parts = venueSharesOf(scenario, spec)?.map(
+    (share, at) => `${Number((share * budget).toPrecision(12))} at ${scenario.venues[at].name}`,
+  );
+  if (parts !== undefined) lines.push(termLine("", parts.join(", ")));
   if (kept?.given !== undefined) lines.push(termLine("", "from --cash, which holds until you give another"));
   else if (account === "live" && spec.budget === stated?.amount)
     lines.push(termLine("", "the scenario's cash; --cash gives another amount, and --whole-account all"));

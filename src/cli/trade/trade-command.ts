@@ -143,7 +143,7 @@ function announce(start: Start): string {
   ]);
   terminal.log(lines.join("\n"));
   const warnings = desks.flatMap((desk) => [...accountWarnings(scenario, desk), ...desk.warnings]);
-  warnings.push(...keyWarnings(start.code));
+  warnings.push(...(made?.warnings ?? []), ...keyWarnings(start.code));
   // A served market runs them itself.
   for (const { spec } of mode === "live" && options.venue === undefined ? groupsOf(scenario) : [])
     if (spec.desk === undefined)

@@ -50,6 +50,7 @@ export interface MadeScenario {
   /** The exchange, for the screen's title. */
   readonly place: string;
   readonly lines: readonly string[];
+  readonly warnings: readonly string[];
   /** The folder of a live desk's results. */
   readonly results: string;
   /** The command to suggest at the end. */
@@ -58,6 +59,8 @@ export interface MadeScenario {
 
 /** @throws {UserError} */
 export async function planOfScenario(mode: Mode, file: string, options: TradeOptions): Promise<TradePlan> {
+  if (options.byExchange !== undefined)
+    throw new UserError(`--cash: expected one amount, since ${file} is a scenario: its desk's division has the parts`);
   if (mode === "live") {
     const code = codeOfStart(file, confirmedFolder(options), options);
     const scenario = await readDeskScenario(file, code, options);

@@ -11,6 +11,7 @@ import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { symbolAt } from "./named-exchange.ts";
 import type { OpenedMember } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
+import { checkFullNames, symbolsAt } from "./exchange-listings.ts";
 
 type Tree = Readonly<Record<string, unknown>>;
 type Group = Scenario["population"][number];
@@ -20,6 +21,11 @@ export function openTraderMember(member: Member, flags: StrategyFlags): OpenedMe
   const { name, file } = member;
   if (member.intervalMs !== undefined)
     throw new UserError("interval: an AI trader has none; set its parameters timeframes and wake");
+  const { exchanges = [] } = flags;
+  if (exchanges.length > 1)
+    throw new UserError(
+      `an AI trader trades at one exchange: give it one in the swarm's file, as in exchange: ${exchanges[0]}`,
+    );
   const read = (path: string): string => readScenarioText(path === "" ? sourceOf(file) : file, path);
   const scenario = readScenarioFile(file, undefined, { read, isOpenEnded: true });
   const traders = scenario.population.filter((each) => traderSettingsOf(each) !== undefined);
@@ -30,7 +36,10 @@ export function openTraderMember(member: Member, flags: StrategyFlags): OpenedMe
   const venue = scenario.venues.find((each) => each.name === venueNameOf(scenario, group)) ?? scenario.venues[0];
   const own = settings.symbols.length > 0 ? settings.symbols : [group.symbol ?? venue.instruments[0].symbol];
   const typed = flags.symbol?.flatMap((each) => each.split(",")) ?? own;
-  const symbols = [...new Set(typed.map((symbol) => symbolAt(flags.exchange ?? "local", symbol)))];
+  checkFullNames("symbol", typed, exchanges);
+  const symbols = [
+    ...new Set(symbolsAt(typed, exchanges[0]).map((symbol) => symbolAt(flags.exchange ?? "local", symbol))),
+  ];
 
   const { population } = new YamlSource(read(""), file).value as { population: { name?: string; parameters?: Tree }[] };
   let parameters = population.find((each) => each.name === group.name)?.parameters ?? {};
@@ -52,6 +61,7 @@ export function openTraderMember(member: Member, flags: StrategyFlags): OpenedMe
     name,
     symbols,
     watched: [],
+    listings: flags.exchanges?.map((exchange) => ({ exchange, symbols, watched: [] })),
     layers: undefined,
     parameters: member.parameters,
     isPortfolio: true,

@@ -5,11 +5,12 @@ import type { Units } from "../../core/units.ts";
 import type { CapitalEntry, MemberCapital } from "../model/entries/swarm-entry.ts";
 import type { AllocationRule } from "./allocation-rules.ts";
 import { duesOf, faded, inProportion, NO_RETURNS, transfersOf, withReturn } from "./swarm-capital.ts";
+import { UserError } from "../../core/errors.ts";
 
 /** A swarm as its scenario states it. */
 export interface SwarmPolicy {
   /** By strategy of the roster. One that has been removed has neither weight nor cash. */
-  readonly members: readonly Pick<MemberCapital, "name" | "weight" | "cashUnits">[];
+  readonly members: readonly Pick<MemberCapital, "name" | "weight" | "cashUnits" | "place">[];
   readonly rule: AllocationRule;
   /** Undefined if it rebalances only when its members or weights change. */
   readonly everyMs: number | undefined;
@@ -54,13 +55,22 @@ export function firstCapital({ members, request }: SwarmPolicy, nowMs: number): 
 /** At a later start. A change of the cash is divided by weight, and other members or weights call for a rebalancing. */
 export function restarted(last: CapitalEntry, policy: SwarmPolicy): CapitalEntry {
   const weights = policy.members.map(({ weight }) => weight);
-  const addedUnits = sum(policy.members.map(({ cashUnits }) => cashUnits)) - cashOf(last);
-  const parts = inProportion(Math.abs(addedUnits), weights).map((part) => (addedUnits < 0 ? 0 - part : part));
-  const members = policy.members.map(({ name, weight }, at): MemberCapital => {
-    const before = last.members.at(at) ?? { ...UNTOUCHED, name, weight };
+  const kept = policy.members.map(({ name, weight, place }, at): MemberCapital => {
+    const before: MemberCapital = last.members.at(at) ?? { ...UNTOUCHED, name, weight };
     assert(before.name === name, "members keep their numbers");
-    return { ...before, weight, cashUnits: before.cashUnits + parts[at] };
+    if (place !== undefined && before.place !== undefined && place !== before.place)
+      throw new UserError(
+        `the member ${name} has its money at ${before.place}, found ${place}: give the new one another name`,
+      );
+    return { ...before, weight, ...(place !== undefined && { place }) };
   });
+  const parts = withinPlaces(kept, (pick) => {
+    const had = pick(kept).map(({ cashUnits }) => cashUnits);
+    if (sum(pick(weights)) === 0) return had.map((units) => 0 - units);
+    const addedUnits = sum(pick(policy.members).map(({ cashUnits }) => cashUnits)) - sum(had);
+    return inProportion(Math.abs(addedUnits), pick(weights)).map((part) => (addedUnits < 0 ? 0 - part : part));
+  });
+  const members = kept.map((member, at) => ({ ...member, cashUnits: member.cashUnits + parts[at] }));
 
   const isRequested = policy.request !== undefined && policy.request !== last.request;
   if (isRequested) return { ...last, members, pending: "withSales", request: policy.request };
@@ -93,7 +103,7 @@ export function withNewDues(
       ? { weight: 0, equityUnits: 0, returns: NO_RETURNS }
       : { ...member, equityUnits: budgetOfMember(member) + standings[at].profitUnits },
   );
-  const dues = duesOf(stakes, rule);
+  const dues = withinPlaces(state.members, (pick) => duesOf(pick(stakes), rule));
   const members = state.members.map((member, at) => ({
     ...member,
     dueUnits: dues[at],
@@ -110,8 +120,11 @@ export function withWindDowns(state: CapitalEntry, standings: readonly MemberSta
       : Math.max(0, standings[at].freeUnits + dueUnits),
   );
   const weights = state.members.map(({ weight }, at) => (standings[at].isHalted ? 0 : weight));
-  if (sum(surpluses) === 0 || sum(weights) === 0) return state;
-  const receipts = inProportion(sum(surpluses), weights);
+  const receipts = withinPlaces(state.members, (pick) => {
+    const surplus = sum(pick(surpluses));
+    return surplus === 0 || sum(pick(weights)) === 0 ? pick(surpluses) : inProportion(surplus, pick(weights));
+  });
+  if (receipts.every((units, at) => units === surpluses[at])) return state;
   const members = state.members.map((member, at) => ({
     ...member,
     dueUnits: member.dueUnits + receipts[at] - surpluses[at],
@@ -126,20 +139,17 @@ export function withoutDueOf(state: CapitalEntry, dropped: number): CapitalEntry
   // The dues end as if it had paid in full. For a receiver, the two sides swap roles.
   const sign = dueUnits < 0 ? 1 : -1;
   const dues = state.members.map((member) => sign * member.dueUnits);
-  const settled = transfersOf(
-    dues,
-    dues.map((_, at) => (at === dropped ? Math.abs(dueUnits) : 0)),
-  );
+  const paid = dues.map((_, at) => (at === dropped ? Math.abs(dueUnits) : 0));
+  const settled = withinPlaces(state.members, (pick) => transfersOf(pick(dues), pick(paid)));
   const members = state.members.map((member, at) => ({ ...member, dueUnits: member.dueUnits - sign * settled[at] }));
   return { ...state, members };
 }
 
 /** Each giver pays as far as its free cash goes. */
 export function withTransfers(state: CapitalEntry, standings: readonly MemberStanding[]): CapitalEntry {
-  const transfers = transfersOf(
-    state.members.map(({ dueUnits }) => dueUnits),
-    standings.map(({ freeUnits }) => freeUnits),
-  );
+  const dues = state.members.map(({ dueUnits }) => dueUnits);
+  const free = standings.map(({ freeUnits }) => freeUnits);
+  const transfers = withinPlaces(state.members, (pick) => transfersOf(pick(dues), pick(free)));
   if (transfers.every((units) => units === 0)) return state;
   const members = state.members.map((member, at) => ({
     ...member,
@@ -151,10 +161,13 @@ export function withTransfers(state: CapitalEntry, standings: readonly MemberSta
 
 /** In another smallest unit. The first member takes what rounding leaves over. */
 export function inOtherUnits(state: CapitalEntry, convert: (units: Units) => Units): CapitalEntry {
-  const balanced = (amounts: readonly Units[]): Units[] => {
-    const others = amounts.slice(1).map((units) => convert(units));
-    return [convert(sum(amounts)) - sum(others), ...others];
-  };
+  const balanced = (amounts: readonly Units[]): Units[] =>
+    withinPlaces(state.members, (pick) => {
+      const others = pick(amounts)
+        .slice(1)
+        .map((units) => convert(units));
+      return [convert(sum(pick(amounts))) - sum(others), ...others];
+    });
   const cash = balanced(state.members.map(({ cashUnits }) => cashUnits));
   const moved = balanced(state.members.map(({ movedUnits }) => movedUnits));
   const dues = balanced(state.members.map(({ dueUnits }) => dueUnits));
@@ -168,8 +181,17 @@ export function inOtherUnits(state: CapitalEntry, convert: (units: Units) => Uni
   return { ...state, members, transfers: undefined };
 }
 
-function cashOf({ members }: CapitalEntry): Units {
-  return sum(members.map(({ cashUnits }) => cashUnits));
+/** Takes the entries of one place's members from a list by member. */
+type PickMembers = <Item>(byMember: readonly Item[]) => Item[];
+
+/** Works out amounts for the members of each place apart, so that no money moves between exchanges. @returns them by member */
+function withinPlaces(members: readonly MemberCapital[], amountsOf: (pick: PickMembers) => Units[]): Units[] {
+  const amounts = members.map(() => 0);
+  for (const there of Map.groupBy(members.keys(), (member) => members[member].place).values()) {
+    const own = amountsOf((byMember) => there.map((member) => byMember[member]));
+    for (const [at, member] of there.entries()) amounts[member] = own[at];
+  }
+  return amounts;
 }
 
 /** Weights are relative, so 2 to 2 is the same as 1 to 1. */

@@ -72,7 +72,7 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
   };
 }
 
-/** By symbol: the bid and ask at which the desk values positions, in its reporting asset. A side never quoted is 0. */
+/** By symbol: the bid and ask at which the desk values positions, in its reporting asset. A side never quoted is 0. See `quotedExit`. */
 export function exitPrices(
   desk: Desk,
   impactTicksOf: (market: number, priceTicks: number) => number = () => 0,
@@ -83,8 +83,22 @@ export function exitPrices(
       .map((ticks) => reportedPrice(desk, { market, ticks: ticks - impactTicksOf(market, ticks) }));
     return [listed.instrument.symbol, prices] as const;
   });
+  const { division, markets } = desk.options;
+  const byVenue =
+    division === undefined
+      ? []
+      : quotes.map(([symbol, prices], at) => [`${symbol}@${markets[at].venue}`, prices] as const);
   // The first venue that quotes a symbol wins.
-  return Object.fromEntries(quotes.filter(([, [bid, ask]]) => bid + ask > 0).toReversed());
+  return Object.fromEntries([...quotes, ...byVenue].filter(([, [bid, ask]]) => bid + ask > 0).toReversed());
+}
+
+/** What closing a trade would get. A desk with a divided budget has each venue's own prices too. */
+export function quotedExit(
+  quotes: Readonly<Record<string, readonly number[]>> | undefined,
+  { instrument, venue, side }: TrackFill,
+): number | undefined {
+  const prices = quotes?.[`${instrument}@${venue}`] ?? quotes?.[instrument];
+  return prices?.[side === "buy" ? 0 : 1];
 }
 
 function reportedPrice(desk: Desk, { market, ticks }: { market: number; ticks: number }): number {

@@ -5,17 +5,19 @@ import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { ownBudgetOf } from "../../desk/risk/budget.ts";
 import { inProportion } from "../../desk/strategies/swarm-capital.ts";
 import type { DeskOptions } from "../desk-options.ts";
+import type { Budget } from "../../desk/risk/risk-desk.ts";
 
 interface Books {
   readonly path: OrderPath;
   readonly equity: DeskEquity;
 }
 
-/** What an agent has received less what it has paid, in the reporting asset. */
-export function cashFlowOf({ path, equity }: Books, agent: number): Units {
-  let flow = equity.profitOf(agent);
+/** What an agent has received less what it has paid, in the reporting asset. @param venue all if left out */
+export function cashFlowOf({ path, equity }: Books, agent: number, venue?: number): Units {
+  const { markets } = path.portfolio.listing;
+  let flow = venue === undefined ? equity.profitOf(agent) : equity.profitAt(agent, venue);
   for (const [market, position] of path.portfolio.subAccounts[agent].positions.entries()) {
-    if (position.lots === 0) continue;
+    if (position.lots === 0 || (venue !== undefined && markets[market].venue !== venue)) continue;
     const ticks = equity.exitTicksOf(market)[position.lots > 0 ? 0 : 1];
     // The profit counts a position without a price at its cost.
     const units = ticks === 0 ? position.cashUnits - position.realizedUnits("average") : -position.valueUnits(ticks);
@@ -26,12 +28,30 @@ export function cashFlowOf({ path, equity }: Books, agent: number): Units {
 
 /** The cash that the accounts would hold had no agent traded. What the owner got for other coins does not count. */
 export function startingCashOf(books: Books): Units {
+  const { budget } = books.path.risk.desk;
+  // What one account holds beyond its part does not make up for another's.
+  return budget?.shares === undefined ? untradedCash(books) : budget.units - lackingOf(books, budget);
+}
+
+/** What the accounts lack of a divided budget. At each venue, all who have money there lack the same share of it. */
+function lackingOf(books: Books, own: Budget): Units {
+  const { units = 0, shares = [] } = books.path.risk.desk.budget ?? {};
+  let lacking = 0;
+  for (const [venue, share] of shares.entries()) {
+    if (share === 0) continue;
+    const covered = Math.min(1, Math.max(0, untradedCash(books, venue)) / (units * share));
+    lacking += (1 - covered) * own.units * (own.shares?.[venue] ?? 0);
+  }
+  return Math.round(lacking);
+}
+
+function untradedCash(books: Books, venue?: number): Units {
   const { portfolio, risk } = books.path;
   let cash = 0;
-  for (const balances of portfolio.balances)
+  for (const balances of venue === undefined ? portfolio.balances : [portfolio.balances[venue]])
     for (const [asset, units] of balances) if (asset === risk.desk.valuation.reportingAsset) cash += Number(units);
   for (const agent of portfolio.subAccounts.keys())
-    cash -= Math.max(cashFlowOf(books, agent), agent === HOUSE ? 0 : -Infinity);
+    cash -= Math.max(cashFlowOf(books, agent, venue), agent === HOUSE ? 0 : -Infinity);
   return cash;
 }
 
@@ -47,6 +67,8 @@ export function startingCashFor(books: Books, agent: number): Units {
 
 /** A member's part, by weight, of what the accounts lack of a swarm's budget. */
 export function lackingCashFor(books: Books & { readonly options: DeskOptions }, agent: number): Units {
+  const own = ownBudgetOf(books.path.risk.desk, agent);
+  if (own?.shares !== undefined) return lackingOf(books, own);
   const { budgetUnits = 0, swarm, roster } = books.options;
   const weights = swarm?.members.map(({ weight }) => weight) ?? [];
   const lackingUnits = Math.max(0, Math.round(budgetUnits - startingCashOf(books)));

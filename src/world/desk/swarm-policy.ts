@@ -8,7 +8,7 @@ import type { DeskSpec } from "../scenario/desk-schema.ts";
 
 /** @param decimals of the reporting asset */
 export function swarmPolicyOf(
-  { swarm }: DeskSpec,
+  { swarm, division }: DeskSpec,
   { roster, budget = 0, decimals }: { roster: Roster; budget: number | undefined; decimals: number },
 ): SwarmPolicy | undefined {
   if (swarm === undefined) return undefined;
@@ -21,7 +21,14 @@ export function swarmPolicyOf(
   return {
     members: roster.strategies.map((name) => {
       const at = names.indexOf(name);
-      return at < 0 ? { name, weight: 0, cashUnits: 0 } : { name, weight: weights[at], cashUnits: units[at] };
+      if (at < 0) return { name, weight: 0, cashUnits: 0 };
+      const venues = division && (swarm.venues?.[name] ?? Object.keys(division));
+      return {
+        name,
+        weight: weights[at],
+        cashUnits: units[at],
+        ...(venues && { place: venues.toSorted((a, b) => (a < b ? -1 : 1)).join(" and ") }),
+      };
     }),
     rule: swarm.rebalanceBy ?? "fixed",
     everyMs: parseInterval(swarm.rebalance ?? ""),

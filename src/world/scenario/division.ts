@@ -12,6 +12,8 @@ export function venueSharesOf({ venues }: Scenario, desk: DeskSpec, strategy?: s
   const { division, swarm } = desk;
   if (division === undefined) return undefined;
   const own = Object.entries(swarm?.venues ?? {}).find(([member]) => member === strategy)?.[1];
+  // A member that has been removed only hands its money back.
+  if (own === undefined && strategy !== undefined && swarm?.venues !== undefined) return undefined;
   const weights = venues.map(({ name }) => (own === undefined ? division[name] : Number(own.includes(name))));
   return weights.map((weight) => weight / sum(weights));
 }

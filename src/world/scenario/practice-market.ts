@@ -17,6 +17,8 @@ export type PracticeInstrument = Record<"symbol" | "base" | "quote" | "tick" | "
 interface Practice {
   readonly venues: readonly string[];
   readonly symbols: readonly string[];
+  /** Each venue lists all if left out. */
+  readonly symbolsByVenue?: readonly (readonly string[])[];
   /** The instruments of the symbols, where their names do not tell. */
   readonly listed?: readonly PracticeInstrument[];
   /** How often each book is quoted anew and traded in. */
@@ -30,6 +32,7 @@ interface Practice {
 export function practiceMarket({
   venues,
   symbols,
+  symbolsByVenue,
   listed,
   stepMs,
   offset,
@@ -42,32 +45,36 @@ export function practiceMarket({
   );
   const allCash = 2e15 / powerOfTen(Math.max(MONEY_DECIMALS, ...decimals));
   const cash = Math.floor(allCash / (venues.length * symbols.length));
+  const isListed = (venue: string, symbol: string): boolean =>
+    symbolsByVenue?.[venues.indexOf(venue)].includes(symbol) ?? true;
   return {
-    venues: venues.map((name) => ({ name, instruments })),
+    venues: venues.map((name) => ({ name, instruments: instruments.filter(({ symbol }) => isListed(name, symbol)) })),
     fundamentals: instruments.map(({ symbol, referencePrice: mean, tick }) => ({
       symbol,
       mean,
       kappaPerNs: 0,
       sigmaTicksPerSqrtNs: Number(((DAILY_VOLATILITY * mean) / Number(tick) / Math.sqrt(NS_PER_DAY)).toPrecision(2)),
     })),
-    population: venues.flatMap((venue) =>
-      instruments.map(({ symbol, referencePrice, lot }, at) => ({
-        kind: "pacemaker",
-        name: `${venue}.market${at + 1}`,
-        count: 2,
-        venue,
-        symbol,
-        account: { cash, inventoryCredit: Math.ceil(cash / referencePrice / Number(points[at])) },
-        parameters: {
-          interval: `${stepMs}ms`,
-          ...(offset !== undefined && { offset }),
-          sizeLots: Math.min(
-            500_000,
-            Math.floor(cash / 10 / Math.max(1, referencePrice * Number(lot) * Number(points[at]))) || 1,
-          ),
-        },
-      })),
-    ),
+    population: venues
+      .flatMap((venue) =>
+        instruments.map(({ symbol, referencePrice, lot }, at) => ({
+          kind: "pacemaker",
+          name: `${venue}.market${at + 1}`,
+          count: 2,
+          venue,
+          symbol,
+          account: { cash, inventoryCredit: Math.ceil(cash / referencePrice / Number(points[at])) },
+          parameters: {
+            interval: `${stepMs}ms`,
+            ...(offset !== undefined && { offset }),
+            sizeLots: Math.min(
+              500_000,
+              Math.floor(cash / 10 / Math.max(1, referencePrice * Number(lot) * Number(points[at]))) || 1,
+            ),
+          },
+        })),
+      )
+      .filter(({ venue, symbol }) => isListed(venue, symbol)),
   };
 }
 

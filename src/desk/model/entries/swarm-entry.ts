@@ -5,6 +5,8 @@ export interface MemberCapital {
   readonly name: string;
   /** 0 for a member that winds down, or has been removed. */
   readonly weight: number;
+  /** Where its money is, such as `BINANCE and OKX`, if the desk's budget is divided. Money moves only between equals. */
+  readonly place?: string;
   /** Its part of the desk's budget. */
   readonly cashUnits: Units;
   /** All that it has received from other members, less all that it has given them. */

@@ -4,7 +4,7 @@ import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { SpillingList } from "../../../store/spilling-list.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import type { World } from "../../../world/world.ts";
-import { exitPrices } from "../../events/desk-fills.ts";
+import { quotedExit, exitPrices } from "../../events/desk-fills.ts";
 import { eventsOf } from "../../events/event-stream.ts";
 import type { RunEvent } from "../../events/run-event.ts";
 import type { RunState } from "../../events/run-state.ts";
@@ -128,7 +128,8 @@ export class RunTracker {
     const impactByGroup = new Map<Party | undefined, number>();
     if (twinSymbol !== undefined)
       for (const group of this.#heldOfTwin.keys()) impactByGroup.set(group, this.#priceImpact(group, twinSymbol));
-    return ({ agent, instrument, side }) => {
+    return (entry) => {
+      const { agent, instrument } = entry;
       const desk = this.#desks.findIndex(({ roster }) => roster.agents.includes(agent));
       if (desk < 0) {
         const impact = instrument === twinSymbol ? impactByGroup.get(this.#groupOfAgent.get(agent)) : undefined;
@@ -137,7 +138,7 @@ export class RunTracker {
       quotesByDesk[desk] ??= exitPrices(this.#desks[desk], (market, ticks) =>
         ownImpactTicks(this.#world, this.#desks[desk].accounts, market, ticks),
       );
-      return quotesByDesk[desk][instrument]?.[side === "buy" ? 0 : 1];
+      return quotedExit(quotesByDesk[desk], entry);
     };
   }
 
@@ -149,13 +150,15 @@ export class RunTracker {
       this.#prices[market].ask = (event.askPrice ?? 0) * Number(tick);
       if (market === this.#prices.length - 1) this.#mark(timeNs);
     } else if (valued !== undefined) {
-      if (!this.#desks.some(({ name }) => name === event.desk)) return;
+      const desk = this.#desks.find(({ name }) => name === event.desk);
+      if (desk === undefined) return;
       this.#prices[market].last = (event.price ?? 0) * Number(tick);
       this.#addFill({
         timeMs: this.#timeMs(timeNs),
         agent,
         instrument,
         side: event.side as TrackFill["side"],
+        ...(desk.options.division && { venue: this.#world.markets[market].venue }),
         ...valued,
       });
     } else if (quoteAsset !== this.#asset) {

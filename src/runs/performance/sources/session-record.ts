@@ -14,6 +14,7 @@ import { tradedTitle } from "./traded-title.ts";
 import { attributeFills } from "./session-fills.ts";
 import { Readable } from "node:stream";
 import { MemberCurves } from "./member-curves.ts";
+import { quotedExit } from "../../events/desk-fills.ts";
 
 export interface SessionFacts {
   readonly summary: SessionSummary;
@@ -45,8 +46,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   let quotes: EquityRow["quotes"];
   let booked = 0;
   const members = new MemberCurves();
-  const exitPriceOf = (entry: TrackFill): number | undefined =>
-    quotes?.[entry.instrument]?.[entry.side === "buy" ? 0 : 1];
+  const exitPriceOf = (entry: TrackFill): number | undefined => quotedExit(quotes, entry);
   const bookFillsUntil = (untilMs: number): void => {
     for (; booked < fills.length && fills[booked].timeMs <= untilMs; booked++) {
       const fill = fills[booked];
