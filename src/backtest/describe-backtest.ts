@@ -79,6 +79,7 @@ export function describeBacktest(
       // The terminal shows the first warnings only, and these explain denied orders.
       ...notices.filter(({ check }) => check === "exits"),
       ...liquidations,
+      ...unnamedFindings(backtest),
       ...orderFindings(backtest),
       ...incidents.findings(),
       ...fundingFindings(backtest),
@@ -172,6 +173,15 @@ function venueLiquidations({ venues, counts }: Backtest): Finding[] {
   if (places.length === 0 || counts.isLiquidated) return [];
   const sentence = `The account was liquidated ${places.join(" and ")}, since gains at another venue are no margin: give it more of --cash, or hold less.`;
   return [{ check: "liquidation", severity: "critical", sentence }];
+}
+
+/** Files such as spot.csv and perp.csv are read as two symbols. */
+function unnamedFindings({ venues, traded }: Backtest): Finding[] {
+  const areUnnamed = traded.every(({ kind, isCurrencyAssumed }) => kind === "coin" && isCurrencyAssumed);
+  const symbols = new Set(traded.map(({ base }) => base));
+  if (venues.length < 2 || traded.length > venues.length || symbols.size === 1 || !areUnnamed) return [];
+  const sentence = `The files of ${namesText([...symbols])} count as different assets: if they are one, name it, as in --symbol BTCUSDT.`;
+  return [{ check: "venues", severity: "warning", sentence }];
 }
 
 function dataRows(series: readonly BarFacts[]): [string, string][] {

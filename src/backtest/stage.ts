@@ -83,6 +83,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions {
   readonly shownFunding?: Funding | undefined;
   /** Symbols that are only read, besides those of `bars.watch`. */
   readonly untraded?: readonly string[] | undefined;
+  /** The order in which the agent gets the venues, if not that of the data. */
+  readonly venueOrder?: readonly string[] | undefined;
   /** Runs only the bars that open in this period. The market and the agent's clock stay those of all bars. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
@@ -135,10 +137,10 @@ export function stageOf(options: BacktestOptions): Stage {
   const given = [bars, ...(options.others ?? [])];
   const sessions = sharedSessions(given);
   const all = given.map((each, at) => termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }, sessions[at]));
-  const traded = tradedOf(
-    all.filter((terms) => options.untraded?.includes(terms.bars.symbol) !== true),
-    declared,
-  );
+  const { untraded = [], venueOrder = venueNamesOf(given) } = options;
+  const offered = all.filter((terms) => !untraded.includes(terms.bars.symbol));
+  const rankOf = (terms: MarketTerms): number => venueOrder.indexOf(terms.bars.venue ?? "");
+  const traded = tradedOf(offered, declared).sort((a, b) => rankOf(a) - rankOf(b));
   checkVenues(all, settings, options);
   const venues = venuesOf(traded, settings, options.funding);
   const series = traded.map((terms) => terms.bars);
@@ -246,15 +248,11 @@ function tradedOf(all: readonly MarketTerms[], declared: BarSettings | undefined
   const { symbols } = declared;
   const names = Array.isArray(symbols) ? symbols.map(String) : [];
   const named = given.filter(({ bars }) => names.some((name) => isMeantBy(name, bars)));
-  const venues = venueNamesOf(given.map(({ bars }) => bars));
   const areAllFound =
-    venues.length === 0
+    given[0].bars.venue === undefined
       ? named.length === names.length
       : names.every((name) => named.some(({ bars }) => isMeantBy(name, bars)));
-  const rankOf = ({ bars }: MarketTerms): number => venues.indexOf(bars.venue ?? "");
-  return (names.length > 0 && areAllFound ? named : given).sort(
-    (a, b) => rankOf(a) - rankOf(b) || bySymbol(a.bars, b.bars),
-  );
+  return (names.length > 0 && areAllFound ? named : given).sort((a, b) => bySymbol(a.bars, b.bars));
 }
 
 /** @throws {UserError} for what does not go with the data's venues */

@@ -148,7 +148,7 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
   // Files of one series may differ where they meet, in a candle that was unfinished.
   if (places.length > 1 && conflicts > 2 * places.length) {
     throw new UserError(
-      `${namesText(places)}: the files disagree in ${conflicts} rows: expected one instrument and one interval, so give one file, or choose by its name with --symbol`,
+      `${namesText(places)}: the files disagree in ${conflicts} rows: expected one instrument and one interval, so give one file, or choose by its name with --symbol. For a backtest at several venues, name each, as in --data binance=FILE`,
     );
   }
   return sorted;

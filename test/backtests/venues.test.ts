@@ -128,6 +128,18 @@ test("the weights of members at different venues divide the cash", async () => {
   expect(equitiesOf(result)).toEqual([7500, 2500]);
 });
 
+test("a rebalancing stays within a venue", async () => {
+  const more = "  idle: { file: orders.mjs, exchange: binance, parameters: { days: [] } }\nrebalance: 1d";
+  const data = pair([100, 110, 110, 110]);
+  const result = await run([], { strategy: swarm("within.yaml", more), parameters: {}, data });
+  expect(equitiesOf(result)).toEqual([8100, 1800]);
+});
+
+test("a member gets its markets in the order of its exchanges", async () => {
+  const strategy = written("turned.yaml", "members: { both: { file: orders.mjs, exchange: [binance-usdm, binance] } }");
+  expect(fillsOf(await run([], { strategy, parameters: {} }))).toEqual([`buy 10 ${PERP}`]);
+});
+
 const trades = written("trades.csv", `time,price,qty\n${timeOf(0)},100,1\n${timeOf(1)},100,1\n`);
 test.each<[string, Partial<LabOptions>]>([
   ["--fee: there is no data of the venue okx", { fee: { okx: 0 } }],

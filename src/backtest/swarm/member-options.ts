@@ -79,6 +79,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
       limits: isOneFunded ? withStricter(byMember[at], ofSum) : byMember[at],
       intervalMs: member.intervalMs ?? settings.intervalMs,
       untraded: untradedBy(member, options),
+      venueOrder: member.exchanges,
       book: options.book && { ...options.book, isPlayedOnce: false },
     };
     return { name, weight: weight / allWeights, cash: shares[at], options: withTrader(own, settings.traders?.[name]) };

@@ -30,13 +30,21 @@ export function venueSettingsFor(memberCash: number, { cash, byVenue }: Backtest
   return Object.fromEntries(entries);
 }
 
-/** @param funded the stages of the members with money @throws {UserError} */
-export function checkNoTransfer(funded: readonly Stage[]): void {
-  const names = new Set(funded.flatMap(({ venues }) => venues.flatMap(({ name }) => name ?? [])));
-  if (names.size > 1)
+/** The members that can pay each other: those at one venue. @throws {UserError} if a rebalancing cannot be played */
+export function rebalancedGroups<Run extends { readonly name: string; readonly stage: Stage }>(
+  funded: readonly Run[],
+): Run[][] {
+  const spanning = funded.find(({ stage }) => stage.venues.length > 1);
+  if (spanning !== undefined)
     throw new UserError(
-      `rebalance: it would need transfers between ${namesText([...names])}, and capital never moves between exchanges: leave it out`,
+      `rebalance: a backtest moves money only between members at one exchange, and ${spanning.name} trades at several: give it one exchange, or leave rebalance out`,
     );
+  const byVenue = Map.groupBy(funded, ({ stage }) => stage.venues[0].name ?? "");
+  const groups = [...byVenue.values()].filter((runs) => runs.length > 1);
+  if (groups.length > 0) return groups;
+  throw new UserError(
+    `rebalance: it would need transfers between ${namesText([...byVenue.keys()])}, and money never moves between exchanges: leave it out`,
+  );
 }
 
 /** Members are liquidated one by one, which their own findings tell. @param order the venues of the data */

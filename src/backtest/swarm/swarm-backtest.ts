@@ -14,7 +14,7 @@ import { Rebalancer } from "./rebalancer.ts";
 import { SummedLosses } from "./summed-losses.ts";
 import type { SwarmEvents } from "./played-swarm.ts";
 import { swarmRecord } from "./swarm-record.ts";
-import { checkNoTransfer } from "./member-venues.ts";
+import { rebalancedGroups } from "./member-venues.ts";
 
 type SentCommand = readonly [timeMs: number, command: BarCommand, symbol: string | undefined];
 
@@ -43,8 +43,6 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
       });
     });
     checkCurrency(runs);
-    if (plan.isInStep && plan.swarm.rebalancing !== undefined)
-      checkNoTransfer(runs.filter(({ weight }) => weight > 0).map(({ stage }) => stage));
     const ordered = board.connect(runs);
 
     let events: SwarmEvents = { transfers: [], rebalancings: 0, lossLimitsReached: 0 };
@@ -71,7 +69,11 @@ function* playInStep(
   onProgress: BacktestOptions["onProgress"],
 ): Asking<SwarmEvents> {
   const funded = ordered.filter(({ weight }) => weight > 0).sort((a, b) => (a.name < b.name ? -1 : 1));
-  const rebalancer = swarm.rebalancing && new Rebalancer(funded, swarm.rebalancing, settings.cash);
+  const { rebalancing } = swarm;
+  const rebalancers =
+    rebalancing === undefined
+      ? []
+      : rebalancedGroups(funded).map((runs) => new Rebalancer(runs, rebalancing, settings.cash));
   const losses = new SummedLosses(limitsOfSum, settings.cash, funded[0].stage.calendar);
   // A member may be ahead, in a row that closes later, so its last close is remembered.
   const profits = funded.map(() => 0);
@@ -87,13 +89,13 @@ function* playInStep(
     }
     const restraint = losses.onClose(closeMs, equity);
     for (const run of funded) if (run.pausedMs === closeMs) run.account.restrain(restraint);
-    rebalancer?.onClose(closeMs);
+    for (const rebalancer of rebalancers) rebalancer.onClose(closeMs);
     for (const run of ordered) if (run.pausedMs === closeMs) yield* run.playToNextClose();
     if ((++closes & 255) === 0) onProgress?.(Math.min(1, (closeMs - startMs) / (lastMs - startMs)), closeMs);
   }
   return {
-    transfers: rebalancer?.transfers ?? [],
-    rebalancings: rebalancer?.rebalancings ?? 0,
+    transfers: rebalancers.flatMap(({ transfers }) => transfers),
+    rebalancings: Math.max(0, ...rebalancers.map(({ rebalancings }) => rebalancings)),
     lossLimitsReached: losses.reached,
   };
 }
