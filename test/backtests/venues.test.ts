@@ -129,10 +129,11 @@ test("the weights of members at different venues divide the cash", async () => {
 });
 
 test("a rebalancing stays within a venue", async () => {
-  const more = "  idle: { file: orders.mjs, exchange: binance, parameters: { days: [] } }\nrebalance: 1d";
+  const more = "  late: { file: orders.mjs, exchange: binance, parameters: { days: [[], [], [99]] } }\nrebalance: 1d";
   const data = pair([100, 110, 110, 110]);
   const result = await run([], { strategy: swarm("within.yaml", more), parameters: {}, data });
-  expect(equitiesOf(result)).toEqual([8100, 1800]);
+  // A quarter of binance's 8,100, whatever the other venue has lost.
+  expect(fillsOf(result).at(-1)).toBe(`buy 18.409 ${SPOT}`);
 });
 
 test("a member gets its markets in the order of its exchanges", async () => {
