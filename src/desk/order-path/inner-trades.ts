@@ -17,7 +17,7 @@ import { isTaking } from "../risk/exit-price.ts";
 import { sharesCoins } from "../risk/risk-desk.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
 import type { Bookkeeping } from "./bookkeeping.ts";
-import { accountLots, takeBackClosers } from "./closing-orders.ts";
+import { accountLots, isSoleHolder, takeBackClosers } from "./closing-orders.ts";
 import type { Holder } from "./closing-orders.ts";
 import { lossesByAgent } from "./own-lots.ts";
 import { openLotsOf } from "./yielding-orders.ts";
@@ -42,6 +42,8 @@ export class InnerTrades {
   #unmatched: VenueFill[] = [];
   /** By agent and market: the price of its last fill in this epoch. */
   readonly #tradedTicks = new Map<string, Ticks>();
+  /** By agent, market and side: the exchange's time of its last fill that was free to open a position. */
+  readonly #openedNs = new Map<string, Nanos>();
 
   constructor(options: InnerTradesOptions) {
     this.#options = options;
@@ -74,7 +76,8 @@ export class InnerTrades {
     // The owner has closed the position at the same moment. The lots that went beyond it were not the agent's.
     const beyondLots =
       reduceOnly && agent !== HOUSE ? Math.min(fill.qtyLots, this.#closable(agent, market, oppositeOf(side))) : 0;
-    if (beyondLots > 0) {
+    if (!reduceOnly) this.#openedNs.set(`${agent} ${market} ${side}`, venueTimeNs);
+    if (beyondLots > 0 && !this.#wasOvertaken(fill, order)) {
       this.#toHouse(agent, { ...fill, side: oppositeOf(side), qtyLots: beyondLots }, "outside");
       if (!sharesCoins(this.#options.risk.desk, market)) this.#absorb({ ...fill, qtyLots: beyondLots });
     }
@@ -85,6 +88,12 @@ export class InnerTrades {
     for (const each of later) this.#absorb(each);
     if (side === Side.sell && (order.plan.stop === undefined || openLotsOf([order]) <= fill.qtyLots))
       this.#sweepDust(agent, market, priceTicks);
+  }
+
+  /** Whether a closing fill is heard of after a later one of the same agent, which is what went beyond the position. */
+  #wasOvertaken({ market, side, venueTimeNs }: VenueFill, { plan }: OrderRecord): boolean {
+    const isBounded = plan.reducesAccount === true && isSoleHolder(this.#options.risk.desk, plan);
+    return isBounded && (this.#openedNs.get(`${plan.agent} ${market} ${side}`) ?? -Infinity) >= venueTimeNs;
   }
 
   /** Takes the fees that an agent has paid in a market's base asset off its position. @param order the purchase that has paid them */
