@@ -113,6 +113,7 @@ export const INNER_ORDER: Readonly<Record<string, readonly string[]>> = {
     "order-path",
     "contingent",
     "monitor",
+    "hedges",
     "shadow",
     "strategies",
   ],

@@ -60,6 +60,7 @@ export type {
   CloseOptions,
   PlainFill,
   PlainReport,
+  HedgeOptions,
   TargetOptions,
   TradeOptions,
   WorkingOrder,

@@ -16,6 +16,7 @@ import { BarAlgorithms } from "./bar-algorithms.ts";
 import type { BarRisk } from "./bar-risk.ts";
 import type { IncidentKind } from "./incidents.ts";
 import type { Ticker } from "./ticker.ts";
+import { TimeInForce } from "../model/order-flags.ts";
 
 /** A target that lacks no more than this share of the buying power is only trimmed. */
 export const TRIM_MAX = 0.01;
@@ -40,6 +41,13 @@ export interface Restraint {
   /** What its denied orders are told. */
   readonly reason: LossKind | "reducingOnly";
   readonly untilMs: number;
+}
+
+/** Bounds the orders that may add to a leg of a hedged pair, before the risk stage sees them. */
+export interface LegGuard {
+  readonly reason: "hedgeRoom" | "hedgeOnly";
+  lotsAllowed(wanted: { order: BarOrder; side: Leg["side"]; lots: Lots; priceTicks: Ticks }): Lots;
+  onDecided(): void;
 }
 
 interface BarDeskParts extends Pick<BarDesk, "ticker" | "account" | "rules" | "risk" | "note"> {
@@ -71,6 +79,7 @@ export class BarDesk implements BarClient {
   isMember = true;
   observer: BarDeskObserver | undefined;
   verdicts: Verdicts | undefined;
+  legGuard: LegGuard | undefined;
   onRefused: (() => void) | undefined;
   readonly #onFill: (fill: BarFill) => void;
   #fills = 0;
@@ -236,6 +245,20 @@ export class BarDesk implements BarClient {
   }
 
   admit(order: BarOrder, leg: Leg, lots: Lots, marketTicks: Ticks): Lots {
+    const guard = this.legGuard;
+    // An impossible quantity is for the risk stage to deny.
+    if (guard === undefined || onlyReduces(order) || !Number.isSafeInteger(lots) || lots <= 0)
+      return this.#admit(order, leg, lots, marketTicks);
+    const allowedLots = guard.lotsAllowed({ order, side: leg.side, lots, priceTicks: leg.limitTicks ?? marketTicks });
+    const isDenied = allowedLots < (order.request.timeInForce === TimeInForce.FOK ? lots : 1);
+    if (allowedLots < lots) this.#count(guard.reason, this.#isTrim(order, lots - allowedLots, marketTicks));
+    if (isDenied) this.onOrder(order, order.legs.includes(leg) ? "denied" : "requestRejected", guard.reason);
+    const admittedLots = isDenied ? 0 : this.#admit(order, leg, allowedLots, marketTicks);
+    guard.onDecided();
+    return admittedLots;
+  }
+
+  #admit(order: BarOrder, leg: Leg, lots: Lots, marketTicks: Ticks): Lots {
     if (!this.isMember && !onlyReduces(order)) this.#count("restricted");
     const denial = this.isMember ? this.verdicts?.denials.get(order.request.orderId) : "restricted";
     if (denial !== undefined) {

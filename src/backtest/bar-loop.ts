@@ -44,6 +44,8 @@ export class BarLoop {
   closingMs: number | undefined;
   /** False in a portfolio, which looks after liquidations itself. */
   isAlone = true;
+  /** The most that may fill in the present row, because a hedged pair's other leg must follow. */
+  lotsMax = Infinity;
   readonly ticker: Ticker;
   /** A sleeping market reads these two, and not its parts, which would cost a wide portfolio a further cache miss. */
   readonly #host: BarHost;
@@ -154,6 +156,18 @@ export class BarLoop {
   #hasRested(): boolean {
     const { closedMs, nowMs } = this.ticker;
     return this.#parts.bars.holidays?.some((dayMs) => dayMs >= closedMs && dayMs < nowMs) === true;
+  }
+
+  /** For a caller that moves the price through the row itself, before `finish`. */
+  beginPath(row: Row): TickBar {
+    const { books } = this.#parts;
+    books.extremes.enterRow(row, books.pointValue);
+    return this.#ticks;
+  }
+
+  /** What a row's own volume lets fill. */
+  ownLotsIn(row: Row): number {
+    return isTraded(row, row.volume) ? this.#lotsOfVolume(row.volume) : 0;
   }
 
   /** Trades through the rest of the row, and adds it to the agent's bar. */
@@ -281,6 +295,10 @@ export class BarLoop {
   }
 
   #fillableLots(volume: number): number {
+    return Math.min(this.lotsMax, this.#lotsOfVolume(volume));
+  }
+
+  #lotsOfVolume(volume: number): number {
     const lots = volume * this.#parts.volumeShare * this.#lotsPerUnit;
     return lots > 0 ? Math.floor(lots + 1e-6) : Infinity;
   }
@@ -336,6 +354,6 @@ export class BarLoop {
   }
 }
 
-function isTraded({ high, low }: TickBar, volume: number): boolean {
+function isTraded({ high, low }: Pick<TickBar, "high" | "low">, volume: number): boolean {
   return volume !== 0 || high > low;
 }

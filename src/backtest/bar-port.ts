@@ -23,6 +23,7 @@ import { fundingOf } from "./funding-by-symbol.ts";
 import { RateCursor } from "../agents/strategy/paid-rates.ts";
 import type { Ticker } from "./ticker.ts";
 import type { CashInterest } from "./cash-interest.ts";
+import { BarHedgePort } from "./hedges/bar-hedge-port.ts";
 
 /** One market of an agent, as far as the agent has been told. */
 export class Lane {
@@ -135,6 +136,10 @@ export class BarPort implements StrategyPort {
   readonly originMs: number;
   readonly sharesFeatures = false;
   readonly setExits: StrategyPort["setExits"];
+  readonly hedges = new BarHedgePort((market) => {
+    const { desk, terms } = this.laneAsItIs(market);
+    return { heldLots: desk.account.lots, rowMs: terms.bars.intervalMs };
+  });
   listener: BarListener | undefined;
   /** With what they have brought in cash. */
   copies: (Copies & { cash(): number }) | undefined;

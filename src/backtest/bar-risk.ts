@@ -29,6 +29,7 @@ import { Side } from "../model/side.ts";
 import { noUsage, SummedLimits } from "./summed-limits.ts";
 import type { Ticker } from "./ticker.ts";
 import { hasLossLimit, isLossReached } from "../desk/risk/loss-limit.ts";
+import { POSITION_CHECKS } from "../desk/risk/checks/hedge-room.ts";
 
 const AGENT = 1;
 /** These need an order book, a feed or the desk's monitor. */
@@ -95,9 +96,11 @@ export class BarRisk {
     this.elsewhereUnits = Math.round(cashElsewhere * this.#scale);
     desk.equity.open(desk.scopes.portfolio.number, account.cashUnits + this.elsewhereUnits);
     this.#isSigned = (instrument.priceTicksMin ?? 1) < 1;
-    // Own prices that were shifted at different times cannot be compared.
+    // Own prices that were shifted at different times cannot be compared. Pairs span two of these stages, so `BarPair` judges them.
     const applies = ({ reason, limits: names }: RiskCheck): boolean =>
-      !(this.#isSigned && reason === "selfCross") && (names?.some((name) => name in this.#limits) ?? true);
+      !reason.startsWith("hedge") &&
+      !(this.#isSigned && reason === "selfCross") &&
+      (names?.some((name) => name in this.#limits) ?? true);
     const checks = RISK_CHECKS.filter(applies).map((check) =>
       check.reason === "freeBalance" ? this.#freeMargin(rules) : check,
     );
@@ -195,6 +198,13 @@ export class BarRisk {
   lotsWithinCaps(order: BarOrder, lots: Lots, marketTicks: Ticks): Lots {
     const { nowNs } = this.#ticker;
     return this.#engine.lotsWithinCaps(this.#intentOf(order, order.legs[0], lots, marketTicks, nowNs), nowNs);
+  }
+
+  /** The same for a hedge, which only the limits on positions bound. */
+  lotsWithinPositionLimits(order: BarOrder, marketTicks: Ticks): Lots {
+    const { nowNs } = this.#ticker;
+    const intent = this.#intentOf(order, order.legs[0], order.leavesLots, marketTicks, nowNs);
+    return this.#engine.lotsWithinCaps(intent, nowNs, POSITION_CHECKS);
   }
 
   /** Counts lots as working, for the other markets' limits too. @returns what undoes that */

@@ -29,6 +29,20 @@ const KINDS = {
     what: "put off by a bar, until a market with other hours had sold",
     advice: "with --leverage above 1, the cash is borrowed instead",
   },
+  unhedged: {
+    check: "hedges",
+    severity: "warning",
+    noun: "position",
+    what: "unwound wholly or in part, because the hedge lacked cash or would have slipped too far",
+    advice: "give its venue more of --cash, or agent.hedge a slippage above --slippage",
+  },
+  hedgeWaits: {
+    check: "hedges",
+    severity: "warning",
+    noun: "candle",
+    what: "sat out by a hedged pair and its stops, because the other leg had none",
+    advice: "complete that leg's data",
+  },
   noSlot: {
     check: "slots",
     severity: "note",

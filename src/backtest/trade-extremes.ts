@@ -18,8 +18,9 @@ export class TradeExtremes {
   #gainAtHigh = NaN;
   #gainAtLow = NaN;
 
-  /** The fills at a row's opening are done. */
+  /** The fills at a row's opening are done. A second call in one row changes nothing. */
   enterRow(row: Row, pointValue: number | undefined): void {
+    if (!Number.isNaN(this.#open)) return;
     this.#open = row.open;
     this.#high = row.high;
     this.#low = row.low;

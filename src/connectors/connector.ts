@@ -337,7 +337,7 @@ export interface ExchangeHoldings {
   /** Cumulative costs that no fill shows, in the quote asset. Gas is only valued in it, and is not taken from its balance. */
   readonly charges?: readonly { readonly symbol: string; readonly kind?: "fee" | "gas"; readonly amount: string }[];
   /** Of linear contracts; `qty` is negative if short. Left out for a spot account. */
-  readonly positions?: readonly { readonly symbol: string; readonly qty: string; readonly entryPrice: string }[];
+  readonly positions?: readonly (ContractPosition & { readonly symbol: string })[];
 }
 
 export interface PriceBand {
@@ -362,4 +362,11 @@ export interface FundingPayment {
   /** In the quote asset; positive if received. */
   readonly amount: string;
   readonly timeMs: number;
+}
+
+export interface ContractPosition {
+  readonly qty: string;
+  readonly entryPrice: string;
+  /** Left out, or "0", where the exchange states none. */
+  readonly liquidationPrice?: string | undefined;
 }

@@ -14,6 +14,8 @@ import type { Gate } from "./gate.ts";
 import { marketNamed, readableBeside } from "./market-of.ts";
 import { check, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
 import { plainValue } from "../strategy/indicators/series-view.ts";
+import { endHedge, setHedge } from "../strategy/hedge-rules.ts";
+import { checkedHedge } from "./checked-hedge.ts";
 
 type Calls = AccountCalls & BarCalls;
 
@@ -68,7 +70,7 @@ export function checkedStrategyCalls(
   agent: Agent,
   markets: readonly Market[],
   gate: Gate,
-): Pick<Calls, "holding" | "buy" | "sell" | "close" | "setExits" | "history" | "target" | "trades" | "plot"> {
+): Pick<Calls, "holding" | "buy" | "sell" | "close" | "setExits" | "hedge" | "history" | "target" | "trades" | "plot"> {
   const trade =
     (side: SideName): Calls["buy"] =>
     (market, order) => {
@@ -110,6 +112,13 @@ export function checkedStrategyCalls(
           known,
           checkedExitChange(given, { place: "setExits: exits", agent: hosted, market: known }),
         );
+      }),
+    hedge: (market, options) =>
+      !isWarmingUp(agent) &&
+      gate.action(() => {
+        const { port } = onDesk("hedge", agent).host;
+        const lead = marketNamed("hedge", market, markets);
+        return options === null ? endHedge(port, lead) : setHedge(port, checkedHedge(lead, options, markets));
       }),
     history: (market, count, options) => {
       check("history: count", COUNT, count);

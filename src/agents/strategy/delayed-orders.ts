@@ -25,6 +25,7 @@ const FOR_WHAT_IS_HELD: ReadonlySet<string> = new Set([
   "selfCross",
   "freeBalance",
   "budget",
+  "hedgeRoom",
   "reducingOnly",
   "tooManyOrders",
 ]);

@@ -44,6 +44,21 @@ export interface AccountCalls {
    * @example agent.setExits(market, { stopPrice: agent.holding(market).entryPrice });
    */
   setExits(market: Market | string, exits: PlainExitChange): boolean;
+  /**
+   * From now on, a position in another market offsets the one in this market. The rule outlasts restarts, and `null` ends it.
+   * @returns false if nothing was changed: during the warm-up, or because an earlier hedge is still open
+   * @example agent.hedge(spot, { in: perp, slippage: "0.1%", within: "5s" });
+   */
+  hedge(market: Market | string, options: HedgeOptions | null): boolean;
+}
+
+export interface HedgeOptions {
+  /** A market with the same base asset. */
+  readonly in: Market | string;
+  /** How far the hedge may trade from its best price at the time of the first leg's fill. Default "0.5%". */
+  readonly slippage?: Percent;
+  /** What is not hedged after this time is unwound, with an alert. Default "10s". */
+  readonly within?: Duration;
 }
 
 /** It has exactly one size: `qty`, `value`, `equity` or `risk`. */

@@ -114,6 +114,29 @@ export class BarOrders {
     );
   }
 
+  /** Fills an order of a hedge's rule at once, with a taker's costs, unless those take it beyond its limit. */
+  force(order: BarOrder, marketTicks: Ticks, exit: ExitReason): void {
+    const [leg] = order.legs;
+    const { side } = leg;
+    const { liquidity } = this;
+    order.state = "done";
+    while (order.leavesLots > 0) {
+      const offer = liquidity?.offer(
+        { ...leg, limitTicks: undefined },
+        marketTicks,
+        order.filledLots,
+        order.leavesLots,
+      );
+      const lots = offer?.lots ?? order.leavesLots;
+      const fill = forcedFill(signOf(side) * lots, offer?.priceTicks ?? marketTicks, exit, this.#rules);
+      if (lots === 0 || !isMarketable(leg, fill.priceTicks)) return;
+      order.leavesLots -= lots;
+      order.filledLots += lots;
+      liquidity?.take(side, lots);
+      this.#book({ ...fill, order, impactTicks: offer?.impactTicks ?? 0 });
+    }
+  }
+
   holdBack(order: BarOrder): void {
     if (order.wasHeldBack || order.state === "done") return;
     order.wasHeldBack = true;

@@ -20,6 +20,8 @@ export class BarVenue {
   readonly #rules: FillRules;
   #isAmbiguous = false;
   #isOpen = false;
+  /** Whether somebody else moves the price through this bar. */
+  #isLed = false;
 
   constructor(account: MarginAccount, rules: FillRules, client: BarClient) {
     this.#account = account;
@@ -109,17 +111,32 @@ export class BarVenue {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     const { orders } = this;
-    const worst = this.#worstDirection(bar);
-    if (worst !== 0) {
-      const first = this.#rules.intrabar === "worst" ? worst : -worst;
+    const first = this.#isLed ? 0 : this.#firstDirection(bar);
+    if (first !== 0) {
       this.#move(bar, first, extremeOf(bar, first));
       this.#move(bar, -first, extremeOf(bar, -first));
       this.#move(bar, first, bar.close);
-      if (this.#isAmbiguous) this.ambiguousBars++;
     }
+    if (this.#isAmbiguous) this.ambiguousBars++;
+    this.#isLed = false;
     orders.sweep();
     if (orders.lotsLeft <= 0) this.holdBack();
     for (const order of orders.all) this.#trail(order, bar);
+  }
+
+  /**
+   * The caller moves the price through this bar with `advance`, and then calls `finish`.
+   * @returns 1 if the venue would take the high first, -1 for the low, 0 if nothing is in reach
+   */
+  takePath(bar: TickBar): number {
+    this.#isOpen = true;
+    this.#isLed = true;
+    return this.#firstDirection(bar);
+  }
+
+  #firstDirection(bar: TickBar): number {
+    const worst = this.#worstDirection(bar);
+    return this.#rules.intrabar === "worst" ? worst : 0 - worst;
   }
 
   /** There is no volume for the market orders that are left. */
@@ -158,29 +175,33 @@ export class BarVenue {
 
   /** Acts on everything on the way to a price, nearest first. */
   #move(bar: TickBar, direction: number, toTicks: Ticks): void {
+    while (!Number.isNaN(this.advance(bar, direction, toTicks)));
+  }
+
+  /** Acts on the nearest thing on the way to a price, or only looks for it. @returns its price; NaN if there is none */
+  advance(bar: TickBar, direction: number, toTicks: Ticks, mode: "act" | "look" = "act"): Ticks {
     const { orders } = this;
-    for (;;) {
-      let nearest = this.#liquidates(direction, toTicks) ? this.#account.liquidationTicks : NaN;
-      let next: BarOrder | undefined;
-      let nextLeg: Leg | undefined;
-      for (const order of orders.all) {
-        for (const leg of order.legs) {
-          const canAct = order.state !== "done" && (orders.lotsLeft > 0 || leg.triggerTicks !== undefined);
-          const ticks = leg.triggerTicks ?? leg.limitTicks ?? NaN;
-          if (!isReached(leg, direction, toTicks) || direction * (ticks - nearest) >= 0) continue;
-          if (!canAct) {
-            orders.holdBack(order);
-            continue;
-          }
-          nearest = ticks;
-          next = order;
-          nextLeg = leg;
+    let nearest = this.#liquidates(direction, toTicks) ? this.#account.liquidationTicks : NaN;
+    let next: BarOrder | undefined;
+    let nextLeg: Leg | undefined;
+    for (const order of orders.all) {
+      for (const leg of order.legs) {
+        const canAct = order.state !== "done" && (orders.lotsLeft > 0 || leg.triggerTicks !== undefined);
+        const ticks = leg.triggerTicks ?? leg.limitTicks ?? NaN;
+        if (!isReached(leg, direction, toTicks) || direction * (ticks - nearest) >= 0) continue;
+        if (!canAct) {
+          orders.holdBack(order);
+          continue;
         }
+        nearest = ticks;
+        next = order;
+        nextLeg = leg;
       }
-      if (Number.isNaN(nearest)) return;
-      if (next === undefined || nextLeg === undefined) orders.liquidate(Math.min(bar.high, Math.max(bar.low, nearest)));
-      else this.#reach(bar, next, nextLeg, nearest);
     }
+    if (Number.isNaN(nearest) || mode === "look") return nearest;
+    if (next === undefined || nextLeg === undefined) orders.liquidate(Math.min(bar.high, Math.max(bar.low, nearest)));
+    else this.#reach(bar, next, nextLeg, nearest);
+    return nearest;
   }
 
   #reach(bar: TickBar, order: BarOrder, leg: Leg, ticks: Ticks): void {

@@ -7,6 +7,8 @@ interface Closing {
   readonly closeMs: number;
   readonly settings: BacktestSettings;
   readonly afterTrading: (holding: Holding) => void;
+  /** Lets the legs of hedged pairs follow. */
+  readonly follow: () => void;
 }
 
 /**
@@ -17,7 +19,7 @@ interface Closing {
 export function tradeAtClose(
   due: readonly Holding[],
   account: VenueAccounts,
-  { closeMs, settings, afterTrading }: Closing,
+  { closeMs, settings, afterTrading, follow }: Closing,
 ): boolean {
   const traders = due.filter(({ loop }) => loop.callForClose(closeMs));
   // Open positions go first: an order that turns one around frees cash too.
@@ -26,9 +28,11 @@ export function tradeAtClose(
     each.loop.tradeAtClose();
     afterTrading(each);
   }
+  if (traders.length > 0) follow();
   const buyers = traders.filter(({ sleeve }) => sleeve.desk.venue.isHolding);
   // A purchase cannot wait for the sales of a later close, or it would not trade at its own.
   if (buyers.length > 0) buy(buyers, { account, settings, awaitsSale: () => false });
+  if (buyers.length > 0) follow();
   for (const { loop } of traders) loop.endClose();
   return traders.length > 0;
 }

@@ -7,10 +7,10 @@ import type { VenueAccounts } from "./venue-accounts.ts";
 // visited. They are told of the rows when it wakes. In a wide portfolio each visit is a cache miss.
 
 /** Whether nothing but orders would make a market's rows count for more than their prices. */
-export function isFitToDoze({ sleeve, hasMembership, hasCarry }: Holding): boolean {
+export function isFitToDoze({ sleeve, hasMembership, hasCarry, isPaired }: Holding): boolean {
   const { desk, rate } = sleeve;
   const isValuedPlainly = rate === undefined && desk.account.terms.initial === undefined;
-  return !hasMembership && !hasCarry && isValuedPlainly && !desk.isWatched;
+  return !hasMembership && !hasCarry && !isPaired && isValuedPlainly && !desk.isWatched;
 }
 
 /** Its last bar has gone to the host. */

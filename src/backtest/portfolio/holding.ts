@@ -38,6 +38,8 @@ export class Holding implements ClosedBars {
   isKeptAwake = false;
   /** Set by a portfolio that lets it doze. */
   wakeUp: (() => void) | undefined;
+  /** Whether it is a leg of a hedged pair. It may have to follow the other at any time, and so never sleeps. */
+  isPaired = false;
   isDozing = false;
   /** Takes its bars while it dozes, if its agent has no other market. Otherwise they go through the host. */
   dozer: BarListener | undefined;

@@ -15,6 +15,7 @@ import { closeOut, closeRow, endTrading, setCloses, updateRates } from "./holdin
 import { buy } from "./purchases.ts";
 import { type VenueAccount, VenueAccounts } from "./venue-accounts.ts";
 import { WeightLog } from "./weight-log.ts";
+import { BarPairs } from "../hedges/bar-pairs.ts";
 
 /** A market that has been shut for longer than a long weekend holds no purchase up. */
 const SALE_MS_MAX = 5 * DAY_MS;
@@ -29,6 +30,7 @@ export class Portfolio {
   nextMs = Infinity;
   readonly #stage: Stage;
   readonly #account: VenueAccounts;
+  readonly #pairs: BarPairs;
   readonly #foreign: readonly Holding[];
   /** Of the shortest rows. */
   readonly #rowMs: number;
@@ -65,6 +67,7 @@ export class Portfolio {
     const markets = stage.settings.rules["session-bars"] ? sleeves.map(({ terms }) => terms) : [];
     this.#lasting = lastingToTheEnd(markets);
     this.#account = new VenueAccounts(stage.venues, this.holdings);
+    this.#pairs = new BarPairs(this.holdings, this.#account);
     this.#hasCopies = joinCopies(this.holdings, this.#account, stage);
     this.#weights = new WeightLog(this.holdings, this.#account);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
@@ -218,6 +221,7 @@ export class Portfolio {
       account.mark(each, each.cursor.open);
       this.#opened.push(each);
     }
+    this.#pairs.onOpening(openMs);
     const buyers: Holding[] = [];
     for (const each of due) {
       if (this.#sleepsThroughOpening(each, openMs)) continue;
@@ -233,12 +237,15 @@ export class Portfolio {
     }
     const awaitsSale = (atVenue: readonly Holding[]): boolean =>
       atVenue.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling);
-    if (buyers.length > 0) buy(buyers, { account, settings, awaitsSale });
+    this.#pairs.followAtOpening(openMs);
+    if (buyers.length === 0) return;
+    buy(buyers, { account, settings, awaitsSale });
+    this.#pairs.followAtOpening(openMs);
   }
 
   #canSleep(holding: Holding): boolean {
     const { ticker, cursor } = holding;
-    return ticker.canSleep(cursor) && this.#account.survives(holding);
+    return !holding.isPaired && ticker.canSleep(cursor) && this.#account.survives(holding);
   }
 
   /** Sets its state for the row that opens. */
@@ -251,7 +258,8 @@ export class Portfolio {
     if (!this.#hasOwnClocks || joinsOrLeaves || !this.#canSleep(holding)) holding.state = "awake";
     else holding.state = ticker.mayTrade || holding.hasCarry ? "resting" : "idle";
     if (this.#stage.options.staysAwake === true)
-      holding.isKeptAwake = !ticker.mayTrade && !holding.hasCarry && !joinsOrLeaves && this.#account.survives(holding);
+      holding.isKeptAwake =
+        !holding.isPaired && !ticker.mayTrade && !holding.hasCarry && !joinsOrLeaves && this.#account.survives(holding);
     if (holding.state !== "resting") return holding.state === "idle";
     ticker.setClock(openMs);
     // Stored results depend on the last bits of the account's sums, and each valuation rounds those anew.
@@ -279,6 +287,7 @@ export class Portfolio {
     const { settings, benchmark, interest } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
+    this.#pairs.playRows(closeMs);
     // Markets without orders come last. If another's loss ends the account in this row, they are closed at their opening.
     for (const each of due) if (each.state !== "idle" && !each.isKeptAwake) this.#finish(each);
     if (this.#stage.options.staysAwake === true) for (const each of due) if (each.isKeptAwake) this.#finish(each);
@@ -292,6 +301,7 @@ export class Portfolio {
     if (interest !== undefined) account.payInterest(interest, closeMs);
     account.recount();
     for (const venue of account.all) if (venue.account.isBelowMargin) this.#callMargin(venue);
+    this.#pairs.followAtClose();
     // The debt that a gap leaves at one venue may exceed all that the others have.
     if (account.all.length > 1 && account.equity <= 0) this.#ruin();
     for (const each of this.#isWatched ? holdings : []) {
@@ -338,7 +348,9 @@ export class Portfolio {
       (each) => closed.has(each.sleeve.desk.market) || (each.closeMs === Infinity && each.loop.barEndMs <= closeMs),
     );
     for (const each of due) wakeUp(each);
-    if (!tradeAtClose(due, account, { closeMs, settings, afterTrading: (each) => this.#afterTrading(each) })) return;
+    const afterTrading = (each: Holding): void => this.#afterTrading(each);
+    if (!tradeAtClose(due, account, { closeMs, settings, afterTrading, follow: () => this.#pairs.followAtClose() }))
+      return;
 
     if (interest !== undefined) account.payInterest(interest, this.#closedMs);
     account.recount();

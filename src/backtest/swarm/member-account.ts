@@ -104,7 +104,8 @@ export class MemberAccount {
     for (const sleeve of this.#sleeves) {
       const { lane, desk } = sleeve;
       const qtyLots = lotsToSell(sleeve, this.saleShare);
-      if (qtyLots <= 0) continue;
+      // A hedge follows its lead.
+      if (qtyLots <= 0 || desk.legGuard?.reason === "hedgeOnly") continue;
       const side = desk.account.lots > 0 ? "sell" : "buy";
       const order = { side, orderType: "market", qtyLots, reduceOnly: true, tag: FOR_REBALANCING.tag } as const;
       lane.outbox.push({ kind: "submit", request: requestOf(this.#stage.name, order, FOR_REBALANCING.orderId) });

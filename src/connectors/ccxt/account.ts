@@ -2,6 +2,7 @@ import type { Exchange as Client, MarketInterface, Order, Trade } from "ccxt";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import type {
+  ContractPosition,
   AccountFacts,
   BalanceMovement,
   Connector,
@@ -73,7 +74,7 @@ export class Account {
   /** Cancels all orders of a market with fewer requests than one each. */
   cancelAll?(market: MarketInterface): Promise<unknown>;
   /** Perpetuals can be traded only where these two exist: ccxt's balances and signs differ between exchanges. */
-  position?(market: MarketInterface): Promise<{ readonly qty: string; readonly entryPrice: string }>;
+  position?(market: MarketInterface): Promise<ContractPosition>;
   funding?(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]>;
   /** See `Connector.liquidationCharges`. Its symbols are the exchange's ids. */
   liquidationCharges?(sinceMs: number): Promise<LiquidationCharge[]>;

@@ -1,6 +1,7 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import type {
+  ContractPosition,
   AccountFacts,
   AccountListener,
   BalanceMovement,
@@ -221,7 +222,12 @@ export class CcxtConnector implements Connector {
         ...this.#contracts.map(async (symbol) => {
           const market = this.#market(symbol);
           const position = await this.#position(market);
-          return { symbol, qty: baseQty(market, position?.qty), entryPrice: decimalOf(position?.entryPrice) };
+          return {
+            symbol,
+            qty: baseQty(market, position?.qty),
+            entryPrice: decimalOf(position?.entryPrice),
+            liquidationPrice: position?.liquidationPrice,
+          };
         }),
       ]);
       return { balances, ...(this.#venue.options.kind === "swap" && { positions }) };
@@ -306,7 +312,7 @@ export class CcxtConnector implements Connector {
   }
 
   /** A contract that the exchange both refuses and no longer lists has been settled. */
-  async #position(market: MarketInterface): Promise<{ readonly qty: string; readonly entryPrice: string } | undefined> {
+  async #position(market: MarketInterface): Promise<ContractPosition | undefined> {
     try {
       return await this.#run("read", async () => await this.#account.position?.(market));
     } catch (error) {

@@ -8,6 +8,7 @@ import { openLotsOf } from "../order-path/yielding-orders.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentOrders } from "./contingent-orders.ts";
 import { exitsOf, pricesOf } from "./position-exits.ts";
+import { HEDGED } from "./resting-stops.ts";
 
 /** How an agent's position is protected. */
 export interface Protection {
@@ -21,7 +22,7 @@ export interface Protection {
   readonly restingLots: Lots;
   /** The stops that rest, nearest first. */
   readonly resting: readonly { readonly triggerTicks: Ticks; readonly lots: Lots }[];
-  /** The lots whose stop waits at the desk because agents are on both sides of the contract. That is no fault. */
+  /** The lots whose stop waits at the desk because agents are on both sides of the contract, or for a hedge. That is no fault. */
   readonly waitingLots: Lots;
   /** Why `stopLots` and `restingLots` differ. */
   readonly problem: string | undefined;
@@ -43,8 +44,12 @@ export function protectionOf(contingent: ContingentOrders, { risk, execution }: 
         .stopsOf(agent, market)
         .filter(({ isAcknowledged, isUnwanted }) => isAcknowledged && !isUnwanted);
       const restingLots = Math.min(stopLots, openLotsOf(stops));
-      const waitingLots = Math.min(stopLots - restingLots, contingent.stops.lotsBeyondNet({ agent, market }));
-      const missingLots = stopLots - restingLots - waitingLots;
+      const isHedged = risk.desk.hedges.of(agent, market) !== undefined;
+      const unrestedLots = stopLots - restingLots;
+      const waitingLots = isHedged
+        ? unrestedLots
+        : Math.min(unrestedLots, contingent.stops.lotsBeyondNet({ agent, market }));
+      const missingLots = unrestedLots - waitingLots;
       const isCovered = missingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
       const onlyWaits = isCovered && waitingLots > 0;
       const fault = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
@@ -58,7 +63,8 @@ export function protectionOf(contingent: ContingentOrders, { risk, execution }: 
   return found;
 }
 
-function whyWaiting({ roster, exposure, scopes, listing }: RiskDesk, { agent, market }: Holder): string {
+function whyWaiting({ roster, exposure, scopes, listing, hedges }: RiskDesk, { agent, market }: Holder): string {
+  if (hedges.of(agent, market) !== undefined) return HEDGED;
   const heldLots = exposure.held(agent, market);
   const netLots = exposure.held(scopes.portfolio.row, market);
   const opposite = roster.agents.filter((_, other) => exposure.held(other, market) * heldLots < 0);

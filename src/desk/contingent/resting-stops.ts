@@ -33,6 +33,7 @@ const STAND_BACK_NS = 4 * NS_PER_SECOND;
 
 export const UNCONFIRMED = "the exchange has not confirmed it yet";
 export const HELD_BACK = "an operator has halted trading";
+export const HEDGED = "it is a leg of a hedged pair, and at the exchange it could close one leg alone";
 export const JUMPED = "the price has jumped over the limit of its stop, so nothing is traded until it comes back";
 
 /** An agent's position in a market of a real exchange, while it has exits or stops. */
@@ -446,6 +447,7 @@ export class RestingStops {
   #obstacle({ agent, market }: Holder): string | undefined {
     const { rules, exposure, roster } = this.#desk;
     const { stops = "none", kind } = rules[market] ?? {};
+    if (this.#desk.hedges.of(agent, market) !== undefined) return HEDGED;
     if (stops === "none") return "the venue has no such order";
     if (this.#host.restsStops !== true) return "the scenario keeps stops at the desk";
     const lots = exposure.held(agent, market);

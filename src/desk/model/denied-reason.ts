@@ -48,6 +48,9 @@ const table = {
     36,
     "Positions and working orders together could take more than the `budget` of the strategy or the desk, with its profit.",
   ],
+  hedgeOnly: [37, "The market is the hedge of another one, and only `agent.hedge` may add to its position."],
+  hedgeWaits: [38, "The other leg of a hedged pair could not follow now."],
+  hedgeRoom: [39, "Its hedge would not fit into the budget, the funds or the limits of the hedge's market."],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

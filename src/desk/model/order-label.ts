@@ -14,7 +14,7 @@ export type Claim = (order: {
   readonly label?: OrderLabel | undefined;
 }) => { readonly orderId: number; readonly filledLots: number } | undefined;
 
-/** Why a position was reduced without an order of its agent. */
+/** Why a position was reduced, or a hedge has traded, without an order of its agent. */
 export type ExitReason =
   | "stop"
   | "trailingStop"
@@ -30,7 +30,9 @@ export type ExitReason =
   | "universe"
   | "roll"
   | "split"
-  | "operator";
+  | "operator"
+  | "hedge"
+  | "unwind";
 
 /** Of the orders by which a person closes a position. No order of an agent has the id 0. */
 export const BY_OPERATOR: OrderLabel = { orderId: 0, tag: "operator" };
@@ -48,4 +50,20 @@ export const FOR_REBALANCING: OrderLabel = { orderId: 0, tag: "rebalance" };
 
 export function isForRebalancing({ label }: { readonly label?: OrderLabel | undefined }): boolean {
   return label?.orderId === FOR_REBALANCING.orderId && label.tag === FOR_REBALANCING.tag;
+}
+
+/** Of the orders of `agent.hedge`: in the hedge, whose exits cover added lots, and in the lead. */
+export const FOR_HEDGE: OrderLabel = { orderId: 0, tag: "hedge", joins: "nearest" };
+export const FOR_UNWINDING: OrderLabel = { orderId: 0, tag: "unwind" };
+
+export function isOfHedgeRule({ label }: { readonly label?: OrderLabel | undefined }): boolean {
+  return label?.orderId === 0 && (label.tag === FOR_HEDGE.tag || label.tag === FOR_UNWINDING.tag);
+}
+
+/** Whether it is the rule's order that adds to a hedge. It counts as an exit, although it closes nothing in its own market. */
+export function opensHedge(order: {
+  readonly label?: OrderLabel | undefined;
+  readonly reduceOnly?: boolean | undefined;
+}): boolean {
+  return isOfHedgeRule(order) && order.reduceOnly !== true;
 }

@@ -50,6 +50,8 @@ export interface VenueAccount {
     readonly market: number;
     readonly lots: Lots;
     readonly markTicks: Ticks | undefined;
+    /** Where the exchange would liquidate it, if it says so. */
+    readonly liquidationTicks?: Ticks | undefined;
   }[];
   /** Cumulative; an omitted charge is zero. Undefined if the venue has none. */
   readonly charges?: readonly AccountCharge[] | undefined;

@@ -7,6 +7,7 @@ import { HOUSE } from "../model/roster.ts";
 import type { Scope } from "../model/scope.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import { legsOf } from "../risk/pair-risk.ts";
 
 /**
  * Intents that close a scope's positions at the market: one for each agent and market without working orders, since only
@@ -18,10 +19,19 @@ export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): Ge
     for (const market of listing.markets.keys()) {
       if (!scopes.of(market, agent).includes(scope)) continue;
       if (exposure.working(agent, market, Side.buy) + exposure.working(agent, market, Side.sell) > 0) continue;
+      if (followsLead(path.risk.desk, scope, { agent, market })) continue;
       const intent = closingIntent(path, agent, market, nowNs);
       if (intent !== undefined) yield intent;
     }
   }
+}
+
+/** Whether a position is a hedge that its rule takes down as the lead is closed. It stays if that cannot be closed. */
+function followsLead(desk: RiskDesk, scope: Scope, { agent, market }: Pick<Intent, "agent" | "market">): boolean {
+  const pair = desk.hedges.of(agent, market);
+  if (pair?.hedge !== market || !desk.scopes.of(pair.lead, agent).includes(scope)) return false;
+  const { lead } = legsOf(desk, pair);
+  return Math.abs(lead.lots) >= lead.leastToClose;
 }
 
 /**

@@ -8,6 +8,7 @@ import { openForNs } from "../risk/trading-window.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import { hasLossLimit, isAtLossLimit } from "../risk/loss-limit.ts";
+import { isOfHedgeRule } from "../model/order-label.ts";
 
 /**
  * Takes back resting orders that could open positions where that is over since they were sent: a loss has reached its limit, the
@@ -75,12 +76,15 @@ export class RestingRisk implements DeskObserver {
   }
 }
 
-/** Orders of a scope that would take their agents' positions beyond nothing, if all of their side were filled. */
+/** Orders of a scope that would take their agents' positions beyond nothing, if all of their side were filled. A hedge is no such order. */
 export function openingOrders(scope: Scope, { execution, risk }: OrderPath): readonly OrderRecord[] {
   const { scopes, exposure } = risk.desk;
   return execution.orders.working.filter(
-    ({ plan: { agent, market, side, reduceOnly } }) =>
-      !reduceOnly && scopes.of(market, agent).includes(scope) && exposure.worst(agent, market, side) > 0,
+    ({ plan: { agent, market, side, reduceOnly, label } }) =>
+      !reduceOnly &&
+      !isOfHedgeRule({ label }) &&
+      scopes.of(market, agent).includes(scope) &&
+      exposure.worst(agent, market, side) > 0,
   );
 }
 

@@ -144,6 +144,8 @@ export class AccountSync {
     if (asOfNs <= seen.asOfNs) return;
     seen.asOfNs = asOfNs;
     risk.desk.health[venue].isSilent = false;
+    for (const { market, liquidationTicks = 0 } of account.positions)
+      risk.desk.liquidationTicks[market] = liquidationTicks;
     const follower = this.followers.get(venue);
     if (follower !== undefined) {
       if (follower.lacksFills(account)) return execution.requestAccount(venue);

@@ -29,6 +29,8 @@ export interface PositionChange {
   readonly order: OrderPlan | undefined;
   /** The number of the purchase whose fee has taken these lots, if any. */
   readonly feeOf?: number | undefined;
+  /** Whether the lots have gone as a fee or as dust, and not in a trade. */
+  readonly isCrumb?: boolean | undefined;
 }
 
 /**
@@ -113,7 +115,7 @@ export class Bookkeeping {
     this.#options.risk.desk.exposure.hold(fee.agent, fee.market, 0 - fee.lots);
     const { agent, market, lots: qtyLots, priceTicks, order: feeOf } = fee;
     for (const listener of this.positionListeners.all)
-      listener({ agent, market, qtyLots, priceTicks, order: undefined, feeOf });
+      listener({ agent, market, qtyLots, priceTicks, order: undefined, feeOf, isCrumb: true });
   }
 
   /** Reserves for an order that needs no decision. Of a resting stop only its target's price counts, against self-trades. */
@@ -170,9 +172,14 @@ export class Bookkeeping {
     }
   }
 
-  #tell(agent: number, trade: Pick<VenueFill, "market" | "qtyLots" | "priceTicks">, order?: OrderPlan): void {
+  #tell(
+    agent: number,
+    trade: Pick<VenueFill, "market" | "qtyLots" | "priceTicks"> & Partial<Pick<Transfer, "cause">>,
+    order?: OrderPlan,
+  ): void {
     const { market, qtyLots, priceTicks } = trade;
-    for (const listener of this.positionListeners.all) listener({ agent, market, qtyLots, priceTicks, order });
+    const isCrumb = trade.cause === "dust";
+    for (const listener of this.positionListeners.all) listener({ agent, market, qtyLots, priceTicks, order, isCrumb });
   }
 
   #reportFunds({ market, feeAsset, otherFees }: VenueFill): void {

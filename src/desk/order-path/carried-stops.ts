@@ -25,6 +25,7 @@ export function carriedStopOf(entry: OrderPlan, orders: Orders, risk: RiskEngine
   const { number, agent, market, side, qtyLots, limitTicks, exits } = entry;
   const rules = desk.rules[market];
   if (rules?.carriesStops !== true || exits === undefined || limitTicks === undefined) return undefined;
+  if (desk.hedges.of(agent, market) !== undefined) return undefined;
 
   const opensLong = side === Side.buy && sellsOwnCoinsOnly(desk, market) && desk.exposure.held(agent, market) >= 0;
   const rests = entry.timeInForce === TimeInForce.GTC && !isTaking(entry, desk);

@@ -13,6 +13,7 @@ import { lastMidTicks, sellsOwnCoinsOnly } from "../risk/risk-desk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { hasBothSides, leastPlainLots, netLots } from "./opposite-holders.ts";
 import { openLotsOf, yieldedLots, yieldingOrders } from "./yielding-orders.ts";
+import { opensHedge } from "../model/order-label.ts";
 
 /**
  * Makes an order reduce-only if closing is all that it can be meant for. It then gets the lots and funds of the orders that
@@ -22,7 +23,7 @@ export function asClosing(intent: Intent, execution: Execution, desk: RiskDesk):
   const { agent, market, side, qtyLots } = intent;
   const isReal = desk.rules[market] !== undefined;
   if (intent.reduceOnly === true || (!isReal && execution.orders.closers.size === 0)) return intent;
-  if (intent.isExit === true) return isReal ? { ...intent, reduceOnly: true } : intent;
+  if (intent.isExit === true) return isReal && !opensHedge(intent) ? { ...intent, reduceOnly: true } : intent;
   if (intent.replaces !== undefined || intent.postOnly === true || !isTaking(intent, desk)) return intent;
   const yielded = yieldedLots(yieldingOrders(intent, execution, desk));
   const roomLots = yielded - desk.exposure.worst(agent, market, side);

@@ -6,6 +6,7 @@ import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import { opensHedge } from "../model/order-label.ts";
 
 type Exit = Pick<Intent, "agent" | "market" | "side">;
 
@@ -59,11 +60,12 @@ export class ExitWatch {
   onDenied(intent: Intent, reason: string): void {
     // At a real exchange this lasts seconds at most.
     if (reason === "reconciling" && this.#desk.rules[intent.market] !== undefined) return;
-    if (this.#desk.exposure.held(intent.agent, intent.market) === 0) return;
+    if (this.#desk.exposure.held(intent.agent, intent.market) === 0 || opensHedge(intent)) return;
     if (intent.isExit === true && isImmediate(intent.timeInForce)) this.#fail(intent, `denied as ${reason}`);
   }
 
   onFinal({ plan, status, reason, filledLots }: OrderRecord): void {
+    if (opensHedge(plan)) return;
     if (filledLots > 0) this.#failures.delete(this.#keyOf(plan));
     else if (plan.cancelsOwn === true && isImmediate(plan.timeInForce))
       this.#fail(plan, `${status} as ${reason}`).wasRejected ||= status === "rejected";

@@ -8,6 +8,7 @@ import { valueOf } from "./market-value.ts";
 import { lotsOf, type Reservation } from "./reservations.ts";
 import type { Budget, RiskDesk } from "./risk-desk.ts";
 import { marginOfLot } from "../model/instrument-terms.ts";
+import { owedHedges } from "./pair-risk.ts";
 
 type Adding = Pick<Intent, "agent" | "market" | "side">;
 
@@ -141,13 +142,19 @@ export function tiedByOrders(desk: RiskDesk, isCounted: (agent: number, market: 
   return tied;
 }
 
-/** By strategy: what its positions and working orders take of the budgets. @param venue all if left out */
+/** By strategy: what its positions, its working orders and their hedges take of the budgets. @param venue all if left out */
 function usedByStrategies(desk: RiskDesk, adding?: Adding, venue?: number): Units[] {
   const { roster } = desk;
   const used = roster.strategies.map(() => 0);
   for (const position of usedByPositions(desk, adding))
     if (venue === undefined || position.venue === venue)
       used[roster.strategyOf[position.agent]] += position.units / leverageAt(desk, position);
+  for (const owed of owedHedges(desk, adding)) {
+    const place = { agent: owed.agent, venue: desk.listing.markets[owed.market].venue };
+    if (venue === undefined || place.venue === venue)
+      used[roster.strategyOf[owed.agent]] +=
+        (owed.lots * lotCost(desk, { ...owed, side: Side.buy }, owed.priceTicks)) / leverageAt(desk, place);
+  }
   return used;
 }
 

@@ -7,6 +7,9 @@ import { feedDegraded } from "./checks/feed-degraded.ts";
 import { flattening } from "./checks/flattening.ts";
 import { freeBalance } from "./checks/free-balance.ts";
 import { grossExposure } from "./checks/gross-exposure.ts";
+import { hedgeOnly } from "./checks/hedge-only.ts";
+import { hedgeRoom } from "./checks/hedge-room.ts";
+import { hedgeWaits } from "./checks/hedge-waits.ts";
 import { intentExpired } from "./checks/intent-expired.ts";
 import { invalidIntent } from "./checks/invalid-intent.ts";
 import { lotStep } from "./checks/lot-step.ts";
@@ -49,6 +52,8 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   outsideWindow,
   reducingOnly,
   flattening,
+  hedgeOnly,
+  hedgeWaits,
   feedDegraded,
   staleReference,
   marketMoved,
@@ -67,6 +72,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   drawdown,
   freeBalance,
   budget,
+  hedgeRoom,
   lotStep,
   minNotional,
   slippage,

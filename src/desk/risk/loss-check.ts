@@ -8,6 +8,7 @@ export function lossCheck(reason: LossKind): RiskCheck {
   return {
     reason,
     limits: [LOSS_LIMITS[reason].money, LOSS_LIMITS[reason].share],
+    sparesHedges: true,
     lotsAllowed(request, desk) {
       for (const scope of request.scopes) {
         if (lossLimit(desk, scope, reason) === undefined) continue;

@@ -42,6 +42,8 @@ export interface RiskCheck {
   readonly limits?: readonly LimitName[];
   /** Whether orders that do nothing but close what is held pass without being looked at. */
   readonly sparesExits?: boolean;
+  /** The same for the orders that add to a hedge, which `hedgeOnly` has cut to what shrinks their pair's net position. */
+  readonly sparesHedges?: boolean;
   /**
    * How many of `request.lots` may go: all of them, fewer, or none. A check that answers with fewer has written into
    * `request.finding` why.

@@ -10,6 +10,7 @@ import { VenueHealth } from "../model/venue-health.ts";
 import { EquityWatch } from "./equity-watch.ts";
 import { Exposure } from "./exposure.ts";
 import { Funds } from "./funds.ts";
+import { HedgedPairs } from "./hedged-pairs.ts";
 import { OrderRates } from "./order-rates.ts";
 import { OwnPrices } from "./own-prices.ts";
 import { Scopes } from "./scope.ts";
@@ -65,6 +66,9 @@ export interface RiskDesk {
   /** The orders that count as working. Kept only where there is a budget. */
   readonly budgetedOrders: Set<Reservation> | undefined;
   readonly rates: OrderRates;
+  readonly hedges: HedgedPairs;
+  /** By contract: the price at which the exchange says that it would liquidate the position. Otherwise 0. */
+  readonly liquidationTicks: Ticks[];
   /** By market. */
   readonly references: readonly Reference[];
   /** By market. */
@@ -140,6 +144,8 @@ export function openRiskDesk({
     leverages: ownBudgets?.leverages ?? roster.agents.map(() => 1),
     budgetedOrders: (budgetUnits ?? ownBudgets) === undefined ? undefined : new Set(),
     rates: new OrderRates(scopes.all.length),
+    hedges: new HedgedPairs(listing.markets.length),
+    liquidationTicks: listing.markets.map(() => 0),
     references: listing.markets.map(() => unknownReference()),
     ownPrices: listing.markets.map(() => new OwnPrices()),
     lastIntents: roster.agents.map(() => 0),

@@ -15,6 +15,7 @@ import { lotsOf, Reservations } from "./reservations.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { RiskEntry } from "../model/entries/risk-entry.ts";
 import { rowsOf } from "./scope.ts";
+import { opensHedge } from "../model/order-label.ts";
 
 /** The decision on an intent. It is valid until the next decision. */
 export type RiskDecision =
@@ -116,10 +117,10 @@ export class RiskEngine {
   }
 
   /** The lots that all checks but those of cash would allow. */
-  lotsWithinCaps(intent: Intent, nowNs: Nanos): Lots {
+  lotsWithinCaps(intent: Intent, nowNs: Nanos, checks = this.#checks): Lots {
     if (!this.#isOfDesk(intent)) return 0;
     const request = this.#fill(intent, nowNs);
-    const caps = this.#checks.filter(({ reason }) => reason !== "freeBalance" && reason !== "budget");
+    const caps = checks.filter(({ reason }) => reason !== "freeBalance" && reason !== "budget");
     return this.#reasonAgainst(request, caps) === undefined ? request.lots : 0;
   }
 
@@ -131,7 +132,9 @@ export class RiskEngine {
   /** Takes a request through all checks, which may leave less of it. @returns why nothing is left */
   #reasonAgainst(request: RiskRequest, checks = this.#checks): DeniedReason | undefined {
     const { intent, market } = request;
+    const isHedge = opensHedge(intent);
     for (const check of checks) {
+      if (isHedge && check.sparesHedges === true) continue;
       if (intent.isExit === true && check.sparesExits === true) continue;
       // Once more after each cut, because a check looks no further than the first limit that it meets.
       for (let lots = check.lotsAllowed(request, this.desk); lots !== request.lots;) {

@@ -2,7 +2,7 @@ import type { DatabaseSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 10;
+export const JOURNAL_FORMAT_MAX = 11;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -28,6 +28,8 @@ const OF_FORMAT_8 = /^\{"kind":"ownDataKept"/m;
 const OF_FORMAT_9 = /"heldSinceMs":\d|"barsFromOpening":\[/;
 /** The money of a swarm's members. It comes before any other entry that only a swarm has. */
 const OF_FORMAT_10 = /^\{"kind":"capitalKept"/m;
+/** A rule of `agent.hedge`. An older reader would close one leg without the other. */
+const OF_FORMAT_11 = /^\{"kind":"hedgeKept"/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
@@ -46,6 +48,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_11.test(body)) return 11;
   if (OF_FORMAT_10.test(body)) return 10;
   if (OF_FORMAT_9.test(body)) return 9;
   if (OF_FORMAT_8.test(body)) return 8;

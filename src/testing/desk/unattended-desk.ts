@@ -10,7 +10,7 @@ import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { VenueAccount } from "../../desk/model/venue-account.ts";
 import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
 import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
-import type { Listed } from "../../model/listing.ts";
+import type { DeskMarket } from "../../desk/model/listing.ts";
 import { RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
@@ -30,11 +30,26 @@ import { listedScenario } from "../../live/exchange-link/listed-scenario.ts";
 export const AGENT_FILE = "a.ts";
 const STEP_NS = 20 * NS_PER_MILLISECOND;
 
+const NO_FAULTS = {
+  delayMs: 20,
+  listLagMs: 0,
+  /** How old quotes are when they arrive. */
+  feedLagMs: 0,
+  isStreamDown: false,
+  isFeedLost: false,
+  isUnreachable: false,
+  losesAnswers: false,
+  isDiskFull: false,
+};
+type Faults = typeof NO_FAULTS;
+
 export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "stops">> {
+  /** By venue, where they differ. */
+  readonly kinds?: readonly MarketRules["kind"][];
   /** More fields of the desk, in YAML. */
   readonly fields?: string;
   readonly journal?: Pick<SimulatedJournal, "open" | "lose" | "durable"> & { readonly entries: { length: number } };
-  /** Another scenario, with one venue and one desk. All its agents are made by `agent`. */
+  /** Another scenario, with one desk. All its agents are made by `agent`. */
   readonly scenario?: Scenario;
   readonly agent?: AgentFactory;
   /** Answers the agents' questions, such as those for candles. */
@@ -44,21 +59,14 @@ export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "s
 
 /** A whole live desk with the agents 1 and 2, at a `ModelAccount` in simulated time. A lot is 0.0001 ether, at 3,000 USDT. */
 export class UnattendedDesk {
-  /** By market. Their cash adds up. */
+  /** By market. Their cash adds up at each venue. */
   readonly accounts: readonly ModelAccount[];
   /** That of the first market. */
   readonly account: ModelAccount;
-  readonly faults = {
-    delayMs: 20,
-    listLagMs: 0,
-    /** How old quotes are when they arrive. */
-    feedLagMs: 0,
-    isStreamDown: false,
-    isFeedLost: false,
-    isUnreachable: false,
-    losesAnswers: false,
-    isDiskFull: false,
-  };
+  /** By venue. */
+  readonly faultsAt: readonly Faults[];
+  /** Those of the first venue, and of the disk. */
+  readonly faults: Faults;
   readonly movements: NonNullable<VenueAccount["movements"]>[number][] = [];
   /** By id: every order that has left. */
   readonly sent = new Map<string, OrderPlan>();
@@ -69,7 +77,7 @@ export class UnattendedDesk {
   readonly scenario: Scenario;
   readonly #journal: NonNullable<UnattendedOptions["journal"]>;
   readonly #options: UnattendedOptions;
-  readonly #markets: readonly Listed[];
+  readonly #markets: readonly DeskMarket[];
   readonly #acts = new Map<number, Act>();
   #running: StandaloneDesk | undefined;
   #due: { readonly atNs: Nanos; readonly run: () => void }[] = [];
@@ -77,29 +85,21 @@ export class UnattendedDesk {
   #hands = 0;
 
   constructor(options: UnattendedOptions = {}) {
-    const { kind = "spot", stops = kind === "spot" ? "withTarget" : "alone" } = options;
     const { openAccount = (...parts) => new ModelAccount(...parts) } = options;
     this.#options = options;
     this.#journal = options.journal ?? new SimulatedJournal(() => undefined, []);
     const parsed = options.scenario ?? twoAgentScenario(options.fields);
-    const filters = [parsed.venues[0].instruments];
+    const filters = parsed.venues.map(({ instruments }) => instruments);
+    this.faultsAt = parsed.venues.map(() => ({ ...NO_FAULTS }));
+    this.faults = this.faultsAt[0];
     this.scenario = listedScenario(parsed, { filters, journaled: [], log: () => undefined });
-    const rules = {
-      kind,
-      stops,
-      stepLots: 1,
-      lotsMin: 1,
-      lotsMax: 1e8,
-      notionalUnitsMin: 5e6,
-      exemptsReduceOnly: kind === "contract",
-    };
-    this.#markets = this.#prepare().options.listing.markets.map(({ listed }) => listed);
-    this.accounts = this.#markets.map((listed, market) =>
-      openAccount({ ...rules, market }, listed, {
+    this.#markets = this.#prepare().options.listing.markets;
+    this.accounts = this.#markets.map(({ listed, venue }, market) =>
+      openAccount(rulesOf(market, options.kinds?.[venue] ?? options.kind, options.stops), listed, {
         nowNs: () => this.nowNs,
         report: (event) => {
           const isHeard = event.kind === "filled" || !event.clientOrderId.startsWith("~");
-          if (isHeard && !this.faults.isStreamDown) this.#answer(event);
+          if (isHeard && !this.faultsAt[venue].isStreamDown) this.#answer(event, venue);
         },
       }),
     );
@@ -129,13 +129,14 @@ export class UnattendedDesk {
       startNs: this.nowNs,
       life: ++this.#epoch,
     });
-    this.#running.venues[0].relay.outside = (words) => {
-      const request = readStructured(words, 0) as LineRequest;
-      const order =
-        request.kind === "submit" ? this.desk.path.execution.orders.of(request.order.clientOrderId) : undefined;
-      if (order !== undefined) this.sent.set(order.clientOrderId, order.plan);
-      if (!this.faults.isUnreachable) this.#later(() => this.#perform(request));
-    };
+    for (const [venue, { relay }] of this.#running.venues.entries())
+      relay.outside = (words) => {
+        const request = readStructured(words, 0) as LineRequest;
+        const order =
+          request.kind === "submit" ? this.desk.path.execution.orders.of(request.order.clientOrderId) : undefined;
+        if (order !== undefined) this.sent.set(order.clientOrderId, order.plan);
+        if (!this.faultsAt[venue].isUnreachable) this.#later(() => this.#perform(request, venue));
+      };
     const { serve } = this.#options;
     if (serve !== undefined)
       this.#running.kernel.questions.onAsked = ({ number: question, request }) =>
@@ -143,7 +144,7 @@ export class UnattendedDesk {
     this.#running.kernel.run(this.nowNs);
     this.onStart?.(this.#epoch);
     this.changeRules({});
-    this.stream(this.faults.isStreamDown ? "down" : "up");
+    for (const [venue, { isStreamDown }] of this.faultsAt.entries()) this.stream(isStreamDown ? "down" : "up", venue);
     return this.run(1);
   }
 
@@ -184,15 +185,19 @@ export class UnattendedDesk {
   move(bidTicks: Ticks, market = 0): this {
     this.accounts[market].move(bidTicks);
     const askTicks = bidTicks + this.accounts[market].spreadTicks;
-    const isEmpty = this.faults.isFeedLost || this.accounts[market].rules.haltedAs !== undefined;
+    const { venue } = this.#markets[market];
+    const isEmpty = this.faultsAt[venue].isFeedLost || this.accounts[market].rules.haltedAs !== undefined;
     const prices = isEmpty ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks };
     const lots = isEmpty ? 0 : 1e6;
-    const eventNs = this.nowNs - this.faults.feedLagMs * NS_PER_MILLISECOND;
+    const eventNs = this.nowNs - this.faultsAt[venue].feedLagMs * NS_PER_MILLISECOND;
     const head = { market, sequence: 0, eventNs, receiveNs: this.nowNs };
-    this.#tell({
-      kind: "marketData",
-      event: { kind: "quote", ...head, ...prices, bidLots: lots, askLots: lots },
-    });
+    this.#tell(
+      {
+        kind: "marketData",
+        event: { kind: "quote", ...head, ...prices, bidLots: lots, askLots: lots },
+      },
+      venue,
+    );
     return this;
   }
 
@@ -219,13 +224,14 @@ export class UnattendedDesk {
 
   changeRules(change: Partial<MarketRules>): this {
     for (const account of this.accounts) account.rules = { ...account.rules, ...change };
-    this.#tell({ kind: "rules", rules: this.accounts.map(({ rules }) => rules) });
+    for (const venue of this.faultsAt.keys())
+      this.#tell({ kind: "rules", rules: this.#accountsAt(venue).map(({ rules }) => rules) }, venue);
     return this;
   }
 
-  stream(state: "up" | "down"): this {
-    this.faults.isStreamDown = state === "down";
-    this.#tell({ kind: state === "up" ? "sessionUp" : "sessionDown" });
+  stream(state: "up" | "down", venue = 0): this {
+    this.faultsAt[venue].isStreamDown = state === "down";
+    this.#tell({ kind: state === "up" ? "sessionUp" : "sessionDown" }, venue);
     return this;
   }
 
@@ -284,49 +290,53 @@ export class UnattendedDesk {
     });
   }
 
-  #perform(request: LineRequest): void {
+  #accountsAt(venue: number): readonly ModelAccount[] {
+    return this.accounts.filter((_, market) => this.#markets[market].venue === venue);
+  }
+
+  #perform(request: LineRequest, venue: number): void {
     const { accounts } = this;
     if (request.kind === "subscribe") return;
     if (request.kind === "requestAccount")
-      return this.#answer({ kind: "account", account: this.#snapshot(request.fillsSinceNs) });
+      return this.#answer({ kind: "account", account: this.#snapshot(request.fillsSinceNs, venue) }, venue);
     if (request.kind === "cancelAll") {
-      for (const account of accounts)
+      for (const account of this.#accountsAt(venue))
         for (const order of account.open)
           if (order.stop === undefined && this.sent.has(order.clientOrderId)) account.cancel(order);
       return;
     }
     const account = accounts[request.kind === "submit" ? request.order.market : request.market];
-    account.serve(request, (event) => this.#answer(event));
+    account.serve(request, (event) => this.#answer(event, venue));
   }
 
-  #snapshot(fillsSinceNs: Nanos): VenueAccount {
-    const { accounts } = this;
-    const orders = accounts.flatMap(({ open }, market) =>
+  #snapshot(fillsSinceNs: Nanos, venue: number): VenueAccount {
+    const accounts = this.#accountsAt(venue);
+    const orders = accounts.flatMap(({ open, rules: { market } }) =>
       open.map((order) => ({ ...order, market, priceTicks: order.limitTicks })),
     );
     const fills = accounts.flatMap((account) => account.fills);
-    const coins = accounts.map(({ baseUnits }, market) => ({
-      asset: this.#markets[market].baseAsset,
+    const coins = accounts.map(({ baseUnits, rules: { market } }) => ({
+      asset: this.#markets[market].listed.baseAsset,
       units: BigInt(baseUnits),
     }));
     const cashUnits = accounts.reduce((sum, { quoteUnits }) => sum + BigInt(quoteUnits), 0n);
     const listedNs = this.nowNs - this.faults.listLagMs * NS_PER_MILLISECOND;
     return {
-      venue: 0,
+      venue,
       asOfNs: this.nowNs,
       orders: this.faults.listLagMs > 0 ? [] : orders,
       fillsSinceNs,
       fills: fills.filter(({ venueTimeNs }) => venueTimeNs >= fillsSinceNs && venueTimeNs <= listedNs),
-      positions: accounts.flatMap(({ rules, lots, bidTicks }, market) =>
-        rules.kind === "spot" ? [] : { market, lots, markTicks: bidTicks },
+      positions: accounts.flatMap(({ rules, lots, bidTicks }) =>
+        rules.kind === "spot" ? [] : { market: rules.market, lots, markTicks: bidTicks },
       ),
       movements: [...this.movements],
-      balances: [...coins, { asset: this.#markets[0].quoteAsset, units: cashUnits }],
+      balances: [...coins, { asset: this.#markets[0].listed.quoteAsset, units: cashUnits }],
     };
   }
 
-  #answer(message: LineMessage): void {
-    if (!this.faults.losesAnswers) this.#laterInEpoch(() => this.#tell(message));
+  #answer(message: LineMessage, venue = 0): void {
+    if (!this.faultsAt[venue].losesAnswers) this.#laterInEpoch(() => this.#tell(message, venue));
   }
 
   #laterInEpoch(run: () => void): void {
@@ -334,13 +344,22 @@ export class UnattendedDesk {
     this.#later(() => void (epoch === this.#epoch && run()));
   }
 
-  #tell(message: LineMessage): void {
-    this.hand(structuredRecords(RecordKind.structured, message), 0);
+  #tell(message: LineMessage, venue = 0): void {
+    this.hand(structuredRecords(RecordKind.structured, message), venue);
   }
 
   #later(run: () => void): void {
     this.#due.push({ atNs: this.nowNs + this.faults.delayMs * NS_PER_MILLISECOND, run });
   }
+}
+
+function rulesOf(
+  market: number,
+  kind: MarketRules["kind"] = "spot",
+  stops: MarketRules["stops"] = kind === "spot" ? "withTarget" : "alone",
+): MarketRules {
+  const grid = { stepLots: 1, lotsMin: 1, lotsMax: 1e8, notionalUnitsMin: 5e6 };
+  return { kind, stops, ...grid, exemptsReduceOnly: kind === "contract", market };
 }
 
 function twoAgentScenario(fields = ""): Scenario {

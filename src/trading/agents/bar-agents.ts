@@ -20,11 +20,13 @@ import { HeldPurchases } from "./held-purchases.ts";
 import { StrategyMemory } from "./strategy-memory.ts";
 import { DeskOwnData } from "../own-data/desk-own-data.ts";
 import { DeskSwarm } from "../swarm/desk-swarm.ts";
+import type { AgentHedges } from "./agent-hedges.ts";
 
 const COMMON = -1;
 
 interface BarAgentsHost extends Pick<PurchaseHost, "reports" | "send"> {
   readonly members: readonly (HostedAgent | undefined)[];
+  readonly hedges: AgentHedges;
   readonly questions: DeskQuestions;
   readonly supervisor: AgentSupervisor | undefined;
   restate(agent: number, orderId: number, knownLots: number | undefined): void;
@@ -112,6 +114,7 @@ export class BarAgents {
       bars: this.bars,
       memory: this.memory,
       copies: this.#copies,
+      hedges: this.#host.hedges.portOf(agent),
       ownData: this.ownData,
       swarm: this.swarm,
       inLife,

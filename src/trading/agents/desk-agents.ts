@@ -36,6 +36,8 @@ import { DeskQuestions } from "./desk-questions.ts";
 import { isFeed, isSoundOrder } from "./sound-requests.ts";
 import { watchForHogs } from "./watch-for-hogs.ts";
 import { NO_SWARM } from "../swarm/desk-capital.ts";
+import { AgentHedges } from "./agent-hedges.ts";
+import { isOfHedgeRule } from "../../desk/model/order-label.ts";
 
 /** Covers the stall that a runaway agent causes, and the backlog after it. */
 const STALL_NS = 10 * NS_PER_SECOND;
@@ -55,6 +57,7 @@ export class DeskAgents {
   readonly durable: readonly DurableStage[];
   readonly reserves: Reserves;
   readonly contingent: ContingentOrders;
+  readonly hedges: AgentHedges;
   readonly #netted: NettedOrders;
   readonly #waiting: WaitingOrders;
   readonly #direct: DirectOrders;
@@ -76,6 +79,7 @@ export class DeskAgents {
     this.#reports = reports;
     this.#waiting = new WaitingOrders(dependencies, reports);
     this.contingent = this.#waiting.contingent;
+    this.hedges = new AgentHedges(dependencies, reports);
     const takers = new OwnTakers(dependencies, (agent) => this.onBars.isStarting(agent));
     this.#direct = new DirectOrders(dependencies, reports, this.#waiting, takers);
     this.#large = new LargeOrders(dependencies, reports, this.#waiting);
@@ -93,6 +97,7 @@ export class DeskAgents {
     const parts = { members: this.members, questions: this.#questions, supervisor: this.#supervisor, reports };
     this.onBars = new BarAgents(dependencies, {
       ...parts,
+      hedges: this.hedges,
       send: this.#submit.bind(this),
       restate: this.#restate.bind(this),
     });
@@ -103,6 +108,7 @@ export class DeskAgents {
       this.contingent,
       this.#large.parents,
       this.reserves,
+      this.hedges.real,
       this.onBars.memory,
       this.onBars.ownData.memory,
       ...(swarm === undefined ? [NO_SWARM] : [swarm.capital, swarm.columns]),
@@ -114,6 +120,7 @@ export class DeskAgents {
   /** Some strategies trade in shadow from now on, or may. */
   openShadow(shadow: ShadowDesk): void {
     this.#waiting.openShadow(shadow);
+    this.hedges.openShadow(shadow);
   }
 
   /** Takes an agent of the roster in, before the run begins. */
@@ -132,6 +139,7 @@ export class DeskAgents {
 
   start(): void {
     this.#takeEarlierOrders();
+    this.hedges.start();
     this.onBars.start();
     for (const agent of this.members) agent?.handlers.onStart?.(agent);
   }
@@ -143,7 +151,7 @@ export class DeskAgents {
     const claim = this.onBars.claim.bind(this.onBars);
     for (const order of execution.orders.working) {
       const { plan } = order;
-      if (plan.agent === HOUSE || (plan.part ?? plan.parent) !== undefined) continue;
+      if (plan.agent === HOUSE || (plan.part ?? plan.parent) !== undefined || isOfHedgeRule(plan)) continue;
       const claimed = claim(plan);
       if (claimed !== undefined) this.#direct.adopt(order, claimed);
       else if (cancels) execution.cancel(plan.number);

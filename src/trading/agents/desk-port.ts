@@ -37,6 +37,7 @@ import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import type { DeskOwnData } from "../own-data/desk-own-data.ts";
 import type { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { MemberSeat } from "../swarm/member-seat.ts";
+import type { HedgePort } from "../../agents/strategy/hedge-rules.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -59,6 +60,7 @@ export interface PortParts {
   readonly swarm: DeskSwarm | undefined;
   readonly memory: StrategyMemory;
   readonly copies: DeskCopies;
+  readonly hedges: HedgePort;
   readonly restate: StrategyStore["restate"];
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
@@ -73,6 +75,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly store = this;
   readonly sharesFeatures = true;
   readonly copies: Copies | undefined;
+  readonly hedges: HedgePort;
   /** Of a strategy's orders that the desk has taken and not reported as ended. */
   readonly ids = new Set<number>();
   /** Whether the strategy has yet to take up its saved orders. It places those again that the desk no longer has by then. */
@@ -92,6 +95,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.#seat = parts.swarm?.seat(agent, made);
     this.markets = parts.desk.options.markets;
     this.copies = parts.copies.seenBy(agent);
+    this.hedges = parts.hedges;
     this.ownLeverage = made.leverage ?? 1;
     const hasMargins = parts.desk.options.listing.markets.some(({ terms }) => terms?.initial !== undefined);
     this.leverage = hasMargins ? Infinity : this.ownLeverage;

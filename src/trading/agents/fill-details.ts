@@ -5,7 +5,7 @@ import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { ExchangeClosing, VenueFill } from "../../desk/model/venue-fill.ts";
 import { sumOfFees } from "../../desk/model/venue-fill.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { isByOperator } from "../../desk/model/order-label.ts";
+import { FOR_HEDGE, isByOperator, isOfHedgeRule } from "../../desk/model/order-label.ts";
 
 /**
  * Undefined for the fill of an order that its agent sent itself.
@@ -17,6 +17,7 @@ export function exitReasonOf(
   isKnown = true,
 ): ExitReason | undefined {
   if (isByOperator(plan)) return "operator";
+  if (isOfHedgeRule(plan)) return plan.label?.tag === FOR_HEDGE.tag ? "hedge" : "unwind";
   const isOwnOrder = plan.label !== undefined && (isKnown || plan.stop === undefined);
   if (plan.part === undefined || isOwnOrder || plan.cancelsOwn !== true) return undefined;
   const { stopReason = "stop", targetReason = "takeProfit" } = plan.part;

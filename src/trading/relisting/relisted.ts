@@ -116,6 +116,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "accountSettled":
     case "accountTakenOver":
     case "expensesKept":
+    case "hedgeKept":
     case "intentsKept":
     case "ownDataKept":
     case "parentsCounted":

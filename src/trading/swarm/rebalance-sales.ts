@@ -1,6 +1,6 @@
 import type { Lots } from "../../core/units.ts";
 import type { IntentTerms } from "../../desk/model/intent.ts";
-import { FOR_REBALANCING, isForRebalancing } from "../../desk/model/order-label.ts";
+import { FOR_REBALANCING, isForRebalancing, isOfHedgeRule } from "../../desk/model/order-label.ts";
 import { Side } from "../../model/side.ts";
 import type { AgentReports } from "../agents/agent-reports.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
@@ -39,7 +39,7 @@ export class RebalanceSales {
   }
 
   isSelling(member: number): boolean {
-    return this.#unfinishedOf(member).some(({ plan }) => isForRebalancing(plan));
+    return this.#unfinishedOf(member).some(({ plan }) => isForRebalancing(plan) || isOfHedgeRule(plan));
   }
 
   /** The dues that the member has sold for are gone. */
@@ -82,12 +82,13 @@ export class RebalanceSales {
     };
   }
 
+  /** Without hedges, which follow their leads. */
   #positionsOf(member: number): Position[] {
-    const { exposure, roster, listing } = this.#desk.path.risk.desk;
+    const { exposure, hedges, roster, listing } = this.#desk.path.risk.desk;
     return agentsOf(roster, member)
       .flatMap((agent) => listing.markets.map(({ number }) => ({ agent, market: number })))
       .map((holder) => ({ ...holder, lots: exposure.held(holder.agent, holder.market) }))
-      .filter(({ lots }) => lots !== 0);
+      .filter(({ agent, market, lots }) => lots !== 0 && hedges.of(agent, market)?.hedge !== market);
   }
 
   #unfinishedOf(member: number): DeskAgentsDependencies["path"]["execution"]["orders"]["unfinished"] {

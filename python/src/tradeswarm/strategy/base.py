@@ -250,6 +250,25 @@ class Strategy:
                 raise ValueError(f"set_exits: {part} is both set and removed")
         return bool(self._engine_link.command("set_exits", self._engine_link.name_of(market), exits))
 
+    def hedge(
+        self,
+        market: Market | str,
+        in_: Market | str | None,
+        *,
+        slippage: str | None = None,
+        within: str | None = None,
+    ) -> bool:
+        """From now on, a position in `in_` offsets the one in `market`. None ends the rule.
+
+        Return False if nothing was changed: during the warm-up, or because an earlier hedge is still open.
+        """
+        link = self._engine_link
+        terms = fields(slippage=slippage, within=within)
+        if in_ is None and terms:
+            raise ValueError("hedge: None ends the rule, and takes neither slippage nor within")
+        options = None if in_ is None else {"in": link.name_of(in_), **terms}
+        return bool(link.command("hedge", link.name_of(market), options))
+
     def target(
         self,
         weights: Mapping[str, float],

@@ -24,6 +24,7 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     replace: (agent, symbol, id, terms) => agent.replace(marketNamed("replace", symbol, markets), id, terms),
     close: (agent, symbol, options) => agent.close(marketNamed("close", symbol, markets), options),
     setExits: (agent, symbol, exits) => agent.setExits(marketNamed("setExits", symbol, markets), exits),
+    hedge: (agent, symbol, options) => agent.hedge(marketNamed("hedge", symbol, markets), options),
     target: (agent, weights, options) => agent.target(weights, options),
     holding: (agent, symbol) => holdingRow(agent, symbol),
     trades: (agent, symbol, { count }: { count?: number }) =>

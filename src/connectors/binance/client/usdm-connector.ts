@@ -32,7 +32,14 @@ const DATED_SYMBOL = /_\d{6}$/;
 const FORCED_ORDERS_MAX = 100;
 
 const balances = z.array(z.object({ accountAlias: z.string().default(""), asset: z.string(), balance: amountField }));
-const positions = z.array(z.object({ symbol: z.string(), positionAmt: amountField, entryPrice: amountField }));
+const positions = z.array(
+  z.object({
+    symbol: z.string(),
+    positionAmt: amountField,
+    entryPrice: amountField,
+    liquidationPrice: amountField.optional().catch(undefined),
+  }),
+);
 const incomes = z.array(
   z.object({ symbol: z.string(), incomeType: z.string(), asset: z.string(), income: amountField, time: z.number() }),
 );
@@ -102,7 +109,12 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     ]);
     return {
       balances: wallets.map(({ asset, balance }) => ({ asset, total: balance })),
-      positions: held.map(({ symbol, positionAmt, entryPrice }) => ({ symbol, qty: positionAmt, entryPrice })),
+      positions: held.map(({ symbol, positionAmt: qty, entryPrice, liquidationPrice }) => ({
+        symbol,
+        qty,
+        entryPrice,
+        liquidationPrice,
+      })),
     };
   }
 

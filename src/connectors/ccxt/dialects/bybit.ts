@@ -2,6 +2,7 @@ import type { Exchange as Client, MarketInterface } from "ccxt";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import type {
+  ContractPosition,
   BalanceMovement,
   ExchangeHoldings,
   ExchangeOrderRequest,
@@ -195,16 +196,22 @@ export class BybitAccount extends BybitOrders {
     }));
   }
 
-  override async position({ id }: MarketInterface): Promise<{ qty: string; entryPrice: string }> {
+  override async position({ id }: MarketInterface): Promise<ContractPosition> {
     const { rows } = await this.page(
       "privateGetV5PositionList",
       { symbol: id },
-      z.object({ positionIdx: amount, side: z.string(), size: amountOrZero, avgPrice: amountOrZero }),
+      z.object({
+        positionIdx: amount,
+        side: z.string(),
+        size: amountOrZero,
+        avgPrice: amountOrZero,
+        liqPrice: amountOrZero.optional(),
+      }),
     );
     if (rows.some(({ positionIdx }) => positionIdx !== "0"))
       throw new UserError(`${id}: expected one-way mode, found hedge mode`);
-    const { side: direction, size = "0", avgPrice = "0" } = rows.at(0) ?? {};
-    return { qty: direction === "Sell" ? negated(size) : size, entryPrice: avgPrice };
+    const { side: direction, size = "0", avgPrice = "0", liqPrice } = rows.at(0) ?? {};
+    return { qty: direction === "Sell" ? negated(size) : size, entryPrice: avgPrice, liquidationPrice: liqPrice };
   }
 
   override async funding(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
 import type {
+  ContractPosition,
   BalanceMovement,
   ExchangeHoldings,
   ExchangeOrderRequest,
@@ -190,16 +191,22 @@ export class OkxAccount extends OkxOrders {
     return details.map(({ ccy, cashBal }) => ({ asset: this.client.commonCurrencyCode(ccy), total: cashBal }));
   }
 
-  override async position({ id }: MarketInterface): Promise<{ qty: string; entryPrice: string }> {
+  override async position({ id }: MarketInterface): Promise<ContractPosition> {
     const rows = await this.rows(
       "privateGetAccountPositions",
       { instId: id },
-      z.object({ pos: amountOrZero, avgPx: amountOrZero, mgnMode: z.string(), posSide: z.string() }),
+      z.object({
+        pos: amountOrZero,
+        avgPx: amountOrZero,
+        liqPx: amountOrZero.optional(),
+        mgnMode: z.string(),
+        posSide: z.string(),
+      }),
     );
     const held = rows.filter(({ pos }) => pos !== "0");
     if (held.some(({ mgnMode, posSide }) => mgnMode !== "cross" || posSide !== "net"))
       throw new UserError(`${id}: expected a one-way position on cross margin, found an isolated or hedged one`);
-    return { qty: held.at(0)?.pos ?? "0", entryPrice: held.at(0)?.avgPx ?? "0" };
+    return { qty: held.at(0)?.pos ?? "0", entryPrice: held.at(0)?.avgPx ?? "0", liquidationPrice: held.at(0)?.liqPx };
   }
 
   override async funding(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {

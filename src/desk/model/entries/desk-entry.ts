@@ -16,6 +16,7 @@ import type { SavedStrategyEntry } from "./saved-strategy.ts";
 import type { OwnDataEntry } from "./own-data-entry.ts";
 import type { UnknownPastEntry } from "./unknown-past-entry.ts";
 import type { CapitalEntry, PlotsEntry } from "./swarm-entry.ts";
+import type { HedgeEntry } from "./hedge-entry.ts";
 
 /**
  * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
@@ -28,6 +29,7 @@ export type DeskEntry =
   | ContingentEntry
   | ExecutionEntry
   | ExpenseEntry
+  | HedgeEntry
   | IngestEntry
   | KillEntry
   | OwnDataEntry

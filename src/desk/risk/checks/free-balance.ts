@@ -1,19 +1,21 @@
 import type { Units } from "../../../core/units.ts";
 import { Side } from "../../../model/side.ts";
 import { marginedLots } from "../contract-margin.ts";
-import { assetGiven, unitsGivenForLot } from "../given.ts";
+import { type Giving, assetGiven, unitsGivenForLot, unitsTiedForLot } from "../given.ts";
 import { reducibleLots } from "../reducible.ts";
 import { allow } from "../request.ts";
 import type { RiskCheck, RiskRequest } from "../request.ts";
 import { sellsOwnCoinsOnly } from "../risk-desk.ts";
 import type { RiskDesk } from "../risk-desk.ts";
+import { owedHedges } from "../pair-risk.ts";
 
 /** The balance, less other orders' reservations, must cover the order. */
 export const freeBalance: RiskCheck = {
   reason: "freeBalance",
   lotsAllowed(request, desk) {
     const ofLot = unitsGivenForLot(request);
-    const free = freeUnits(request, desk, ofLot);
+    const all = freeUnits(request, desk, ofLot);
+    const free = desk.hedges.all.size === 0 ? all : withoutHedges(request, desk, all);
     const found = request.lots * ofLot;
     return found <= free ? request.lots : allow(request, Math.floor(free / ofLot), { limit: free, found });
   },
@@ -33,4 +35,27 @@ function freeUnits(request: RiskRequest, desk: RiskDesk, ofLot: Units): Units {
   const there =
     free - desk.funds.credit(market.venue, market.listed.baseAsset) - desk.missingLots[market.number] * ofLot;
   return sellsOwnCoinsOnly(desk, market.number) ? Math.min(there, own) : there;
+}
+
+/** Takes off what other pairs' hedges may need of the same funds. An exit or a hedge that is due now comes before them. */
+function withoutHedges(request: RiskRequest, desk: RiskDesk, free: Units): Units {
+  if (request.intent.isExit === true) return free;
+  const own = needOf(request, desk);
+  let keptUnits = 0;
+  for (const owed of owedHedges(desk, request.intent)) {
+    const market = desk.listing.markets[owed.market];
+    const need = needOf({ ...owed, market }, desk);
+    if (market.venue === request.market.venue && need.asset === own.asset) keptUnits += owed.lots * need.ofLot;
+  }
+  if (keptUnits === 0) return free;
+  const ofLot = unitsGivenForLot(request);
+  const closingUnits = Math.min(free, reducibleLots(request, desk) * ofLot);
+  return Math.max(closingUnits, free - Math.ceil(keptUnits / own.ofLot) * ofLot);
+}
+
+/** What one more lot takes. A contract takes margin on either side. */
+function needOf(order: Giving, { rules }: RiskDesk): { readonly asset: number; readonly ofLot: Units } {
+  const { market, priceTicks } = order;
+  if (rules[market.number]?.kind !== "contract") return { asset: assetGiven(order), ofLot: unitsGivenForLot(order) };
+  return { asset: market.listed.quoteAsset, ofLot: unitsTiedForLot(market, priceTicks) };
 }

@@ -8,6 +8,7 @@ import { allow } from "../request.ts";
  */
 export const reconciling: RiskCheck = {
   reason: "reconciling",
+  sparesHedges: true,
   lotsAllowed(request, desk) {
     const { venue } = request.market;
     if (!desk.isReconciling[venue] && !desk.health[venue].hasUnknownPast) return request.lots;

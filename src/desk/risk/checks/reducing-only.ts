@@ -7,6 +7,7 @@ import type { RiskCheck } from "../request.ts";
  */
 export const reducingOnly: RiskCheck = {
   reason: "reducingOnly",
+  sparesHedges: true,
   lotsAllowed(request, desk) {
     if (request.intent.isExit === true || request.intent.reduceOnly === true) return allowReducing(request, desk);
     for (const scope of request.scopes) {

@@ -8,6 +8,7 @@ import { roundDown, snapToWhole } from "../../../core/nearly-whole.ts";
 export const riskPerTrade: RiskCheck = {
   reason: "riskPerTrade",
   limits: ["tradeRiskMax"],
+  sparesHedges: true,
   lotsAllowed(request, desk) {
     const { side, stopTicks = 0 } = request.intent;
     const distance = side === Side.buy ? request.priceTicks - stopTicks : stopTicks - request.priceTicks;

@@ -6,6 +6,7 @@ import type { RiskCheck } from "../request.ts";
 export const stopRequired: RiskCheck = {
   reason: "stopRequired",
   limits: ["stopRequired"],
+  sparesHedges: true,
   lotsAllowed(request, desk) {
     const { side, stopTicks } = request.intent;
     for (const scope of request.scopes) {

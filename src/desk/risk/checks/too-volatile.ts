@@ -5,6 +5,7 @@ import type { RiskCheck } from "../request.ts";
 export const tooVolatile: RiskCheck = {
   reason: "tooVolatile",
   limits: ["volatilityMax"],
+  sparesHedges: true,
   lotsAllowed(request, desk) {
     const found = request.reference.volatilityMillionths ?? Infinity;
     for (const scope of request.scopes) {

@@ -7,6 +7,7 @@ export const CALLS = [
   "cancelAll",
   "close",
   "setExits",
+  "hedge",
   "target",
   "trades",
   "plot",

@@ -1,0 +1,83 @@
+// Which rules of `agent.hedge` an agent may have. Its host keeps them and carries them out.
+import { intervalText } from "../../core/bar-interval.ts";
+import type { ByLeg, HedgeTerms } from "../../desk/model/hedge.ts";
+import type { Market } from "../market.ts";
+
+export interface HedgeRule extends ByLeg<Market> {
+  readonly terms: HedgeTerms;
+}
+
+/** One agent's rules at its host. A change holds at once. */
+export interface HedgePort {
+  rules(): readonly HedgeRule[];
+  /** Whether the agent has a position there, or an order that may open one. */
+  isExposed(market: Market): boolean;
+  set(rule: HedgeRule): void;
+  end(lead: Market): void;
+}
+
+interface Host {
+  readonly hedges: HedgePort;
+  notice(text: string): void;
+}
+
+/** @returns false if the lead has another hedge, which is open @throws {TypeError} for legs that make no pair */
+export function setHedge(host: Host, rule: HedgeRule): boolean {
+  const rules = host.hedges.rules();
+  const known = rules.find(({ lead }) => lead === rule.lead);
+  const problem = problemOf(
+    rule,
+    rules.filter((other) => other !== known),
+  );
+  if (problem !== undefined) throw new TypeError(`hedge: ${problem}`);
+  if (known?.hedge === rule.hedge && areEqual(known.terms, rule.terms)) return true;
+  if (known?.hedge !== rule.hedge && !endHedge(host, rule.lead)) return false;
+  host.hedges.set(rule);
+  return true;
+}
+
+/**
+ * A hedge may have passed a loss limit, so it must never become a position of its own.
+ * @returns false while it is open @throws {TypeError} if the market is a hedge itself
+ */
+export function endHedge(host: Host, lead: Market): boolean {
+  const known = host.hedges.rules().find((rule) => rule.lead === lead || rule.hedge === lead);
+  if (known === undefined) return true;
+  if (known.hedge === lead) throw new TypeError(`hedge: ${pairText(known)}, so name the former to end that`);
+  if (host.hedges.isExposed(known.hedge)) {
+    host.notice(`${pairText(known)}, and that stays so until the hedge is closed: close the pair first`);
+    return false;
+  }
+  host.hedges.end(lead);
+  return true;
+}
+
+export function hedgeText(rule: HedgeRule): string {
+  const { slippageMillionths, withinMs } = rule.terms;
+  return `${pairText(rule)}, within ${intervalText(withinMs)} and a slippage of ${slippageMillionths / 1e4}%`;
+}
+
+export function pairText({ lead, hedge }: ByLeg<Market>): string {
+  return `${placeOf(lead)} is hedged in ${placeOf(hedge)}`;
+}
+
+function problemOf({ lead, hedge }: HedgeRule, others: readonly HedgeRule[]): string | undefined {
+  if (lead === hedge) return `${placeOf(lead)} cannot be its own hedge`;
+  if (lead.instrument.base !== hedge.instrument.base) {
+    const found = [lead, hedge].map((leg) => `${leg.instrument.base} in ${placeOf(leg)}`);
+    return `expected two markets of one base asset, found ${found.join(" and ")}`;
+  }
+  const rival = others.find((other) => [other.lead, other.hedge].some((leg) => leg === lead || leg === hedge));
+  if (rival === undefined) return undefined;
+  const isCircle = rival.lead === hedge && rival.hedge === lead;
+  const why = isCircle ? "the hedges would go in a circle" : "a market can belong to one pair only";
+  return `${placeOf(lead)} cannot be hedged in ${placeOf(hedge)}: ${pairText(rival)}, and ${why}`;
+}
+
+function areEqual(one: HedgeTerms, other: HedgeTerms): boolean {
+  return one.slippageMillionths === other.slippageMillionths && one.withinMs === other.withinMs;
+}
+
+function placeOf({ symbol, venue }: Market): string {
+  return `${symbol} at ${venue}`;
+}

@@ -1,0 +1,181 @@
+import { requestOf } from "../../agents/order-request.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
+import { leastSaleLots, saleRulesOf } from "../../desk/model/dust.ts";
+import type { ByLeg, HedgeLeg, HedgeStep, HedgeTerms } from "../../desk/model/hedge.ts";
+import { hedgeStep, lotSizesOf, mostThatFit, nearestLots, slippedTicks, unwindStep } from "../../desk/model/hedge.ts";
+import { FOR_HEDGE, FOR_UNWINDING } from "../../desk/model/order-label.ts";
+import { SIDE_NAMES, Side, oppositeOf } from "../../model/side.ts";
+import type { LegGuard } from "../bar-desk.ts";
+import { type BarOrder, barOrder, leastLotsAt, onlyReduces, signOf, takerTicks } from "../bars/bar-order.ts";
+import type { Holding } from "../portfolio/holding.ts";
+import type { VenueAccounts } from "../portfolio/venue-accounts.ts";
+
+/** A hedged pair in a backtest. One leg follows the other at once, at its own price of that moment and with a taker's costs. */
+export class BarPair implements ByLeg<Holding> {
+  readonly lead: Holding;
+  readonly hedge: Holding;
+  readonly lotSizes: ByLeg<number>;
+  terms: HedgeTerms;
+  /** Whether each leg has traded in the present or last row. */
+  readonly canTrade = { lead: false, hedge: false };
+  readonly #account: VenueAccounts;
+  /** The hedge's position after the rule's last step. Any other means that a stop, a close or the venue has reduced it. */
+  #knownLots: Lots;
+  /** Frees the buying power that is kept for the hedges of the lead's orders. */
+  #release: (() => void) | undefined;
+
+  constructor({ lead, hedge }: ByLeg<Holding>, terms: HedgeTerms, account: VenueAccounts) {
+    this.lead = lead;
+    this.hedge = hedge;
+    this.terms = terms;
+    this.#account = account;
+    this.#knownLots = hedge.account.lots;
+    this.lotSizes = lotSizesOf({
+      lead: lead.sleeve.desk.market.instrument,
+      hedge: hedge.sleeve.desk.market.instrument,
+    });
+    lead.sleeve.desk.legGuard = {
+      reason: "hedgeRoom",
+      lotsAllowed: (wanted) => this.#lotsWithHedge(wanted),
+      onDecided: () => this.#reserve(),
+    };
+    hedge.sleeve.desk.legGuard = {
+      reason: "hedgeOnly",
+      lotsAllowed: ({ side, lots }) => Math.min(lots, Math.max(0, 0 - signOf(side) * hedge.account.lots)),
+      onDecided: () => undefined,
+    };
+  }
+
+  end(): void {
+    this.#free();
+    this.lead.sleeve.desk.legGuard = undefined;
+    this.hedge.sleeve.desk.legGuard = undefined;
+  }
+
+  /** Makes the legs equal, at their marks. */
+  follow(): void {
+    this.#free();
+    const isCut = this.hedge.account.lots !== this.#knownLots;
+    if (isCut && !this.canTrade.lead) return;
+    if (isCut) this.#trade(unwindStep(this.#legs));
+    this.#reduceHedge();
+    const step = hedgeStep(this.#legs);
+    if (step?.opens === true && !isCut && this.canTrade.lead) this.#open(step);
+    this.#knownLots = this.hedge.account.lots;
+    this.#endOrdersThatAdd();
+    this.#reserve();
+  }
+
+  #open(step: HedgeStep): void {
+    const lots = this.#roomOfHedge(step.side, step.lots, this.hedge.markTicks);
+    if (lots >= this.#legs.hedge.leastToOpen) this.#trade({ ...step, lots });
+    if (hedgeStep(this.#legs) === undefined) return;
+    this.lead.sleeve.desk.note("unhedged");
+    this.#trade(unwindStep(this.#legs));
+    this.#reduceHedge();
+  }
+
+  #reduceHedge(): void {
+    const step = hedgeStep(this.#legs);
+    if (step?.opens === false) this.#trade(step);
+  }
+
+  #trade(step: HedgeStep | undefined): void {
+    if (step === undefined || !this.canTrade[step.leg]) return;
+    const { leg, side, lots, opens } = step;
+    const holding = this[leg];
+    // A backtest's slippage is rounded up to a tick.
+    const worstTicks = opens ? slippedTicks(side, holding.markTicks, this.terms) + signOf(side) : undefined;
+    const request = { ...plainRequest(side, lots, worstTicks), label: leg === "lead" ? FOR_UNWINDING : FOR_HEDGE };
+    this.#account.share(holding);
+    holding.sleeve.desk.venue.orders.force(
+      barOrder(request, Infinity),
+      holding.markTicks,
+      leg === "lead" ? "unwind" : "hedge",
+    );
+    this.#account.value(holding);
+  }
+
+  /** A plain order that was to close the hedge must not open one, now that the rule has taken its lots. */
+  #endOrdersThatAdd(): void {
+    const { orders } = this.hedge.sleeve.desk.venue;
+    for (const order of orders.all)
+      if (order.reservation !== undefined && !onlyReduces(order) && this.hedge.risk.worstLots(order.legs[0].side) > 0)
+        orders.end(order, "canceled", "reduceOnlyWouldIncrease");
+  }
+
+  #lotsWithHedge({ order, side, lots, priceTicks }: Parameters<LegGuard["lotsAllowed"]>[0]): Lots {
+    const { lead, hedge } = this;
+    const hedgeSide = oppositeOf(side);
+    // An offer above the market fills only after a rise, which makes the hedge dearer too.
+    const hedgeTicks = Math.ceil(hedge.markTicks * (side === Side.sell ? Math.max(1, priceTicks / lead.markTicks) : 1));
+    this.#free();
+    const fitting = mostThatFit(0, lots, (tried) => {
+      const undo = lead.risk.suppose([plainRequest(side, tried, priceTicks)], [order]);
+      this.#account.value(lead);
+      // Where no hedge is possible at all, not even a crumb of the lead is wanted.
+      const hedgeLots = Math.max(hedge.risk.worstLots(hedgeSide) > 0 ? 0 : 1, this.#hedgeLotsFor(side));
+      const fits = lead.risk.worstLots(side) <= 0 || this.#roomOfHedge(hedgeSide, hedgeLots, hedgeTicks) === hedgeLots;
+      undo();
+      return fits;
+    });
+    this.#account.value(lead);
+    this.#account.share(lead);
+    return fitting;
+  }
+
+  /** How many of these lots the hedge's venue can pay for, within the limits on positions. */
+  #roomOfHedge(side: Side, lots: Lots, marketTicks: Ticks): Lots {
+    const { account, risk, hasPrice, sleeve } = this.hedge;
+    const { rules, isMember } = sleeve.desk;
+    if (lots === 0 || !hasPrice || !isMember) return 0;
+    this.#account.share(this.hedge);
+    const priceTicks = takerTicks({ side, triggerTicks: undefined, limitTicks: undefined }, marketTicks, rules);
+    const paidLots = account.affordableLots(
+      signOf(side),
+      priceTicks,
+      rules.takerMillionths,
+      rules.fixed,
+      account.otherTiedUnits,
+    );
+    return Math.min(paidLots, risk.lotsWithinPositionLimits(barOrder(plainRequest(side, lots), Infinity), marketTicks));
+  }
+
+  /** The lots that the hedge must trade if all of the lead's orders on one side fill. */
+  #hedgeLotsFor(leadSide: Side): Lots {
+    const amount = this.lead.risk.worstLots(leadSide) * this.lotSizes.lead;
+    const wantedLots = nearestLots(amount, { lotSize: this.lotSizes.hedge, stepLots: 1 });
+    return wantedLots && Math.max(0, wantedLots + signOf(leadSide) * this.hedge.account.lots);
+  }
+
+  /** Counts those lots as a working order, so that other markets leave their buying power alone. */
+  #reserve(): void {
+    const { lead, hedge } = this;
+    const leadSide = lead.risk.worstLots(Side.buy) >= lead.risk.worstLots(Side.sell) ? Side.buy : Side.sell;
+    const lots = this.#hedgeLotsFor(leadSide);
+    if (lots === 0 || this.#release !== undefined) return;
+    this.#release = hedge.risk.suppose([plainRequest(oppositeOf(leadSide), lots, hedge.markTicks)], []);
+    this.#account.value(hedge);
+  }
+
+  #free(): void {
+    if (this.#release === undefined) return;
+    this.#release();
+    this.#release = undefined;
+    this.#account.value(this.hedge);
+  }
+
+  get #legs(): ByLeg<HedgeLeg> {
+    return { lead: legOf(this.lead, this.lotSizes.lead), hedge: legOf(this.hedge, this.lotSizes.hedge) };
+  }
+}
+
+function legOf({ account: { lots }, markTicks, sleeve }: Holding, lotSize: number): HedgeLeg {
+  const { rules } = sleeve.desk;
+  const leastToOpen = leastSaleLots(saleRulesOf(rules.instrument), markTicks * rules.instrument.tickLotUnits);
+  return { lots, lotSize, stepLots: 1, leastToOpen, leastToClose: lots > 0 ? leastLotsAt(rules, markTicks) : 1 };
+}
+
+function plainRequest(side: Side, qtyLots: Lots, limitTicks?: Ticks): BarOrder["request"] {
+  return { ...requestOf("hedge", { side: SIDE_NAMES[side], orderType: "market", qtyLots }, 0), limitTicks };
+}
