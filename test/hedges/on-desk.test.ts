@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Side } from "../../src/model/side.ts";
 import { type Call, PERP, type PairOptions, PairRig, SPOT } from "./pair-rig.ts";
+import { hedgeStatusText, hedgesOf } from "../../src/live/desk/hedges-status.ts";
 
 const bidding = (options?: PairOptions): PairRig =>
   new PairRig(options).call((agent, spot) => agent.buy(spot, { qty: 1, price: 2990 }));
@@ -109,6 +110,14 @@ describe("what cannot be hedged in time", () => {
     expect([rig.holds[SPOT], rig.raised("unhedged")]).toEqual([0.999, []]);
     expect([rig.run(2).holds, rig.raised("unhedged").length]).toEqual([holds, 1]);
     expect(rig.trouble(PERP, "none").run(60).holds).toEqual(holds);
+  });
+
+  test("is unwound sooner by a desk that is ending, and `status` shows it meanwhile", () => {
+    const rig = bidding().fill(1).trouble(PERP, "outage").kill("halt", "shutdown").run(1);
+    expect(hedgesOf(rig.desk.path.risk.desk).map(hedgeStatusText)).toEqual([
+      "s-1 hedges ETHUSDT at SPOT in ETHUSDT at PERP: the net position is 0.999 ETH, which is UNHEDGED",
+    ]);
+    expect(rig.run(2).holds).toEqual([0, 0]);
   });
 
   test("is not chased beyond the slippage", () => {

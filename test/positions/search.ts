@@ -1,7 +1,7 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
-// Each seed draws one strategy each for the judges of positions, of orders and of slots, and members on both
-// sides of a contract, unless an option picks one.
+// Each seed draws one strategy each for the judges of positions, of orders and of slots, members on both
+// sides of a contract, and a hedged pair, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
 import { tryMemberCase, tryMemberSeed } from "./members/member-trial.ts";
@@ -9,6 +9,8 @@ import { tryOrderCase, tryOrderSeed } from "./orders/order-trial.ts";
 import { slotCaseOf, trySlotCase } from "./slot-trial.ts";
 import type { Failure } from "./trial.ts";
 import { failureText, shrink, tryCase, trySeed, trySharedSeed } from "./trial.ts";
+import { tryPairCase } from "./pairs/pair-trial.ts";
+import { pairCaseOf } from "./pairs/random-pairs.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -17,6 +19,7 @@ const { values, positionals } = parseArgs({
     orders: { type: "boolean", default: false },
     slots: { type: "boolean", default: false },
     members: { type: "boolean", default: false },
+    pairs: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     examples: { type: "string", default: "1" },
@@ -24,7 +27,7 @@ const { values, positionals } = parseArgs({
 });
 const [first = 1, count = 1] = positionals.map(Number);
 const picksPositions = values.positions || values.basic || values.shared;
-const picksAll = !picksPositions && !values.orders && !values.slots && !values.members;
+const picksAll = !picksPositions && !values.orders && !values.slots && !values.members && !values.pairs;
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
@@ -47,6 +50,11 @@ for (let seed = first; seed < first + count; seed++) {
     const outcome = await tryMemberSeed(seed);
     trades += outcome.stage.fills.length;
     await report(seed, outcome, tryMemberCase);
+  }
+  if (values.pairs || picksAll) {
+    const outcome = await tryPairCase(pairCaseOf(seed));
+    trades += outcome.fills;
+    await report(seed, outcome, tryPairCase);
   }
   if (values.slots || picksAll)
     await report(seed, trySlotCase(slotCaseOf(seed)), async (played) => trySlotCase(played));

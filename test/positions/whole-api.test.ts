@@ -5,6 +5,7 @@ import { RandomOrders } from "./orders/random-orders.ts";
 import { RandomSteps } from "./random-steps.ts";
 import { declaredParts, usedParts } from "./trading-api.ts";
 import { exchangeOf, trial } from "./trial.ts";
+import { pairCaseOf } from "./pairs/random-pairs.ts";
 
 type Calls = readonly Parameters<typeof usedParts>[0][];
 
@@ -28,11 +29,14 @@ const used = new Set<string>();
 let declared: ReadonlySet<string>;
 
 beforeAll(async () => {
-  declared = declaredParts((part) => excused.has(part));
+  // The fields of a market are nothing that a strategy chooses.
+  declared = declaredParts((part) => excused.has(part) || part === "hedge.in");
   for (const seed of SEEDS) {
     await drawPositionSteps(seed);
     await drawOrderSteps(seed);
   }
+  for (let seed = 0; seed < STEPS; seed++)
+    for (const act of pairCaseOf(seed).steps.flatMap(({ acts }) => acts)) if ("calls" in act) note(act.calls);
 });
 
 test("the types give methods, fields, nested fields and the words that they take", () => {

@@ -15,6 +15,7 @@ import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
 import { memberStateText, weightText } from "../../runs/summary/swarm-summary.ts";
 import { marketName } from "../../agents/market-name.ts";
+import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -78,6 +79,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...holdings
       .filter((each) => each.stopPrices.length + each.targetPrices.length > 0)
       .map((each) => `  ${holdingText(each)}`),
+    ...(status.hedges ?? []).map((each) => `  ${hedgeStatusText(each)}`),
     ...(status.limitOrders ?? []).map(
       (each) => `  ${limitOrdersText({ ...each, symbol: marketName(each, positions) })}`,
     ),

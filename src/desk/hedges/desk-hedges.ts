@@ -2,7 +2,7 @@ import { NS_PER_MILLISECOND, type Nanos } from "../../core/units.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import type { HedgeEntry, HedgeMarks } from "../model/entries/hedge-entry.ts";
+import { type HedgeEntry, type HedgeMarks, numberOfLeg } from "../model/entries/hedge-entry.ts";
 import { type ByLeg, type HedgeTerms, lotSizesOf } from "../model/hedge.ts";
 import { isOfHedgeRule } from "../model/order-label.ts";
 import type { OrderRecord } from "../model/order-record.ts";
@@ -87,8 +87,8 @@ export class DeskHedges implements DeskObserver, DurableStage {
     if (entry.kind !== "hedgeKept") return;
     const { terms } = entry;
     const agent = this.#desk.roster.agents.indexOf(entry.agent);
-    const lead = this.#numberOf(entry.lead);
-    const hedge = this.#numberOf(entry.hedge);
+    const lead = numberOfLeg(this.#desk.listing, entry.lead);
+    const hedge = numberOfLeg(this.#desk.listing, entry.hedge);
     // An agent or a market can be taken off the desk only without a position.
     if (Math.min(agent, lead, hedge) < 0) return;
     const known = this.#desk.hedges.of(agent, lead);
@@ -159,12 +159,5 @@ export class DeskHedges implements DeskObserver, DurableStage {
   #nameOf(market: number): HedgeEntry["lead"] {
     const { markets, venues } = this.#desk.listing;
     return { venue: venues[markets[market].venue], symbol: markets[market].listed.instrument.symbol };
-  }
-
-  #numberOf(name: HedgeEntry["lead"]): number {
-    const { markets, venues } = this.#desk.listing;
-    return markets.findIndex(
-      ({ venue, listed }) => venues[venue] === name.venue && listed.instrument.symbol === name.symbol,
-    );
   }
 }

@@ -15,5 +15,6 @@ export interface HedgeHost {
   write(entry: HedgeEntry): void;
   /** Whether orders leave without being journaled, so that the next start would not know them. */
   isJournalFailing(): boolean;
+  isShuttingDown(): boolean;
   raise(cause: AlertCause): void;
 }

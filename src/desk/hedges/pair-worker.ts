@@ -22,6 +22,8 @@ const PAUSE_NS = 100 * NS_PER_MILLISECOND;
 const PAUSE_NS_MAX = 2 * NS_PER_SECOND;
 /** After a hedge has failed, a quote that came back at once would only be filled and unwound again. */
 const COOLING_NS = 10 * NS_PER_SECOND;
+/** A desk that is ending has only seconds left to unwind. */
+const SHUTDOWN_NS = 2 * NS_PER_SECOND;
 /** A starting desk has this long to reach both venues before `within` counts. */
 const START_NS = 10 * NS_PER_SECOND;
 
@@ -71,7 +73,11 @@ export class PairWorker {
     if (gap !== undefined && nowNs < this.#startsNs) gap.sinceNs = nowNs;
 
     const wasLate = pair.isLate;
-    pair.isLate = gap !== undefined && nowNs - gap.sinceNs >= pair.terms.withinMs * NS_PER_MILLISECOND;
+    const withinNs = Math.min(
+      pair.terms.withinMs * NS_PER_MILLISECOND,
+      this.#host.isShuttingDown() ? SHUTDOWN_NS : Infinity,
+    );
+    pair.isLate = gap !== undefined && nowNs - gap.sinceNs >= withinNs;
     if (pair.isLate) pair.entriesFromNs = nowNs + COOLING_NS;
     if (gap !== undefined && pair.isLate && !wasLate) this.#onLate(gap, working);
     this.#withdraw(working);

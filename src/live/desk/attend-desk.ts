@@ -30,6 +30,7 @@ import { KillLatch } from "./kill-latch.ts";
 import { LatchKeeper } from "./latch-keeper.ts";
 import { closeOperation } from "../../trading/close-position.ts";
 import { hasLostFolder } from "./folder-owner.ts";
+import { hedgeStatusText, hedgesOf } from "./hedges-status.ts";
 
 /** How long a desk that ends waits for the venues to confirm that its orders are gone. */
 export const LAST_ORDERS_MS = 5_000;
@@ -227,9 +228,13 @@ async function lastOrders(
   );
   const untilMs = performance.now() + LAST_ORDERS_MS;
   do await sleep(LOOK_MS);
-  while ((execution.orders.working.length > 0 || isPlacingStops(desk)) && performance.now() < untilMs);
+  while (
+    (execution.orders.working.length > 0 || isPlacingStops(desk) || desk.agents.hedges.real.isWorking) &&
+    performance.now() < untilMs
+  );
   const left = execution.orders.working.map(({ clientOrderId }) => clientOrderId);
   if (left.length > 0) log(`no venue has confirmed that these orders are gone: ${left.join(", ")}`);
+  for (const hedge of hedgesOf(risk.desk)) log(hedgeStatusText(hedge));
 }
 
 function isPlacingStops({ path, agents }: Desk): boolean {

@@ -18,6 +18,7 @@ import type { DifferenceStatus, HoldingStatus, WaitingStatus } from "./holdings-
 import { unitsText } from "../../core/units-text.ts";
 import { lossBase, lossLimit } from "../../desk/risk/loss-limit.ts";
 import type { SeriesStanding } from "../../trading/own-data/series-watch.ts";
+import { type HedgeStatus, hedgesOf } from "./hedges-status.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -50,6 +51,8 @@ export interface DeskStatus extends DeskSummary {
   readonly waiting: readonly WaitingStatus[];
   /** Desks of release 0.2.0 and before do not tell them. */
   readonly limitOrders?: readonly LimitOrdersStatus[];
+  /** Left out if no agent has a rule of `agent.hedge`. */
+  readonly hedges?: readonly HedgeStatus[];
   readonly differences: readonly DifferenceStatus[];
   /** Whether a difference has been seen once, and the next comparison will decide. */
   readonly isComparing: boolean;
@@ -129,6 +132,7 @@ export function statusOf(
     holdings: holdingsOf(desk),
     blocks: blocksOf(desk, about.nowNs),
     waiting: waitingOf(desk),
+    ...(desk.path.risk.desk.hedges.all.size > 0 && { hedges: hedgesOf(desk.path.risk.desk) }),
     limitOrders: limitOrdersOf(desk.path.execution.orders, desk.path.portfolio),
     differences: differencesOf(desk),
     isComparing: [...desk.path.accounts.followers.values()].some(({ isUndecided }) => isUndecided),

@@ -5,6 +5,7 @@ import { Side } from "../../model/side.ts";
 import type { ExchangeHoldings } from "../../connectors/connector.ts";
 import { nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 import type { ExchangeTerms } from "./exchange-terms.ts";
+import { stepsPerUnit } from "../../core/decimal.ts";
 
 /** Units by which a balance may differ through rounding, besides one for each fill. */
 const ROUNDING_UNITS = 10n;
@@ -39,7 +40,11 @@ export function heldOf(terms: ExchangeTerms, holdings: ExchangeHoldings, fills: 
   const contracts = holdings.positions;
   if (contracts === undefined) return { positions: [], balances };
   const positions = Array.from(markets, ([symbol, { number: market, listed }]) => {
-    const { qty = "0", entryPrice = "0" } = contracts.find((position) => position.symbol === symbol) ?? {};
+    const {
+      qty = "0",
+      entryPrice = "0",
+      liquidationPrice,
+    } = contracts.find((position) => position.symbol === symbol) ?? {};
     const lots = nearestSteps(qty, listed.instrument.lot);
     const cost = nearestUnits(
       assets[listed.quoteAsset].decimals,
@@ -57,6 +62,10 @@ export function heldOf(terms: ExchangeTerms, holdings: ExchangeHoldings, fills: 
       market,
       lots,
       markTicks: lots === 0 ? own.at(-1)?.priceTicks : nearestSteps(entryPrice, listed.instrument.tick),
+      ...(lots !== 0 &&
+        Number(liquidationPrice) > 0 && {
+          liquidationTicks: Number(liquidationPrice) * stepsPerUnit(listed.instrument.tick),
+        }),
     };
   });
   return { positions, balances };

@@ -13,6 +13,10 @@ import { JournaledBooks } from "./journaled-books.ts";
 import type { ClosedPosition } from "./position-closer.ts";
 import { PositionCloser } from "./position-closer.ts";
 import { withLastListings } from "../exchange-link/last-listings.ts";
+import { PairedClosers } from "./paired-closers.ts";
+
+/** By market. */
+type Closers = ReadonlyMap<number, PositionCloser>;
 
 /** What a flatten without the desk has come to. */
 export interface OutsideFlatten {
@@ -44,7 +48,16 @@ export async function flattenAtExchanges(
       ? `${spec.name} does not answer`
       : openAccount(withLastListings(spec, folder), journal),
   );
-  const closing = exchanges.map(async ({ name, accountDigest }, venue): Promise<ClosedPosition[] | string> => {
+  const { listing } = journal.portfolio;
+  const reached = new Map(exchanges.map(({ name }) => [name, Promise.withResolvers<Closers | undefined>()]));
+  const paired = new PairedClosers(journal.pairs, async (market) => {
+    const closers = await reached.get(listing.venues[listing.markets[market].venue])?.promise;
+    return closers?.get(market);
+  });
+  const closeAt = async (
+    { name, accountDigest }: ExchangeContact,
+    venue: number,
+  ): Promise<ClosedPosition[] | string> => {
     const account = await opening[venue];
     if (typeof account === "string") return account;
     try {
@@ -55,11 +68,16 @@ export async function flattenAtExchanges(
         if (!journal.market.endsWith(accountsDigest(all)))
           return `${folder.journal} belongs to another exchange or account: check the keys`;
       }
-      return await closeAll(account, desk, journal);
+      const closers = closersOf(account, desk, journal);
+      reached.get(name)?.resolve(closers);
+      return await askEach([...closers], ([market, closer]) => paired.close(market, closer));
     } finally {
       await account.connector.close();
     }
-  });
+  };
+  const closing = exchanges.map((spec, venue) =>
+    closeAt(spec, venue).finally(() => reached.get(spec.name)?.resolve(undefined)),
+  );
   const outcomes = await Promise.all(closing);
   const positions = outcomes.filter((each) => typeof each !== "string").flat();
   const problems = outcomes.filter((each) => typeof each === "string");
@@ -83,7 +101,7 @@ async function openAccount(spec: ExchangeContact, journal: JournaledBooks): Prom
   }
 }
 
-function closeAll(account: CheckedAccount, desk: string, journal: JournaledBooks): Promise<ClosedPosition[]> {
+function closersOf(account: CheckedAccount, desk: string, journal: JournaledBooks): Closers {
   const { listing, subAccounts } = journal.portfolio;
   const ignore = (): void => undefined;
   const terms = new ExchangeTerms({
@@ -107,5 +125,5 @@ function closeAll(account: CheckedAccount, desk: string, journal: JournaledBooks
   const markets = Array.from(terms.markets.values(), ({ number }) => number).filter(
     (market) => subAccounts.some(({ positions }) => positions[market].lots !== 0) || ordered.has(market),
   );
-  return askEach(markets, (market) => new PositionCloser(parts, market).close());
+  return new Map(markets.map((market) => [market, new PositionCloser(parts, market)]));
 }

@@ -19,6 +19,8 @@ import { borrowedMemory } from "../../connectors/connector-memory.ts";
 import { withFeeUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { originUnixMsOf, readJournal } from "../exchange-link/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
+import { type HedgeEntry, numberOfLeg } from "../../desk/model/entries/hedge-entry.ts";
+import type { JournaledPair } from "./paired-closers.ts";
 
 /** An exchange's lists may have been this late when the desk last agreed with them. */
 const OVERLAP_NS = 30 * NS_PER_SECOND;
@@ -34,6 +36,8 @@ export class JournaledBooks {
   lastNs: Nanos = 0;
   readonly #sessions = new KeptSessions();
   readonly #settledNs = new Map<number, Nanos>();
+  /** By agent and lead. */
+  readonly #hedges = new Map<string, HedgeEntry>();
 
   /** @throws {Error} if the journal is missing or damaged */
   static read(folder: DeskFolder, desk: string, exchanges: readonly ExchangeSpec[]): JournaledBooks {
@@ -67,6 +71,18 @@ export class JournaledBooks {
     return Math.max(0, (this.#settledNs.get(venue) ?? 0) - OVERLAP_NS, this.lastNs - NS_PER_HOUR);
   }
 
+  /** The hedged pairs that hold both legs. */
+  get pairs(): JournaledPair[] {
+    const { listing, subAccounts } = this.portfolio;
+    return [...this.#hedges.values()].flatMap(({ agent, lead, hedge, terms }): JournaledPair[] => {
+      const { positions } = subAccounts.find(({ name }) => name === agent) ?? {};
+      const [first, second] = [lead, hedge].map((leg) => numberOfLeg(listing, leg)).toSorted((a, b) => a - b);
+      if (terms === undefined || positions === undefined || first < 0) return [];
+      const lots = [positions[first].lots, positions[second].lots] as const;
+      return lots[0] * lots[1] < 0 ? [{ markets: [first, second], lots }] : [];
+    });
+  }
+
   memoryAt({ name }: ExchangeSpec): ConnectorMemory {
     return borrowedMemory(this.#sessions.at(this.portfolio.listing.venues.indexOf(name)), originUnixMsOf(this.market));
   }
@@ -95,6 +111,8 @@ export class JournaledBooks {
         return portfolio.takeFeeInKind(entry);
       case "accountCharged":
         return portfolio.charge(entry.charge, entry.heldLots);
+      case "hedgeKept":
+        return void this.#hedges.set(`${entry.agent} ${entry.lead.venue} ${entry.lead.symbol}`, entry);
       case "sessionKept":
         return this.#sessions.follow(entry);
       case "accountSettled":

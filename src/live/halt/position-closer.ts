@@ -46,6 +46,7 @@ export class PositionCloser {
   #feed: ExchangeMarket | undefined;
   #closedLots = 0;
   #leftLots: Lots;
+  #keptLots: Lots = 0;
   #isUnprotected = false;
 
   constructor(parts: CloserParts, market: number) {
@@ -57,7 +58,24 @@ export class PositionCloser {
     this.#tally = new PositionTally(parts, market);
   }
 
-  async close(): Promise<ClosedPosition> {
+  get leftLots(): Lots {
+    return this.#leftLots;
+  }
+
+  /** Whether it could trade now, or has nothing left to close. `close` must follow. */
+  async isReady(): Promise<boolean> {
+    try {
+      await this.#look();
+      return true;
+    } catch {
+      // `close` meets the same problem, and reports it.
+      return false;
+    }
+  }
+
+  /** @param keptLots they stay, because they offset a position that cannot be closed */
+  async close(keptLots: Lots = 0): Promise<ClosedPosition> {
+    this.#keptLots = keptLots;
     const { spec, explain } = this.#parts;
     const problem = await this.#close().then(
       () => undefined,
@@ -70,14 +88,27 @@ export class PositionCloser {
     return { venue: spec.name, symbol: this.#symbol, closed, left, problem };
   }
 
-  async #close(): Promise<void> {
+  /** Reads what is left. @throws {Error} if that cannot be traded */
+  async #look(): Promise<MarketRules> {
     const { terms } = this.#parts;
     const rules = terms.rules.find(({ market }) => market === this.#market);
     if (rules === undefined) throw new Error("the exchange does not list it");
     this.#leftLots = await persistently(() => this.#tally.heldLots());
-    if (this.#leftLots !== 0) {
-      const haltedAs = terms.filtersOf(this.#symbol)?.haltedAs;
-      if (haltedAs !== undefined) throw new Error(`trading is halted (${haltedAs})`);
+    if (this.#leftLots === 0) return rules;
+    const haltedAs = terms.filtersOf(this.#symbol)?.haltedAs;
+    if (haltedAs !== undefined) throw new Error(`trading is halted (${haltedAs})`);
+    await this.#bestTicks();
+    return rules;
+  }
+
+  get #lotsToClose(): Lots {
+    const keptLots = Math.max(0, Math.sign(this.#leftLots) * this.#keptLots);
+    return Math.max(0, Math.abs(this.#leftLots) - keptLots);
+  }
+
+  async #close(): Promise<void> {
+    const rules = await this.#look();
+    if (this.#lotsToClose > 0) {
       // The stop stays until there is a price to trade at. Without reduce-only it must then go first, and may fill meanwhile.
       const worstTicks = (await this.#bestTicks()) * (1 - Math.sign(this.#leftLots) * SLIPPAGE);
       if (!hasReduceOnly(rules)) {
@@ -86,6 +117,8 @@ export class PositionCloser {
       }
       await this.#trade(rules, Math.round(worstTicks));
     }
+    if (this.#leftLots * this.#keptLots > 0)
+      throw new Error("it is a leg of a hedged pair, and stays while the other leg cannot be closed");
     if (!this.#isUnprotected) await this.#cancelStops();
   }
 
@@ -101,10 +134,10 @@ export class PositionCloser {
     const market = this.#market;
     const bands = new PriceBands(this.#parts, (_market, side) => this.#feed?.bestTicks(side) ?? 0, this.#parts.spec);
     let problem = `nobody takes it within ${100 * SLIPPAGE}% and the exchange's band`;
-    for (let misses = 0; this.#leftLots !== 0; await sleep(misses * PAUSE_MS)) {
+    for (let misses = 0; this.#lotsToClose > 0; await sleep(misses * PAUSE_MS)) {
       const sign = Math.sign(this.#leftLots);
       const { tickLotUnits } = this.#listed;
-      const qtyLots = closableUnder(rules, Math.abs(this.#leftLots), (await this.#bestTicks()) * tickLotUnits);
+      const qtyLots = closableUnder(rules, this.#lotsToClose, (await this.#bestTicks()) * tickLotUnits);
       if (qtyLots === 0) return;
       if (misses === MISSES_MAX) throw new Error(problem);
       // An exchange values a small order at its limit.

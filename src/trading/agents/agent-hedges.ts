@@ -96,6 +96,7 @@ export class AgentHedges {
       nowNs,
       after: (delayNs, run) => void timers.after(delayNs, run),
       isJournalFailing: () => kill.engaged.some(({ by }) => by === FAILING_JOURNAL),
+      isShuttingDown: () => kill.isShuttingDown,
       send: (intent) => {
         const outcome = own.path.onIntent(intent);
         observers.onDecided(intent, outcome);

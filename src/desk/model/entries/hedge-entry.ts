@@ -1,4 +1,5 @@
 import type { ByLeg, HedgeTerms } from "../hedge.ts";
+import type { DeskListing } from "../listing.ts";
 
 /** What a desk must not forget about a hedged pair, besides its rule. */
 export interface HedgeMarks {
@@ -14,4 +15,11 @@ export interface HedgeEntry extends ByLeg<{ readonly venue: string; readonly sym
   readonly agent: string;
   /** Undefined once the rule has ended. */
   readonly terms: HedgeTerms | undefined;
+}
+
+/** -1 if the market is no longer listed. */
+export function numberOfLeg({ markets, venues }: DeskListing, name: HedgeEntry["lead"]): number {
+  return markets.findIndex(
+    ({ venue, listed }) => venues[venue] === name.venue && listed.instrument.symbol === name.symbol,
+  );
 }

@@ -1,0 +1,35 @@
+import { marketText, netAmountOf } from "../../desk/hedges/pair-text.ts";
+import { hedgeStep } from "../../desk/model/hedge.ts";
+import { legsOf } from "../../desk/risk/pair-risk.ts";
+import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
+
+/** A rule of `agent.hedge`, and how far its legs are apart. */
+export interface HedgeStatus {
+  readonly agent: string;
+  /** Such as "BTCUSDT at BINANCE". */
+  readonly market: string;
+  readonly in: string;
+  /** In the base asset. */
+  readonly netQty: string;
+  readonly asset: string;
+  /** Whether the net position is too small for an order of the hedge. */
+  readonly isBalanced: boolean;
+}
+
+export function hedgesOf(desk: RiskDesk): HedgeStatus[] {
+  return Array.from(desk.hedges.all, (pair) => {
+    const { qty: netQty, asset } = netAmountOf(desk, pair);
+    const names = {
+      agent: desk.roster.agents[pair.agent],
+      market: marketText(desk, pair.lead),
+      in: marketText(desk, pair.hedge),
+    };
+    return { ...names, netQty, asset, isBalanced: hedgeStep(legsOf(desk, pair)) === undefined };
+  });
+}
+
+export function hedgeStatusText({ agent, market, in: hedge, netQty, asset, isBalanced }: HedgeStatus): string {
+  const pair = `${agent} hedges ${market} in ${hedge}: the net position is ${netQty} ${asset}`;
+  if (netQty === "0") return pair;
+  return `${pair}, which is ${isBalanced ? "too little for an order" : "UNHEDGED"}`;
+}

@@ -1,0 +1,50 @@
+import type { Lots } from "../../core/units.ts";
+import type { ClosedPosition, PositionCloser } from "./position-closer.ts";
+
+/** The lots that offset each other in two markets, by the journal. */
+export interface JournaledPair {
+  /** In the order of their numbers. */
+  readonly markets: readonly [number, number];
+  readonly lots: readonly [Lots, Lots];
+}
+
+type Closer = Pick<PositionCloser, "close" | "isReady" | "leftLots">;
+
+/**
+ * Takes hedged pairs down in step, in a desk's absence. One leg goes only if the other could follow, and that follows only
+ * as far as the first has gone.
+ */
+export class PairedClosers {
+  readonly #pairs: readonly JournaledPair[];
+  readonly #closerOf: (market: number) => Promise<Closer | undefined>;
+  readonly #closing = new Map<number, Promise<ClosedPosition>>();
+
+  /** @param closerOf gives undefined if the market's exchange cannot be reached */
+  constructor(pairs: readonly JournaledPair[], closerOf: (market: number) => Promise<Closer | undefined>) {
+    this.#pairs = pairs;
+    this.#closerOf = closerOf;
+  }
+
+  close(market: number, closer: Closer): Promise<ClosedPosition> {
+    const closing = this.#closing.get(market) ?? this.#keptLots(market).then((keptLots) => closer.close(keptLots));
+    this.#closing.set(market, closing);
+    return closing;
+  }
+
+  async #keptLots(market: number): Promise<Lots> {
+    let keptLots = 0;
+    for (const { markets, lots } of this.#pairs) {
+      const [first, second] = markets;
+      if (market === first && (await (await this.#closerOf(second))?.isReady()) !== true) keptLots += lots[0];
+      if (market === second) keptLots += Math.round(lots[1] * (await this.#shareLeft(first, lots[0])));
+    }
+    return keptLots;
+  }
+
+  async #shareLeft(market: number, pairedLots: Lots): Promise<number> {
+    const closer = await this.#closerOf(market);
+    if (closer === undefined) return 1;
+    const { problem } = await this.close(market, closer);
+    return problem === undefined ? 0 : Math.min(1, Math.max(0, closer.leftLots / pairedLots));
+  }
+}
