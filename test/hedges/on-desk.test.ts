@@ -150,7 +150,10 @@ describe("risk judges the pair", () => {
   test("it passes a reduce-only kill, and waits for a person's halt", () => {
     expect(bidding().fill(1).kill("reduceOnly").run(2).holds).toEqual(PAIR);
     const halted = bidding().fill(1).kill("halt").run(20);
-    expect([halted.holds, halted.raised("unhedged").length]).toEqual([[0.999, 0], 1]);
+    expect([halted.holds, halted.alerts]).toEqual([
+      [0.999, 0],
+      ["killEngaged", "unhedged"],
+    ]);
     expect(halted.kill("release").run(10).holds).toEqual([0, 0]);
   });
 

@@ -25,6 +25,11 @@ test("the legs of a pair end equal, or an alert says why not", async () => {
   expect(hedgedSteps).toBeGreaterThan(2 * SEEDS);
 });
 
+test("seed 560, in which an order to reduce the hedge met its liquidation", async () => {
+  const outcome = await tryPairCase(pairCaseOf(560));
+  expect(outcome.violation && failureText(outcome)).toBeUndefined();
+});
+
 test.each<[string, PairAct[], Record<string, number>]>([
   ["an outage", [{ trouble: "outage", at: PERP }, { fill: 0.1 }], {}],
   ["small fills", [{ fill: 0.005 }, { fill: 0.005 }], {}],

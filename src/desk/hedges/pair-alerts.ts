@@ -5,7 +5,7 @@ import { marginOfLot } from "../model/instrument-terms.ts";
 import type { AlertCause } from "../monitor/alert-book.ts";
 import { accountEquity } from "../risk/contract-margin.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
-import { lastTouchTicks, obstacleAt } from "../risk/pair-risk.ts";
+import { HALTED, lastTouchTicks, obstacleAt } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { marketText, subjectOf } from "./pair-text.ts";
 
@@ -48,11 +48,13 @@ export class PairAlerts implements DeskObserver {
 
   *#problemsOf({ agent, lead, hedge }: HedgedPair, nowNs: Nanos): Iterable<AlertCause> {
     const desk = this.#desk;
+    // Whoever has halted both legs knows that they wait.
+    const isHalted = [lead, hedge].every((market) => obstacleAt(desk, { agent, market }, nowNs) === HALTED);
     for (const market of [lead, hedge]) {
       const subject = subjectOf(desk, agent, market);
       const other = marketText(desk, market === lead ? hedge : lead);
       const obstacle = obstacleAt(desk, { agent, market }, nowNs);
-      if (obstacle !== undefined)
+      if (obstacle !== undefined && !isHalted)
         yield { name: "hedgeWaits", subject, detail: `${obstacle}, so the orders and stops of ${other} wait too` };
       const move = desk.exposure.held(agent, market) === 0 ? Infinity : moveToLiquidation(desk, market);
       if (move >= NEAR) continue;

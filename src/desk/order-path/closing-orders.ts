@@ -22,6 +22,8 @@ import { opensHedge } from "../model/order-label.ts";
 export function asClosing(intent: Intent, execution: Execution, desk: RiskDesk): Intent {
   const { agent, market, side, qtyLots } = intent;
   const isReal = desk.rules[market] !== undefined;
+  const isInHedge = desk.hedges.of(agent, market)?.hedge === market && !opensHedge(intent);
+  if (isInHedge && desk.exposure.closable(agent, market, side) > 0) return { ...intent, reduceOnly: true };
   if (intent.reduceOnly === true || (!isReal && execution.orders.closers.size === 0)) return intent;
   if (intent.isExit === true) return isReal && !opensHedge(intent) ? { ...intent, reduceOnly: true } : intent;
   if (intent.replaces !== undefined || intent.postOnly === true || !isTaking(intent, desk)) return intent;

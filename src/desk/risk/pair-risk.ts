@@ -8,6 +8,8 @@ import { midHalfTicks } from "../model/reference.ts";
 import type { HedgedPair } from "./hedged-pairs.ts";
 import { type RiskDesk, leastLotsAt } from "./risk-desk.ts";
 
+export const HALTED = "trading is halted";
+
 /** A hedge that is not ordered yet, and is needed if all of the lead's orders on one side fill. */
 export interface OwedHedge extends Pick<Intent, "agent" | "market" | "side"> {
   readonly lots: Lots;
@@ -52,7 +54,7 @@ export function obstacleAt(desk: RiskDesk, holder: Pick<Intent, "agent" | "marke
   if (reference.isDegraded || midHalfTicks(reference) === 0) return "it has no current prices";
   const scopes = desk.scopes.of(market, agent);
   const isHalted = scopes.some(({ number }) => desk.trading[number] === "halted" && desk.holdsExits[number]);
-  return isHalted ? "trading is halted" : undefined;
+  return isHalted ? HALTED : undefined;
 }
 
 /** An order in one leg that is not the rule's own. */

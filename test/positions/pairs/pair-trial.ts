@@ -143,6 +143,9 @@ class PairTrial {
   #liquidate(share: number): void {
     const account = this.rig.accounts[PERP];
     const qtyLots = Math.round(share * Math.abs(account.lots));
-    if (qtyLots > 0) account.closeByExchange("liquidation", { qtyLots });
+    if (qtyLots === 0) return;
+    // An exchange cancels a position's orders before it liquidates that.
+    for (const order of account.open) account.cancel(order);
+    account.closeByExchange("liquidation", { qtyLots });
   }
 }
