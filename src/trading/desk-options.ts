@@ -80,6 +80,8 @@ export interface DeskOptions {
   /** Left out if no strategy has one. */
   readonly ownBudgets?: OwnBudgets | undefined;
   readonly division?: Division | undefined;
+  /** Whether one of its agents has several `venues`. */
+  readonly spansVenues?: boolean | undefined;
   /** Set if its strategies are the members of a swarm. */
   readonly swarm?: SwarmPolicy | undefined;
   /** Today's if left out. */

@@ -120,7 +120,8 @@ export class Desk {
       ownBudgets: options.ownBudgets,
       division: options.division,
     });
-    const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1), isDivided: isDivided(risk) });
+    const isByVenue = isDivided(risk) || options.spansVenues === true;
+    const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1), isDivided: isByVenue });
 
     this.feed = new DeskFeed({
       ...dependencies,

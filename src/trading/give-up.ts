@@ -27,7 +27,7 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
     (each) => each.listed.instrument.symbol === symbol || fullNameOf(each) === `${wanted.symbol}@${wanted.venue}`,
   );
   if (named.length === 0) {
-    const symbols = held.map(({ listed }) => listed.instrument.symbol);
+    const symbols = held.map((each) => (wanted.venue === undefined ? each.listed.instrument.symbol : fullNameOf(each)));
     throw new UserError(`the desk holds no ${symbol}: it holds ${symbols.join(", ") || "nothing"}`);
   }
   const stuck = named.filter(({ number }) => stuckLots(path.risk.desk, number) !== 0);

@@ -23,6 +23,8 @@ export interface Turn {
 
 /** An order that adds to a position, long or short. Costs are in buying power, with fees. */
 export interface Purchase extends Turn {
+  /** Tells one symbol's positions apart, where several venues use the same cash. */
+  readonly market?: number;
   readonly side: Side;
   readonly lots: Lots;
   /** The smallest order that the venue takes. */
@@ -78,7 +80,7 @@ export function allot<Order extends Purchase>(orders: readonly Order[], means: M
   for (const order of orders) {
     const allowedLots = order.lots < order.leastLots ? 0 : caps.allowedLots(order);
     // Only the dearer side of a position counts, so bids and offers use the same cash.
-    const position = `${order.sender} ${order.symbol}`;
+    const position = `${order.sender} ${order.market ?? order.symbol}`;
     const bySide = spent.get(position) ?? [0, 0];
     const spare = Math.max(...bySide) - bySide[order.side];
     const left: Means = { cash: cashLeft + spare, buyingPower };

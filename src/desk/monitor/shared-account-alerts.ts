@@ -1,9 +1,10 @@
 import { unitsText } from "../../core/units-text.ts";
 import type { Units } from "../../core/units.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import { budgetLeft } from "../risk/budget.ts";
-import type { RiskDesk } from "../risk/risk-desk.ts";
+import { budgetLeft, buyingPowerAt, worthAt } from "../risk/budget.ts";
+import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
+import { HOUSE } from "../model/roster.ts";
 
 /** Fees and dust may leave an account that began with just its budget short by this share of it. */
 const SLACK = 0.02;
@@ -12,7 +13,8 @@ const SLACK = 0.02;
 export class SharedAccountAlerts implements DeskObserver {
   readonly #desk: RiskDesk;
   readonly #raise: (cause: AlertCause) => void;
-  #isUncovered = false;
+  /** The subjects of the alerts that last. */
+  readonly #uncovered = new Set<string>();
 
   constructor(desk: RiskDesk, raise: (cause: AlertCause) => void) {
     this.#desk = desk;
@@ -28,26 +30,43 @@ export class SharedAccountAlerts implements DeskObserver {
   }
 
   onReconciled(): void {
-    const { budget, listing, valuation, rules } = this.#desk;
+    const { budget, listing, rules } = this.#desk;
     if (budget === undefined || rules.includes(undefined)) return;
-    const missingUnits = uncoveredUnits(this.#desk, budget.units + budget.profit());
-    this.#isUncovered = missingUnits > SLACK * budget.units;
-    if (!this.#isUncovered) return;
+    if (budget.shares === undefined) return this.#judge("portfolio", uncoveredUnits(this.#desk, budget), budget.units);
+    for (const [venue, share] of budget.shares.entries())
+      if (share > 0)
+        this.#judge(listing.venues[venue], uncoveredUnits(this.#desk, budget, venue), share * budget.units);
+  }
+
+  #judge(subject: string, missingUnits: Units, budgetUnits: Units): void {
+    const { listing, valuation } = this.#desk;
+    const isUncovered = missingUnits > SLACK * budgetUnits;
+    if (!isUncovered) return void this.#uncovered.delete(subject);
+    this.#uncovered.add(subject);
     const { code, decimals } = listing.assets.assets[valuation.reportingAsset];
     const amount = unitsText(BigInt(Math.round(missingUnits)), decimals);
     const detail = `the account lacks ${amount} ${code} of the budget, so entries may be cut`;
-    this.#raise({ name: "budgetUncovered", subject: "portfolio", detail, isOver: () => !this.#isUncovered });
+    this.#raise({ name: "budgetUncovered", subject, detail, isOver: () => !this.#uncovered.has(subject) });
   }
 }
 
-/** How much of the budget's present worth the accounts could not pay for. */
-function uncoveredUnits(desk: RiskDesk, worthUnits: Units): Units {
+/** How much of the budget's present worth the accounts could not pay for. @param venue all if left out */
+function uncoveredUnits(desk: RiskDesk, budget: Budget, venue?: number): Units {
   const { listing, rules, funds, valuation, equity, scopes } = desk;
+  const worthUnits = worthAt(budget, venue);
   const cash = valuation.reportingAsset;
-  const paysCash = listing.markets.every(
-    ({ number, listed }) => rules[number]?.kind === "spot" && listed.quoteAsset === cash,
-  );
-  if (!paysCash) return worthUnits - equity.equity(scopes.portfolio.number);
+  const venues = venue === undefined ? [...listing.venues.keys()] : [venue];
+  const paysCash = listing.markets
+    .filter((market) => venues.includes(market.venue))
+    .every(({ number, listed }) => rules[number]?.kind === "spot" && listed.quoteAsset === cash);
+  const scope = venue === undefined ? undefined : scopes.find("venue", listing.venues[venue]);
+  if (!paysCash) return worthUnits - equity.equity((scope ?? scopes.portfolio).number);
   // Other people's coins are part of the account's equity, but buy nothing.
-  return budgetLeft(desk) - listing.venues.reduce((sum, _, venue) => sum + funds.free(venue, cash), 0);
+  const leftUnits = venue === undefined ? budgetLeft(desk) : leftAt(desk, venue);
+  return leftUnits - venues.reduce((sum, each) => sum + funds.free(each, cash), 0);
+}
+
+/** Without budgets of strategies, anybody's buying power is what is left of the venue's part. */
+function leftAt(desk: RiskDesk, venue: number): Units {
+  return buyingPowerAt({ ...desk, strategyBudgets: [] }, { agent: HOUSE, venue });
 }

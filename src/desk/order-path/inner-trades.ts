@@ -100,10 +100,10 @@ export class InnerTrades {
   takeFees(agent: number, market: number, priceTicks: Ticks, order?: number): void {
     const { portfolio, books, host, observers, risk } = this.#options;
     if (risk.desk.rules[market]?.kind !== "spot") return;
-    const { baseAsset, lotUnits } = portfolio.listing.markets[market].listed;
-    const owedLots = Number(
-      (portfolio.subAccounts[agent].fees.of(baseAsset) + BigInt(lotUnits) - 1n) / BigInt(lotUnits),
-    );
+    const { venue, listed } = portfolio.listing.markets[market];
+    const lotUnits = BigInt(listed.lotUnits);
+    const owedUnits = portfolio.subAccounts[agent].feesInKind(venue, listed.baseAsset);
+    const owedLots = Number((owedUnits + lotUnits - 1n) / lotUnits);
     const lots = Math.min(owedLots, this.#closable(agent, market, Side.sell));
     if (lots <= 0) return;
     const entry = { kind: "feeTakenInKind", agent, market, lots, priceTicks, order } as const;

@@ -28,8 +28,8 @@ const OF_FORMAT_8 = /^\{"kind":"ownDataKept"/m;
 const OF_FORMAT_9 = /"heldSinceMs":\d|"barsFromOpening":\[/;
 /** The money of a swarm's members. It comes before any other entry that only a swarm has. */
 const OF_FORMAT_10 = /^\{"kind":"capitalKept"/m;
-/** A rule of `agent.hedge`. An older reader would close one leg without the other. */
-const OF_FORMAT_11 = /^\{"kind":"hedgeKept"/m;
+/** A rule of `agent.hedge`, or money by venue. An older reader would close one leg without the other, or pool the money. */
+const OF_FORMAT_11 = /^\{"kind":(?:"hedgeKept"|"paymentsKept".*"receivedAt":|"capitalKept".*"place":)/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a

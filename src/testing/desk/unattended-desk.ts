@@ -7,7 +7,7 @@ import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
-import type { VenueAccount } from "../../desk/model/venue-account.ts";
+import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account.ts";
 import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
 import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
@@ -68,12 +68,15 @@ export class UnattendedDesk {
   /** Those of the first venue, and of the disk. */
   readonly faults: Faults;
   readonly movements: NonNullable<VenueAccount["movements"]>[number][] = [];
+  readonly charges: AccountCharge[] = [];
   /** By id: every order that has left. */
   readonly sent = new Map<string, OrderPlan>();
   readonly told: string[] = [];
   nowNs: Nanos = 0;
   /** Called before a desk hears from the exchange. */
   onStart: ((epoch: number) => void) | undefined;
+  /** Called before its agents start. */
+  onPrepared: ((desk: Desk) => void) | undefined;
   readonly scenario: Scenario;
   readonly #journal: NonNullable<UnattendedOptions["journal"]>;
   readonly #options: UnattendedOptions;
@@ -137,6 +140,7 @@ export class UnattendedDesk {
         if (order !== undefined) this.sent.set(order.clientOrderId, order.plan);
         if (!this.faultsAt[venue].isUnreachable) this.#later(() => this.#perform(request, venue));
       };
+    this.onPrepared?.(this.desk);
     const { serve } = this.#options;
     if (serve !== undefined)
       this.#running.kernel.questions.onAsked = ({ number: question, request }) =>
@@ -320,6 +324,7 @@ export class UnattendedDesk {
       units: BigInt(baseUnits),
     }));
     const cashUnits = accounts.reduce((sum, { quoteUnits }) => sum + BigInt(quoteUnits), 0n);
+    const charges = this.charges.filter(({ market }) => this.#markets[market].venue === venue);
     const listedNs = this.nowNs - this.faults.listLagMs * NS_PER_MILLISECOND;
     return {
       venue,
@@ -331,6 +336,7 @@ export class UnattendedDesk {
         rules.kind === "spot" ? [] : { market: rules.market, lots, markTicks: bidTicks },
       ),
       movements: [...this.movements],
+      ...(charges.length > 0 && { charges }),
       balances: [...coins, { asset: this.#markets[0].listed.quoteAsset, units: cashUnits }],
     };
   }

@@ -29,7 +29,7 @@ import type { DeskAccount } from "./desk-account.ts";
 import type { DeskCopies } from "./desk-copies.ts";
 import type { DeskBars } from "./desk-bars.ts";
 import { ownBudgetOf } from "../../desk/risk/budget.ts";
-import { cashFlowOf, lackingCashFor, startingCashFor, startingCashOf } from "./own-cash.ts";
+import { cashFlowOf, lackingCashFor, startingCashFor, shortfallTexts } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
@@ -371,16 +371,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   #tellIfShortOfBudget(): void {
     const { desk, account } = this.#parts;
-    const { budgetUnits } = desk.options;
-    if (budgetUnits === undefined || !account.isOpen) return;
-    const [has, budget] = [startingCashOf(desk), budgetUnits].map(
-      (units) => units / powerOfTen(account.currency.decimals),
-    );
-    // Rests of coins that could not be sold are no reason to warn.
-    if (has < 0.99 * budget)
-      this.notice(
-        `the account has only ${has} ${account.currency.code} of the budget of ${budget}, so that is its starting equity`,
-      );
+    if (account.isOpen) for (const text of shortfallTexts(desk, this.#agent)) this.notice(text);
   }
 
   #hasPrices(market: Market): boolean {

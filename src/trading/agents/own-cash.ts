@@ -6,6 +6,10 @@ import { ownBudgetOf } from "../../desk/risk/budget.ts";
 import { inProportion } from "../../desk/strategies/swarm-capital.ts";
 import type { DeskOptions } from "../desk-options.ts";
 import type { Budget } from "../../desk/risk/risk-desk.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+
+/** Rests of coins that could not be sold are no reason to warn. */
+const COVERED_MIN = 0.99;
 
 interface Books {
   readonly path: OrderPath;
@@ -73,4 +77,25 @@ export function lackingCashFor(books: Books & { readonly options: DeskOptions },
   const weights = swarm?.members.map(({ weight }) => weight) ?? [];
   const lackingUnits = Math.max(0, Math.round(budgetUnits - startingCashOf(books)));
   return inProportion(lackingUnits, weights)[roster.strategyOf[agent]];
+}
+
+/** Tells an agent of each of its accounts that holds less than the budget counts on. */
+export function shortfallTexts(books: Books & { readonly options: DeskOptions }, agent: number): string[] {
+  const { budgetUnits, division, listing, reportingAsset } = books.options;
+  if (budgetUnits === undefined) return [];
+  const { code, decimals } = listing.assets.assets[reportingAsset];
+  const scale = powerOfTen(decimals);
+  if (division === undefined) {
+    const has = startingCashOf(books) / scale;
+    const budget = budgetUnits / scale;
+    const text = `the account has only ${has} ${code} of the budget of ${budget}, so that is its starting equity`;
+    return has < COVERED_MIN * budget ? [text] : [];
+  }
+  const ownShares = ownBudgetOf(books.path.risk.desk, agent)?.shares ?? division.ofDesk;
+  return listing.venues.flatMap((name, venue) => {
+    const has = Math.round(untradedCash(books, venue)) / scale;
+    const part = Math.round(budgetUnits * division.ofDesk[venue]) / scale;
+    const text = `the account at ${name} has only ${has} ${code} of its part of ${part}, so the starting equity is lower`;
+    return ownShares[venue] > 0 && has < COVERED_MIN * part ? text : [];
+  });
 }

@@ -126,6 +126,7 @@ export function createDesk(
       ofDesk: shares,
       byStrategy: roster.strategies.map((name) => venueSharesOf(scenario, spec, name)),
     },
+    spansVenues: scenario.agents.some((group) => group.desk === spec.name && (group.venues?.length ?? 1) > 1),
     swarm,
     sellsHoldings: spec.sellsHoldings,
     exclusiveAccount: spec.exclusiveAccount,
