@@ -91,7 +91,6 @@ test("a swarm rebalances only within an exchange", async () => {
 });
 
 test.each([
-  ["paper idle.ts --exchange local --exchange LOCAL", "Expected each exchange once"],
   [`paper idle.ts ${BOTH} --cash okx=5`, "--cash: okx is not among the exchanges"],
   [`paper idle.ts ${BOTH} --cash local=5`, "local-usdm has no part"],
   [`paper idle.ts ${BOTH} --cash local=5 --cash 9`, "found both"],

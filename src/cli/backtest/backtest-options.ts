@@ -12,7 +12,7 @@ import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
 import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
-import { byVenue } from "./venue-flags.ts";
+import { byVenue, pathByVenue } from "./venue-flags.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData" | "weights"> {
@@ -70,7 +70,7 @@ export function addBacktestFlags(command: Command): Command {
           "--funding <file>",
           "file of funding rates for a perpetual, or a folder with a file per symbol; okx-perp=FILE at one venue",
         ),
-      ).argParser((file, files?: string[]) => collect(file, files ?? [])),
+      ).argParser(pathByVenue),
     )
     .addOption(extraDataOption())
     .addOption(extraDelayOption())

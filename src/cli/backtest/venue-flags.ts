@@ -1,4 +1,5 @@
 import type { ByVenue } from "../../backtest/venues/venue-options.ts";
+import { splitVenuePath } from "../../data/venue-files.ts";
 
 /** Lets an option be given for one venue, as in `--fee binance=0.1%`, beside a value for all others. */
 export function byVenue<Value extends number | string>(
@@ -11,4 +12,10 @@ export function byVenue<Value extends number | string>(
     if (venue === "*") return value;
     return { ...(earlier !== undefined && { "*": earlier }), [venue.toLowerCase()]: value };
   };
+}
+
+/** Keeps the last path for each venue, and the last that names none. */
+export function pathByVenue(text: string, earlier: readonly string[] = []): string[] {
+  const { venue } = splitVenuePath(text);
+  return [...earlier.filter((each) => splitVenuePath(each).venue !== venue), text];
 }

@@ -17,6 +17,11 @@ test.each([
   ["run a.yaml --metrics 1 --metrics 2", "--metrics was given twice, and the last value counts"],
   ["backtest a.ts --data a --fee 1% --fee 2%", "--fee was given twice, and the last value counts: 2%"],
   ["paper a.ts --cash 1 --cash 2", "--cash was given twice, and the last value counts: 2"],
+  ["sweep a.ts --data a --lot x=1 --lot y=1 --lot X=2", "--lot was given twice, and the last value counts: X=2"],
+  ["stress a.ts --leverage 2 --leverage x=1 --leverage 3", "--leverage was given twice, and the last value counts: 3"],
+  ["backtest a.ts --data a --funding a --funding b", "--funding was given twice, and the last value counts: b"],
+  ["live a.ts --exchange x --exchange y --exchange X", "--exchange was given twice, and the last value counts: X"],
+  ["check-flight --exchange x --exchange x", "--exchange was given twice, and the last value counts: x"],
   ["data download A --from 2023 --from 2024", "--from was given twice, and the last value counts: 2024"],
   ["live a.yaml --bus a --bus nats://me:hidden@host", "--bus was given twice, and the last value counts"],
 ])("%s", async (line, warning) => {

@@ -1,8 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Command, Option } from "commander";
 
-/** These take one value for all venues, and one for each that is named, as in `binance=0.1%`. */
-const BY_VENUE = new Set(["cash", "fee", "maker-fee", "slippage", "address", "funding", "keys"]);
 const MAY_BE_SECRET = /key|secret|password|url|address|json/;
 /** A number, a name or a short path. Anything else may hold a password. */
 const PLAIN_VALUE = /^[\w.,%/=+-]{1,30}$/;
@@ -26,12 +24,20 @@ export function warnOfRepeatedOptions(command: Command, warn: (text: string) => 
 /** The groups of values in which the last one replaces the others. */
 function rivalsAmong(texts: string[], option: Option, value: unknown): string[][] {
   if (texts.length < 2) return [];
-  const isOfLastAlone =
-    typeof value !== "object" ||
-    isDeepStrictEqual(value, option.parseArg?.(texts[texts.length - 1], option.defaultValue));
-  if (isOfLastAlone) return [texts];
-  if (!BY_VENUE.has(option.name())) return [];
-  return [...Map.groupBy(texts, (text) => /^[\w:-]+=/.exec(text)?.[0].toLowerCase()).values()];
+  if (typeof value !== "object") return [texts];
+  const groups: string[][] = [];
+  for (const text of texts) {
+    const rivals = groups.find(([earlier]) => replaces(option, earlier, text));
+    if (rivals === undefined) groups.push([text]);
+    else rivals.push(text);
+  }
+  return groups;
+}
+
+/** Whether the option's parser keeps nothing of the earlier value, as of two fees for one venue. */
+function replaces(option: Option, earlier: string, later: string): boolean {
+  const parse = (text: string, before: unknown = option.defaultValue): unknown => option.parseArg?.(text, before);
+  return isDeepStrictEqual(parse(later, parse(earlier)), parse(later));
 }
 
 function repeatText(option: Option, texts: readonly string[]): string {

@@ -95,6 +95,6 @@ export async function acceptRawData(command: Command): Promise<void> {
 }
 
 function oneExchange(text: string, earlier: string | undefined): string {
-  if (earlier === undefined) return text;
+  if (earlier === undefined || earlier.toLowerCase() === text.toLowerCase()) return text;
   throw new InvalidArgumentError("A flight tests one exchange: run it once for each.");
 }

@@ -29,20 +29,22 @@ interface Given {
 
 export function exchangeNames(text: string, earlier: readonly string[] = []): string[] {
   const name = text.toLowerCase();
-  if (earlier.includes(name)) throw new InvalidArgumentError("Expected each exchange once.");
+  if (earlier.includes(name)) return [...earlier];
   if (name.includes(",")) throw new InvalidArgumentError("Expected one exchange: repeat the option for more.");
   return [...earlier, name];
 }
 
-/** Parses `VALUE` and `EXCHANGE=VALUE`. */
+/** Parses `VALUE` and `EXCHANGE=VALUE`. The last value for an exchange counts. */
 export function byExchange(parse: (text: string) => number | string): (text: string, earlier?: Given[]) => Given[] {
   return (text, earlier) => {
     const named = /^([A-Za-z][\w.-]*)=(.*)$/.exec(text);
-    return [...(earlier ?? []), { exchange: named?.[1].toLowerCase(), value: parse(named?.[2] ?? text) }];
+    const exchange = named?.[1].toLowerCase();
+    const others = earlier?.filter((given) => given.exchange !== exchange) ?? [];
+    return [...others, { exchange, value: parse(named?.[2] ?? text) }];
   };
 }
 
-/** Turns the lists that those parsers have collected into `ExchangeFlags`. The last of two values counts. @throws {UserError} */
+/** Turns the lists that those parsers have collected into `ExchangeFlags`. @throws {UserError} */
 export function withExchangeFlags<Options extends object>(parsed: Options): Options & ExchangeFlags {
   const lists = parsed as Partial<Record<keyof OwnFlags, Given[]> & { exchange: string[] }>;
   const own = new Map<string, OwnFlags>();
