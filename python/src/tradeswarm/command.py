@@ -16,6 +16,7 @@ from .engine import EngineError, engine_command, engine_environment
 Duration = str | timedelta
 
 _RATES = ("fee", "maker-fee", "slippage", "volume-share", "maintenance", "borrow", "cash-rate", "permanent", "hold-out")
+_BY_VENUE = ("cash", "fee", "maker-fee", "slippage", "leverage", "maintenance", "tick", "lot", "min-notional")
 _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 _PROGRESS = re.compile(r"  [ \d]{3} %  ")
 _ERROR_LINES_MAX = 200
@@ -93,13 +94,21 @@ def _flags(flag: str, value: object) -> Iterator[str]:
         elif not value and flag in ("check", "cache"):
             yield f"--no-{flag}"
     elif isinstance(value, float) and flag in _RATES:
-        yield f"--{flag}={Decimal(f'{value:.12g}').scaleb(2):f}%"
+        yield f"--{flag}={_percent(value)}"
+    elif isinstance(value, Mapping) and flag in _BY_VENUE:
+        for venue, part in value.items():
+            text = _percent(part) if isinstance(part, float) and flag in _RATES else _text(part)
+            yield f"--{flag}={text}" if venue == "*" else f"--{flag}={venue}={text}"
     elif isinstance(value, Mapping) and flag == "columns":
         yield f"--{flag}={','.join(option_values(value))}"
     else:
         for text in option_values(value):
             # The engine suggests the nearest option only for a name that stands alone.
             yield from [f"--{flag}={text}"] if text.startswith("-") else [f"--{flag}", text]
+
+
+def _percent(rate: float) -> str:
+    return f"{Decimal(f'{rate:.12g}').scaleb(2):f}%"
 
 
 def _text(value: object) -> str:

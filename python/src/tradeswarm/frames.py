@@ -19,6 +19,8 @@ Source: TypeAlias = "Table | Mapping[str, Table] | str | os.PathLike[str]"
 Data: TypeAlias = "Source | Sequence[Source]"
 
 _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
+_AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
+_FULL_NAME = re.compile(r".+@[A-Za-z][\w-]*")
 _SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
 
 
@@ -31,9 +33,11 @@ def with_files(options: Mapping[str, Any], folder: Path) -> dict[str, Any]:
             stored[name] = str(store(folder, "instruments.yaml", _instruments(value)))
         elif name in _OPTIONS and value is not None:
             paths = list(_paths(name, value, name, folder))
-            if name in ("funding", "benchmark") and len(paths) != 1:
+            is_by_venue = name == "funding" and len(paths) > 1 and all(map(_AT_VENUE.match, paths))
+            is_single = name in ("funding", "benchmark") and not is_by_venue
+            if is_single and len(paths) != 1:
                 raise ValueError(f"{name}: expected one table, found {len(paths)}")
-            stored[name] = paths[0] if name in ("funding", "benchmark") else paths
+            stored[name] = paths[0] if is_single else paths
         elif any(True for _ in tables_in(value)):
             raise TypeError(f"{name} takes no frame; these do: {', '.join(_OPTIONS)} and instruments")
     return stored
@@ -75,6 +79,9 @@ def _paths(option: str, value: Any, place: str, folder: Path) -> Iterator[str]:
     elif isinstance(value, Sequence) and (value or option != "data"):
         for at, part in enumerate(value):
             yield from _paths(option, part, f"{place}[{at}]", folder)
+    elif option in ("data", "funding") and (by_venue := _by_venue(value)):
+        for venue, tables in by_venue.items():
+            yield from (f"{venue}={path}" for path in _paths(option, tables, place, folder))
     elif _is_table(value) or (isinstance(value, Mapping) and value):
         files = [
             (re.sub(r"[^\w.=^-]", "_", name)[:60] + ".csv", _csv(frame)) for name, frame in _named(option, value, place)
@@ -87,6 +94,16 @@ def _paths(option: str, value: Any, place: str, folder: Path) -> Iterator[str]:
         raise TypeError(
             f"{place}: expected a frame, frames by symbol or paths, found {type(value).__name__} without them"
         )
+
+
+def _by_venue(value: object) -> dict[str, dict[str, Any]]:
+    """Tables by venue and symbol. Empty unless each has a full name, such as `BTCUSDT@binance`."""
+    by_venue: dict[str, dict[str, Any]] = {}
+    if isinstance(value, Mapping) and all(_FULL_NAME.fullmatch(str(name)) for name in value):
+        for name, table in value.items():
+            symbol, _, venue = name.rpartition("@")
+            by_venue.setdefault(venue.lower(), {})[symbol] = table
+    return by_venue
 
 
 def _named(option: str, value: Any, place: str) -> Iterator[tuple[str, pd.DataFrame]]:
