@@ -11,7 +11,8 @@ import { rateText } from "./instruments/describe-instruments.ts";
 import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
 import { optionalRulesOff } from "../core/rules.ts";
 import { splitVenuePath } from "../data/venue-files.ts";
-import { hasSymbolAtTwoVenues, type VenueTag } from "./venues/venue-data.ts";
+import { hasVenuesSideBySide } from "./venues/side-by-side.ts";
+import type { VenueTag } from "./venues/venue-data.ts";
 import { splitByVenue, type VenueOptions } from "./venues/venue-options.ts";
 
 /** It is used without being named if it lies in a folder of data. */
@@ -46,7 +47,8 @@ export async function settleRequest<Source extends DataSource>(
 ): Promise<{ sources: DataSources<Source>; settings: BacktestSettings }> {
   const { rates = [], benchmark, extraData, symbol, timeZone, dateOrder, columns } = request;
   const split = splitByVenue(request);
-  const { data, funding, venues } = taggedSources(request, request.wantsVenues === true || split.byVenue !== undefined);
+  const wantsVenues = request.wantsVenues === true || split.byVenue !== undefined;
+  const { data, funding, venues } = await taggedSources(request, wantsVenues);
   const [fromMs, toMs] = [timeOption(request, "from"), timeOption(request, "to")];
   if ((fromMs ?? -Infinity) >= (toMs ?? Infinity))
     throw new UserError(`--to: expected a date after --from ${request.from}, found ${request.to}`);
@@ -91,17 +93,17 @@ export async function settleRequest<Source extends DataSource>(
 }
 
 /** By venue, the files of funding rates join the data, and each path has a tag. */
-function taggedSources<Source extends DataSource>(
-  { data, funding = [] }: BacktestRequest<Source>,
+async function taggedSources<Source extends DataSource>(
+  { data, funding = [], columns }: BacktestRequest<Source>,
   wantsVenues: boolean,
-): Pick<DataSources<Source>, "data" | "funding"> & { readonly venues?: readonly VenueTag[] } {
+): Promise<Pick<DataSources<Source>, "data" | "funding"> & { readonly venues?: readonly VenueTag[] }> {
   const candles = data.flatMap((source) => (typeof source === "string" ? splitVenuePath(source) : []));
   const givenRates = [funding].flat().map((text) => ({ ...splitVenuePath(text), isFunding: true }));
   const rates = givenRates.filter((each) => each === givenRates.findLast(({ venue }) => venue === each.venue));
   const all = [...candles, ...rates];
   const namesVenue = wantsVenues || all.some(({ venue }) => venue !== undefined);
-  if (!namesVenue && !hasSymbolAtTwoVenues(candles.map(({ path }) => path)))
-    return { data, funding: rates.at(-1)?.path };
+  const paths = candles.map(({ path }) => path);
+  if (!namesVenue && !(await hasVenuesSideBySide(paths, { columns }))) return { data, funding: rates.at(-1)?.path };
   if (candles.length < data.length)
     throw new UserError(
       'data: bars in memory have no venue: give files, as in ["binance=spot.csv", "binance-usdm=perp.csv"]',

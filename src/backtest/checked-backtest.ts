@@ -27,7 +27,7 @@ export interface Checks {
   readonly outsideTests?: readonly OutsideTest[] | undefined;
 }
 
-interface Job extends Checks {
+interface Job extends Checks, Pick<BacktestOptions, "onDivided"> {
   /** Undefined for a function, which cannot be loaded anew. */
   readonly file: string | undefined;
   /** Whether the agent's logs go where it sends them, and not to stderr. */
@@ -73,7 +73,10 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const options = { ...settings, ...inputs, onProgress };
   const tape = new OrderTape();
   const { record, answers } = await withConsole(job.keepsConsole === true ? "unchanged" : "stderr", () =>
-    runWithServices({ ...options, plots: "columns", onCommand: tape.onCommand }, inputs.services),
+    runWithServices(
+      { ...options, plots: "columns", onCommand: tape.onCommand, onDivided: job.onDivided },
+      inputs.services,
+    ),
   );
   const { checkpoints } = tape;
   const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>

@@ -81,12 +81,15 @@ async function ratesIn(paths: readonly string[], options: BarOptions): Promise<F
 }
 
 /** Rates from which each of these bars gets the one that it has. */
-export function fundingOfBars(series: readonly (readonly Bar[])[]): Funding | undefined {
+export function fundingOfBars(
+  series: readonly (readonly Bar[])[],
+  nameOf = (market: Bar["market"]): string => market.symbol,
+): Funding | undefined {
   const all = series
     .map((bars) => bars.filter(({ fundingRate }) => fundingRate !== undefined))
     .filter((bars) => bars.length > 0)
     .map((bars) => ({
-      symbol: bars[0].market.symbol,
+      symbol: nameOf(bars[0].market),
       timeMs: Float64Array.from(bars, ({ closeMs }) => closeMs - 1),
       rate: Float64Array.from(bars, ({ fundingRate = NaN }) => fundingRate),
       defects: [],

@@ -39,11 +39,18 @@ import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { checkWatchedRows } from "./watched-bars.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import { CashInterest } from "./cash-interest.ts";
-import { type BacktestVenue, isContract, venuesOf } from "./venues/backtest-venues.ts";
+import {
+  type BacktestVenue,
+  isContract,
+  partsOf,
+  type VenuePart,
+  type VenueSigns,
+  venuesOf,
+} from "./venues/backtest-venues.ts";
 import { isMeantBy, venueNamesOf } from "./venues/venue-names.ts";
 import { checkVenueOptions } from "./venues/venue-options.ts";
 
-export interface BacktestOptions extends GivenSettings, ColumnOptions {
+export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSigns {
   readonly agent: AgentFactory<never>;
   /** Makes one of our own agents for all instruments, in place of `agent`. It runs without a guard. */
   readonly cast?: ((casting: Casting) => BacktestAgent) | undefined;
@@ -94,6 +101,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions {
   readonly onCommand?: ((timeMs: number, command: BarCommand, symbol?: string) => void) | undefined;
   /** Hears of each order that is refused whole. */
   readonly onRefused?: ((timeMs: number, symbol: string) => void) | undefined;
+  /** Hears of each venue's cash before the first row, if the data names venues. */
+  readonly onDivided?: ((parts: readonly VenuePart[], currency: string) => void) | undefined;
   /** Receives each agent before it starts. */
   readonly onAgent?: ((agent: HostedAgent) => void) | undefined;
   readonly onProgress?: ((share: number, timeMs: number) => void) | undefined;
@@ -142,7 +151,7 @@ export function stageOf(options: BacktestOptions): Stage {
   const rankOf = (terms: MarketTerms): number => venueOrder.indexOf(terms.bars.venue ?? "");
   const traded = tradedOf(offered, declared).sort((a, b) => rankOf(a) - rankOf(b));
   checkVenues(all, settings, options);
-  const venues = venuesOf(traded, settings, options.funding);
+  const venues = venuesOf(traded, settings, options);
   const series = traded.map((terms) => terms.bars);
   const starts = series.map((each) => new BarCursor(each, fromMs));
   const { startMs = Math.min(...starts.map(({ openMs }) => openMs)) } = options;
@@ -152,6 +161,7 @@ export function stageOf(options: BacktestOptions): Stage {
     );
 
   const rates = new Rates(settings.currency ?? accountCurrencyOf(traded), all, settings.fixedRates);
+  if (venues[0].name !== undefined) options.onDivided?.(partsOf(venues), rates.currency);
   const chosen = benchmarkOf(all, traded, settings, rates.currency);
   const followed = options.isCompared === false && traded.length > 1 ? undefined : chosen;
   const trades = series.find(({ kind }) => kind !== "candles");
@@ -256,17 +266,13 @@ function tradedOf(all: readonly MarketTerms[], declared: BarSettings | undefined
 }
 
 /** @throws {UserError} for what does not go with the data's venues */
-function checkVenues(
-  all: readonly MarketTerms[],
-  settings: BacktestSettings,
-  { cast, funding }: BacktestOptions,
-): void {
+function checkVenues(all: readonly MarketTerms[], settings: BacktestSettings, options: BacktestOptions): void {
   const venues = venueNamesOf(all.map(({ bars }) => bars));
   checkVenueOptions(settings, venues);
   if (venues.length === 0) return;
-  if (cast !== undefined)
+  if (options.cast !== undefined)
     throw new UserError("--data: an AI trader is tested on one account: give the data of one venue, without its name");
-  if (settings.leverage > 1 && !all.some((terms) => terms.bars.venue !== undefined && isContract(terms, funding)))
+  if (settings.leverage > 1 && !all.some((terms) => terms.bars.venue !== undefined && isContract(terms, options)))
     throw new UserError(
       `--leverage: a spot venue lends nothing, and the data is of ${namesText(venues)}: a venue of contracts has --funding, or a name such as okx-perp`,
     );

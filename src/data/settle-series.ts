@@ -27,6 +27,9 @@ import { calendarOf, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zone
 import { candleOpener, ofImport } from "./source-conventions.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
 
+/** Files of one series may differ where they meet, in a candle that was unfinished. */
+export const SEAM_ROWS_PER_FILE = 2;
+
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
 
@@ -145,8 +148,7 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
   noteUnlistedRows(spool, reading);
   const sorted = sortRows(spool, { isTrades: columns.kind === "trades", log });
   const conflicts = log.count("conflict");
-  // Files of one series may differ where they meet, in a candle that was unfinished.
-  if (places.length > 1 && conflicts > 2 * places.length) {
+  if (places.length > 1 && conflicts > SEAM_ROWS_PER_FILE * places.length) {
     throw new UserError(
       `${namesText(places)}: the files disagree in ${conflicts} rows: expected one instrument and one interval, so give one file, or choose by its name with --symbol. For a backtest at several venues, name each, as in --data binance=FILE`,
     );

@@ -136,6 +136,26 @@ test("a rebalancing stays within a venue", async () => {
   expect(fillsOf(result).at(-1)).toBe(`buy 18.409 ${SPOT}`);
 });
 
+test("members at the same venues rebalance, and each venue keeps its money", async () => {
+  const members =
+    "a: { file: orders.mjs, parameters: { days: [[10]] } }, b: { file: orders.mjs, parameters: { days: [[], [], [99, 99]] } }";
+  const strategy = written("spanning.yaml", `members: { ${members} }\nrebalance: 1d`);
+  const cash = { binance: 6000, "binance-usdm": 4000 };
+  const result = await run([], { strategy, parameters: {}, cash, data: pair([100, 200, 200, 200]) });
+  // Half of a's profit of 1,000 reaches b: 300 at one venue and 200 at the other.
+  expect(fillsOf(result).slice(1)).toEqual([`buy 16.5 ${SPOT}`, `buy 11 ${PERP}`]);
+  expect(equitiesOf(result)).toEqual([7000, 4000]);
+});
+
+test("named parts must match the weights, and are printed before the first decision", async () => {
+  written("failing.mjs", "export default () => ({ onBar() { throw new Error('no'); } });");
+  const file = swarm("named.yaml", "  failing: { file: failing.mjs, exchange: [binance, binance-usdm], weight: 2 }");
+  const said = async (cash: string) =>
+    (await place.run("backtest", file, "--data", flat[0], "--data", flat[1], "--cash=binance=400", cash)).stderr;
+  expect(await said("--cash=binance-usdm=200")).toContain("Cash: 400");
+  expect(await said("--cash=binance-usdm=800")).toContain("weights give 800 at binance, 400 at binance-usdm");
+});
+
 test("a member gets its markets in the order of its exchanges", async () => {
   const strategy = written("turned.yaml", "members: { both: { file: orders.mjs, exchange: [binance-usdm, binance] } }");
   expect(fillsOf(await run([], { strategy, parameters: {} }))).toEqual([`buy 10 ${PERP}`]);
@@ -166,10 +186,19 @@ test("downloads bring their venues and their funding, and the run replays", asyn
 
   await store("BTCUSDT-spot-1d", candles([100, 101, 102, 103]));
   await store("BTCUSDT-usdm-fundingRate", funding);
+  expect((await run([], { data: place.file("store"), symbol: "ETHUSDT" })).venues).toHaveLength(1);
   const flags = "--symbol BTCUSDT --fee binance=1% --fee 0 --cash binance=2000 --cash binance-usdm=3000 --no-check";
   const printed = await place.json("backtest", "orders.mjs", "--data", "store", ...flags.split(" "));
   expect(printed).toMatchObject({ venues: [{ finalEquity: 2020 }, { finalEquity: 2973.08 }] });
   await place.json("replay", "runs/latest");
+});
+
+test("downloads of one symbol for different periods are joined", async () => {
+  const file = candles([100, 101, 102, 103, 104, 105]);
+  for (const [market, period] of Object.entries({ spot: { toMs: dayMs(3) }, usdm: { fromMs: dayMs(3) } }))
+    await writeBars(await openSeries([file], period), written(`periods/BTCUSDT-${market}-1d.parquet`, ""));
+  const result = await run([[-1], [], [], [], [1]], { data: place.file("periods") });
+  expect(fillsOf(result)).toEqual(["sell 1 BTCUSDT", "buy 1 BTCUSDT"]);
 });
 
 test("redrawn histories and gaps move one symbol's venues together", async () => {

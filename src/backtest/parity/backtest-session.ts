@@ -146,7 +146,7 @@ export class SessionBacktest {
     const venue = scenario.venues.find(({ name }) => name === setup.market.venue);
     assert(group !== undefined && venue !== undefined, "a traced agent is in the scenario");
     if ((group.venues?.length ?? 1) > 1)
-      throw new UserError("it trades at several exchanges, and this comparison takes one");
+      throw new UserError("it trades at several exchanges, and a backtest on trades takes one");
     const isOnBars = this.#memberOf(setup.name)?.layer !== undefined;
     if (!isOnBars && venueTermsOf(venue).instruments !== undefined)
       throw new UserError("it takes no bars, and its backtest would ignore the scenario's instruments");

@@ -16,13 +16,14 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { runBacktest } from "../run-backtest.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { barOrderOf, compareOnBars, type BarComparison, type BarOrder, type SessionFacts } from "./compare-on-bars.ts";
-import { venueTermsOf } from "./venue-terms.ts";
+import { type SessionTerms, sessionTermsOf, spansVenues } from "./venue-terms.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { SessionColumns } from "./session-columns.ts";
 import { fundingOfBars } from "../funding-by-symbol.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
-import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
+import { marketName } from "../../agents/market-name.ts";
+import { isOfHedgeRule } from "../../desk/model/order-label.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[]; readonly untilMs?: number } & (
   | BarComparison
@@ -32,7 +33,9 @@ export type CandleBacktest = { readonly agents: readonly string[]; readonly unti
 /** One agent over all epochs. */
 interface Watched extends SessionFacts {
   readonly spec: Scenario["agents"][number];
-  readonly venue: Scenario["venues"][number];
+  readonly terms: (cash: number) => SessionTerms;
+  /** With the venue, for an agent that has a symbol at several. */
+  readonly nameOf: (market: Market) => string;
   /** The symbols that it trades. It may have the candles of others too. */
   readonly traded: readonly string[];
   /** By symbol and opening. */
@@ -102,14 +105,17 @@ export class BarSession {
         if (member?.weight === 0) return;
         const beganFlat =
           markets.every((market) => members[agent]?.position(market) === 0) && onBars.memory.of(name) === undefined;
+        const reached = desk.options.markets.filter((market) => spec.venues?.includes(market.venue));
+        const nameOf = (market: Market): string => marketName(market, reached);
         const seen = { orders: [], fills: [], refusals: [], forgotMs: [], closes: new Map(), candles: new Map() };
         this.#agents.set(name, {
           ...seen,
           coldMs: [],
           wasWarm: false,
-          traded: markets.map(({ symbol }) => symbol),
+          traded: markets.map(nameOf),
           spec,
-          venue,
+          nameOf,
+          terms: (cash) => sessionTermsOf({ scenario, spec, venue }, cash),
           intervalMs,
           beganFlat,
           isCopy: members[agent]?.host.port.copies !== undefined,
@@ -122,7 +128,7 @@ export class BarSession {
         const watched = watchedOf(agent);
         if (watched === undefined || (isMadeUp === true && !isFirst)) return;
         for (const bar of bars) {
-          const { symbol } = bar.market;
+          const symbol = watched.nameOf(bar.market);
           watched.candles.set(
             symbol,
             (watched.candles.get(symbol) ?? new Map<number, Bar>()).set(bar.openMs, { ...bar }),
@@ -134,7 +140,7 @@ export class BarSession {
         if (!isFresh || (strategy instanceof RunningStrategy && closeMs === watched.passedMs)) return;
         if (
           strategy instanceof RunningStrategy &&
-          bars.some((bar) => bar.closeMs === closeMs && watched.traded.includes(bar.market.symbol))
+          bars.some((bar) => bar.closeMs === closeMs && watched.traded.includes(watched.nameOf(bar.market)))
         )
           watched.given = { closeMs, strategy };
         closingNs = desk.acting.nowNs;
@@ -155,31 +161,39 @@ export class BarSession {
           request,
           (isAtClose || terms?.hasPauses === true ? watched.given?.closeMs : undefined) ?? startMs,
         );
-        watched.orders.push({ ...order, isAtClose, ...(!isAtClose && { barEndMs: endMs }) });
+        watched.orders.push({
+          ...order,
+          symbol: watched.nameOf(market),
+          isAtClose,
+          ...(!isAtClose && { barEndMs: endMs }),
+        });
       },
     };
-    const about = (market: number): { timeMs: number; symbol: string } => ({
+    const about = ({ nameOf }: Watched, market: number): { timeMs: number; symbol: string } => ({
       timeMs: onBars.bars.nowMs(),
-      symbol: desk.options.markets[market].symbol,
+      symbol: nameOf(desk.options.markets[market]),
     });
     desk.observers.add({
       onDecided: ({ agent, market, label }, outcome) => {
         // What a shutdown holds back is sent at the next start.
         if (desk.kill.isShuttingDown) return;
+        // Orders of `agent.hedge` are no decisions of the strategy.
+        const watched = isOfHedgeRule({ label }) ? undefined : watchedOf(agent);
         const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
-        if (outcome.kind !== "denied") forgetRefusals(watchedOf(agent), label?.orderId);
+        if (outcome.kind !== "denied") forgetRefusals(watched, label?.orderId);
         if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
-          watchedOf(agent)?.refusals.push({
-            ...about(market),
+          watched?.refusals.push({
+            ...about(watched, market),
             reason,
             orderId: label.orderId,
             isCut: outcome.kind !== "denied",
           });
       },
       onFinal: ({ plan, status, reason }) => {
+        const watched = isOfHedgeRule(plan) ? undefined : watchedOf(plan.agent);
         if (status === "rejected" && plan.label !== undefined)
-          watchedOf(plan.agent)?.refusals.push({
-            ...about(plan.market),
+          watched?.refusals.push({
+            ...about(watched, plan.market),
             reason,
             orderId: plan.label.orderId,
             isCut: false,
@@ -188,7 +202,7 @@ export class BarSession {
       onFill: ({ market, side, qtyLots }, order, outcome) => {
         const qty = (side === Side.buy ? 1 : -1) * qtyOf(desk.options.markets[market], qtyLots);
         const watched = outcome.kind === "booked" ? watchedOf(outcome.subAccount) : undefined;
-        watched?.fills.push({ ...about(market), qty });
+        watched?.fills.push({ ...about(watched, market), qty });
         forgetRefusals(watched, order?.plan.label?.orderId);
       },
     });
@@ -230,7 +244,8 @@ export class BarSession {
           member ?? (isCopy && spec.strategy),
         ]);
         const [before, symbols] = [taken.size, traded.filter((symbol) => candles.has(symbol))];
-        return symbols.length === 1 && taken.add(key + symbols[0]).size > before ? key : name;
+        const isOfOneSymbol = symbols.length === 1 || (isCopy && spansVenues(spec));
+        return isOfOneSymbol && taken.add(key + symbols[0]).size > before ? key : name;
       },
     );
     const results: CandleBacktest[] = [];
@@ -271,10 +286,7 @@ function noteWarmth(watched: Watched): void {
 }
 
 function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
-  const [{ spec, venue, intervalMs, cash, closes, isCopy }] = group;
-  if ((spec.venues?.length ?? 1) > 1)
-    throw new UserError("it trades at several exchanges, and this comparison takes one");
-  const lendsNothing = spec.venues !== undefined && venue.exchange !== undefined && isSpotExchange(venue.exchange);
+  const [{ spec, terms, nameOf, intervalMs, cash, closes, isCopy }] = group;
   const bySymbol = Map.groupBy(
     group.flatMap(({ candles }) => [...candles]),
     ([symbol]) => symbol,
@@ -286,8 +298,12 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
   if (cash === undefined || closes.size === 0 || series.length === 0) throw new UserError("it received no bar");
   if (group.some(({ beganFlat }) => !beganFlat))
     throw new UserError("the tapes begin with a position or a state, and a backtest begins without");
-  const markets = new Map(series.map(([{ market }]) => [market.symbol, market]));
-  const [bars, ...others] = series.map((each) => barsOf(each, intervalMs));
+  const markets = new Map(series.map(([{ market }]) => [nameOf(market), market]));
+  const [bars, ...others] = series.map((each): Bars => {
+    const [{ market }] = each;
+    const named = spansVenues(spec) && { symbol: nameOf(market), venue: market.venue.toLowerCase() };
+    return { ...barsOf(each, intervalMs), ...named };
+  });
   const [firstCloseMs] = closes.keys();
   const firstBars = series.flat().filter(({ closeMs }) => closeMs === firstCloseMs);
   const orders: BarOrder[] = [];
@@ -302,18 +318,18 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     intervalMs,
     name: spec.name,
     parameters: spec.parameters,
-    leverage: lendsNothing ? Math.min(1, spec.leverage ?? 1) : spec.leverage,
-    ...venueTermsOf(venue),
+    ...terms(cash),
     rules: { ...rules, "one-budget": isCopy },
     untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
-    shownFunding: fundingOfBars(series),
+    shownFunding: fundingOfBars(series, nameOf),
     volumeShare: 0,
     grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
     fromMs: Math.min(firstCloseMs - intervalMs, ...firstBars.map(({ openMs }) => openMs)),
     onRefused: (timeMs, symbol) => void refusals.push({ timeMs, symbol }),
     onCommand: (timeMs, command, symbol = "") => {
       const market = markets.get(symbol);
-      if (command.kind === "submit" && market !== undefined) orders.push(barOrderOf(market, command.request, timeMs));
+      if (command.kind === "submit" && market !== undefined)
+        orders.push({ ...barOrderOf(market, command.request, timeMs), symbol });
     },
   });
   const all = <Item>(of: (watched: Watched) => Item[]): Item[] => group.flatMap(of);

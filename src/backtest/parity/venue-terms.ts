@@ -1,10 +1,54 @@
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import type { StoredSettings } from "../settings.ts";
+import type { StoredSettings, VenueSettings } from "../settings.ts";
 import { rulesOfInstrument } from "../../core/stored-rules.ts";
+import { UserError } from "../../core/errors.ts";
+import { venueSharesOf } from "../../world/scenario/division.ts";
+import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
+import type { BacktestOptions } from "../stage.ts";
 
 export type VenueTerms = Pick<StoredSettings, "fee" | "makerFee" | "instruments" | "rulesOff">;
 type Venue = Scenario["venues"][number];
+type AgentSpec = Scenario["agents"][number];
+export type SessionTerms = Partial<VenueTerms> &
+  Pick<BacktestOptions, "leverage" | "byVenue" | "venueOrder" | "spotVenues">;
+
+interface Trader {
+  readonly scenario: Scenario;
+  readonly spec: AgentSpec;
+  /** That of its first market. */
+  readonly venue: Venue;
+}
+
+export function spansVenues({ venues = [] }: AgentSpec): boolean {
+  return venues.length > 1;
+}
+
+/** The terms under which an agent has traded, for a backtest with this cash. @throws {UserError} */
+export function sessionTermsOf({ scenario, spec, venue }: Trader, cash: number): SessionTerms {
+  const venues = spec.venues?.flatMap((name) => scenario.venues.filter((each) => each.name === name)) ?? [];
+  const spots = venues.filter(({ exchange }) => exchange !== undefined && isSpotExchange(exchange));
+  const lendsNothing = spots.length > 0 && spots.length === venues.length;
+  const leverage = lendsNothing ? Math.min(1, spec.leverage ?? 1) : spec.leverage;
+  if (!spansVenues(spec)) return { leverage, ...venueTermsOf(venue) };
+
+  const desk = scenario.desks.find(({ name }) => name === spec.desk);
+  const shares = desk && venueSharesOf(scenario, desk, spec.strategy);
+  if (shares === undefined)
+    throw new UserError("its venues share their cash, and a backtest divides it: give the desk a division");
+  const byVenue: Record<string, VenueSettings> = {};
+  const described: Record<string, InstrumentDescription> = {};
+  for (const each of venues) {
+    const name = each.name.toLowerCase();
+    const { fee, makerFee, instruments = [] } = venueTermsOf(each);
+    // Without a maker's fee, the instruments state their own.
+    const fees = makerFee !== undefined && { fee, makerFee };
+    byVenue[name] = { cash: cash * shares[scenario.venues.indexOf(each)], ...fees };
+    for (const [symbol, own] of Object.entries(instruments.at(0) ?? {})) described[`${symbol}@${name}`] = own;
+  }
+  const spotVenues = spots.map(({ name }) => name.toLowerCase());
+  return { leverage, byVenue, instruments: [described], venueOrder: Object.keys(byVenue), spotVenues };
+}
 
 /** The fees, multipliers, margins and hours under which a desk has traded at a venue, for a backtest. */
 export function venueTermsOf({ exchange, fees, instruments }: Venue): VenueTerms {

@@ -8,15 +8,26 @@ import type { Portfolio } from "../portfolio/portfolio.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
 import type { Started } from "../started-backtest.ts";
+import type { VenueAccount } from "../portfolio/venue-accounts.ts";
 
-/** A member's money as its swarm sees and moves it, at a close. Amounts are in the account's currency. Only a member at one venue gives or receives. */
+/** A member's money at one venue. */
+interface Part {
+  /** Of its starting cash, and so of each transfer. */
+  readonly share: number;
+  /** The market in whose books transfers stand: one in the account's own currency, if there is one. */
+  readonly home: Sleeve;
+}
+
+/** A member's money as its swarm sees and moves it, at a close. Amounts are in the account's currency. */
 export class MemberAccount {
   /** The share of each position that is sold once the member has decided. */
   saleShare = 0;
   readonly #stage: Stage;
   readonly #sleeves: readonly Sleeve[];
   readonly #portfolio: Portfolio | undefined;
-  /** The market in whose books transfers stand: one in the account's own currency, if there is one. */
+  /** By venue. */
+  readonly #parts: readonly Part[];
+  /** That of the first venue. */
   readonly #home: Sleeve;
   #restraint: Restraint | undefined;
 
@@ -24,7 +35,12 @@ export class MemberAccount {
     this.#stage = stage;
     this.#sleeves = sleeves;
     this.#portfolio = portfolio;
-    this.#home = sleeves.find(({ rate }) => rate === undefined) ?? sleeves[0];
+    this.#parts = stage.venues.map(({ name, settings }) => {
+      const there = sleeves.filter(({ desk }) => name === undefined || desk.market.venue === name);
+      const share = stage.venues.length === 1 ? 1 : settings.cash / stage.settings.cash;
+      return { share, home: there.find(({ rate }) => rate === undefined) ?? there[0] };
+    });
+    this.#home = this.#parts[0].home;
   }
 
   /** Of the smallest amount that it can pay. */
@@ -47,11 +63,17 @@ export class MemberAccount {
     return this.#home.loop.isRuined;
   }
 
+  /** Whether one of several venues has liquidated it. Money that it received there could not trade. */
+  get hasLostVenue(): boolean {
+    const accounts = this.#portfolio?.account.all ?? [];
+    return accounts.length > 1 && accounts.some(({ liquidatedMs }) => liquidatedMs !== undefined);
+  }
+
   /** The part of the equity that its positions take. */
   get invested(): number {
     const { leverage } = this.#stage.venues[0].settings;
     if (this.#portfolio !== undefined)
-      return this.#portfolio.holdings.reduce((sum, { exposure }) => sum + exposure, 0) / leverage;
+      return this.#portfolio.account.all.reduce((sum, there) => sum + investedAt(there), 0);
     const { account, ticker } = this.#home.desk;
     const exposureUnits = (Math.abs(account.lots) + account.dustLots) * account.exposureOfLot(ticker.closeTicks);
     return exposureUnits / powerOfTen(this.decimals) / leverage;
@@ -60,7 +82,13 @@ export class MemberAccount {
   /** What neither positions nor resting orders take. It is below 0 where a short position has outgrown the equity. */
   get freeCash(): number {
     const { leverage } = this.#stage.venues[0].settings;
-    if (this.#portfolio !== undefined) return this.#portfolio.account.all[0].account.roomFor([]) / leverage;
+    if (this.#portfolio !== undefined) {
+      // What it gives away leaves each venue by its share, so the tightest venue decides.
+      const free = this.#portfolio.account.all.map(
+        ({ account, venue }) => account.roomFor([]) / venue.settings.leverage,
+      );
+      return Math.min(...free.map((cash, at) => cash / this.#parts[at].share));
+    }
     const { risk, ticker } = this.#home.desk;
     const tied = risk.tiedUnits(ticker.closeTicks) / powerOfTen(this.decimals) / leverage;
     return this.equity - this.invested - tied;
@@ -77,8 +105,12 @@ export class MemberAccount {
 
   /** Pays money in, or out if it is negative. It is no profit, so peaks and the day's opening equity move with it. */
   transfer(amount: number): void {
-    const { account, ticker } = this.#home.desk;
-    const scale = powerOfTen(this.decimals);
+    for (const { home, share } of this.#parts) this.#pay(home, amount * share);
+  }
+
+  #pay(home: Sleeve, amount: number): void {
+    const { account, ticker, market } = home.desk;
+    const scale = powerOfTen(market.instrument.quoteDecimals);
     const units = Math.round((amount * scale) / account.rate);
     const moved = (units * account.rate) / scale;
     account.pay(0 - units);
@@ -88,7 +120,7 @@ export class MemberAccount {
       const { equity, scopes } = desk.risk.desk;
       equity.shift(scopes.portfolio.number, Math.round(moved * powerOfTen(desk.market.instrument.quoteDecimals)));
     }
-    const holding = this.#portfolio?.holdings.find(({ sleeve }) => sleeve === this.#home);
+    const holding = this.#portfolio?.holdings.find(({ sleeve }) => sleeve === home);
     if (holding !== undefined) this.#portfolio?.account.value(holding);
   }
 
@@ -113,6 +145,10 @@ export class MemberAccount {
     }
     this.saleShare = 0;
   }
+}
+
+function investedAt({ holdings, venue }: VenueAccount): number {
+  return holdings.reduce((sum, { exposure }) => sum + exposure, 0) / venue.settings.leverage;
 }
 
 /** What the member's own market orders of this close take off the position counts towards the share. */

@@ -58,7 +58,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const limitsOfSum = isOneFunded ? {} : ofSum;
   const isInStep = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
   checkLayer(options, isInStep);
-  checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]), settings);
+  checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]));
   checkPeriod(swarm, options.bars.intervalMs);
 
   const members = swarm.members.map((member, at): MemberOptions => {
@@ -73,9 +73,10 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
       name,
       weights: undefined,
       traders: undefined,
+      onDivided: undefined,
       parameters: member.parameters,
       cash,
-      byVenue: venueSettingsFor(cash, settings),
+      byVenue: venueSettingsFor(cash, swarm, settings),
       limits: isOneFunded ? withStricter(byMember[at], ofSum) : byMember[at],
       intervalMs: member.intervalMs ?? settings.intervalMs,
       untraded: untradedBy(member, options),

@@ -93,7 +93,9 @@ export class Rebalancer {
     const { everyMs, rule } = this.#rebalancing;
     this.#periodEndMs = periodInUtc(closeMs, everyMs).endMs;
     // One that is ruined, or whose data has ended, keeps what it has.
-    const active = this.#ledgers.filter(({ run, equity }) => !run.isOverAt(closeMs) && equity > 0);
+    const active = this.#ledgers.filter(
+      ({ run, equity }) => !run.isOverAt(closeMs) && !run.account.hasLostVenue && equity > 0,
+    );
     const stakes = active.map(({ run, equity, returns }) => ({
       weight: run.weight,
       equityUnits: Math.floor(equity * this.#scale),

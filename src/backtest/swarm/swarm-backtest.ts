@@ -14,7 +14,8 @@ import { Rebalancer } from "./rebalancer.ts";
 import { SummedLosses } from "./summed-losses.ts";
 import type { SwarmEvents } from "./played-swarm.ts";
 import { swarmRecord } from "./swarm-record.ts";
-import { rebalancedGroups } from "./member-venues.ts";
+import { divisionOfSwarm, rebalancedGroups } from "./member-venues.ts";
+import { venueNamesOf } from "../venues/venue-names.ts";
 
 type SentCommand = readonly [timeMs: number, command: BarCommand, symbol: string | undefined];
 
@@ -43,6 +44,9 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
       });
     });
     checkCurrency(runs);
+    const funded = runs.filter(({ weight }) => weight > 0).map(({ stage }) => stage);
+    const division = divisionOfSwarm(funded, venueNamesOf([options.bars, ...(options.others ?? [])]), plan.settings);
+    if (division.length > 0) options.onDivided?.(division, funded[0].rates.currency);
     const ordered = board.connect(runs);
 
     let events: SwarmEvents = { transfers: [], rebalancings: 0, lossLimitsReached: 0 };

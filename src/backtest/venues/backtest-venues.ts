@@ -28,11 +28,20 @@ export interface VenueSummary {
   readonly liquidatedMs?: number;
 }
 
+export type VenuePart = Pick<VenueSummary, "name" | "isSpot" | "startingCash">;
+
+/** What tells a venue of contracts from a spot venue, besides the data. */
+export interface VenueSigns {
+  readonly funding?: Funding | undefined;
+  /** All spot venues, where they are known. */
+  readonly spotVenues?: readonly string[] | undefined;
+}
+
 /** @throws {UserError} if the cash or the margin does not fit the venues */
 export function venuesOf(
   traded: readonly MarketTerms[],
   settings: BacktestSettings,
-  funding: Funding | undefined,
+  signs: VenueSigns,
 ): BacktestVenue[] {
   const names = venueNamesOf(traded.map(({ bars }) => bars));
   if (names.length === 0) return [{ name: undefined, isSpot: false, hasMarginCalls: statesMargin(traded), settings }];
@@ -40,7 +49,7 @@ export function venuesOf(
   return names.map((name, at) => {
     const own = settingsAt(settings, name);
     const listed = traded.filter(({ bars }) => bars.venue === name);
-    const isSpot = !listed.some((terms) => isContract(terms, funding));
+    const isSpot = !listed.some((terms) => isContract(terms, signs));
     const leverage = isSpot ? Math.min(1, own.leverage) : own.leverage;
     if ((settings.byVenue?.[name]?.leverage ?? 0) > leverage)
       throw new UserError(`--leverage: ${name} is a spot venue, which lends nothing`);
@@ -56,8 +65,9 @@ function statesMargin(markets: readonly MarketTerms[]): boolean {
   return markets.some(({ stated }) => stated.margin !== undefined);
 }
 
-export function isContract(terms: MarketTerms, funding: Funding | undefined): boolean {
+export function isContract(terms: MarketTerms, { funding, spotVenues }: VenueSigns): boolean {
   const { symbol, venue = "" } = terms.bars;
+  if (spotVenues !== undefined) return !spotVenues.includes(venue);
   const hasMargin = isMargined(terms) || terms.stated.margin !== undefined;
   return isNamedForContracts(venue) || hasMargin || fundingOf(funding, symbol) !== undefined;
 }
@@ -79,7 +89,14 @@ function cashParts(venues: readonly string[], { cash, byVenue = {} }: BacktestSe
   });
 }
 
-export function divisionText(venues: readonly VenueSummary[], currency: string): string {
+/** Empty if the data names no venue. */
+export function partsOf(venues: readonly BacktestVenue[]): VenuePart[] {
+  return venues.flatMap(({ name, isSpot, settings }) =>
+    name === undefined ? [] : { name, isSpot, startingCash: settings.cash },
+  );
+}
+
+export function divisionText(venues: readonly VenuePart[], currency: string): string {
   const parts = venues.map(
     ({ name, startingCash, isSpot }) =>
       `${numberText(startingCash)} ${currency} at ${name} (${isSpot ? "spot" : "contracts"})`,

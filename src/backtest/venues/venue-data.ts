@@ -7,7 +7,7 @@ import { namesText } from "../../core/names-text.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import type { BarOptions, Funding } from "../../data/bar-types.ts";
 import { dataFinding, readingNote } from "../../data/data-findings.ts";
-import { chooseFiles, dataFilesAt, fundingFiles } from "../../data/folder-choice.ts";
+import { chooseFiles, fundingFiles } from "../../data/folder-choice.ts";
 import { spooledBars, type SpooledBars } from "../../data/spooled-bars.ts";
 import { openUniverse } from "../../data/universe.ts";
 import { downloadOf } from "../../data/venue-files.ts";
@@ -19,6 +19,7 @@ import { chainContracts } from "../instruments/contract-chain.ts";
 import { namedAsWanted } from "../spellings.ts";
 import { isNamedForContracts } from "./venue-names.ts";
 import { checkVenue } from "./venue-options.ts";
+import { type FileAtVenue, twinDownloads } from "./side-by-side.ts";
 
 /** What the user has said about a file or a folder. */
 export interface VenueTag {
@@ -46,14 +47,6 @@ export interface VenueData {
   readonly traded: readonly SpooledBars[];
   readonly findings: Finding[];
   readonly funding?: Funding | undefined;
-}
-
-/** Whether these files and folders hold downloads of one symbol from several venues. */
-export function hasSymbolAtTwoVenues(paths: readonly string[]): boolean {
-  const downloads = paths.flatMap((path) => dataFilesAt(path)).flatMap((file) => downloadOf(file) ?? []);
-  const prices = downloads.filter(({ isFunding }) => !isFunding);
-  const bySymbol = Map.groupBy(prices, ({ symbol }) => pairKey(symbol));
-  return [...bySymbol.values()].some((alike) => alike.some(({ venue }) => venue !== alike[0].venue));
 }
 
 /** @throws {UserError} */
@@ -164,11 +157,9 @@ function filesByVenue(
   return byVenue;
 }
 
-type FileAtVenue = Readonly<Record<"venue" | "path", string>>;
-
 /** Of a folder with the downloads of several venues, a venue takes its own. */
 function statedAt(venue: string, path: string, options: BarOptions): FileAtVenue[] {
-  if (!hasSymbolAtTwoVenues([path])) return [{ venue, path }];
+  if (twinDownloads([path]).length === 0) return [{ venue, path }];
   const own = chooseFiles([path], options).files.filter((file) => downloadOf(file)?.venue === venue);
   if (own.length === 0) throw new UserError(`--data: ${path} has downloads of several venues, and none of ${venue}`);
   return own.map((file) => ({ venue, path: file }));
@@ -178,7 +169,9 @@ function downloadsAt(given: string, options: BarOptions, findings: Finding[]): F
   const { files, notes, skipped } = chooseFiles([given], options);
   findings.push(...notes.map((note) => readingNote(note)));
   if (skipped.length > 0) findings.push(dataFinding("warning", `Passed over: ${namesText(skipped, "; ")}.`));
-  const found = files.map((path) => {
+  const wanted = pairKey(splitMarketName(options.symbol ?? "").symbol);
+  const ofWanted = files.filter((path) => pairKey(downloadOf(path)?.symbol ?? path) === wanted);
+  const found = (ofWanted.length > 0 ? ofWanted : files).map((path) => {
     const venue = downloadOf(path)?.venue;
     if (venue !== undefined) return { venue, path };
     throw new UserError(`--data: nothing tells the venue of ${path}: name it, as in --data binance=${path}`);

@@ -38,7 +38,7 @@ import { DataNotices } from "./data-notices.ts";
 import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
-import { divisionText } from "../../backtest/venues/backtest-venues.ts";
+import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { paperVenueArgs } from "./paper-venues.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
@@ -94,6 +94,7 @@ export async function backtestCommand(
       outsideTests: await outsideTestsOf(options),
     };
     const book = inputs.book && { ...inputs.book, isPlayedOnce: !checks.isChecked && !checks.isCompared };
+    const isTold = options.json !== true && !terminal.isQuiet;
     let checked =
       options.queueUrl === undefined
         ? await withYoungObjects(() =>
@@ -103,6 +104,9 @@ export async function backtestCommand(
               inputs: { ...inputs, book },
               settings,
               show: (share, text) => bar.update(share, text),
+              onDivided: isTold
+                ? (venues, currency) => logInstruments(terminal, { instruments: [], venues, currency })
+                : undefined,
             }),
           )
         : await runQueued(
@@ -130,7 +134,8 @@ export async function backtestCommand(
       settings,
     });
     const { record, layers } = checked;
-    if (options.json !== true && !terminal.isQuiet) logInstruments(terminal, record);
+    // A queue's worker could not print the division at the start.
+    if (isTold) logInstruments(terminal, options.queueUrl === undefined ? { ...record, venues: undefined } : record);
     notices.notes(record.findings);
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
     else {
@@ -177,7 +182,11 @@ export async function backtestCommand(
 
 export function logInstruments(
   terminal: ReturnType<typeof createTerminal>,
-  { instruments, venues, currency }: Pick<BacktestRecord, "instruments" | "venues" | "currency">,
+  {
+    instruments,
+    venues,
+    currency,
+  }: Pick<BacktestRecord, "instruments" | "currency"> & { readonly venues?: readonly VenuePart[] | undefined },
 ): void {
   if (venues !== undefined) terminal.log(`Cash: ${divisionText(venues, currency)}`);
   const rows = instrumentRows(instruments);
