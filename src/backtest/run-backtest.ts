@@ -30,6 +30,8 @@ export interface OpenBacktest {
   readonly originMs: number;
   /** The account's. */
   readonly currency: string;
+  /** The sum over several venues. At one, each instrument's desk knows the whole account. */
+  readonly ofVenues?: { readonly cash: number; readonly equity: () => number } | undefined;
   /** When the next rows open; Infinity at the end. */
   readonly nextMs: () => number;
   readonly step: () => void;
@@ -54,7 +56,9 @@ export function openBacktest(options: BacktestOptions): OpenBacktest {
   if (portfolio !== undefined) {
     const step = (): void => complete(portfolio.step(), answer);
     const nextMs = (): number => (portfolio.nextMs >= stage.toMs ? Infinity : portfolio.nextMs);
-    return { ...shared, cursors: portfolio.holdings.map(({ cursor }) => cursor), nextMs, step };
+    const sum = { cash: stage.settings.cash, equity: (): number => portfolio.account.equity };
+    const ofVenues = stage.venues.length > 1 ? sum : undefined;
+    return { ...shared, ofVenues, cursors: portfolio.holdings.map(({ cursor }) => cursor), nextMs, step };
   }
   const [
     {

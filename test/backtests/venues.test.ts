@@ -12,6 +12,8 @@ import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { openSeries } from "../../src/data/bars.ts";
 import { writeBars } from "../../src/data/write-bars.ts";
 import { Workplace } from "../e2e/command-line.ts";
+import { backtestPlayback } from "../../src/dashboard/playback/backtest-playback.ts";
+import { reduce } from "../../src/runs/dashboard/reduce.ts";
 
 const SPOT = "BTCUSDT@binance";
 const PERP = "BTCUSDT@binance-usdm";
@@ -191,6 +193,12 @@ test("downloads bring their venues and their funding, and the run replays", asyn
   const printed = await place.json("backtest", "orders.mjs", "--data", "store", ...flags.split(" "));
   expect(printed).toMatchObject({ venues: [{ finalEquity: 2020 }, { finalEquity: 2973.08 }] });
   await place.json("replay", "runs/latest");
+
+  const playback = await backtestPlayback({ folder: place.file("runs/latest") });
+  await playback.advance({ timeNs: Infinity, event: Infinity });
+  const { run: shown, now } = reduce(undefined, playback.feed.update({} as never));
+  expect(shown.markets.map(({ venue }) => venue)).toEqual(["binance", "binance-usdm"]);
+  expect(Number(now.agents[0].profit)).toBe(-6.92);
 });
 
 test("downloads of one symbol for different periods are joined", async () => {

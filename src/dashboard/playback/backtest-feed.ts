@@ -19,6 +19,7 @@ import type { BarFill, BarOrder } from "../../backtest/bars/bar-order.ts";
 import { signOf } from "../../backtest/bars/bar-order.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import { backtestHoldings, type BacktestTrades } from "../trades/backtest-trades.ts";
+import type { OpenBacktest } from "../../backtest/run-backtest.ts";
 
 const DESK = "backtest";
 
@@ -39,8 +40,9 @@ export class BacktestFeed {
   readonly #onStep = decisionListener(DESK, this.#tables);
   #begun: DecisionEvent | undefined;
   readonly #intents = new WeakMap<BarOrder, Draft<IntentRow>>();
-  /** The first market's, which knows the whole account. */
+  /** The first market's, which knows its venue's whole account. */
   readonly #desk: BarDesk;
+  readonly #ofVenues: OpenBacktest["ofVenues"];
   readonly #currency: string;
   readonly #run: RunInfo;
   readonly #denials: Record<string, number> = {};
@@ -50,11 +52,18 @@ export class BacktestFeed {
 
   constructor(
     desks: readonly BarDesk[],
-    { name, seed, bars, currency }: { currency: string; name: string; seed: number; bars: BarFacts },
+    {
+      name,
+      seed,
+      bars,
+      currency,
+      ofVenues,
+    }: Pick<OpenBacktest, "currency" | "ofVenues"> & { name: string; seed: number; bars: BarFacts },
   ) {
     const spanMs = bars.lastMs - bars.firstMs;
     const stepMs = Math.max(1_000, bars.intervalMs);
     this.#desk = desks[0];
+    this.#ofVenues = ofVenues;
     this.#currency = currency;
     this.#positions = desks.map((desk, market) => ({
       market,
@@ -78,7 +87,7 @@ export class BacktestFeed {
         1e6,
       markets: desks.map(({ market }) => {
         const { symbol, quote, tick, lot } = market.instrument;
-        return { venue: DESK, symbol, quote, tick: tick.text, lot: lot.text };
+        return { venue: ofVenues === undefined ? DESK : market.venue, symbol, quote, tick: tick.text, lot: lot.text };
       }),
       parameters: {},
     };
@@ -121,14 +130,26 @@ export class BacktestFeed {
   }
 
   endRow(): void {
-    const { account, market } = this.#desk;
+    const { market } = this.#desk;
     const point = this.#point as Draft<PointRow>;
     const scale = 10 ** market.instrument.quoteDecimals;
-    const units = account.equityAt(this.#positions[0].closeTicks) * account.rate;
+    const units = this.#equityUnits;
     point.equity = [units / scale];
-    point.profits = [(units - account.terms.cashUnits) / scale];
+    point.profits = [(units - this.#cashUnits) / scale];
     point.positionLots = [this.#positions.map(({ desk }) => desk.account.lots)];
     this.#tables.points.touch(point);
+  }
+
+  get #equityUnits(): number {
+    const { account, market } = this.#desk;
+    if (this.#ofVenues !== undefined) return this.#ofVenues.equity() * 10 ** market.instrument.quoteDecimals;
+    return account.equityAt(this.#positions[0].closeTicks) * account.rate;
+  }
+
+  get #cashUnits(): number {
+    const { account, market } = this.#desk;
+    if (this.#ofVenues !== undefined) return this.#ofVenues.cash * 10 ** market.instrument.quoteDecimals;
+    return account.terms.cashUnits;
   }
 
   #onDecided(
@@ -185,7 +206,6 @@ export class BacktestFeed {
   }
 
   update(status: RunStatus, after?: number): Update {
-    const { account } = this.#desk;
     const { name } = this.#run;
     const agent = {
       name,
@@ -193,7 +213,7 @@ export class BacktestFeed {
       strategy: name,
       count: 1,
       isAi: this.agents.at(0)?.desk.account !== undefined,
-      profit: this.#money(account.equityAt(this.#positions[0].closeTicks) * account.rate - account.terms.cashUnits),
+      profit: this.#money(this.#equityUnits - this.#cashUnits),
       positionLots: this.#positions.map(({ desk }) => desk.account.lots),
       fills: this.#fills,
       denied: Object.values(this.#denials).reduce((sum, count) => sum + count, 0),
@@ -255,7 +275,10 @@ export class BacktestFeed {
       ),
       limits: limitViews(risk.desk),
       denials: this.#denials,
-      holdings: backtestHoldings(this.agents, this.#run.markets),
+      holdings: backtestHoldings(
+        this.agents,
+        this.#positions.map(({ desk }) => desk.market),
+      ),
       strategies: [],
       scopes: [],
       kills: [],

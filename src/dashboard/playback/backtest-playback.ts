@@ -68,7 +68,7 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
 
 function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Played {
   const agents: HostedAgent[] = [];
-  const { desks, cursors, originMs, currency, nextMs, step, finish } = openBacktest({
+  const { desks, cursors, originMs, currency, ofVenues, nextMs, step, finish } = openBacktest({
     ...options,
     onAgent: (agent) => void agents.push(agent),
     onDecision: (event) => feed.onDecision(event),
@@ -77,6 +77,7 @@ function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Pl
     ...[options.bars, ...options.others].filter(({ role }) => role === undefined).map((bars) => bars.lastMs),
   );
   const feed: BacktestFeed = new BacktestFeed(desks, {
+    ofVenues,
     ...options,
     currency,
     bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, toMs) },

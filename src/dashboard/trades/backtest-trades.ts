@@ -131,14 +131,14 @@ function unsentBy({ host }: HostedAgent, market: Market): readonly BarCommand[] 
 /** The open positions of a backtest's agents. */
 export function backtestHoldings(
   agents: readonly HostedAgent[],
-  markets: readonly { symbol: string }[],
+  markets: readonly { symbol: string; venue: string }[],
 ): HoldingView[] {
   return agents.flatMap((agent) =>
     agent.host.port.markets.flatMap((own) => {
       const lots = agent.position(own);
       if (lots === 0) return [];
       const { averageTicks, stopTicks = null, profitTicks = null } = agent.host.port.holding(own);
-      const market = markets.findIndex(({ symbol }) => symbol === own.symbol);
+      const market = markets.findIndex(({ symbol, venue }) => symbol === own.symbol && venue === own.venue);
       return { agent: agent.name, market, lots, costTicks: averageTicks, stopTicks, targetTicks: profitTicks };
     }),
   );
