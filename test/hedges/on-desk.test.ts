@@ -152,7 +152,7 @@ describe("risk judges the pair", () => {
     const halted = bidding().fill(1).kill("halt").run(20);
     expect([halted.holds, halted.alerts]).toEqual([
       [0.999, 0],
-      ["killEngaged", "unhedged"],
+      ["killEngaged", "unhedged", "exitBlocked"],
     ]);
     expect(halted.kill("release").run(10).holds).toEqual([0, 0]);
   });

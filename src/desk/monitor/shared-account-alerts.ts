@@ -1,10 +1,9 @@
 import { unitsText } from "../../core/units-text.ts";
 import type { Units } from "../../core/units.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import { budgetLeft, buyingPowerAt, worthAt } from "../risk/budget.ts";
+import { budgetLeft, worthAt } from "../risk/budget.ts";
 import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
-import { HOUSE } from "../model/roster.ts";
 
 /** Fees and dust may leave an account that began with just its budget short by this share of it. */
 const SLACK = 0.02;
@@ -62,11 +61,5 @@ function uncoveredUnits(desk: RiskDesk, budget: Budget, venue?: number): Units {
   const scope = venue === undefined ? undefined : scopes.find("venue", listing.venues[venue]);
   if (!paysCash) return worthUnits - equity.equity((scope ?? scopes.portfolio).number);
   // Other people's coins are part of the account's equity, but buy nothing.
-  const leftUnits = venue === undefined ? budgetLeft(desk) : leftAt(desk, venue);
-  return leftUnits - venues.reduce((sum, each) => sum + funds.free(each, cash), 0);
-}
-
-/** Without budgets of strategies, anybody's buying power is what is left of the venue's part. */
-function leftAt(desk: RiskDesk, venue: number): Units {
-  return buyingPowerAt({ ...desk, strategyBudgets: [] }, { agent: HOUSE, venue });
+  return budgetLeft(desk, venue) - venues.reduce((sum, each) => sum + funds.free(each, cash), 0);
 }

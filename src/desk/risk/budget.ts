@@ -40,10 +40,11 @@ function worthOf(budget: Budget | undefined): Units {
 
 /**
  * What is left of the desk's budget if the working orders of each position's worse side are filled. Shorts count like longs.
+ * @param venue for its part of a divided budget
  * @returns Infinity without a budget, and -Infinity while something cannot be valued
  */
-export function budgetLeft(desk: RiskDesk): Units {
-  return desk.budget === undefined ? Infinity : leftOf(desk.budget, usedByStrategies(desk));
+export function budgetLeft(desk: RiskDesk, venue?: number): Units {
+  return desk.budget === undefined ? Infinity : leftOf(desk.budget, usedByStrategies(desk, undefined, venue), venue);
 }
 
 /**

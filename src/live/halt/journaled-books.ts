@@ -48,6 +48,7 @@ export class JournaledBooks {
       const portfolio = new Portfolio({
         listing: listingOf(identity, exchanges),
         subAccounts: identity.agents.slice(1),
+        isDivided: exchanges.length > 1,
       });
       const books = new JournaledBooks(portfolio, new Orders(desk), marketOf(database));
       const follower = new JournalFollower(folder.journal, database);

@@ -63,7 +63,10 @@ export class PositionTally {
     const [house, ...agents] = this.#parts.journal.portfolio.subAccounts;
     let byHandLots = house.positions[this.#market].lots;
     let lots = agents.reduce((sum, { positions }) => sum + positions[this.#market].lots, 0);
-    let feeUnits = agents.reduce((sum, { fees }) => sum + Number(fees.of(baseAsset)), 0);
+    let feeUnits = agents.reduce(
+      (sum, agent) => sum + Number(agent.feesInKind(this.#parts.terms.options.venue, baseAsset)),
+      0,
+    );
     const leastLots = Math.min(0, lots);
     for (const fill of fills) {
       if (this.#isOwn(fill)) {
