@@ -112,8 +112,15 @@ export class DeskMemory {
     for (const entry of this.entries()) {
       const text = exactJson(entry);
       texts.push(text);
-      if (!LEADERS_OWN.has(entry.kind) && !SIGNALS.has(entry.kind)) hash.longText(text);
+      if (!LEADERS_OWN.has(entry.kind) && !SIGNALS.has(entry.kind)) hash.longText(hashedText(entry, text));
     }
     return { texts, hash: hash.digest() };
   }
+}
+
+/** Whether payments are kept by venue depends on the scenario, which may have changed since a checkpoint. */
+function hashedText(entry: DeskEntry, text: string): string {
+  if (entry.kind !== "paymentsKept" || entry.receivedAt === undefined) return text;
+  const { receivedAt: _, ...sums } = entry;
+  return exactJson(sums);
 }
