@@ -11,6 +11,7 @@ import { volatility } from "./statistics/volatility.ts";
 import { winRate } from "./statistics/win-rate.ts";
 import type { TrackRecord } from "./track-record.ts";
 import { excessReturnsOf } from "./statistics/risk-free.ts";
+import { withPairsJoined } from "./hedged-trades.ts";
 
 /** The headline statistics. Rates are fractions, ratios are annualised, and null means undefined. */
 export interface Performance {
@@ -24,7 +25,7 @@ export interface Performance {
   readonly maxDrawdown: number;
   /** The longest time from a peak until it was regained, or until the end. */
   readonly maxDrawdownDays: number;
-  /** Closed trades, from flat to flat. */
+  /** Closed trades, from flat to flat. The legs of a hedged pair count as one. */
   readonly trades: number;
   readonly winRate: number | null;
   readonly profitFactor: number | null;
@@ -38,7 +39,7 @@ export function performanceOf(record: TrackRecord): Performance {
   const returns = dailyReturns(record);
   const excess = record.daily.cashGrowth === undefined ? returns : excessReturns(record);
   const periods = periodsPerYear(record);
-  const profits = record.trades.map(({ profit }) => profit);
+  const profits = withPairsJoined(record).trades.map(({ profit }) => profit);
   const totalReturn = ratio(netProfit(record), record.startingCash);
   const growth = totalReturn === null || isRuined(record) ? null : cagr({ totalReturn, days: daysOf(record) });
   const maxDrawdown = record.drawdowns.at(0)?.depth ?? 0;

@@ -24,6 +24,8 @@ import { estimateSharpe, sharpeError } from "./statistics/probabilistic-sharpe.t
 import type { Finding, TrackRecord } from "./track-record.ts";
 import { tradeGroupsOf, type TradeGroups } from "./trade-groups.ts";
 import { staysInvested } from "./statistics/exposure.ts";
+import { carryOf } from "./carry.ts";
+import { withPairsJoined } from "./hedged-trades.ts";
 
 /** A track record with its statistics and their criticism. */
 export interface Results extends Evidence {
@@ -39,7 +41,7 @@ export interface Results extends Evidence {
 }
 
 /** What the JSON of every kind of run says about its results. */
-export type ResultFigures = Pick<Results, "performance" | "benchmarkPerformance" | "tradeGroups" | "members">;
+export type ResultFigures = Pick<Results, "performance" | "benchmarkPerformance" | "tradeGroups" | "members" | "carry">;
 
 export interface ChecklistItem {
   readonly target: string;
@@ -73,11 +75,13 @@ export function resultsOf(record: TrackRecord): Results {
   const returns = dailyReturns(record);
   const estimate = estimateSharpe(excessReturns(record));
   const benchmarkPerformance = benchmarkPerformanceOf(record);
+  const joined = withPairsJoined(record);
   const evidence = {
-    record,
+    record: joined,
+    ...(joined !== record && { carry: carryOf(record) }),
     performance,
     returns,
-    isInvested: staysInvested(record),
+    isInvested: staysInvested(joined),
     estimate,
     benchmarkPerformance,
     benchmarkReturn: benchmarkPerformance.totalReturn,
@@ -86,12 +90,13 @@ export function resultsOf(record: TrackRecord): Results {
   const { sharpe } = performance;
   return {
     ...evidence,
+    record,
     sharpeInterval: sharpe === null ? null : [sharpe - margin, sharpe + margin],
     findings: findingsOf(evidence),
     checklist: checklistOf(evidence),
     portfolio: portfolioOf(record),
-    tradeGroups: tradeGroupsOf(record),
-    members: membersOf(record),
+    tradeGroups: tradeGroupsOf(joined),
+    members: membersOf(joined),
   };
 }
 
@@ -100,8 +105,9 @@ export function resultFigures({
   benchmarkPerformance,
   tradeGroups,
   members,
+  carry,
 }: ResultFigures): ResultFigures {
-  return { performance, benchmarkPerformance, tradeGroups, ...(members && { members }) };
+  return { performance, benchmarkPerformance, tradeGroups, ...(members && { members }), ...(carry && { carry }) };
 }
 
 function findingsOf(evidence: Evidence): Finding[] {
@@ -110,14 +116,16 @@ function findingsOf(evidence: Evidence): Finding[] {
     const outcome = given.some((finding) => finding.check === check) ? undefined : run(evidence);
     return outcome === undefined ? [] : [{ check, severity: outcome[0], sentence: outcome[1] }];
   });
-  return [...given, ...own].toSorted((a, b) => rankOf(a, evidence.record) - rankOf(b, evidence.record));
+  return [...given, ...own].toSorted((a, b) => rankOf(a, evidence) - rankOf(b, evidence));
 }
 
-function rankOf({ check, severity }: Finding, { warmUp }: TrackRecord): number {
+function rankOf({ check, severity }: Finding, { record: { warmUp }, carry }: Evidence): number {
   // The heading tells of that warm-up, so its note must not push a warning off the screen.
   if (check === "history" && warmUp !== undefined) return SEVERITIES.indexOf(severity);
   // The terminal has room for few findings, and a look ahead would void all the others.
   if (check === "look-ahead" && severity === "not checked") return 0.75;
+  // A hedged pair's smooth curve meets every target, and needs its caveat beside them.
+  if (check === "significance" && severity === "warning" && carry !== undefined) return 0.9;
   // Earlier rules may be the cause of the other warnings.
   if (check === "rules") return 0.25;
   return Math.min(SEVERITIES.indexOf(severity), check === "history" || check === "universe" ? 0.5 : Infinity);

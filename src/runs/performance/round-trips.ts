@@ -110,7 +110,7 @@ export class RoundTrips {
     if (position !== undefined) position.dividends += amount;
   }
 
-  openAt(exitMs: number, priceOf: Valuer): RoundTrip[] {
+  openAt(exitMs: number, priceOf: Valuer, { statesHeld = false } = {}): RoundTrip[] {
     return [...this.#positions.values()].flatMap((positions) =>
       Array.from(positions.values(), (position) => {
         const given = priceOf(position.first) ?? NaN;
@@ -119,7 +119,8 @@ export class RoundTrips {
         const closed = { ...position };
         noteGain(closed, gainAt(closed, mark.price, mark.pointValue));
         realise(closed, closed.heldQty, mark);
-        return tripOf(closed, { exitMs, heldValue: closed.heldQty * mark.price });
+        const trip = tripOf(closed, { exitMs, heldValue: closed.heldQty * mark.price });
+        return statesHeld ? { ...trip, heldQty: closed.heldQty, lastPrice: mark.price } : trip;
       }),
     );
   }

@@ -212,4 +212,9 @@ export interface RoundTrip {
   readonly venue?: string | undefined;
   /** The `exit` of its last fill, the tag of the order that closed it, or "order". An open trade has none. */
   readonly exitReason?: string | undefined;
+  /** Of an open trade in a run with several venues or a hedge: what is left of it, and the price that values that. */
+  readonly heldQty?: number;
+  readonly lastPrice?: number;
+  /** Set where a report has joined the legs of a hedged pair. */
+  readonly isPair?: boolean;
 }

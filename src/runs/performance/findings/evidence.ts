@@ -2,6 +2,7 @@ import type { Performance } from "../performance.ts";
 import type { SharpeEstimate } from "../statistics/probabilistic-sharpe.ts";
 import type { Finding, TrackRecord } from "../track-record.ts";
 import type { BenchmarkPerformance } from "../benchmark-performance.ts";
+import type { CarryResult } from "../carry.ts";
 
 /** The figures that checks and reports share. */
 export interface Evidence {
@@ -15,6 +16,8 @@ export interface Evidence {
   /** The return of buying and holding, without costs. */
   readonly benchmarkReturn: number | null;
   readonly benchmarkPerformance: BenchmarkPerformance;
+  /** Of a run with hedged pairs. */
+  readonly carry?: CarryResult;
 }
 
 /** The result of a check, or undefined if the check does not apply to the run. */

@@ -34,8 +34,13 @@ export function checkSampleSize({ record, isInvested }: Evidence): Outcome {
   return ["warning", `With ${found}, the sample is small: aim for ${wanted} or more.`];
 }
 
-export function checkSignificance({ record, estimate, performance }: Evidence): Outcome {
+export function checkSignificance({ record, estimate, performance, carry }: Evidence): Outcome {
   if (estimate === null || estimate.periods < DAYS_MIN || estimate.sharpe <= 0) return undefined;
+  if (carry !== undefined && (performance.sharpe ?? 0) > SHARPE_PLAUSIBLE_MAX)
+    return [
+      "warning",
+      `A Sharpe ratio of ${numberText(performance.sharpe)} misses a hedged pair's rare losses, such as a liquidated leg or a failed exchange: see stress, and check that the fills are realistic.`,
+    ];
   if (daysOf(record) >= 365 && (performance.sharpe ?? 0) > SHARPE_PLAUSIBLE_MAX)
     return [
       "warning",
@@ -70,10 +75,10 @@ export function checkOverfitting({ record: { trials } }: Evidence): Outcome {
 }
 
 /** Daily positions describe only a strategy that holds one instrument for days. */
-export function checkTiming({ record, returns, isInvested }: Evidence): Outcome {
+export function checkTiming({ record, returns, isInvested, carry }: Evidence): Outcome {
   const { daily, fills, trades, instrument } = record;
   if (isInvested || returns.length < DAYS_MIN || trades.length < 2 || netProfit(record) <= 0) return undefined;
-  if (fills.some((fill) => fill.instrument !== instrument)) return undefined;
+  if (carry !== undefined || fills.some((fill) => fill.instrument !== instrument)) return undefined;
   if (mean(trades.map(({ entryMs, exitMs }) => exitMs - entryMs)) < 2 * DAY_MS) return undefined;
   // A price that reaches zero has no returns.
   if (daily.price.some((price) => price <= 0)) return undefined;

@@ -10,7 +10,7 @@ const FEE_PLAUSIBLE_MAX = 0.01;
 /** Sharpe ratios that are closer count as equal. */
 const SHARPE_GAP_MIN = 0.05;
 
-export function checkProfit({ record }: Evidence): Outcome {
+export function checkProfit({ record, carry }: Evidence): Outcome {
   const profit = netProfit(record);
   if (isRuined(record)) return ["critical", "The account lost all its equity: trade smaller positions."];
   if (record.fills.length === 0 && record.findings?.some(({ check }) => check === "model") === true)
@@ -24,7 +24,7 @@ export function checkProfit({ record }: Evidence): Outcome {
       `The strategy made ${moneyText(profit)} ${record.currency}, and cash alone would have earned ${moneyText(ofCash)}.`,
     ];
   if (profit >= 0) return undefined;
-  const gross = grossProfit(record);
+  const gross = grossProfit(record) + (carry?.funding ?? 0);
   const lost = `The strategy lost ${moneyText(-profit)} ${record.currency}`;
   if (gross <= 0) return ["critical", `${lost}, and made nothing before costs either.`];
   return ["critical", `${lost}, although it made ${moneyText(gross)} before costs: trade less often or more cheaply.`];
@@ -80,12 +80,14 @@ export function checkFees({ record, performance: { totalReturn } }: Evidence): O
 }
 
 export function checkBorrowing({ record: { trades, openTrades, costs, mode } }: Evidence): Outcome {
-  const shorts = [...trades, ...openTrades].filter(({ side }) => side === "short").length;
+  const shorts = [...trades, ...openTrades].filter(({ side, isPair }) => side === "short" || isPair === true).length;
   if (mode !== "backtest" || shorts === 0 || costs.borrow !== 0 || costs.funding !== 0) return undefined;
   return ["note", `${plural(shorts, "short trade")} paid neither borrowing costs nor funding: add your venue's rates.`];
 }
 
-export function checkBenchmark({ record, benchmarkPerformance: held, performance: own }: Evidence): Outcome {
+export function checkBenchmark({ record, benchmarkPerformance: held, performance: own, carry }: Evidence): Outcome {
+  // A hedged pair takes no part in the market's moves.
+  if (carry !== undefined) return undefined;
   if (held.totalReturn === null || own.totalReturn === null || record.fills.length === 0) return undefined;
   const found = `Buying and holding returned ${signed(percentText(held.totalReturn))}, against the strategy's ${signed(percentText(own.totalReturn))}`;
   if (own.totalReturn >= held.totalReturn) return ["passed", `${found}.`];

@@ -9,10 +9,12 @@ export function headlineRows(results: Results): (readonly [string, string, strin
   const { record, performance, sharpeInterval, benchmarkReturn, benchmarkPerformance: held } = results;
   const { currency, openTrades } = record;
   const profit = netProfit(record);
-  const costs = sum(Object.values(record.costs));
+  // Funding is what a hedged pair earns, and must not hide its costs.
+  const income = results.carry?.funding ?? 0;
+  const costs = sum(Object.values(record.costs)) + income;
   const yearly =
     daysOf(record) >= 365 && performance.cagr !== null ? `, ${signed(percentText(performance.cagr))} a year` : "";
-  const gross = grossProfit(record);
+  const gross = grossProfit(record) + income;
   const share = costs > 0 && gross > 0 ? `, ${percentText(costs / gross)} of the gross profit` : "";
   const clock = new ReportClock(record);
   const worst = record.drawdowns.at(0);
@@ -21,6 +23,7 @@ export function headlineRows(results: Results): (readonly [string, string, strin
     ...(performance.profitFactor === null ? [] : [`profit factor ${numberText(performance.profitFactor)}`]),
     ...(openTrades.length === 0 ? [] : [`${openTrades.length} still open`]),
   ];
+  const ofPairs = results.carry === undefined ? "" : "; a hedged pair counts as one";
   return [
     ["Net return", signed(percentText(performance.totalReturn)), `${signed(moneyText(profit))} ${currency}${yearly}`],
     ["Buy and hold", signed(percentText(benchmarkReturn)), `${record.instrument}, without costs`],
@@ -42,7 +45,7 @@ export function headlineRows(results: Results): (readonly [string, string, strin
     ],
     record.mode === "backtest" && results.isInvested && performance.trades === 0
       ? ["Positions", numberText(openTrades.length, 0), `still open, after ${plural(record.fills.length, "fill")}`]
-      : ["Closed trades", numberText(performance.trades, 0), trades.join(", ")],
+      : ["Closed trades", numberText(performance.trades, 0), trades.join(", ") + ofPairs],
     ["Costs", moneyText(costs), currency + share],
   ];
 }

@@ -29,6 +29,8 @@ import {
 } from "./results-tables.ts";
 import { equityChart, MARKED_TRADES_MAX, tradesChart } from "./time-charts.ts";
 import { GROUPINGS, groupTable } from "./group-tables.ts";
+import { withPairsJoined } from "../../performance/hedged-trades.ts";
+import { carryRows } from "./carry-rows.ts";
 
 const LISTED_TRADES_MAX = 20;
 
@@ -42,7 +44,8 @@ export function resultsHtml(results: Results): string {
   return articleHtml(articleOf(results));
 }
 
-function articleOf(results: Results): PanelArticle {
+function articleOf(byLeg: Results): PanelArticle {
+  const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
   const { record } = results;
   const clock = new ReportClock(record);
   const tiles = headlineRows(results).map(([name, value, remark], index) => {
@@ -81,7 +84,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       isEssential: true,
       html: equityChart(record, clock),
     },
-    { title: "From gross to net", remark: currency, width: 2, isEssential: true, html: costsTable(record) },
+    { ...profitPanel(results), remark: currency, width: 2, isEssential: true },
     ...memberPanels(results, clock),
     ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
     {
@@ -127,7 +130,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
     { title: "Worst drawdowns", width: 3, html: years && drawdownsTable(record, clock) },
     {
       title: "By instrument",
-      remark: `${currency}, including open trades and dividends`,
+      remark: `${currency}, including open trades and dividends${results.carry === undefined ? "" : "; the legs of a pair count apart here"}`,
       html: instrumentsTable(portfolio, record.interest),
     },
     // An agent for each of many instruments would repeat that table at full length, and a swarm has its members.
@@ -152,6 +155,14 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
     },
     { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
   ];
+}
+
+function profitPanel({ record, carry }: Results): Pick<Panel, "title" | "html"> {
+  if (carry === undefined) return { title: "From gross to net", html: costsTable(record) };
+  const rows = carryRows(carry).map(
+    ([name, value, remark]) => `<tr><td>${name}<br><small>${remark}</small></td><td>${value}</td></tr>`,
+  );
+  return { title: "Funding, basis and fees", html: `<table>${rows.join("")}</table>` };
 }
 
 function memberPanels({ record, members }: Results, clock: ReportClock): Panel[] {

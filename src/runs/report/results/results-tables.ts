@@ -22,6 +22,7 @@ import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
 import { tableOf } from "../html.ts";
 import type { ReportClock } from "./clock.ts";
 import { intervalText } from "./headline.ts";
+import { GROUP_NAMES } from "../../performance/trade-groups.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
@@ -134,7 +135,7 @@ export function tradesTable(trades: readonly RoundTrip[], clock: ReportClock): s
   const rows = trades.map((trade) => [
     clock.full(trade.entryMs),
     trade.agent,
-    `${trade.side} ${amountText(trade.qty)} ${trade.instrument}`,
+    `${GROUP_NAMES.bySide(trade)} ${amountText(trade.qty)} ${trade.instrument}`,
     spanText(trade.exitMs - trade.entryMs),
     amountText(trade.entryPrice),
     amountText(trade.exitPrice),

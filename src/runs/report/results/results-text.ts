@@ -6,6 +6,8 @@ import { headlineRows } from "./headline.ts";
 import { memberLines } from "./member-panels.ts";
 import { portfolioRows } from "./portfolio-panels.ts";
 import { groupLines } from "./group-tables.ts";
+import { withPairsJoined } from "../../performance/hedged-trades.ts";
+import { carryRows } from "./carry-rows.ts";
 
 const COLUMNS = 80;
 const REMARK_COLUMN = 32;
@@ -16,8 +18,9 @@ const LINES_MAX = 21;
  * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades or of members. It ends with a line break.
  * @param table lines that take the place of the lesser figures
  */
-export function resultsText(results: Results, table?: string): string {
-  const { record, performance, checklist, findings } = results;
+export function resultsText(byLeg: Results, table?: string): string {
+  const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
+  const { record, carry, performance, checklist, findings } = results;
   const { sortino, volatility } = performance;
   const passed = checklist.filter((item) => item.passed);
   const rows = [
@@ -26,7 +29,7 @@ export function resultsText(results: Results, table?: string): string {
       numberText(sortino),
       volatility === null ? "" : `volatility ${percentText(volatility)} a year`,
     ]),
-    ...portfolioRows(results.portfolio),
+    ...portfolioRows(results.portfolio).filter(([name]) => carry === undefined || name !== "Instruments"),
     ...(record.interest === undefined
       ? []
       : [
@@ -39,7 +42,10 @@ export function resultsText(results: Results, table?: string): string {
     ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
   ];
   const ofTrades = table === undefined ? groupLines(results) : [];
-  const groups = results.members === undefined ? ofTrades : memberLines(results.members, record.startingCash);
+  const groups = [
+    ...(carry === undefined ? [] : [...carryRows(carry).flatMap(figureLines), ""]),
+    ...(results.members === undefined ? ofTrades : memberLines(results.members, record.startingCash)),
+  ];
   const lines = [
     `${record.name} on ${record.market ?? record.instrument} (${record.mode})`,
     ...wrap(new ReportClock(record).period, COLUMNS),
