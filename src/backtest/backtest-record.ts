@@ -8,6 +8,7 @@ import type { Sleeve } from "./sleeve.ts";
 import type { OpenColumn } from "../agents/strategy/own-column.ts";
 import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
+import type { ShortMargin } from "./portfolio/short-margin.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */
@@ -23,6 +24,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly instruments: readonly InstrumentSummary[];
   /** If the data names venues. */
   readonly venues?: readonly VenueSummary[];
+  /** Of several venues, each that was net short, when its margin was tightest. */
+  readonly shortMargins?: readonly ShortMargin[];
   /** Length of the agent's bars. */
   readonly barMs: number;
   /** Whether the agent ran at every event. */

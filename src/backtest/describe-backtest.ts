@@ -49,6 +49,8 @@ const HINTS: Readonly<Record<string, string>> = {
   insufficientFunds: FUNDS_HINT,
   reducingOnly: "a closing order found nothing left to close",
   restricted: "the symbol was restricted, or outside of its inUniverse",
+  hedgeRoom: "an entry is cut so that its hedge fits",
+  hedgeOnly: "only agent.hedge adds to a hedge, so trade the first leg",
   maxQty: "use a larger --lot",
   invalidIntent: "check for quantities below one lot and for missing prices, or exits on the wrong side",
 };

@@ -61,6 +61,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
       ...(plots &&
         (options.plots === "columns" ? { plotColumns: plots.columns } : { plots: plotPointsOf(plots.columns) })),
       parameters: settings.parameters,
+      venues: stage.venues,
       warmUp: fairStart.warmUp,
       interest: stage.interest?.earned,
       ...(sleeves.length > 1 && {
@@ -75,6 +76,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
   const traded = sleeves.map(({ terms }) => terms);
   const instruments = traded.map((terms) => summaryOf(terms, settings));
   const venues = venueSummaries(stage, portfolio, record);
+  const shortMargins = portfolio?.account.all.flatMap(({ tightest }) => tightest ?? []) ?? [];
   options.onMetRules?.(rulesMetBy(stage, sleeves));
   return {
     ...record,
@@ -82,6 +84,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
     ...(portfolio && settings.rules["own-clocks"] && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
     ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues }),
     ...(venues.length > 0 && { venues }),
+    ...(shortMargins.length > 0 && { shortMargins }),
     counts,
     instruments,
     ownColumns: stage.columns.madeByUser,

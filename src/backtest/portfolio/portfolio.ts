@@ -332,6 +332,7 @@ export class Portfolio {
     const { equity } = this.#account;
     const recorded = this.#isOver ? Math.min(0, equity) : equity;
     this.#stage.recorder.mark(this.#closedMs, recorded, this.#benchmarkPrice, this.#leadPrice);
+    this.#account.noteMargins(this.#closedMs);
   }
 
   /** One agent is about to get these bars. Agents that are still to get theirs share the cash, so they trade now too. */

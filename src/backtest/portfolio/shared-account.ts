@@ -40,6 +40,14 @@ export class SharedAccount {
     return this.#value;
   }
 
+  get shortValue(): number {
+    return -this.#value;
+  }
+
+  get maintenance(): number {
+    return this.#maintenance;
+  }
+
   /** Without the interest. */
   get tradingProfit(): number {
     return this.#profit - this.interest;

@@ -2,6 +2,7 @@ import type { CashInterest } from "../cash-interest.ts";
 import type { BacktestVenue } from "../venues/backtest-venues.ts";
 import type { Holding } from "./holding.ts";
 import { SharedAccount } from "./shared-account.ts";
+import { isTighter, type ShortMargin } from "./short-margin.ts";
 
 export interface VenueAccount {
   readonly venue: BacktestVenue;
@@ -9,6 +10,8 @@ export interface VenueAccount {
   readonly holdings: readonly Holding[];
   /** The opening of the row in which it was liquidated. */
   liquidatedMs: number | undefined;
+  /** The close at which the smallest rally would have liquidated it. */
+  tightest: ShortMargin | undefined;
 }
 
 /** A portfolio's money: an account at each venue. Cash and margin are each one's own, and only limits and sizes go by the sum. */
@@ -21,6 +24,7 @@ export class VenueAccounts {
       account: new SharedAccount(venue.settings),
       holdings: holdings.filter(({ venueAt }) => venueAt === at),
       liquidatedMs: undefined,
+      tightest: undefined,
     }));
   }
 
@@ -85,6 +89,15 @@ export class VenueAccounts {
     for (const each of this.all) {
       const share = allIdle > 0 ? earningCashOf(each) / allIdle : 1 / this.all.length;
       each.account.interest += share * (interest.earned - before);
+    }
+  }
+
+  noteMargins(atMs: number): void {
+    if (this.all.length === 1) return;
+    for (const each of this.all) {
+      if (!isTighter(each.account, each.tightest)) continue;
+      const { equity, maintenance, shortValue } = each.account;
+      each.tightest = { venue: each.venue.name ?? "", atMs, equity, maintenance, shortValue, totalEquity: this.equity };
     }
   }
 

@@ -6,8 +6,11 @@ import { BarCursor } from "../bar-cursor.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { Rate, Rates } from "../instruments/rates.ts";
 import { markAt } from "./spans.ts";
+import { twinKeyOf } from "../venues/venue-names.ts";
 
-const ORDERED_EXITS: ReadonlySet<TrackFill["exit"]> = new Set([undefined, "close", "time"]);
+/** Legs whose net value is at most this share of their gross value are balanced. */
+export const BALANCED_SHARE = 0.05;
+const ORDERED_EXITS: ReadonlySet<TrackFill["exit"]> = new Set([undefined, "close", "time", "hedge", "unwind"]);
 
 /** A position as it is held at a close, or as it will be once the orders of that close have filled. */
 type Counting = "held" | "ordered";
@@ -25,8 +28,8 @@ export interface HeldPosition {
 export interface Holdings {
   readonly atMs: number;
   readonly equity: number;
-  /** Which of the two outweighs the other. */
-  readonly side: "long" | "short";
+  /** Which of the two outweighs the other. `hedged` if each symbol is balanced between its venues. */
+  readonly side: "long" | "short" | "hedged";
   /** Longs and shorts together, as a share of the equity. */
   readonly exposure: number;
   /** The largest first. */
@@ -40,23 +43,30 @@ export interface TradedRun {
   readonly rates: Rates;
 }
 
-/** The close with the largest exposure among those that are net long, and the same for short. The larger comes first. */
+/** The close with the largest exposure among those that are net long, and the same for short and hedged. The larger comes first. */
 export function largestHoldings(run: TradedRun, { startMs, endMs }: Period, counting: Counting): Holdings[] {
   const { path } = run;
   const first = markAt(path, startMs);
   const count = markAt(path, endMs) - first + 1;
   const gross = new Float64Array(count);
   const net = new Float64Array(count);
-  for (const position of positionsOf(run, counting))
+  const unhedged = new Float64Array(count);
+  for (const legs of Map.groupBy(positionsOf(run, counting), ({ twinKey }) => twinKey).values())
     for (let at = 0; at < count; at++) {
-      position.moveTo(path.timeMs[first + at]);
-      gross[at] += Math.abs(position.value);
-      net[at] += position.value;
+      let value = 0;
+      for (const leg of legs) {
+        leg.moveTo(path.timeMs[first + at]);
+        gross[at] += Math.abs(leg.value);
+        value += leg.value;
+      }
+      net[at] += value;
+      unhedged[at] += Math.abs(value);
     }
 
   const largest = new Map<Holdings["side"], { mark: number; exposure: number }>();
   for (let at = 0; at < count && path.equity[first + at] > 0; at++) {
-    const side = net[at] < 0 ? "short" : "long";
+    const heavier = net[at] < 0 ? "short" : "long";
+    const side = unhedged[at] <= BALANCED_SHARE * gross[at] ? "hedged" : heavier;
     const exposure = gross[at] / path.equity[first + at];
     if (exposure > (largest.get(side)?.exposure ?? 0)) largest.set(side, { mark: first + at, exposure });
   }
@@ -70,6 +80,10 @@ export function largestHoldings(run: TradedRun, { startMs, endMs }: Period, coun
     };
   });
   return found.sort(byExposure);
+}
+
+export function positionText({ side }: Holdings): string {
+  return side === "hedged" ? "hedged position" : `net ${side} position`;
 }
 
 export function byExposure(one: Holdings, other: Holdings): number {
@@ -102,6 +116,7 @@ export function ownRateOf(terms: MarketTerms, rates: Rates): Rate | undefined {
 /** One instrument's position, followed through its fills and splits. */
 export class Position {
   readonly symbol: string;
+  readonly twinKey: string;
   qty = 0;
   price = 0;
   /** In the account's currency. */
@@ -118,6 +133,7 @@ export class Position {
 
   constructor(terms: MarketTerms, fills: readonly TrackFill[], rate: Rate | undefined, counting: Counting) {
     this.symbol = terms.bars.symbol;
+    this.twinKey = twinKeyOf(terms.bars);
     this.#cursor = new BarCursor(terms.bars, -Infinity);
     this.#fills = fills;
     this.#actions = terms.actions;

@@ -14,6 +14,8 @@ import { endOfData, factsOf, openInputs, type RunAnswer, type RunTask } from "..
 import type { Loss, Probed } from "./probe.ts";
 import { type Blow, blowsAt, EPISODES_MAX, type Shock, type Target } from "./shocks.ts";
 import { type Spread, spreadOf } from "./spread.ts";
+import { positionText } from "./positions.ts";
+import { type RallyMargin, rallyMarginOf } from "./rally-margin.ts";
 
 /** Fewer days hold too few bad ones to draw from. */
 const DAYS_MIN = 180;
@@ -35,6 +37,8 @@ export interface CandleStress {
   readonly worst: (Loss & { readonly cause: string }) | null;
   /** The largest position of each side that the strategy has had, and what was struck at it. */
   readonly struck: readonly (Target & { readonly blows: readonly BlowResult[] })[];
+  /** With several venues, for each that was net short. */
+  readonly margins?: readonly RallyMargin[];
   readonly badDays: BadDays | null;
   /** Where rows are longer than an hour, the worst hour is the worst row. */
   readonly rowMs: number;
@@ -52,6 +56,8 @@ export interface BlowResult extends Pick<Blow, "kind" | "name" | "move"> {
   readonly loss: number | null;
   /** What the episode cost in the real run, with whatever was held then. */
   readonly realLoss: number | null;
+  /** Set if one of several venues closed its positions, which the loss of their sum may not show. */
+  readonly isLiquidated?: boolean;
 }
 
 /** The days on which the benchmark fell most, as they really were. */
@@ -93,7 +99,9 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
     rates: new Rates(record.currency, instruments, inputs.settings.fixedRates),
     barMs: record.barMs,
   };
-  const aimed = real.largest.map((held) => {
+  // Beside a long and a short position, a hedged one is the least at risk.
+  const targets = real.largest.length > 2 ? real.largest.filter(({ side }) => side !== "hedged") : real.largest;
+  const aimed = targets.map((held) => {
     const target = { held, ordered: real.largestOrdered.find(({ side }) => side === held.side) ?? held };
     return { ...target, blows: blowsAt(target, shocks, market) };
   });
@@ -112,7 +120,7 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
   ];
   const causes = [
     "the real history",
-    ...aimed.flatMap((each) => each.blows.map(({ name }) => `${name}, at its largest net ${each.held.side} position`)),
+    ...aimed.flatMap((each) => each.blows.map(({ name }) => `${name}, at its largest ${positionText(each.held)}`)),
     ...numbers.map((number) => `redrawn history ${number}`),
   ];
   const outcomes = await lanes.runAll(tasks, outcomeOf);
@@ -122,7 +130,16 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
     (period && again?.windowLosses[windows.indexOf(period)]) ?? null;
   const resultOf = (blow: Blow): BlowResult => {
     const { kind, name, move, traded } = blow;
-    return { kind, name, move, loss: others[blows.indexOf(blow)]?.loss.share ?? null, realLoss: realLossIn(traded) };
+    const probed = others[blows.indexOf(blow)];
+    const isLiquidated = probed?.hasMarginCall === true && (record.venues?.length ?? 0) > 1;
+    return {
+      kind,
+      name,
+      move,
+      loss: probed?.loss.share ?? null,
+      realLoss: realLossIn(traded),
+      ...(isLiquidated && { isLiquidated }),
+    };
   };
   const losses = outcomes.flatMap((outcome, at) => ("loss" in outcome ? { cause: causes[at], ...outcome.loss } : []));
   const failures = outcomes.flatMap((outcome, at) => ("failure" in outcome ? { cause: causes[at], ...outcome } : []));
@@ -134,6 +151,7 @@ export async function runStress(plan: StressPlan): Promise<CandleStress> {
     record,
     worst: losses.sort((a, b) => a.share - b.share).find(({ share }) => share < 0) ?? null,
     struck: aimed.map((each) => ({ ...each, blows: each.blows.map((blow) => resultOf(blow)) })),
+    ...(record.shortMargins && { margins: record.shortMargins.map((margin) => rallyMarginOf(margin, shocks)) }),
     badDays: badDaysOf(record),
     rowMs: longestRowMs(series),
     real: spreadsOf([real]),

@@ -6,7 +6,7 @@ import { longestRowMs, type RealSeries } from "../histories/real-series.ts";
 import type { Strike } from "../histories/strike.ts";
 import { percentOf } from "./stress-size.ts";
 import { type Episode, Episodes, moveAgainst } from "./episodes.ts";
-import type { Holdings } from "./positions.ts";
+import { BALANCED_SHARE, type Holdings } from "./positions.ts";
 import { twinKeyOf } from "../venues/venue-names.ts";
 
 export const DEFAULT_SHOCKS = ["gap", "outage"] as const;
@@ -14,8 +14,6 @@ const OUTAGE_MS = 4 * HOUR_MS;
 /** A backtest refuses an exchange rate that is much older. */
 const OUTAGE_MS_MAX = WEEK_MS;
 const PERCENT_MAX = { gap: 99, crash: 99, rally: 1_000 };
-/** Legs whose net value is at most this share of their gross value are balanced. */
-const BALANCED_SHARE = 0.05;
 const EPISODE_LENGTHS = [
   { name: "day", lengthMs: DAY_MS },
   { name: "week", lengthMs: WEEK_MS },

@@ -6,9 +6,10 @@ import { ReportClock } from "../../runs/report/results/clock.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 import { OWN_DATA } from "../extra-data.ts";
 import { derivedColumnFindings } from "../luck/backtest-luck.ts";
-import type { Holdings } from "./positions.ts";
+import { type Holdings, positionText } from "./positions.ts";
 import type { CandleStress } from "./run-stress.ts";
 import type { Spread } from "./spread.ts";
+import { rallyFinding, rallyTable } from "./rally-margin.ts";
 
 const POSITIONS_NAMED = 3;
 /** Redrawn months may be idle this much more often than real ones before that is worth a warning. */
@@ -33,10 +34,11 @@ export function worstLossLines({ worst, record, real, redrawn }: CandleStress): 
 }
 
 export function stressTables(stress: CandleStress): ReportTable[] {
-  if (stress.worst === null) return [];
   const clock = new ReportClock(stress.record);
+  const margins = (stress.margins ?? []).map((margin) => rallyTable(margin, clock, stress.record.currency));
+  if (stress.worst === null) return margins;
   const struck = stress.struck.map(({ held, ordered, blows }) => ({
-    title: `Struck at its largest net ${held.side} position`,
+    title: `Struck at its largest ${positionText(held)}`,
     remark: [
       `On ${clock.brief(held.atMs - 1)} it held ${heldText(held)}.`,
       ...(percentText(ordered.exposure) === percentText(held.exposure)
@@ -46,14 +48,14 @@ export function stressTables(stress: CandleStress): ReportTable[] {
           ]),
     ].join(" "),
     head: ["", "move against it", "loss", "loss back then"],
-    rows: blows.map(({ kind, name, move, loss, realLoss }) => [
-      name,
+    rows: blows.map(({ kind, name, move, loss, realLoss, isLiquidated }) => [
+      isLiquidated === true ? `${name}, liquidated` : name,
       percentText(move),
       loss === null ? "failed" : percentText(loss),
       kind === "episode" ? percentText(realLoss) : "",
     ]),
   }));
-  return [...struck, ...(stress.redrawn.whole === null ? [] : [spreadTable(stress), limitsTable(stress)])];
+  return [...margins, ...struck, ...(stress.redrawn.whole === null ? [] : [spreadTable(stress), limitsTable(stress)])];
 }
 
 /** Why the figures cannot be a verdict, if so. */
@@ -77,10 +79,18 @@ export function stressFindings(stress: CandleStress): Finding[] {
     add("critical", "failures", `${failed}. The first was ${cause}: ${failure.split("\n")[0]}`);
   }
   if ((stress.worst?.share ?? 0) <= -1) add("critical", "ruin", "It can lose the whole account: use less leverage.");
-  if (marginCalls.length > 0) {
+  if (marginCalls.length > 0 && (record.venues?.length ?? 0) > 1) {
+    const calls = `A venue liquidated its positions in ${plural(marginCalls.length, "run")} (first: ${marginCalls[0]})`;
+    add(
+      "critical",
+      "margin",
+      `${calls}. Gains at another venue hide that loss only while prices stay there: give it more of --cash, or hold less.`,
+    );
+  } else if (marginCalls.length > 0) {
     const calls = `A margin call closed positions in ${plural(marginCalls.length, "run")} (first: ${marginCalls[0]})`;
     add("critical", "margin", `${calls}. An account that cannot trade on looks safe afterwards: give it more --cash.`);
   }
+  found.push(...(stress.margins ?? []).map((margin) => rallyFinding(margin)));
   const halved = redrawn.whole?.chances.halved ?? 0;
   if (halved > 0)
     add("warning", "losses", `It lost half or more from a peak in ${percentText(halved)} of the redrawn histories.`);
