@@ -75,10 +75,19 @@ test("stress shows the short's margin at its tightest, and a run agrees with its
 function deskResults(fills: readonly [second: number, venue: string, side: TrackFill["side"], price: number][]) {
   const recorder = new TrackRecorder({ currency: "USDT", startingCash: 1_000, startMs: 0 });
   let equity = 1_000;
-  for (const [second, venue, side, price] of fills) {
-    const fill = { timeMs: 1_000 * second, agent: "a", instrument: "BTCUSDT", venue, side, price, qty: 1, fee: 0 };
+  const tracked = fills.map(([second, venue, side, price]) => ({
+    timeMs: 1_000 * second,
+    agent: "a",
+    instrument: "BTCUSDT",
+    venue,
+    side,
+    price,
+    qty: 1,
+    fee: 0,
+  }));
+  for (const fill of tracked) {
     recorder.fill(fill);
-    equity += side === "buy" ? -price : price;
+    equity += fill.side === "buy" ? -fill.price : fill.price;
   }
   recorder.mark(1e7, equity, 100);
   return resultsOf(recorder.finish({ name: "a", mode: "live", instrument: "BTCUSDT" }));

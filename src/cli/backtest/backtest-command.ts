@@ -1,6 +1,3 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/backtest-inputs.ts";
@@ -14,16 +11,13 @@ import { unrecordedModelOf } from "../../backtest/paid-calls.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import { DAY_MS, timeText } from "../../data/bar-time.ts";
 import type { Parcel } from "../../lab/fleet/work.ts";
-import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
 import { isTrader, type Member, type Swarm } from "../../runs/inputs/swarm-file.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withYoungObjects } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
-import { stepAfterBacktest } from "../shell/next-step.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
@@ -36,10 +30,9 @@ import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
 import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
-import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
-import { paperVenueArgs } from "./paper-venues.ts";
+import { stepToPaper, stepToStress } from "./steps-after.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -142,36 +135,9 @@ export async function backtestCommand(
       const summary = resultsText(notices.withoutRepeats(withoutLuck(results)), layers && layersText(layers));
       terminal.out(`${summary}${luckLines(checked.luck, results)}Report: ${directory.report}`);
     }
-    const symbols = record.instruments.map(({ symbol }) => symbol);
-    const modules = swarmOf(inputs.agent)?.modules.values() ?? [{ create: inputs.agent }];
-    const declared = Array.from(modules, ({ create }) => barSettingsOf(create));
-    // An --interval would replace those that other members declare.
-    const ofData = declared.every((bars) => bars?.interval === undefined)
-      ? inputs.bars.intervalMs || undefined
-      : undefined;
-    const described = respeltDescriptions(settings.instruments ?? [], symbols);
-    const traded = [inputs.bars, ...inputs.others].filter(
-      ({ symbol, role }) => role === undefined && symbols.includes(symbol),
-    );
-    const venueArgs = record.venues && paperVenueArgs(record.venues, traded, settings);
-    const carried = {
-      ...options,
-      cash: options.cash === undefined ? undefined : settings.cash,
-      venueArgs,
-      interval: options.interval ?? ofData,
-      instruments:
-        typeof options.instruments === "string"
-          ? options.instruments
-          : options.data.map((path) => join(path, "instruments.yaml")).find((path) => existsSync(path)),
-      suitsExchange: record.instruments.every(
-        ({ kind, symbol }) => kind === "coin" && foreignFields(descriptionOf(described, symbol)).length === 0,
-      ),
-      namesSymbols: declared.every((bars) => bars?.symbols !== undefined),
-      hasShorts: record.trades.some(({ side }) => side === "short"),
-    };
-    const hasNextStep = record.venues === undefined || (venueArgs !== undefined && carried.suitsExchange);
-    if (options.json !== true && !terminal.isQuiet && hasNextStep)
-      terminal.out(stepAfterBacktest(named, symbols, carried));
+    const hasShortLeg = results.carry !== undefined && record.shortMargins !== undefined;
+    const next = hasShortLeg ? stepToStress(args, named) : stepToPaper(named, { record, inputs, settings }, options);
+    if (isTold && next !== undefined) terminal.out(next);
     if (options.dashboard === true)
       return await (await import("../start/dashboard-command.ts")).showBacktest(directory.path, options);
     return ExitCode.ok;

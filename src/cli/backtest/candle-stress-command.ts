@@ -28,6 +28,7 @@ import type { TraderCommandOptions } from "./trader-command.ts";
 import { withWorkers } from "./with-workers.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import { stepToPaper, type Tested } from "./steps-after.ts";
 
 const COLUMNS = 80;
 const DRAWN_COLUMNS = 60;
@@ -40,11 +41,18 @@ export interface CandleStressOptions extends TraderCommandOptions {
 
 type Extent = Pick<StressPlan, "histories" | "shocks">;
 
+interface Stressed {
+  readonly stress: CandleStress;
+  /** Left out for an AI trader. */
+  readonly tested?: Tested;
+}
+
 /** `tradeswarm stress <strategy> --data` @returns the exit code */
 export async function candleStressCommand(
   file: string,
   options: CandleStressOptions,
   args: readonly string[],
+  named: readonly string[] = [file],
 ): Promise<number> {
   const terminal = createTerminal(options);
   const notices = new DataNotices(terminal, {});
@@ -53,7 +61,7 @@ export async function candleStressCommand(
   const isScenario = isYamlOrJson(file) && !isSwarmFile(file);
   const code = isScenario ? [] : codeFiles(file);
   const hasTrader = isScenario || (await payingMemberOf(file, options)) !== undefined;
-  const stress = await (hasTrader ? stressTrader : stressStrategy)(file, options, extent, notices);
+  const { stress, tested } = await (hasTrader ? stressTrader : stressStrategy)(file, options, extent, notices);
 
   const command = commandLine(args);
   const { record, ...figures } = stress;
@@ -80,6 +88,9 @@ export async function candleStressCommand(
   else
     terminal.out(`${stressText(stress, notices.withoutRepeats({ findings }).findings)}\nReport: ${directory.report}`);
   if (stress.failures.length > 0) return ExitCode.failed;
+  // The backtest of a hedged pair leads here instead of to paper.
+  const next = stress.margins && tested && stepToPaper(named, tested, options);
+  if (options.json !== true && !terminal.isQuiet && next !== undefined) terminal.out(next);
   return doubtOf(stress) === undefined ? ExitCode.ok : ExitCode.inconclusive;
 }
 
@@ -88,7 +99,7 @@ async function stressStrategy(
   options: CandleStressOptions,
   extent: Extent,
   notices: DataNotices,
-): Promise<CandleStress> {
+): Promise<Stressed> {
   if ((options.trader ?? options.maxCost ?? options.maxTokens) !== undefined)
     throw new UserError(`--trader, --max-cost and --max-tokens need a scenario with an AI trader, found ${file}`);
   const { sources, settings: given, swarm } = await requestOfFlags(file, options);
@@ -104,7 +115,10 @@ async function stressStrategy(
     ...periodWarnings(inputs, sources),
     ...warningsOf(inputs, codeFiles(file), settings, swarm),
   ]);
-  return withWorkers({ sources, inputs, settings, bar }, options, (workers) => runStress({ ...workers, ...extent }));
+  const stress = await withWorkers({ sources, inputs, settings, bar }, options, (workers) =>
+    runStress({ ...workers, ...extent }),
+  );
+  return { stress, tested: { record: stress.record, inputs, settings } };
 }
 
 async function stressTrader(
@@ -112,14 +126,14 @@ async function stressTrader(
   options: CandleStressOptions,
   extent: Extent,
   notices: DataNotices,
-): Promise<CandleStress> {
+): Promise<Stressed> {
   const { openTraders } = await import("./trader-command.ts");
   const { plan, traders } = await openTraders(file, options);
   const { inputs, sources } = plan;
   checkCandles([inputs.bars, ...inputs.others], "stress --data");
   traders.checkCostConfirmed(runsAtMost(extent), options);
   notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...inputs.warnings]);
-  return traders.lend((workers) => runStress({ ...workers, ...extent }));
+  return { stress: await traders.lend((workers) => runStress({ ...workers, ...extent })) };
 }
 
 function stressText(stress: CandleStress, findings: readonly Finding[]): string {

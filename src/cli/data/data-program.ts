@@ -131,6 +131,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
         .choices(["klines", "trades", "aggTrades", "fundingRate"])
         .default("klines"),
     )
+    .option("--with-perpetual", "also the perpetual's candles and funding rates, from binance or local")
     .option("--base-url <url>", "the archive or a mirror of it", "https://data.binance.vision")
     .option("--cache <folder>", "where the downloaded zips are kept", "runs/downloads")
     .addOption(usedAs("outputFile", new Option("-o, --out <file>", `${OUT}; or a folder, such as data/`)))

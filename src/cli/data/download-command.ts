@@ -17,13 +17,13 @@ import { createTerminal } from "../shell/terminal.ts";
 import { quotesAt, specOf, symbolAt, withOfflineHint, type NamedExchange } from "../trade/named-exchange.ts";
 import { isStrategyFile } from "../trade/strategy-options.ts";
 import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
-import { writeCandles } from "./exchange-candles.ts";
+import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
 
 const DEFINES_STRATEGY = /export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
 
 export type DownloadOptions = DataOptions &
   NamedExchange &
-  Pick<ArchiveRequest, "baseUrl" | "market" | "kind" | "interval" | "cache">;
+  Pick<ArchiveRequest, "baseUrl" | "market" | "kind" | "interval" | "cache"> & { readonly withPerpetual?: boolean };
 
 /** The archive has no list of its symbols. */
 const USUAL_SYMBOLS = "BTC ETH BNB SOL XRP ADA DOGE TRX LINK AVAX DOT LTC BCH XLM SHIB UNI ATOM NEAR"
@@ -39,30 +39,31 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
       "--kind and --market are for Binance's archive. Elsewhere there are candles, and perpetuals have names such as --exchange okx-perp",
     );
   const options = { ...given, exchange, ...(exchange === "binance-usdm" && { market: "usdm" as const }) };
-  const { out = "./", market, kind, interval } = options;
+  const { out = "./", withPerpetual = false } = options;
+  const parts = withPerpetual ? partsOfCarry(options) : [options];
   const symbols = [...new Set(names.map((name) => symbolAt(exchange, name)))];
   const isFolder = /[/\\]$/.test(out) || (existsSync(out) && statSync(out).isDirectory());
   if (!isFolder && symbols.length > 1)
     throw new UserError(`--out: expected a folder for several symbols, such as data/, found ${out}`);
+  if (!isFolder && withPerpetual)
+    throw new UserError(`--out: expected a folder for --with-perpetual, such as data/, found ${out}`);
   if (!isFolder) checkOutputName(out, Object.keys(TABLE_FORMATS));
-  const paths = symbols.map((symbol) =>
-    isFolder
-      ? join(out, `${symbol}-${isArchive ? market : exchange}-${kind === "klines" ? interval : kind}.parquet`)
-      : out,
-  );
+  const downloads = parts.flatMap((part) => {
+    const ending = `${isArchive ? part.market : part.exchange}-${part.kind === "klines" ? part.interval : part.kind}.parquet`;
+    return symbols.map((symbol) => ({ ...part, symbol, out: isFolder ? join(out, `${symbol}-${ending}`) : out }));
+  });
   if (!isArchive) await quotesAt(options, symbols);
-  makeFolder(dirname(paths[0]));
+  makeFolder(dirname(downloads[0].out));
   return dataTask(options, async (task) => {
     const answers: DataAnswer[] = [];
-    for (const [at, symbol] of symbols.entries())
+    for (const download of downloads)
       answers.push(
-        await (isArchive ? fromArchive : fromExchange)({ ...options, symbol, out: paths[at] }, task).catch(
-          (error: unknown) => {
-            throw withOfflineHint(error);
-          },
-        ),
+        await (isArchive ? fromArchive : fromExchange)(download, task).catch((error: unknown) => {
+          throw withOfflineHint(error);
+        }),
       );
-    const next = kind === "fundingRate" || options.quiet === true ? [] : [stepAfter(paths)];
+    const paths = downloads.filter(({ kind }) => kind !== "fundingRate").map((download) => download.out);
+    const next = paths.length === 0 || options.quiet === true ? [] : [stepAfter(paths)];
     return {
       json: answers.length === 1 ? answers[0].json : answers.map(({ json }) => json),
       text: [...answers.map(({ text }) => text), ...next].join("\n"),
@@ -71,6 +72,21 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
 }
 
 type Download = DownloadOptions & Record<"symbol" | "out", string>;
+
+/** The coin's candles, the perpetual's, and its funding rates. @throws {UserError} */
+function partsOfCarry(spot: DownloadOptions): DownloadOptions[] {
+  const { exchange, address, market, kind } = spot;
+  if (!/^(?:binance|binance-spot|local)$/.test(exchange))
+    throw new UserError(`--with-perpetual: expected --exchange binance or local, found ${exchange}`);
+  if (address !== undefined || market !== "spot" || kind !== "klines")
+    throw new UserError("--with-perpetual chooses what is downloaded: leave out --address, --market and --kind");
+  const perpetual: DownloadOptions = {
+    ...spot,
+    exchange: isLocal(spot) ? "local-usdm" : "binance-usdm",
+    market: "usdm",
+  };
+  return [spot, perpetual, { ...perpetual, kind: "fundingRate" }];
+}
 
 async function fromArchive(options: Download, task: DataTask): Promise<DataAnswer> {
   const { symbol } = options;
@@ -118,9 +134,11 @@ async function fromExchange(options: Download, task: DataTask): Promise<DataAnsw
   const folder = mkdtempSync(join(cache, "candles-"));
   try {
     const file = join(folder, `${symbol}.csv`);
-    await writeCandles(specOf(options, [symbol]), span, { ...task, file });
+    if (options.kind === "fundingRate") writeMadeUpFunding(file, span);
+    else await writeCandles(specOf(options, [symbol]), span, { ...task, file });
     const bars = await openSeries([file], { signal: task.signal, symbol });
     const { json, text } = await saveBars(bars, options.out, task);
+    if (options.kind === "fundingRate") return { json, text: `these rates are made up too\n${text}` };
     const notes = [
       ...(isLocal(options) ? ["these prices are made up: a result on them says nothing about a real market"] : []),
       ...(bars.firstMs > span.fromMs ? [`${exchange} has no candles before ${timeText(bars.firstMs)}`] : []),

@@ -10,12 +10,15 @@ import { openExchange } from "../../connectors/exchanges.ts";
 import { isLocal } from "../../connectors/local.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { DataTask } from "./data-task.ts";
+import { DAY_MS, HOUR_MS, startOfBar } from "../../core/bar-interval.ts";
 
 /** Between two looks at Ctrl-C. */
 const CANDLES_AT_ONCE = 3_000;
 const RETRY_DELAYS_MS = [1_000, 5_000];
 /** When a made-up coin has its opening price. It is fixed, so that all downloads agree. */
 const ANCHOR_MS = Date.UTC(2026, 0);
+/** Made-up funding swings around Binance's usual rate, far enough to turn negative. */
+const FUNDING = { everyMs: 8 * HOUR_MS, mean: 0.0001, swing: 0.00015, cycleMs: 120 * DAY_MS };
 
 /** Writes the candles of a spec's one symbol as CSV. @throws {UserError} if there are none, or the exchange keeps failing */
 export async function writeCandles(
@@ -59,6 +62,16 @@ export async function writeCandles(
     count += rows.length;
   }
   if (count === 0) throw new UserError(`${spec.exchange} has no candles of ${symbol} in this period`);
+}
+
+export function writeMadeUpFunding(file: string, { fromMs, toMs }: CandleSpan): void {
+  const { everyMs, mean, swing, cycleMs } = FUNDING;
+  const rows = ["time,funding_rate"];
+  for (let timeMs = startOfBar(fromMs, everyMs); timeMs < toMs; timeMs += everyMs) {
+    const rate = mean + swing * Math.sin((2 * Math.PI * (timeMs - ANCHOR_MS)) / cycleMs);
+    rows.push(`${new Date(timeMs).toISOString()},${rate.toFixed(8)}`);
+  }
+  writeFileSync(file, `${rows.join("\n")}\n`);
 }
 
 function madeUpCandles(symbol: string, { intervalMs, fromMs, toMs }: CandleSpan): ExchangeCandle[] {

@@ -38,6 +38,11 @@ export function downloadArgs(symbols: readonly string[], intervalMs = HOUR_MS): 
   return ["data", "download", ...symbols, "--from", from, "--interval", intervalText(intervalMs), "--out", out];
 }
 
+/** Into a folder, where the files' names tell their venues. */
+export function carryDownloadArgs(symbols: readonly string[], intervalMs?: number): string[] {
+  return [...downloadArgs(symbols, intervalMs).slice(0, -1), "data-carry/", "--with-perpetual"];
+}
+
 export function arePairsOfCoins(symbols: readonly string[]): boolean {
   return symbols.every((symbol) => /^[A-Z\d]+USD[TC]$/.test(joinedPair(symbol)));
 }

@@ -58,7 +58,7 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
       if (foreign !== undefined)
         throw new UserError(`--${foreign} is for a twin: with --data, use --histories, --from, --to or --delay`);
       const { candleStressCommand } = await import("../backtest/candle-stress-command.ts");
-      return exitWith(await candleStressCommand(file, asBacktestFlags(flags), command.parent?.args ?? []));
+      return exitWith(await candleStressCommand(file, asBacktestFlags(flags), command.parent?.args ?? [], files));
     }
     if (flags.market === undefined) throw new UserError("expected --data with candles, or --market with a twin");
     const foreign = dataOnly.find((option) => isGiven(option.attributeName()));

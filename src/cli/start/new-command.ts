@@ -10,7 +10,7 @@ import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { deskNameOf } from "../trade/desk-name.ts";
 import { parseInterval } from "../../core/bar-interval.ts";
-import { downloadArgs, nextStep } from "../shell/next-step.ts";
+import { carryDownloadArgs, downloadArgs, nextStep } from "../shell/next-step.ts";
 import { IS_IN_WHEEL, PACKAGE_ROOT } from "../../store/installation.ts";
 
 const COMMAND = IS_IN_WHEEL ? "tradeswarm" : "npx tradeswarm";
@@ -23,13 +23,13 @@ const NODE = IS_IN_WHEEL ? `node --import ${shellWord(REGISTER_URL)}` : "node";
 export function newStrategyCommand(path: string, template = "dip", extension: "ts" | "py" = "ts"): number {
   const symbols = STRATEGY_SYMBOLS[template];
   const example = join(import.meta.dirname, `../../../examples/strategies/${template}.${extension}`);
-  if (!existsSync(example)) throw new UserError(`--from: expected dip or rotation in Python, found ${template}`);
+  if (!existsSync(example)) throw new UserError(`--from: expected dip, rotation or carry in Python, found ${template}`);
   const source = boundedFile(example, BytesMax.note).toString();
   const [setting = "", sign = "", interval = ""] = /interval(: |=)"(\w+)"/.exec(source) ?? [];
   const universe = symbols.length === 1 ? "" : `, symbols${sign}["${symbols.join('", "')}"]`;
   const text = source.replace(setting, setting + universe);
   const [file] = writeFiles(path.replace(/\.py$/, ""), (name) => ({ [`${name}.${extension}`]: text }));
-  const download = downloadArgs(symbols, parseInterval(interval));
+  const download = (template === "carry" ? carryDownloadArgs : downloadArgs)(symbols, parseInterval(interval));
   const other =
     template === "ai"
       ? "\nIt asks a model for one word at each bar. For an AI trader with tools: tradeswarm new trader NAME"

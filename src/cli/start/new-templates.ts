@@ -6,6 +6,7 @@ export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   pairs: ["BTCUSDT", "ETHUSDT"],
   rotation: ["BTCUSDT", "ETHUSDT", "BNBUSDT", "SOLUSDT", "XRPUSDT", "ADAUSDT"],
   grid: ["BTCUSDT"],
+  carry: ["BTCUSDT"],
   ai: ["BTCUSDT"],
 };
 

@@ -1,0 +1,68 @@
+// The commands that are suggested after a run on candles.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
+import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
+import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { nextStep, stepAfterBacktest } from "../shell/next-step.ts";
+import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
+import { paperVenueArgs } from "./paper-venues.ts";
+import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
+import type { BacktestRecord } from "../../backtest/backtest-record.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
+import type { BacktestFlags } from "./backtest-options.ts";
+
+/** The options of `backtest` that `stress` does not have. */
+const BACKTEST_ONLY = /^--(?:dashboard|port|compare|luck|check|no-check|no-cache)(?:=|$)/;
+
+export interface Tested {
+  readonly record: BacktestRecord;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+}
+
+/** @param args a backtest's command line, with the strategy's files `named` */
+export function stepToStress(args: readonly string[], named: readonly string[]): string {
+  const kept = args.filter((word, at) => {
+    const isValue = !word.startsWith("-") && !named.includes(word);
+    return at > 0 && !BACKTEST_ONLY.test(isValue ? args[at - 1] : word);
+  });
+  return nextStep(["stress", ...kept]);
+}
+
+/** Undefined if the data names venues that are no exchanges. */
+export function stepToPaper(
+  named: readonly string[],
+  { record, inputs, settings }: Tested,
+  options: BacktestFlags,
+): string | undefined {
+  const symbols = record.instruments.map(({ symbol }) => symbol);
+  const modules = swarmOf(inputs.agent)?.modules.values() ?? [{ create: inputs.agent }];
+  const declared = Array.from(modules, ({ create }) => barSettingsOf(create));
+  // An --interval would replace those that other members declare.
+  const ofData = declared.every((bars) => bars?.interval === undefined)
+    ? inputs.bars.intervalMs || undefined
+    : undefined;
+  const described = respeltDescriptions(settings.instruments ?? [], symbols);
+  const traded = [inputs.bars, ...inputs.others].filter(
+    ({ symbol, role }) => role === undefined && symbols.includes(symbol),
+  );
+  const venueArgs = record.venues && paperVenueArgs(record.venues, traded, settings);
+  const carried = {
+    ...options,
+    cash: options.cash === undefined ? undefined : settings.cash,
+    venueArgs,
+    interval: options.interval ?? ofData,
+    instruments:
+      typeof options.instruments === "string"
+        ? options.instruments
+        : options.data.map((path) => join(path, "instruments.yaml")).find((path) => existsSync(path)),
+    suitsExchange: record.instruments.every(
+      ({ kind, symbol }) => kind === "coin" && foreignFields(descriptionOf(described, symbol)).length === 0,
+    ),
+    namesSymbols: declared.every((bars) => bars?.symbols !== undefined),
+    hasShorts: record.trades.some(({ side }) => side === "short"),
+  };
+  const hasNextStep = record.venues === undefined || (venueArgs !== undefined && carried.suitsExchange);
+  return hasNextStep ? stepAfterBacktest(named, symbols, carried) : undefined;
+}

@@ -1,0 +1,125 @@
+import { expect, onTestFinished, test } from "vitest";
+import { sum } from "../../src/core/statistics/descriptive.ts";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
+import type { ResultFigures } from "../../src/runs/performance/results.ts";
+import { eventually } from "../../src/testing/desk/connected-desk.ts";
+import { type Body, type TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
+import { Workplace } from "../e2e/command-line.ts";
+import { LOCAL_KEYS } from "../../src/connectors/local.ts";
+import { NS_PER_SECOND } from "../../src/core/units.ts";
+
+const SYMBOL = "ETHUSDT";
+const LOT = 0.001;
+const SPOT = { api: "/api/v3", fills: "myTrades" };
+const USDM = { api: "/fapi/v1", fills: "userTrades" };
+
+const place = new Workplace();
+
+test("the carry template enters hedged, waits through an outage of the short's exchange, and then leaves both legs", async () => {
+  const spot = await openExchange(SPOT);
+  const usdm = await openExchange(USDM);
+  const held = (): Promise<number[]> => Promise.all([heldLots(spot, SPOT), heldLots(usdm, USDM)]);
+  Object.assign(place.env, { BINANCE_API_KEY: LOCAL_KEYS.key, BINANCE_API_SECRET: LOCAL_KEYS.secret });
+  await place.run("new", "strategy", "carry", "--from", "carry");
+  const line = `live carry.ts --exchange binance --exchange binance-usdm --symbol ${SYMBOL} --cash 10000 --interval 1m
+    --address binance=${spot.url} --address binance-usdm=${usdm.url} --desk ./desk --confirm=carry --no-dashboard --json`;
+  const desk = place.start(...line.split(/\s+/));
+  try {
+    // Shorter bars of a perpetual have no funding rate, so the first decision can be a minute away.
+    await desk.waitForLog("is hedged in");
+    await eventually(async () => expect((await status())?.holdings).toHaveLength(2));
+    const [long, short] = await held();
+    expect(long).toBeGreaterThan(1_000);
+    expect(Math.abs(long + short)).toBeLessThanOrEqual(1);
+
+    usdm.inject("maintenance for=1h");
+    await eventually(async () => expect((await status())?.alerts.map(({ alert }) => alert)).toContain("hedgeWaits"));
+    const kill = place.start("kill", "--grade", "flatten", "--desk", "./desk");
+    // The desk gets time in which it could wrongly sell the coin alone.
+    let killedNs = Infinity;
+    await eventually(async () => {
+      const { kills = [], nowNs = 0 } = (await status()) ?? {};
+      if (kills.some(({ grade }) => grade === "flatten")) killedNs = Math.min(killedNs, nowNs);
+      expect(nowNs - killedNs).toBeGreaterThan(NS_PER_SECOND);
+    });
+    expect(await heldLots(spot, SPOT)).toBe(long);
+
+    usdm.inject("maintenance for=0s");
+    await eventually(async () => expect((await held()).map((lots) => Math.trunc(Math.abs(lots)))).toEqual([0, 0]));
+    await eventually(async () => expect((await status())?.kills.flatMap(({ open }) => open)).toEqual([]));
+    await kill.ended;
+  } finally {
+    desk.child.kill("SIGTERM");
+    await desk.ended;
+  }
+  const { carry, performance } = JSON.parse((await desk.ended).stdout) as ResultFigures;
+  expect(performance.trades).toBe(1);
+  // Four fills of 4,000 at 0.1%, at prices that never moved.
+  expect(carry?.fees).toBeCloseTo(-16, 0);
+  expect(carry?.unhedged).toBeCloseTo(0, 1);
+});
+
+async function status(): Promise<DeskStatus | undefined> {
+  const answer = await requestDesk(new DeskFolder(place.file("desk")), { ask: "status" }, { patienceMs: 5_000 });
+  return typeof answer === "string" || "problem" in answer ? undefined : answer.status;
+}
+
+/** By the exchange's list of fills, less the fees that it took in the coin. */
+async function heldLots(exchange: TestExchange, { api, fills }: typeof SPOT): Promise<number> {
+  const rows = await ask(exchange.account(), `GET ${api}/${fills}`, {});
+  const changes = rows.map(({ isBuyer, buyer, qty, commission, commissionAsset }) => {
+    const sign = (isBuyer ?? buyer) === true ? 1 : -1;
+    return sign * Number(qty) - (commissionAsset === "ETH" ? Number(commission) : 0);
+  });
+  return sum(changes) / LOT;
+}
+
+async function ask(account: TestAccount, route: string, fields: Body): Promise<Body[]> {
+  const answer = await account.request(route, { symbol: SYMBOL, ...fields, recvWindow: 60_000 });
+  if (!answer.ok) throw new Error(`${route}: ${await answer.text()}`);
+  return (await answer.json()) as Body[];
+}
+
+/** A local exchange with one dealer, whose quotes stand still. Its made-up past has paid funding to shorts. */
+async function openExchange(product: typeof SPOT): Promise<TestExchange> {
+  const instruments = [
+    { symbol: SYMBOL, base: "ETH", quote: "USDT", referencePrice: 3_000, tick: 0.01, lot: LOT, minNotional: 5 },
+  ];
+  const terms = { madeUpPast: true, makerBps: 10, takerBps: 10 };
+  const scenario = {
+    version: 1,
+    name: "still",
+    start: "00:00",
+    duration: "24h",
+    network: { kind: "constant", delay: "1ms" },
+    exchange: {
+      spot: { venue: "SPOT", ...terms, balances: { USDT: 1e6, ETH: 100 } },
+      usdm: { venue: "USDM", ...terms, balances: { USDT: 1e6 } },
+    },
+    venues: ["SPOT", "USDM"].map((name) => ({ name, instruments })),
+  };
+  const exchange = await TestExchange.start({
+    limits: 100,
+    holds: { USDT: "10000" },
+    edit: () => JSON.stringify(scenario),
+  });
+  onTestFinished(() => exchange.close());
+  exchange.server.keys.accept("default", LOCAL_KEYS);
+  for (const { api } of [SPOT, USDM])
+    for (const [side, price] of Object.entries({ BUY: "3000.00", SELL: "3000.01" }))
+      await ask(exchange.account("dealer"), `POST ${api}/order`, {
+        side,
+        price,
+        quantity: 30,
+        type: "LIMIT",
+        timeInForce: "GTC",
+      });
+  // Bars need trades. Those of an outage are refused.
+  const customer = exchange.account("customer");
+  const sale = { side: "SELL", quantity: 0.002, type: "MARKET" };
+  const pulse = setInterval(() => void ask(customer, `POST ${product.api}/order`, sale).catch(() => undefined), 300);
+  onTestFinished(() => clearInterval(pulse));
+  return exchange;
+}
