@@ -25,3 +25,12 @@ def test_a_hedge_at_two_venues_pays_the_fees_and_gets_the_funding_of_each() -> N
     )
     assert list(result.fills["side"]) == ["buy", "sell"]
     assert [venue["finalEquity"] for venue in result.summary["venues"]] == pytest.approx([5999, 4003.5])
+
+
+def test_a_copy_is_made_with_only_its_own_two_markets() -> None:
+    takes_two = """
+    def __init__(self):
+        self.spot, self.perp = self.markets"""
+    data = {f"{coin}USDT@{venue}": FLAT for venue in ("binance", "binance-usdm") for coin in ("BTC", "ETH")}
+    result = backtest(in_cell(takes_two + CARRY), data, **QUICK)
+    assert sorted(result.fills["side"]) == ["buy", "buy", "sell", "sell"]

@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { sum } from "../../src/core/statistics/descriptive.ts";
 import { requestDesk } from "../../src/live/control/control-socket.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
@@ -29,7 +29,10 @@ test("the carry template enters hedged, waits through an outage of the short's e
   try {
     // Shorter bars of a perpetual have no funding rate, so the first decision can be a minute away.
     await desk.waitForLog("is hedged in");
-    await eventually(async () => expect((await status())?.holdings).toHaveLength(2));
+    await vi.waitFor(async () => expect((await status())?.holdings).toHaveLength(2), {
+      timeout: 150_000,
+      interval: 250,
+    });
     const [long, short] = await held();
     expect(long).toBeGreaterThan(1_000);
     expect(Math.abs(long + short)).toBeLessThanOrEqual(1);

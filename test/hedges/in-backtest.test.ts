@@ -139,6 +139,11 @@ test("a hedge that would slip too far is unwound, with a warning", async () => {
   ]);
 });
 
+test("venues in the wrong order are named as the reason why nothing is bought", async () => {
+  const { fills, said } = await run([buy], { data: pair(FLAT).toReversed() });
+  expect([fills, said]).toEqual([[], expect.stringContaining("counts as spot and cannot be short")]);
+});
+
 test("a stop waits while the other leg has no candle", async () => {
   const entry: Call = (agent, spot) => agent.buy(spot, { qty: 10, exits: { stopPrice: 95 } });
   const { fills, said } = await run([entry], { data: pair([100, 100, 90, 90, 90], [101, 101, NaN, 91, 91]) });

@@ -115,7 +115,7 @@ describe("what cannot be hedged in time", () => {
   test("is unwound sooner by a desk that is ending, and `status` shows it meanwhile", () => {
     const rig = bidding().fill(1).trouble(PERP, "outage").kill("halt", "shutdown").run(1);
     expect(hedgesOf(rig.desk.path.risk.desk).map(hedgeStatusText)).toEqual([
-      "s-1 hedges ETHUSDT at SPOT in ETHUSDT at PERP: the net position is 0.999 ETH, which is UNHEDGED",
+      "s-1 hedges 0.9990 ETHUSDT at SPOT with 0.000 ETHUSDT at PERP: the net position is 0.999 ETH, which is UNHEDGED",
     ]);
     expect(rig.run(2).holds).toEqual([0, 0]);
   });
@@ -222,6 +222,22 @@ describe("risk judges the pair", () => {
     const rig = holding().trouble(SPOT, "429");
     rig.accounts[PERP].closeByExchange("liquidation");
     expect(rig.run(2).crash().trouble(SPOT, "none").start().run(30).holds).toEqual([0, 0]);
+  });
+
+  test("a liquidation is an alert of its own, also just after a trade by hand", () => {
+    const rig = holding();
+    rig.accounts[PERP].place({
+      clientOrderId: "~hand",
+      side: Side.buy,
+      qtyLots: 99,
+      limitTicks: 301_000,
+      rests: false,
+    });
+    rig.run(5).accounts[PERP].closeByExchange("liquidation");
+    expect(rig.run(5).raised("accountChanged")).toEqual([
+      "0.099 ETH closed without the desk",
+      "0.900 ETH liquidated by the exchange",
+    ]);
   });
 
   test("coins that are sold by hand take their hedge along", () => {

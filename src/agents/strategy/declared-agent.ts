@@ -28,6 +28,11 @@ export function barSettingsOf(create: AgentFactory<never>): BarSettings | undefi
   return (create as { readonly bars?: BarSettings }).bars;
 }
 
+/** Undefined unless that is known before an agent is made, as it is of a Python class. */
+export function hasOnBars(create: AgentFactory<never>): boolean | undefined {
+  return (create as { readonly hasOnBars?: boolean }).hasOnBars;
+}
+
 interface Making extends MarketReach {
   readonly guard: AgentGuard;
   /** Names the file in errors. */
@@ -126,6 +131,8 @@ export class DeclaredAgent {
   /** Only its handlers tell whether it takes all markets, and by then it has read its setup. So a copy is made twice. */
   #makeFitting(create: AgentFactory, { whole, ofCopy }: MarketChoice): AgentHandlers {
     if (ofCopy === whole) return this.#make(create, whole);
+    const takesAll = hasOnBars(create);
+    if (takesAll !== undefined) return this.#make(create, takesAll ? whole : ofCopy);
     let failure = this.#error("expected the handler onBars with any markets or with none, found it only with some");
     try {
       const handlers = this.#make(create, whole);

@@ -18,6 +18,7 @@ export interface HedgePort {
 
 interface Host {
   readonly hedges: HedgePort;
+  canShort?(market: Market): boolean;
   notice(text: string): void;
 }
 
@@ -33,6 +34,10 @@ export function setHedge(host: Host, rule: HedgeRule): boolean {
   if (known?.hedge === rule.hedge && areEqual(known.terms, rule.terms)) return true;
   if (known?.hedge !== rule.hedge && !endHedge(host, rule.lead)) return false;
   host.hedges.set(rule);
+  if (known?.hedge !== rule.hedge && host.canShort?.(rule.hedge) === false)
+    host.notice(
+      `${pairText(rule)}, which counts as spot and cannot be short, so only a short position can be hedged: for a purchase, check the order and the names of the venues`,
+    );
   return true;
 }
 

@@ -44,6 +44,6 @@ export function rallyTable(margin: RallyMargin, clock: ReportClock, currency: st
 
 export function rallyFinding({ venue, equity, totalEquity, liquidationRise: rise }: RallyMargin): Finding {
   const cause = `A rally of ${percentText(rise)} would have liquidated the short at ${venue}, whatever other venues gain`;
-  const cost = `If the price then falls back before a long leg is sold, ${percentText(equity / totalEquity)} of the account is lost`;
+  const cost = `If the price then falls back before a long leg is sold, ${percentText(equity / totalEquity)} of the strategy's equity is lost`;
   return { check: "rally", severity: rise < NEAR_RISE ? "warning" : "note", sentence: `${cause}. ${cost}.` };
 }

@@ -14,6 +14,7 @@ import { memberTrack } from "./member-track.ts";
 import type { FinishedMember, PlayedSwarm, SwarmEvents } from "./played-swarm.ts";
 import { venueNamesOf } from "../venues/venue-names.ts";
 import { summedVenues } from "./member-venues.ts";
+import { liquidationRise } from "../portfolio/short-margin.ts";
 
 export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   const { options, plan, runs, events } = played;
@@ -31,6 +32,11 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     records.flatMap((each) => each.venues ?? []),
     venueNamesOf([options.bars, ...(options.others ?? [])]),
   );
+  // Each member has its own margin, so the tightest one stands for its venue.
+  const shortMargins = venues.flatMap(({ name }) => {
+    const there = records.flatMap((each) => each.shortMargins ?? []).filter(({ venue }) => venue === name);
+    return there.toSorted((a, b) => liquidationRise(a) - liquidationRise(b)).slice(0, 1);
+  });
   const counts = summedCounts(records, events);
   const record: TrackRecord = {
     ...sum,
@@ -61,6 +67,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ...describeSwarm(played, all, record.fills),
     counts,
     ...(venues.length > 0 && { venues }),
+    ...(shortMargins.length > 0 && { shortMargins }),
     instruments: [...instruments.values()].sort(bySymbol),
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
     hasTicks: first.hasTicks,

@@ -23,7 +23,7 @@ export function checkRestart(last: Scenario, next: Scenario, restart: Restart): 
   const { mode, path, namesParts } = restart;
   if (exchangesText(last) !== exchangesText(next))
     throw new UserError(
-      `${path} trades at ${exchangesText(last)}, found ${exchangesText(next)}. A desk keeps its exchanges and their order: start it as before, or close its positions and use another --desk`,
+      `${path} trades at ${exchangesText(last)}, found ${exchangesText(next)}. A desk keeps its exchanges and their order: start it as before, or close its positions and use another --desk${mode === "live" ? "" : ", or begin anew with --fresh"}`,
     );
   checkMembers(last, next);
 

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { parse, resolve } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
-import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { barSettingsOf, hasOnBars, onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { intervalText, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
@@ -60,6 +60,7 @@ export interface StrategyFile {
   readonly intervalMs: number | undefined;
   /** Neither the file nor the command line names the interval. */
   readonly lacksInterval: boolean;
+  readonly readsFunding?: boolean;
   readonly warnings: readonly string[];
   /** The names of the columns that it reads. */
   readonly columns?: readonly string[];
@@ -132,6 +133,7 @@ export async function openStrategyFile(
     isPortfolio = "onBars" in Object(handlers);
     return handlers;
   };
+  Object.assign(observed, { hasOnBars: hasOnBars(create) });
   const made = makeOnTrial(trial, trial.agents[0], onBarsOf(observed, settings));
   const isOnBars = made.onBars !== undefined;
   remoteOf(create)?.close();
@@ -149,7 +151,10 @@ export async function openStrategyFile(
   warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
   const hasPerpetuals =
     flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => /-(?:usdm|perp)$/.test(each));
-  if (readsFundingRate(source) && !hasPerpetuals)
+  const readsFunding = readsFundingRate(source);
+  if (readsFunding && hasPerpetuals && (intervalMs ?? Infinity) < 60_000)
+    warnings.push(`${file} reads the funding rate, which bars shorter than a minute may lack: use --interval 1m`);
+  if (readsFunding && !hasPerpetuals)
     warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
   const chosen = offered.map((each) => ({
     symbols: each.isNamed || isPortfolio ? each.symbols : each.symbols.slice(0, 1),
@@ -167,6 +172,7 @@ export async function openStrategyFile(
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     lacksInterval,
+    readsFunding,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],
   };

@@ -85,7 +85,9 @@ export class PositionAlerts implements DeskObserver {
     const [subject, qty] = [this.#subjectOf(agent, market), this.#qtyText(market, qtyLots)];
     const verb = this.#path.risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0 ? "reopened" : "closed";
     const what = byExchange === undefined ? `${verb} without the desk` : CLOSINGS[byExchange];
-    if (cause === "outside") this.#raise({ name: "accountChanged", subject, detail: `${qty} ${what}` });
+    // Under one subject, an alert about a trade by hand would swallow a liquidation that follows it.
+    const changed = byExchange === undefined ? subject : `${subject} (${byExchange})`;
+    if (cause === "outside") this.#raise({ name: "accountChanged", subject: changed, detail: `${qty} ${what}` });
     if (cause === "dust") this.#raise({ name: "dustLeft", subject, detail: `${qty} stay in the account` });
   }
 

@@ -2,6 +2,7 @@ import { marketText, netAmountOf } from "../../desk/hedges/pair-text.ts";
 import { hedgeStep } from "../../desk/model/hedge.ts";
 import { legsOf } from "../../desk/risk/pair-risk.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
+import { formatOnGrid } from "../../core/decimal.ts";
 
 /** A rule of `agent.hedge`, and how far its legs are apart. */
 export interface HedgeStatus {
@@ -9,6 +10,9 @@ export interface HedgeStatus {
   /** Such as "BTCUSDT at BINANCE". */
   readonly market: string;
   readonly in: string;
+  /** The two positions, in decimal text. */
+  readonly qty: string;
+  readonly hedgeQty: string;
   /** In the base asset. */
   readonly netQty: string;
   readonly asset: string;
@@ -24,12 +28,24 @@ export function hedgesOf(desk: RiskDesk): HedgeStatus[] {
       market: marketText(desk, pair.lead),
       in: marketText(desk, pair.hedge),
     };
-    return { ...names, netQty, asset, isBalanced: hedgeStep(legsOf(desk, pair)) === undefined };
+    const [qty, hedgeQty] = [pair.lead, pair.hedge].map((market) =>
+      formatOnGrid(desk.exposure.held(pair.agent, market), desk.listing.markets[market].listed.instrument.lot),
+    );
+    return { ...names, qty, hedgeQty, netQty, asset, isBalanced: hedgeStep(legsOf(desk, pair)) === undefined };
   });
 }
 
-export function hedgeStatusText({ agent, market, in: hedge, netQty, asset, isBalanced }: HedgeStatus): string {
-  const pair = `${agent} hedges ${market} in ${hedge}: the net position is ${netQty} ${asset}`;
+export function hedgeStatusText({
+  agent,
+  market,
+  in: hedge,
+  qty,
+  hedgeQty,
+  netQty,
+  asset,
+  isBalanced,
+}: HedgeStatus): string {
+  const pair = `${agent} hedges ${qty} ${market} with ${hedgeQty} ${hedge}: the net position is ${netQty} ${asset}`;
   if (netQty === "0") return pair;
   return `${pair}, which is ${isBalanced ? "too little for an order" : "UNHEDGED"}`;
 }

@@ -1,5 +1,5 @@
 import { parseExactJson } from "../../core/exact-json.ts";
-import type { Nanos } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import { NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
 import { Orders } from "../../desk/execution/orders.ts";
 import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
@@ -20,10 +20,16 @@ import { withFeeUnits } from "../../connectors/remote/exchange-amounts.ts";
 import { originUnixMsOf, readJournal } from "../exchange-link/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { type HedgeEntry, numberOfLeg } from "../../desk/model/entries/hedge-entry.ts";
-import type { JournaledPair } from "./paired-closers.ts";
 
 /** An exchange's lists may have been this late when the desk last agreed with them. */
 const OVERLAP_NS = 30 * NS_PER_SECOND;
+
+/** The lots that offset each other in two markets, by the journal. */
+export interface JournaledPair {
+  /** In the order of their numbers. */
+  readonly markets: readonly [number, number];
+  readonly lots: readonly [Lots, Lots];
+}
 
 /** The positions and orders of a desk at exchanges, as it last journaled them. It needs no scenario, and writes nothing. */
 export class JournaledBooks {

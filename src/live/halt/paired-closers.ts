@@ -1,12 +1,6 @@
 import type { Lots } from "../../core/units.ts";
 import type { ClosedPosition, PositionCloser } from "./position-closer.ts";
-
-/** The lots that offset each other in two markets, by the journal. */
-export interface JournaledPair {
-  /** In the order of their numbers. */
-  readonly markets: readonly [number, number];
-  readonly lots: readonly [Lots, Lots];
-}
+import type { JournaledPair } from "./journaled-books.ts";
 
 type Closer = Pick<PositionCloser, "close" | "isReady" | "leftLots">;
 

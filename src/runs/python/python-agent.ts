@@ -42,6 +42,7 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
   Object.defineProperties(create, {
     remote: { value: remote },
     bars: { get: () => (bars ??= start().loaded.bars) },
+    hasOnBars: { get: () => start().loaded.handlers.includes("onBars") },
   });
   return { create, services: { [remote.service]: pythonService(path) } };
 }
