@@ -2,6 +2,8 @@ import { describe, expect, test } from "vitest";
 import { Side } from "../../src/model/side.ts";
 import { type Call, PERP, type PairOptions, PairRig, SPOT } from "./pair-rig.ts";
 import { hedgeStatusText, hedgesOf } from "../../src/live/desk/hedges-status.ts";
+import { FOR_HEDGE } from "../../src/desk/model/order-label.ts";
+import { buyingPowerAt } from "../../src/desk/risk/budget.ts";
 
 const bidding = (options?: PairOptions): PairRig =>
   new PairRig(options).call((agent, spot) => agent.buy(spot, { qty: 1, price: 2990 }));
@@ -50,6 +52,12 @@ describe("the rule", () => {
     expect(rig.standbyHash()).toBe(rig.desk.memory.hash());
   });
 
+  test("goes on after the strategy has failed", () => {
+    const rig = holding().call((agent, spot) => agent.setExits(spot, { stopPrice: 2900 }));
+    rig.call((agent, spot) => agent.hedge(spot, { in: spot }));
+    expect([rig.raised("agentFailed").length, rig.price(2890).run(1).holds]).toEqual([1, [0, 0]]);
+  });
+
   test("leaves the hedge out of a target", () => {
     const rig = holding().call((agent) => agent.target({ "ETHUSDT@spot": 0.3 }));
     expect(rig.holds[SPOT]).toBeCloseTo(2, 2);
@@ -93,6 +101,11 @@ describe("the first leg is cut so that its hedge fits", () => {
     expect(rig.rests).toEqual(["1 at 2990", "0.3185 at 2980"]);
   });
 
+  test("and other orders cannot take the budget that is kept for it", () => {
+    const { desk } = bidding().desk.path.risk;
+    expect(buyingPowerAt(desk, { agent: 1, venue: PERP }) / 1e6).toBeCloseTo(10_000 - 3_003.01 * 1.01, 1);
+  });
+
   test("and a position from before the rule is unwound as far as its hedge does not", () => {
     const rig = holding({ cash: [10_000, 1_000], onStart: () => undefined });
     const [spot, perp] = rig.call((agent, ...[lead, hedge]) => agent.hedge(lead, { in: hedge })).run(15).holds;
@@ -118,6 +131,11 @@ describe("what cannot be hedged in time", () => {
       "s-1 hedges 0.9990 ETHUSDT at SPOT with 0.000 ETHUSDT at PERP: the net position is 0.999 ETH, which is UNHEDGED",
     ]);
     expect(rig.run(2).holds).toEqual([0, 0]);
+  });
+
+  test("includes a hedge that a full disk could not journal", () => {
+    const rig = bidding().fill(1).fillDisk().run(4);
+    expect([rig.holds, rig.accounts[PERP].fills]).toEqual([[0, 0], []]);
   });
 
   test("is not chased beyond the slippage", () => {
@@ -186,6 +204,21 @@ describe("risk judges the pair", () => {
       expect([rig.holds, rig.alerts]).toEqual([PAIR, expect.arrayContaining(["hedgeWaits"])]);
       expect(rig.trouble(venue, "none").run(60).holds).toEqual([0, 0]);
     });
+  });
+
+  test("the risk stage bounds a hedge by itself, whatever the rule asks for", () => {
+    const { desk, nowNs } = bidding().fill(1).trouble(PERP, "thinBook").run(1).price(3000, 2990).run(1);
+    const order = {
+      number: 1e6,
+      agent: 1,
+      market: PERP,
+      qtyLots: 3_000,
+      limitTicks: 299_000,
+      isExit: true,
+      label: FOR_HEDGE,
+    };
+    const made = { madeNs: nowNs, expiresNs: nowNs, basis: { sequence: 0, midHalfTicks: 0 } };
+    expect([Side.sell, Side.buy].map((side) => desk.path.preview({ ...order, ...made, side }).lots)).toEqual([899, 0]);
   });
 
   test("a flatten takes the hedge down only as far as the coin is sold", () => {

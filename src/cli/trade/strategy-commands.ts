@@ -212,19 +212,11 @@ function print(yaml: string): number {
   return ExitCode.ok;
 }
 
-function closeLines(
-  { intervalMs = 0, readsFunding }: StrategyFile,
-  scenario: Scenario,
-  options: TradeOptions,
-): string[] {
+function closeLines({ intervalMs = 0 }: StrategyFile, scenario: Scenario, options: TradeOptions): string[] {
   if (intervalMs < 60_000) return [];
   const periodOf = ownDaysOf(scenario, scenario.venues[0].instruments[0])?.periodOf ?? periodInUtc;
   const closeMs = periodOf(Date.now(), intervalMs).endMs;
-  const shortestMs = readsFunding === true ? 60_000 : 1_000;
-  const hint =
-    isLocal(options) && intervalMs > shortestMs
-      ? `; to see it trade now, add --interval ${intervalText(shortestMs)}`
-      : "";
+  const hint = isLocal(options) ? "; to see it trade now, add --interval 1s" : "";
   return [`  decides  at each close, from ${timeText(closeMs)} UTC on${hint}`];
 }
 

@@ -60,7 +60,6 @@ export interface StrategyFile {
   readonly intervalMs: number | undefined;
   /** Neither the file nor the command line names the interval. */
   readonly lacksInterval: boolean;
-  readonly readsFunding?: boolean;
   readonly warnings: readonly string[];
   /** The names of the columns that it reads. */
   readonly columns?: readonly string[];
@@ -152,7 +151,8 @@ export async function openStrategyFile(
   const hasPerpetuals =
     flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => /-(?:usdm|perp)$/.test(each));
   const readsFunding = readsFundingRate(source);
-  if (readsFunding && hasPerpetuals && (intervalMs ?? Infinity) < 60_000)
+  const hasShortCandles = [flags.exchange, ...exchanges].includes("local-usdm");
+  if (readsFunding && hasPerpetuals && !hasShortCandles && (intervalMs ?? Infinity) < 60_000)
     warnings.push(`${file} reads the funding rate, which bars shorter than a minute may lack: use --interval 1m`);
   if (readsFunding && !hasPerpetuals)
     warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
@@ -172,7 +172,6 @@ export async function openStrategyFile(
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     lacksInterval,
-    readsFunding,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],
   };

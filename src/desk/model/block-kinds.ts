@@ -224,6 +224,13 @@ const table = {
     end: "An order passes once money or coins are free",
     denials: ["budget", "freeBalance"],
   },
+  hedged: {
+    cause: "The last order would have left a hedged pair unequal",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "An order in the first leg passes once its hedge can trade and be paid for",
+    denials: ["hedgeOnly", "hedgeWaits", "hedgeRoom"],
+  },
   overLimit: {
     cause: "The last order would have broken a risk limit",
     scope: "order",
