@@ -53,11 +53,10 @@ test.each([40_154, 40_261, 40_317, 40_863, 42_797, 44_444, 40_072, 40_374, 41_01
 // Bids that the strategy's own stop has met: heard of late, and just after an outage. An OCO order that filled twice, and a
 // limit order that was still reduce-only at the exchange when its position had gone. A canceled stop order that filled
 // first, a stop-limit that took a replace, and a stop whose fill was heard of after a later entry.
-// In 50,515, 50,683, 51,216, 56,029 and 57,397 the judge was wrong.
-test.each([50_089, 56_365, 50_369, 50_737, 53_293, 58_229, 59_866, 60_021, 50_515, 50_683, 51_216, 56_029, 57_397])(
-  "seed %i, with self-trade prevention",
-  async (seed) => {
-    const outcome = await tryOrderSeed(seed);
-    expect(outcome.violation && failureText(outcome)).toBeUndefined();
-  },
-);
+// A partial close that its own worst price took below the minimum. In 50,515, 50,683, 51,216, 56,029 and 57,397 the judge was wrong.
+test.each([
+  50_089, 56_365, 50_369, 50_737, 53_293, 58_229, 59_866, 60_021, 61_339, 50_515, 50_683, 51_216, 56_029, 57_397,
+])("seed %i, with self-trade prevention", async (seed) => {
+  const outcome = await tryOrderSeed(seed);
+  expect(outcome.violation && failureText(outcome)).toBeUndefined();
+});

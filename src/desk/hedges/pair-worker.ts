@@ -171,9 +171,9 @@ export class PairWorker {
   }
 
   /** Undefined if the order could not trade. What must be closed goes at the market once it is late. */
-  #limitOf(gap: Gap, { leg, side, opens }: HedgeStep): Ticks | undefined {
+  #limitOf(gap: Gap, { leg, side, opens, lots }: HedgeStep): Ticks | undefined {
     const { pair } = this;
-    const order = { agent: pair.agent, market: pair[leg], side };
+    const order = { agent: pair.agent, market: pair[leg], side, qtyLots: lots };
     if (leg === "lead" || (pair.isLate && !opens)) return this.#host.path.exits.attempt(order);
     const { bidTicks, askTicks } = this.#desk.references[order.market];
     const touchTicks = side === Side.buy ? askTicks : bidTicks;

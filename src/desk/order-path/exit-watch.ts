@@ -8,7 +8,7 @@ import { exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { opensHedge } from "../model/order-label.ts";
 
-type Exit = Pick<Intent, "agent" | "market" | "side">;
+type Exit = Pick<Intent, "agent" | "market" | "side"> & Partial<Pick<Intent, "qtyLots">>;
 
 /** Inside the narrowest price band of the exchanges that we connect to. */
 const NARROW_BAND = 0.003;

@@ -44,7 +44,13 @@ export function maySendRemainder(desk: RiskDesk, { plan, reason, filledLots }: O
  */
 export function exitTicks(
   desk: RiskDesk,
-  { market, agent, side, isRemainder }: Pick<Intent, "market" | "agent" | "side" | "isRemainder">,
+  {
+    market,
+    agent,
+    side,
+    isRemainder,
+    qtyLots = Infinity,
+  }: Pick<Intent, "market" | "agent" | "side" | "isRemainder"> & Partial<Pick<Intent, "qtyLots">>,
 ): Ticks | undefined {
   const reference = desk.references[market];
   const touch = touchTicks(desk, { market, agent, side });
@@ -64,7 +70,7 @@ export function exitTicks(
   for (const { limits } of desk.scopes.of(market, agent)) {
     if (limits.collarMax !== undefined) worst = Math.min(worst, worseBy(sign * mid, limits.collarMax));
   }
-  if (side === Side.sell) worst = Math.min(worst, 0 - leastTicksToSell(desk, agent, market));
+  if (side === Side.sell) worst = Math.min(worst, 0 - leastTicksToSell(desk, { agent, market, qtyLots }));
   return Math.min(priceTicksMax, Math.max(1, sign * worst));
 }
 
@@ -80,10 +86,14 @@ export function touchTicks(desk: RiskDesk, { market, agent, side }: Pick<Intent,
   return side === Side.buy ? askTicks : bidTicks;
 }
 
-/** An exchange values an order at its limit, so a small position cannot be offered far below the market. */
-function leastTicksToSell({ rules, exposure, listing, references }: RiskDesk, agent: number, market: number): Ticks {
+/** An exchange values an order at its limit, so a small position, or a small part of one, cannot be offered far below the market. */
+function leastTicksToSell(
+  { rules, exposure, listing, references }: RiskDesk,
+  { agent, market, qtyLots }: Pick<Intent, "agent" | "market" | "qtyLots">,
+): Ticks {
   const own = rules[market];
-  const lots = own === undefined || own.exemptsReduceOnly ? 0 : onStep(own, exposure.held(agent, market));
+  const soldLots = Math.min(qtyLots, exposure.held(agent, market));
+  const lots = own === undefined || own.exemptsReduceOnly ? 0 : onStep(own, soldLots);
   if (own === undefined || lots <= 0) return 0;
   const leastTicks = Math.ceil(own.notionalUnitsMin / (lots * listing.markets[market].listed.tickLotUnits));
   return Math.min(leastTicks, references[market].bidTicks);
