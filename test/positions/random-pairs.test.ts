@@ -25,8 +25,9 @@ test("the legs of a pair end equal, or an alert says why not", async () => {
   expect(hedgedSteps).toBeGreaterThan(2 * SEEDS);
 });
 
-test("seed 560, in which an order to reduce the hedge met its liquidation", async () => {
-  const outcome = await tryPairCase(pairCaseOf(560));
+// An order to reduce the hedge that met its liquidation, and a waiting stop that canceled the order that it waited for.
+test.each([560, 4_151])("seed %i, in which a search found a fault", async (seed) => {
+  const outcome = await tryPairCase(pairCaseOf(seed));
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });
 

@@ -14,6 +14,7 @@ import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { heldLots, targetLots } from "./contingent-parts.ts";
 import type { DeskPlans } from "./desk-plans.ts";
+import { isOfHedgeRule } from "../model/order-label.ts";
 
 /** Whether an exit with a limit must not be sent for now, because it would block a more urgent way out. */
 export function mustStandBack(
@@ -65,7 +66,8 @@ export function clearWay(
   );
   const pending = plans.of(stop)?.state.pending ?? [];
   for (const order of inTheWay) {
-    if (!givesWay(claimOfWorking(order.plan, book), claim)) continue;
+    // A hedged leg's stop may be waiting for that very order to make the legs equal.
+    if (isOfHedgeRule(order.plan) || !givesWay(claimOfWorking(order.plan, book), claim)) continue;
     const laterExits = pending.find(({ orderId }) => orderId === order.plan.label?.orderId)?.exits;
     displace(order, path.execution, path.risk.desk, laterExits);
   }
