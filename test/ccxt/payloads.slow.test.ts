@@ -56,8 +56,11 @@ describeWithRecording("exchange-payloads", "answers of real exchanges about acco
     expect([found?.status, found?.filledQty, found?.isStop]).toEqual(["filled", "0.001", undefined]);
     expect(await connector.holdings()).toEqual({
       balances: [{ asset: "BTC", total: "0.805994" }],
-      positions: [{ symbol, qty: "0.01", entryPrice: "177489.6" }],
+      positions: [{ symbol, qty: "0.01", entryPrice: "177489.6", liquidationPrice: "0" }],
     });
+    // The recorded position has none.
+    venue.answers.set("GET /v5/position/list", bybit({ ...position, symbol, liqPrice: "90000.5" }));
+    expect((await connector.holdings()).positions).toMatchObject([{ liquidationPrice: "90000.5" }]);
     venue.aheadMs = 1_710_950_500_000 - Date.now();
     await connector.synchronize();
     venue.answers.set("GET /v5/execution/list", bybit(funding));
