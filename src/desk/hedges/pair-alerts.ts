@@ -7,7 +7,7 @@ import { accountEquity } from "../risk/contract-margin.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
 import { HALTED, lastTouchTicks, obstacleAt } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
-import { marketText, subjectOf } from "./pair-text.ts";
+import { marketText, subjectOf } from "../monitor/market-text.ts";
 
 /** A hiccup of a feed is over sooner, and so is a desk's start. */
 const GRACE_NS = 3 * NS_PER_SECOND;

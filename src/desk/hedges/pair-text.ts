@@ -3,16 +3,6 @@ import type { HedgedPair } from "../risk/hedged-pairs.ts";
 import { legsOf } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 
-export function marketText({ listing }: RiskDesk, market: number): string {
-  const { venue, listed } = listing.markets[market];
-  return `${listed.instrument.symbol} at ${listing.venues[venue]}`;
-}
-
-/** The subject of a position's alerts. */
-export function subjectOf(desk: RiskDesk, agent: number, market: number): string {
-  return `${desk.roster.agents[agent]} ${marketText(desk, market)}`;
-}
-
 /** A pair's net position in its base asset. */
 export function netAmountOf(desk: RiskDesk, pair: HedgedPair): { readonly qty: string; readonly asset: string } {
   const { instrument } = desk.listing.markets[pair.lead].listed;

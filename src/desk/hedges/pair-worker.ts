@@ -15,7 +15,8 @@ import { legsOf, mustAwaitOtherLeg, obstacleAt } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { HedgeHost } from "./hedge-host.ts";
-import { marketText, netAmountOf, subjectOf } from "./pair-text.ts";
+import { netAmountOf } from "./pair-text.ts";
+import { marketText, subjectOf } from "../monitor/market-text.ts";
 
 /** The pause after an attempt that has traded nothing. It doubles each time. */
 const PAUSE_NS = 100 * NS_PER_MILLISECOND;

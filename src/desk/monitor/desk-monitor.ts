@@ -37,6 +37,7 @@ import type { VolatilityHaltSpec } from "./volatility-halts.ts";
 import { VolatilityHalts } from "./volatility-halts.ts";
 import { lossLimit } from "../risk/loss-limit.ts";
 import { LOSS_KINDS, LOSS_LIMITS } from "../model/limits.ts";
+import { subjectOf } from "./market-text.ts";
 
 /** The share of a loss limit at which an alert is raised. */
 const NEAR = 0.8;
@@ -175,11 +176,10 @@ export class DeskMonitor implements DeskObserver {
         this.#haltItself("venue", listing.venues[alarm.venue], HALTING_VENUE);
         return;
       case "exitBlocked": {
-        const { exposure, roster } = path.risk.desk;
+        const { exposure } = path.risk.desk;
         const { agent, market, reason } = alarm;
-        const { venue, listed } = listing.markets[market];
         const lots = exposure.held(agent, market);
-        const subject = `${roster.agents[agent]} ${listed.instrument.symbol} at ${listing.venues[venue]}`;
+        const subject = subjectOf(path.risk.desk, agent, market);
         // The next position must not keep the alert of this one alive.
         let wasClosed = false;
         const isOver = (): boolean => (wasClosed ||= exposure.held(agent, market) * lots <= 0);

@@ -12,6 +12,7 @@ import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
+import { subjectOf } from "./market-text.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
 const GRACE_NS = 3 * NS_PER_SECOND;
@@ -43,7 +44,7 @@ export class PositionAlerts implements DeskObserver {
     const before = this.#sinceNs;
     this.#sinceNs = new Map();
     for (const protection of protectionOf(this.#contingent, this.#path)) {
-      const subject = this.#subjectOf(protection.agent, protection.market);
+      const subject = subjectOf(this.#path.risk.desk, protection.agent, protection.market);
       for (const { name, detail } of this.#problemsOf(protection)) {
         const key = `${name} ${subject}`;
         const sinceNs = before.get(key) ?? nowNs;
@@ -82,19 +83,13 @@ export class PositionAlerts implements DeskObserver {
 
   onInternalFill({ market, side, qtyLots, byExchange }: VenueFill, agent: number, cause: string): void {
     if (agent === HOUSE) return;
-    const [subject, qty] = [this.#subjectOf(agent, market), this.#qtyText(market, qtyLots)];
+    const [subject, qty] = [subjectOf(this.#path.risk.desk, agent, market), this.#qtyText(market, qtyLots)];
     const verb = this.#path.risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0 ? "reopened" : "closed";
     const what = byExchange === undefined ? `${verb} without the desk` : CLOSINGS[byExchange];
     // Under one subject, an alert about a trade by hand would swallow a liquidation that follows it.
     const changed = byExchange === undefined ? subject : `${subject} (${byExchange})`;
     if (cause === "outside") this.#raise({ name: "accountChanged", subject: changed, detail: `${qty} ${what}` });
     if (cause === "dust") this.#raise({ name: "dustLeft", subject, detail: `${qty} stay in the account` });
-  }
-
-  #subjectOf(agent: number, market: number): string {
-    const { listing, roster } = this.#path.risk.desk;
-    const { venue, listed } = listing.markets[market];
-    return `${roster.agents[agent]} ${listed.instrument.symbol} at ${listing.venues[venue]}`;
   }
 
   #qtyText(market: number, lots: Lots): string {

@@ -1,8 +1,9 @@
-import { marketText, netAmountOf } from "../../desk/hedges/pair-text.ts";
+import { netAmountOf } from "../../desk/hedges/pair-text.ts";
 import { hedgeStep } from "../../desk/model/hedge.ts";
 import { legsOf } from "../../desk/risk/pair-risk.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
+import { marketText } from "../../desk/monitor/market-text.ts";
 
 /** A rule of `agent.hedge`, and how far its legs are apart. */
 export interface HedgeStatus {
