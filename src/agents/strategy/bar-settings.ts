@@ -1,6 +1,7 @@
 import { parseInterval } from "../../core/bar-interval.ts";
 import { fields, numberThat, optional, valueThat } from "../guard/shape.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
+import { BOOK_SETTINGS, type BookSettings } from "./books/book-settings.ts";
 
 /** A strategy's `export const bars`. */
 export interface BarSettings {
@@ -22,6 +23,8 @@ export interface BarSettings {
   readonly stateVersion?: number;
   /** Converts the saved state of another version. */
   readonly migrate?: (state: unknown, version: number) => unknown;
+  /** The file's `export const books`, which travels with these. */
+  readonly books?: BookSettings;
 }
 
 const isInterval = (value: unknown): boolean => typeof value === "string" && parseInterval(value) !== undefined;
@@ -42,6 +45,7 @@ export const BAR_SETTINGS = fields<BarSettings>({
   ),
   symbols: optional(valueThat("a list of symbols", (list) => Array.isArray(list) && list.length > 0)),
   stateVersion: optional(numberThat("a whole number", Number.isInteger)),
+  books: optional(BOOK_SETTINGS),
   migrate: optional(valueThat("a function", (value) => typeof value === "function")),
 });
 
