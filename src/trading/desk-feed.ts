@@ -43,6 +43,8 @@ export class DeskFeed implements FeedSink {
   readonly #intervals: IntervalQuotes;
   /** Subscriptions made for agents, to be renewed after a reconnect. */
   readonly #requested = new Map<string, { readonly market: number; readonly options: FeedOptions }>();
+  /** Markets whose fastest quotes have been asked for. */
+  readonly #followedTops = new Set<number>();
   /** Venues of which a session is down. */
   readonly #down = new Set<number>();
   /** By market: the last phase. */
@@ -97,6 +99,19 @@ export class DeskFeed implements FeedSink {
     this.ingest.subscribe(market, stream);
   }
 
+  /** Subscribes the observers to a market's levels and its fastest quotes. @returns false if it has no book */
+  followBook(market: number): boolean {
+    if (this.whyNoBook(market) !== undefined) return false;
+    this.follow(market, "levels");
+    this.#followTop(market);
+    return true;
+  }
+
+  /** The reason for which `followBook` fails, as a clause for the user. */
+  whyNoBook(market: number): string | undefined {
+    return this.#dependencies.options.whyNoBook?.[this.#venueOf(market)];
+  }
+
   /** Subscribes to the books that limits need to estimate an order's cost beyond the mid. */
   followFor({ all }: Scopes): void {
     if (!all.some(({ limits }) => limits.slippageMax !== undefined)) return;
@@ -137,7 +152,7 @@ export class DeskFeed implements FeedSink {
     if (isDirect && this.#feedOf(number).subscribeDirect === undefined) return false;
     this.#agents.followersOf(number, depth, mode).add(agent);
     if (isDirect) this.#request(number, options);
-    else if (depth === "levels") this.#followBook(number, agent);
+    else if (depth === "levels") this.#followLevels(number, agent);
     else {
       // The ingest has quotes and phases of every market.
       if (depth === "trades") this.follow(number, depth);
@@ -202,8 +217,14 @@ export class DeskFeed implements FeedSink {
     this.#agents.each(followers, notify);
   }
 
+  #followTop(market: number): void {
+    if (this.#followedTops.has(market)) return;
+    this.#followedTops.add(market);
+    this.#feedOf(market).followTop?.(market);
+  }
+
   /** A late subscriber starts with the desk's current book. */
-  #followBook(market: number, agent: number): void {
+  #followLevels(market: number, agent: number): void {
     const book = this.ingest.bookOf(market);
     if (book === undefined) this.follow(market, "levels");
     else if (book.isWhole)

@@ -56,6 +56,8 @@ export interface DeskOptions {
   readonly ageNsMax: readonly (Nanos | undefined)[];
   /** By venue. */
   readonly rateLimits: readonly (readonly RateLimit[])[];
+  /** By venue: why it has no order book to follow, if it has none. */
+  readonly whyNoBook?: readonly (string | undefined)[] | undefined;
   /** When the kill switch is engaged and released. */
   readonly kills: readonly {
     readonly atNs: Nanos;

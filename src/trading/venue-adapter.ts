@@ -4,6 +4,7 @@ import type { KeyRefusal } from "../desk/model/venue-health.ts";
 import type { Market } from "../agents/market.ts";
 import type { BookSnapshot, FeedOptions, Indication, LevelChange, OrderChange, PhaseEvent } from "../agents/port.ts";
 import type { FeedMessage, FeedStream } from "../desk/ingest/feed-message.ts";
+import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { IngestOutcome } from "../desk/ingest/ingest.ts";
 import type { DeskListing } from "../desk/model/listing.ts";
 import type { AccountCoverage } from "../desk/model/venue-account.ts";
@@ -17,6 +18,7 @@ export type LineNote =
   | Omit<SessionEntry, "venue">
   | { readonly kind: "tradeInDoubt"; readonly detail: string }
   | { readonly kind: "namesakesFound"; readonly orders: readonly NamesakeOrder[] }
+  | { readonly kind: "orderLimits"; readonly limits: readonly RateLimit[] }
   /** Without a refusal, the key works again. */
   | { readonly kind: "keyJudged"; readonly refusal?: KeyRefusal };
 
@@ -38,6 +40,8 @@ export interface VenueFeed {
   subscribe(market: number, stream: FeedStream): void;
   /** Starts a feed that bypasses the ingest: conflated books, single orders, indications. Left out if there are none. */
   subscribeDirect?(market: number, options: FeedOptions): void;
+  /** Asks for each change of the best prices, where quotes otherwise come with the book's frames. */
+  followTop?(market: number): void;
   /** Requests the whole book. Left out if the stream starts with it. */
   requestSnapshot?(market: number): void;
   /** Requests missed trades, both numbers included. Left out if the venue keeps none. */

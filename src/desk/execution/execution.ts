@@ -57,6 +57,8 @@ export class Execution {
   readonly #answers: VenueAnswers;
   /** Messages that wait for other orders to end. */
   readonly #held = new Map<OrderRecord, { readonly outgoing: Outgoing; readonly after: readonly Yielding[] }>();
+  /** By venue. */
+  readonly #orderLimits: (readonly RateLimit[])[];
   readonly orders: Orders;
   /** Whether an order has been dropped because a closing one overtook it. */
   hasOvertaken = false;
@@ -64,6 +66,7 @@ export class Execution {
   constructor(options: ExecutionOptions) {
     this.#options = options;
     this.#host = options.host;
+    this.#orderLimits = [...options.rateLimits];
     this.orders = new Orders(options.desk);
     this.#dispatcher = new Dispatcher({
       rateLimits: options.rateLimits,
@@ -81,6 +84,16 @@ export class Execution {
       requestAccount: (venue) => this.requestAccount(venue),
       submitAgain: (order) => this.#submitAgain(order),
     });
+  }
+
+  /** The scenario's rate limits for a venue, and the exchange's own. It is the same array until they change. */
+  orderLimits(venue: number): readonly RateLimit[] {
+    return this.#orderLimits[venue];
+  }
+
+  /** Takes an exchange's own limits. Its connector enforces them, with a reserve for exits, so the outbox does not. */
+  onOrderLimits(venue: number, limits: readonly RateLimit[]): void {
+    this.#orderLimits[venue] = [...this.#options.rateLimits[venue], ...limits];
   }
 
   /** Whether a venue's outbox takes another order. */

@@ -26,7 +26,7 @@ import { ownBudgetsOf, strategySettingOf } from "./strategy-setting.ts";
 import { rateLimitsOf } from "./published-rates.ts";
 import type { PeerRouter } from "../../agents/swarm/peers/peer-router.ts";
 import { ensembleOptionsOf } from "./ensemble-options.ts";
-import { exchangesOf, isSpotExchange, liveBooksOf } from "../scenario/exchange-venues.ts";
+import { exchangesOf, isSpotExchange, liveBooksOf, whyNoBookAt } from "../scenario/exchange-venues.ts";
 import { originMsOf } from "../scenario/origin-of.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Rules } from "../../core/rules.ts";
@@ -115,6 +115,7 @@ export function createDesk(
     ),
     ageNsMax: scenario.venues.map(({ name }) => spec.feeds.find(({ venue }) => venue === name)?.maxAge),
     rateLimits: rateLimitsOf(spec, scenario),
+    whyNoBook: scenario.venues.map((venue) => whyNoBookAt(venue)),
     kills: spec.kill.map(({ at, grade, scope, of }) => ({ atNs: at, grade, scope, name: of })),
     monitor: (scopes) => monitorPolicyOf(spec.monitor, scopes, decimals),
     reconcileNs: spec.reconcileEvery,

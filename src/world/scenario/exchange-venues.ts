@@ -36,6 +36,19 @@ export function isSpotExchange(exchange: string): boolean {
   return !/-(?:usdm|perp)$|^(?:fix$|databento)/.test(exchange);
 }
 
+/** @returns undefined if the venue has an order book whose levels can be followed */
+export function whyNoBookAt({
+  name,
+  exchange,
+  wallet,
+  localChain,
+  fix,
+}: Scenario["venues"][number]): string | undefined {
+  if (wallet !== undefined || localChain !== undefined) return `${name} has pools, and a pool has no order book`;
+  if ((fix?.feed ?? exchange) === "databento") return "databento sends only the best prices: use databento-depth";
+  return undefined;
+}
+
 /** The books that follow a real market in paper trading. */
 export function liveBooksOf(scenario: Scenario): { readonly symbol: string; readonly venue?: string | undefined }[] {
   if (scenario.live !== undefined) return [scenario.live];
