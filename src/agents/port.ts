@@ -9,6 +9,7 @@ import type { DecimalOrder, DecimalTerms, NewOrder, SizedOrder } from "./new-ord
 import type { SideName } from "../model/side.ts";
 import type { AgentPeers, NewPeerMessage, PeerMessage } from "./swarm/peers/peer-port.ts";
 import type { AccountCalls, BarCalls } from "./strategy/strategy-calls.ts";
+import type { BookCalls } from "./strategy/books/book-calls.ts";
 
 export type { NewOrder, OtherLeg, Routing, SizedOrder } from "./new-order.ts";
 
@@ -101,7 +102,8 @@ export interface ConnectedAgent extends Agent {
 }
 
 /** The agent that a user's handlers get. */
-export interface RunningAgent<State = Record<string, unknown>> extends ConnectedAgent, AccountCalls, BarCalls<State> {}
+export interface RunningAgent<State = Record<string, unknown>>
+  extends ConnectedAgent, AccountCalls, BarCalls<State>, BookCalls {}
 
 export interface AskOptions {
   /**
@@ -288,6 +290,8 @@ export interface AgentHandlers<Self extends Agent = Agent> {
   onBar?(agent: Self, bar: Bar): void;
   /** One call for each close, with the bars that its markets have, by venue and then by symbol. */
   onBars?(agent: Self, bars: readonly Bar[]): void;
+  /** For a file that exports `books`. It is called only while all of the strategy's books are trusted. */
+  onBook?(agent: Self): void;
   onQuote?(agent: Self, quote: Quote): void;
   onLevel?(agent: Self, level: LevelChange): void;
   onSnapshot?(agent: Self, snapshot: BookSnapshot): void;

@@ -65,6 +65,8 @@ export type {
   TradeOptions,
   WorkingOrder,
 } from "../agents/strategy/strategy-calls.ts";
+export type { PlainBook, PlainLevel, QuoteLadder } from "../agents/strategy/books/book-calls.ts";
+export type { BookSettings } from "../agents/strategy/books/book-settings.ts";
 export type { PlainHolding } from "../agents/strategy/plain-holding.ts";
 export type { ModelFeatures } from "../agents/models/model-features.ts";
 export type { ModelSettings } from "../agents/models/model-settings.ts";

@@ -29,6 +29,7 @@ import type { Gate } from "./gate.ts";
 import { marketOf } from "./market-of.ts";
 import { ownSignal } from "./own-event.ts";
 import { check, oneOf, isObject } from "./shape.ts";
+import { checkedBookCalls } from "./checked-books.ts";
 
 type Self = ConnectedAgent;
 
@@ -137,6 +138,7 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
         agent.spend(durationNs);
       }),
     ...checkedStrategyCalls(agent, markets, gate),
+    ...checkedBookCalls(agent, markets, gate),
   };
   return Object.defineProperties(calls, GETTERS) as typeof calls & RunningAgent;
 }

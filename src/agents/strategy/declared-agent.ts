@@ -24,6 +24,16 @@ export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, b
   return isObject(bars) && bars.constructor === Object ? Object.assign(create, { bars }) : create;
 }
 
+/**
+ * Joins a file's `bars` and `books`. An agent of an earlier release may export `books` of its own, so the export counts only
+ * if it has `every`, or the file uses it.
+ */
+export function settingsOfExports({ bars, books }: { bars?: unknown; books?: unknown }, source: () => string): unknown {
+  if (!isObject(books) || books.constructor !== Object) return bars;
+  const isMeant = "every" in books || /\bonBook\b|\bagent\.(?:quote|book)\(/.test(source());
+  return isMeant ? { ...(isObject(bars) && bars), books } : bars;
+}
+
 export function barSettingsOf(create: AgentFactory<never>): BarSettings | undefined {
   return (create as { readonly bars?: BarSettings }).bars;
 }
@@ -79,7 +89,7 @@ export class DeclaredAgent {
     };
     this.handlers = guard.create(() => {
       const handlers = this.#makeFitting(create, choice);
-      this.isIdle = !("onStart" in handlers || "onBar" in handlers || "onBars" in handlers);
+      this.isIdle = !("onStart" in handlers || "onBar" in handlers || "onBars" in handlers || "onBook" in handlers);
       this.#checked(() => this.#openForecasters(marketsOf(handlers)));
       return handlers;
     });
@@ -98,6 +108,10 @@ export class DeclaredAgent {
     this.intervalMs = parseInterval(settings?.interval ?? "");
     if (settings?.symbols !== undefined && this.handlers.onBar !== undefined && !isPortfolio)
       throw this.#error("bars.symbols: expected the handler onBars, found only onBar, which has one market");
+    if (this.handlers.onBook !== undefined && settings?.books === undefined)
+      throw this.#error('onBook needs order books: add `export const books = { every: "100ms" }` to the file');
+    if (settings?.books !== undefined && settings.symbols !== undefined && !isPortfolio)
+      throw this.#error("bars.symbols: one agent for several books needs the handler onBars too, which may be empty");
     if (this.#watched.includes(given.market) && !isPortfolio)
       throw this.#error(
         `bars.watch: ${given.market.symbol} is this agent's own market; give it another symbol to trade`,
@@ -112,7 +126,9 @@ export class DeclaredAgent {
   /** @throws {UserError} if its declarations do not fit bars of that length */
   universe(intervalMs: number, traitsOf?: UniverseOptions["traitsOf"]): Universe {
     const { markets } = this;
-    const settings = this.isStrategy && this.#reach.rules.series ? this.settings : { ...this.settings, preload: 0 };
+    const isOnBooksOnly = this.settings.books !== undefined && Object.keys(this.settings).length === 1;
+    const preloads = this.isStrategy && this.#reach.rules.series && !(isOnBooksOnly && this.#indicators.length === 0);
+    const settings = preloads ? this.settings : { ...this.settings, preload: 0 };
     return this.#checked(() => {
       for (const forecaster of this.forecasters) forecaster.fitTo(intervalMs);
       const learningBars = Math.max(0, ...this.forecasters.map(({ pastBars }) => pastBars));

@@ -6,6 +6,7 @@ import type { Market } from "../market.ts";
 import type { AgentSetup } from "../port.ts";
 import { BAR_SETTINGS, type BarSettings, absentMarketText, watchedSymbols } from "./bar-settings.ts";
 import { bySymbol } from "./universe.ts";
+import { BOOK_SETTINGS } from "./books/book-settings.ts";
 
 export interface MarketReach {
   /** All markets of the run, if those are more than the setup's. */
@@ -31,6 +32,7 @@ export function chooseMarkets(written: BarSettings | undefined, given: AgentSetu
   const { readable = atVenues(given.markets, venues) } = reach;
   if (written === undefined && reach.venues === undefined)
     return { settings: undefined, whole: given, ofCopy: given, watched: [], readable };
+  if (written?.books !== undefined) check("books", BOOK_SETTINGS, written.books);
   if (written !== undefined) check("bars", BAR_SETTINGS, written);
   const settings = written && speltAsListed(written, readable);
   const whole =

@@ -6,6 +6,12 @@ export interface OrderLabel {
   readonly filledLots?: number | undefined;
   /** For a strategy's entry: whether its lots join those with the nearest stop, or those with equal exits. */
   readonly joins?: "nearest" | "equal" | undefined;
+  /** Set for an order of `agent.quote`, which must not outlast its strategy's life. */
+  readonly isQuote?: true | undefined;
+}
+
+export function isQuote({ label }: { readonly label?: OrderLabel | undefined }): boolean {
+  return label?.isQuote === true;
 }
 
 /** Asked after a restart about an order of an earlier epoch. @returns its id and all its fills, if its agent still knows it */

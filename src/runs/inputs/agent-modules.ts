@@ -9,7 +9,7 @@ import { importAgentFile, newCopy } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
 import { FileWatch } from "../watchdog/file-watch.ts";
-import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { onBarsOf, settingsOfExports } from "../../agents/strategy/declared-agent.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { withModels } from "../../agents/models/with-models.ts";
 import { isPythonFile, pythonModelsOf, pythonModulesOf } from "../python/python-modules.ts";
@@ -42,7 +42,7 @@ export async function loadAgent(
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   if (isPythonFile(path)) return (await import("../python/python-agent.ts")).pythonAgent(path);
   const watch = new FileWatch(view.original, timeoutNs);
-  let loaded: Partial<Record<"default" | "services" | "bars" | "models" | "features", unknown>>;
+  let loaded: Partial<Record<"default" | "services" | "bars" | "books" | "models" | "features", unknown>>;
   try {
     loaded = (await watch.import(() => importAgentFile(path, copy))) as typeof loaded;
   } catch (error) {
@@ -77,9 +77,13 @@ export async function loadAgent(
   if (typeof plans === "string") return { message: `${path}: ${plans}` };
   const changed = plans && (await (await import("./feature-checks.ts")).changedFeatures(plans, modulesOf(path)));
   if (changed !== undefined) return { message: `${path}: ${changed}` };
+  const source = (): string =>
+    modulesOf(path)
+      .map((module) => boundedFile(module, BytesMax.text).toString())
+      .join("\n");
   const factory = watch.factory(create as AgentFactory);
   return {
-    create: onBarsOf(plans === undefined ? factory : withModels(factory, plans), loaded.bars),
+    create: onBarsOf(plans === undefined ? factory : withModels(factory, plans), settingsOfExports(loaded, source)),
     services: Object.fromEntries(watched),
   };
 }

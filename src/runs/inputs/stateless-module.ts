@@ -34,7 +34,7 @@ const REFLECTION = /^(?:MetaProperty|Import|ImportExpression)$/;
 /**
  * Whether one instance of an agent's file can serve all runs, because no run can leave anything in it. That is so if its
  * top level has only types, imports from `tradeswarm/…`, constant numbers and texts, functions that are only called,
- * `bars` that it does not read itself, and the agent. Whatever else it has counts as state.
+ * `bars` and `books` that it does not read itself, and the agent. Whatever else it has counts as state.
  */
 export function isStateless(source: string): boolean {
   const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Parser;
@@ -104,7 +104,7 @@ class TopLevel {
       return true;
     }
     this.#addObject(id);
-    return id.name === "bars" ? this.#isPlainData(value) : this.#admitsFunction(value);
+    return id.name === "bars" || id.name === "books" ? this.#isPlainData(value) : this.#admitsFunction(value);
   }
 
   #admitsFunction({ type, id }: SyntaxNode): boolean {

@@ -1,4 +1,4 @@
-import type { Nanos, Ticks } from "../../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import type { PriceLevel } from "../../../desk/model/market-event.ts";
 import type { SideName } from "../../../model/side.ts";
 import type { Market } from "../../market.ts";
@@ -8,6 +8,8 @@ export interface BookRequest {
   readonly markets: readonly Market[];
   /** If false, the host need only tell when a book is lost or back. */
   readonly wantsEachChange: boolean;
+  /** See `BookSettings`. */
+  readonly stopsAtDesk: boolean;
 }
 
 /** What a strategy on order books needs of its host. No book includes an order of the host's own. */
@@ -20,9 +22,11 @@ export interface BookPort {
   bestTicks(market: Market, side: SideName): Ticks;
   /** Best first. */
   levels(market: Market, side: SideName, count: number): readonly PriceLevel[];
-  /** Why no quote may rest on that side now, such as a stop that is closing the position; undefined if one may. */
+  /** Why no quote may rest on that side now, such as "a stop is closing the position"; undefined if one may. */
   obstacle(market: Market, side: SideName): string | undefined;
   /** How many new quotes may leave now. It is asked only when some are wanted, because to ask is to wait for a turn. */
   allowance(market: Market): number;
+  /** The smallest quote at a price, where that is more than the smallest order that reduces a position. */
+  leastLots?(market: Market, priceTicks: Ticks): Lots;
   after(delayNs: Nanos, run: () => void): void;
 }

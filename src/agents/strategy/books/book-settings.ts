@@ -6,6 +6,8 @@ export interface BookSettings {
   readonly every?: string;
   /** How many prices `agent.book` lists on each side. Default 10. */
   readonly levels?: number;
+  /** Where a stop-loss at the exchange would lock the coins that quotes need, it waits at the desk instead. */
+  readonly stopsAtDesk?: boolean;
 }
 
 export const DEFAULT_LEVELS = 10;
@@ -22,6 +24,7 @@ export function parseEvery(every: unknown): number | undefined {
 
 export const BOOK_SETTINGS = fields<BookSettings>({
   every: optional(valueThat('a length such as "100ms" or "1s"', (every) => parseEvery(every) !== undefined)),
+  stopsAtDesk: optional(valueThat("true or false", (value) => typeof value === "boolean")),
   levels: optional(
     numberThat(`a whole number from 1 to ${LEVELS_MAX}`, (n) => Number.isInteger(n) && n >= 1 && n <= LEVELS_MAX),
   ),

@@ -1,0 +1,213 @@
+import { type Lots, NS_PER_SECOND, type Nanos, type Ticks } from "../../../core/units.ts";
+import type { SideName } from "../../../model/side.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import type { Market } from "../../market.ts";
+import { requestOf } from "../../order-request.ts";
+import type { Fill, NewOrder, OrderEvent } from "../../port.ts";
+import { isOfTheMoment } from "../delays.ts";
+import type { WorkingOrders } from "../working-orders.ts";
+import type { BookPort } from "./book-port.ts";
+import { NO_LADDER, SIDES, afterLoss, bounded, stepsToLadder, totalLots } from "./ladder.ts";
+import type { BySide, Ladder, LadderScene, NewQuote, QuoteOrder, Rung } from "./ladder.ts";
+
+/** A ladder that is not stated again for so long is withdrawn. */
+export const RENEWAL_NS = 10 * NS_PER_SECOND;
+/** After a refusal that passes by itself, a side sends nothing for so long. */
+const PAUSE_NS = NS_PER_SECOND / 2;
+/** After a refusal by a limit or for want of funds, a side does not grow for so long, unless a fill changes the position. */
+const CAP_NS = 5 * NS_PER_SECOND;
+
+/** What the ladders of one strategy share. */
+export interface Quoting {
+  readonly agent: HostedAgent;
+  readonly port: BookPort;
+  /** The quotes as their reports tell them. */
+  readonly working: WorkingOrders;
+  readonly stopsAtDesk: boolean;
+  nextId(): number;
+  /** Whether an order of the strategy's own is about to trade in this market. */
+  isTaking(market: Market): boolean;
+  /** Tells the user, but not each time. */
+  tell(market: Market, text: string): void;
+}
+
+/** What refusals have taught about one side. */
+interface Restraint {
+  pausedUntilNs: Nanos;
+  cappedUntilNs: Nanos;
+  capLots: Lots;
+}
+
+/** Keeps one market's orders true to its ladder. Quotes are never saved, and nothing but a new ladder brings one back. */
+export class QuotedMarket implements LadderScene {
+  /** The part of the wanted ladder that can rest now. */
+  ladder = NO_LADDER;
+  readonly orders: BySide<QuoteOrder[]> = { buy: [], sell: [] };
+  firstSide: SideName = "buy";
+  readonly #market: Market;
+  readonly #quoting: Quoting;
+  /** As stated, less what has filled or ended since. */
+  #wanted = NO_LADDER;
+  #statedNs: Nanos = 0;
+  readonly #restraints: BySide<Restraint> = { buy: noRestraint(), sell: noRestraint() };
+  /** Fills that the strategy has yet to hear of, oldest first. They count against any ladder that it states meanwhile. */
+  readonly #untold: NewQuote[] = [];
+
+  constructor(market: Market, quoting: Quoting) {
+    this.#market = market;
+    this.#quoting = quoting;
+  }
+
+  state(ladder: Ladder): void {
+    this.#wanted = ladder;
+    this.#statedNs = this.#quoting.agent.nowNs;
+    for (const fill of this.#untold) this.#lose(fill);
+    this.keep();
+  }
+
+  /** @param why for the user, if it is not the strategy's own wish */
+  withdraw(why?: string): void {
+    const wasWanted = this.#wanted.buy.length + this.#wanted.sell.length > 0;
+    if (wasWanted && why !== undefined) this.#quoting.tell(this.#market, `the quotes are withdrawn: ${why}`);
+    this.#wanted = NO_LADDER;
+    for (const side of SIDES) for (const order of this.orders[side]) this.#cancel(order);
+  }
+
+  /** Takes the steps that are possible now. */
+  keep(): void {
+    if (this.#wanted === NO_LADDER || this.#quoting.isTaking(this.#market)) return this.withdraw();
+    if (this.#quoting.agent.nowNs - this.#statedNs >= RENEWAL_NS)
+      return this.withdraw("the strategy has not stated them again for ten seconds");
+    const { toleranceTicks } = this.#wanted;
+    this.ladder = { buy: this.#feasible("buy"), sell: this.#feasible("sell"), toleranceTicks };
+    const { cancels, places } = stepsToLadder(this);
+    for (const order of cancels) this.#cancel(order);
+    for (const quote of places) this.#place(quote);
+  }
+
+  leastLots(side: SideName, priceTicks: Ticks): Lots {
+    const isPaused = this.#quoting.agent.nowNs < this.#restraints[side].pausedUntilNs;
+    return isPaused ? Infinity : leastQuoteLots(this.#quoting, this.#market, priceTicks);
+  }
+
+  allowance(): number {
+    return this.#quoting.port.allowance(this.#market);
+  }
+
+  onFill({ orderId, side, priceTicks, qtyLots, leavesLots }: Fill): void {
+    const order = this.orders[side].find(({ id }) => id === orderId);
+    if (order !== undefined) order.lots = Math.max(0, order.lots - qtyLots);
+    const fill = { side, priceTicks, lots: qtyLots };
+    this.#untold.push(fill);
+    this.#lose(fill);
+    if (order !== undefined && leavesLots === 0) this.#end(side, order);
+    for (const each of SIDES) this.#restraints[each].cappedUntilNs = -Infinity;
+  }
+
+  /** The strategy hears of the oldest fill that it did not know. */
+  onFillTold(): void {
+    this.#untold.shift();
+  }
+
+  /** @returns whether an order has ended */
+  onOrder(event: OrderEvent): boolean {
+    const { orderId, side, status } = event;
+    const order = this.orders[side].find(({ id }) => id === orderId);
+    if (order === undefined || status === "requestRejected") return false;
+    if (status === "accepted") {
+      if (event.qtyLots < order.lots) this.#tell(side, "a limit or the free funds have made an order smaller");
+      return false;
+    }
+    this.#end(side, order);
+    if (status === "denied" || status === "rejected") this.#restrain(side, event.clampedBy ?? event.reason);
+    return true;
+  }
+
+  #end(side: SideName, order: QuoteOrder): void {
+    const orders = this.orders[side];
+    orders.splice(orders.indexOf(order), 1);
+    if (!order.isLeaving && order.lots > 0) this.#lose({ side, priceTicks: order.priceTicks, lots: order.lots });
+  }
+
+  #lose(loss: NewQuote): void {
+    if (this.#wanted !== NO_LADDER) this.#wanted = afterLoss(this.#wanted, loss, this.orders[loss.side]);
+  }
+
+  /** Without this, each new ladder would send the refused order again. */
+  #restrain(side: SideName, reason: string): void {
+    if (reason === "postOnlyWouldTrade") return;
+    const { nowNs } = this.#quoting.agent;
+    const restraint = this.#restraints[side];
+    if (isOfTheMoment(reason) || reason === "selfCross") restraint.pausedUntilNs = nowNs + PAUSE_NS;
+    else {
+      restraint.cappedUntilNs = nowNs + CAP_NS;
+      restraint.capLots = totalLots(this.orders[side]);
+    }
+    this.#tell(side, `an order was refused as ${reason}`);
+  }
+
+  #feasible(side: SideName): readonly Rung[] {
+    const { agent, port } = this.#quoting;
+    const rungs = this.#wanted[side];
+    if (rungs.length === 0) return rungs;
+    const obstacle = port.obstacle(this.#market, side);
+    if (obstacle !== undefined) {
+      this.#tell(side, `none rests while ${obstacle}`);
+      this.#wanted = { ...this.#wanted, [side]: [] };
+      return [];
+    }
+    const { cappedUntilNs, capLots } = this.#restraints[side];
+    const allowedLots = agent.nowNs < cappedUntilNs ? capLots : Infinity;
+    if (side === "buy") return bounded(side, rungs, port.bestTicks(this.#market, "sell") - 1, allowedLots);
+    const lotsMax = Math.min(allowedLots, this.#sellableLots(totalLots(rungs)));
+    return bounded(side, rungs, port.bestTicks(this.#market, "buy") + 1, lotsMax);
+  }
+
+  /** On spot, only one order can have a coin, and a stop-loss that rests at the exchange comes first. */
+  #sellableLots(wantedLots: Lots): Lots {
+    const { agent, stopsAtDesk } = this.#quoting;
+    const { port } = agent.host;
+    const market = this.#market;
+    if (port.canShort?.(market) !== false) return Infinity;
+    const heldLots = agent.position(market);
+    if (heldLots <= 0) {
+      this.#tell("sell", "the strategy has no coins to sell until a bid fills; --holds gives it some to start with");
+      return 0;
+    }
+    const { stopLots } = port.holding(market);
+    if (stopLots === 0 || stopsAtDesk || port.hedges.rules().some(({ lead }) => lead === market)) return heldLots;
+    if (wantedLots > heldLots - stopLots)
+      this.#tell("sell", "the stop-loss has their coins; to have both, add `stopsAtDesk: true` to `books`");
+    return heldLots - stopLots;
+  }
+
+  #place({ side, priceTicks, lots }: NewQuote): void {
+    const { agent, working } = this.#quoting;
+    const id = this.#quoting.nextId();
+    const order: NewOrder = { side, priceTicks, qtyLots: lots, postOnly: "reject", tag: "quote" };
+    const request = requestOf(agent.name, order, id);
+    Object.assign(request, { label: { orderId: id, tag: order.tag, joins: "nearest", isQuote: true } });
+    this.orders[side].push({ id, priceTicks, lots, isLeaving: false });
+    this.firstSide = side === "buy" ? "sell" : "buy";
+    working.add(id, this.#market, order);
+    agent.host.submit(this.#market, request);
+  }
+
+  #cancel(order: QuoteOrder): void {
+    if (order.isLeaving) return;
+    order.isLeaving = true;
+    this.#quoting.agent.host.cancel(this.#market, order.id);
+  }
+
+  #tell(side: SideName, text: string): void {
+    this.#quoting.tell(this.#market, `${side === "buy" ? "bids" : "asks"}: ${text}`);
+  }
+}
+
+export function leastQuoteLots({ agent, port }: Quoting, market: Market, priceTicks: Ticks): Lots {
+  return port.leastLots?.(market, priceTicks) ?? agent.host.port.leastLots(market, priceTicks);
+}
+
+function noRestraint(): Restraint {
+  return { pausedUntilNs: -Infinity, cappedUntilNs: -Infinity, capLots: Infinity };
+}

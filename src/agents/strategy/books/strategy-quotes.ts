@@ -1,0 +1,128 @@
+import { NS_PER_MINUTE, type Nanos } from "../../../core/units.ts";
+import { fullName } from "../../find-markets.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import type { Market } from "../../market.ts";
+import type { OrderEvent } from "../../port.ts";
+import { pairText } from "../hedge-rules.ts";
+import { isAtMarket, isHeld } from "../position-orders.ts";
+import { type HostedFill, WorkingOrders } from "../working-orders.ts";
+import type { BookPort } from "./book-port.ts";
+import { type Ladder, NO_LADDER, SIDES } from "./ladder.ts";
+import { QuotedMarket, type Quoting, leastQuoteLots } from "./quoted-market.ts";
+
+/** Quotes are not saved, so they have a range of ids that no saved order can have. */
+const FIRST_ID = 1_000_000_001;
+const IDS = 1_000_000_000;
+const RETELL_NS = 10 * NS_PER_MINUTE;
+
+export function isQuoteId(orderId: number): boolean {
+  return orderId >= FIRST_ID;
+}
+
+interface QuotesParts extends Pick<Quoting, "agent" | "port" | "stopsAtDesk"> {
+  /** The strategy's other orders. */
+  readonly others: WorkingOrders;
+  /** A market of the strategy whose book cannot be trusted now. */
+  readonly lostBook: () => Market | undefined;
+}
+
+/** A strategy's ladders. They are kept beside its handlers, so a slow handler in another process holds up no cancel. */
+export class StrategyQuotes implements Quoting {
+  readonly agent: HostedAgent;
+  readonly port: BookPort;
+  readonly stopsAtDesk: boolean;
+  readonly working = new WorkingOrders();
+  readonly #parts: QuotesParts;
+  readonly #markets = new Map<Market, QuotedMarket>();
+  /** What the running handler has stated. It counts once the handler has returned. */
+  readonly #stated = new Map<Market, Ladder>();
+  readonly #toldNs = new Map<string, Nanos>();
+  #placed = 0;
+
+  constructor(parts: QuotesParts) {
+    this.#parts = parts;
+    this.agent = parts.agent;
+    this.port = parts.port;
+    this.stopsAtDesk = parts.stopsAtDesk;
+  }
+
+  /** @throws {TypeError} if the market is the hedge of another */
+  state(market: Market, ladder: Ladder): void {
+    const rule = this.agent.host.port.hedges.rules().find(({ hedge }) => hedge === market);
+    if (rule !== undefined && ladder !== NO_LADDER)
+      throw new TypeError(`quote: ${pairText(rule)}, so only the former can be quoted`);
+    for (const side of SIDES)
+      for (const { priceTicks, lots } of ladder[side])
+        if (lots < leastQuoteLots(this, market, priceTicks)) this.onTooSmall(market);
+    this.#stated.set(market, ladder);
+  }
+
+  onTooSmall(market: Market): void {
+    this.tell(market, "a level is left out, because it is below the exchange's smallest order");
+  }
+
+  /** A handler has ended well. @param hasOrders whether it has changed other orders, to which quotes may have to give way */
+  commit(hasOrders: boolean): void {
+    if (this.#stated.size > 0) {
+      const mayQuote = !this.#withdrawIfBlind();
+      for (const [market, ladder] of this.#stated) {
+        this.#stated.delete(market);
+        if (mayQuote) this.#quoted(market).state(ladder);
+      }
+    }
+    if (hasOrders) this.keep();
+  }
+
+  keep(): void {
+    if (!this.#withdrawIfBlind()) for (const quoted of this.#markets.values()) quoted.keep();
+  }
+
+  /** Takes any report when it arrives, which may be before the strategy hears of it. */
+  onArrival(report: HostedFill | OrderEvent): void {
+    const quoted = this.#markets.get(report.market);
+    if (quoted === undefined) return;
+    // The ladder was meant for the position that an exit has just changed.
+    if (!("status" in report) && report.exit !== undefined) return quoted.withdraw();
+    if (!isQuoteId(report.orderId)) return;
+    this.working.take(report);
+    let hasFreedRoom = true;
+    if ("status" in report) hasFreedRoom = quoted.onOrder(report);
+    else quoted.onFill(report);
+    if (hasFreedRoom && !this.#withdrawIfBlind()) quoted.keep();
+  }
+
+  onFillTold(market: Market): void {
+    this.#markets.get(market)?.onFillTold();
+  }
+
+  nextId(): number {
+    return FIRST_ID + (this.#placed++ % IDS);
+  }
+
+  isTaking(market: Market): boolean {
+    const { others } = this.#parts;
+    return others.byId.size > 0 && others.in(market).some((own) => isAtMarket(own) && !isHeld(own));
+  }
+
+  tell(market: Market, what: string): void {
+    const { nowNs, host } = this.agent;
+    const text = `${fullName(market)}, ${what}`;
+    if (nowNs - (this.#toldNs.get(text) ?? -Infinity) < RETELL_NS) return;
+    this.#toldNs.set(text, nowNs);
+    host.port.notice(text);
+  }
+
+  /** @returns whether a book is lost */
+  #withdrawIfBlind(): boolean {
+    const lost = this.#parts.lostBook();
+    if (lost === undefined) return false;
+    for (const quoted of this.#markets.values()) quoted.withdraw(`the book of ${fullName(lost)} is lost`);
+    return true;
+  }
+
+  #quoted(market: Market): QuotedMarket {
+    let quoted = this.#markets.get(market);
+    if (quoted === undefined) this.#markets.set(market, (quoted = new QuotedMarket(market, this)));
+    return quoted;
+  }
+}
