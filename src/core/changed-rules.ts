@@ -267,6 +267,10 @@ export const CHANGED_RULES = {
   "paced-by-closes": kept(3, "on paper and live, an AI trader whose intervals are whole bars decides at their closes", {
     earlier: "the trader's parameter `wake.atCloses: false`",
   }),
+  "exchange-feeds": kept(
+    3,
+    "on paper and live, agents get Binance's every quote and levels at intervals, and fail if a feed cannot be served",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -106,6 +106,7 @@ export class DeskActor implements Actor {
       return desk.sessions.keep({ kind: event.kind, venue, values: event.values }, desk.memory);
     if (event.kind === "namesakesFound") return desk.path.accounts.unknownPast.onFound(venue, event.orders);
     if (event.kind === "orderLimits") return desk.path.execution.onOrderLimits(venue, event.limits);
+    if (event.kind === "bookJudged") return desk.ingest.onJudged(event.market, event.trust);
     if (event.kind === "keyJudged") {
       desk.path.execution.health[venue].keyRefusal = event.refusal;
       return;

@@ -9,6 +9,7 @@ import type {
   Quote,
 } from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
+import { TODAYS_RULES } from "../core/rules.ts";
 import type { Nanos } from "../core/units.ts";
 import type { MarketView } from "../desk/execution/algorithms/parent-order.ts";
 import type { FeedMessage } from "../desk/ingest/feed-message.ts";
@@ -22,7 +23,9 @@ import { AgentFeed } from "./agents/agent-feed.ts";
 import { DeskEffort } from "./desk-effort.ts";
 import type { DeskIngestDependencies } from "./desk-ingest.ts";
 import { openIngest } from "./desk-ingest.ts";
+import { IntervalLevels } from "./agents/interval-levels.ts";
 import { IntervalQuotes } from "./agents/interval-quotes.ts";
+import { isFeed } from "./agents/sound-requests.ts";
 import type { FeedSink, VenueFeed } from "./venue-adapter.ts";
 
 export interface DeskFeedDependencies extends Omit<DeskIngestDependencies, "isDown" | "emit"> {
@@ -41,6 +44,7 @@ export class DeskFeed implements FeedSink {
   readonly #markets: readonly Market[];
   readonly #agents: AgentFeed;
   readonly #intervals: IntervalQuotes;
+  readonly #intervalLevels: IntervalLevels;
   /** Subscriptions made for agents, to be renewed after a reconnect. */
   readonly #requested = new Map<string, { readonly market: number; readonly options: FeedOptions }>();
   /** Markets whose fastest quotes have been asked for. */
@@ -63,12 +67,21 @@ export class DeskFeed implements FeedSink {
       quoteOf: (market) => this.lastQuote(market),
       send: (agent, quote) => this.#agents.sendQuote(agent, quote),
     });
+    this.#intervalLevels = new IntervalLevels({
+      markets,
+      members,
+      nowNs: () => context().nowNs,
+      timers,
+      bookOf: (market) => this.ingest.bookOf(market),
+      quoteOf: (market) => this.lastQuote(market),
+    });
     this.ingest = openIngest({
       ...dependencies,
       emit: (event) => {
         this.effort.onNotifying();
         observers.onMarketEvent(event);
         this.#agents.onMarketEvent(event);
+        this.#intervalLevels.onMarketEvent(event);
       },
       isDown: (venue) => this.#down.has(venue),
     });
@@ -104,6 +117,7 @@ export class DeskFeed implements FeedSink {
     if (this.whyNoBook(market) !== undefined) return false;
     this.follow(market, "levels");
     this.#followTop(market);
+    this.#feedOf(market).watchBook?.(market);
     return true;
   }
 
@@ -139,11 +153,29 @@ export class DeskFeed implements FeedSink {
       : { sequence: this.lastQuote(market)?.lastSequence ?? 0, midHalfTicks: midHalfTicks(reference) };
   }
 
+  /** A simulated venue answers a wrong subscription with a rejection. @throws {TypeError} for one at an exchange */
+  checkServed(market: Market, options: FeedOptions): void {
+    if (!this.#isAtExchange(this.#markets.indexOf(market))) return;
+    if (!isFeed(options)) throw new TypeError(`subscribe: no venue has the feed ${JSON.stringify(options)}`);
+    if (options.depth === "orders" || options.depth === "auctions")
+      throw new TypeError(
+        `subscribe: ${market.venue} has no feed of ${options.depth}; an exchange has quotes, levels and trades`,
+      );
+  }
+
   /** @returns whether the venue has such a feed */
   subscribe(agent: number, market: Market, wanted: FeedOptions): boolean {
     const options = this.#feasible(wanted);
-    const { depth = "quotes", mode = "everyChange", intervalNs = 0 } = options;
+    const { depth = "quotes", mode = "everyChange", intervalNs = 0, levels = 0 } = options;
     const number = this.#markets.indexOf(market);
+    if (this.#isAtExchange(number)) {
+      if (depth === "quotes" || mode === "snapshots") this.#followTop(number);
+      if (depth === "levels" && mode !== "everyChange") {
+        this.follow(number, "levels");
+        this.#intervalLevels.add({ agent, market: number, mode, intervalNs, levels });
+        return true;
+      }
+    }
     if (depth === "quotes" && mode !== "everyChange") {
       this.#intervals.add(agent, { market: number, mode, intervalNs });
       return true;
@@ -170,9 +202,17 @@ export class DeskFeed implements FeedSink {
   unsubscribe(agent: number, market: Market, options: FeedOptions): boolean {
     const { depth = "quotes", mode = "everyChange", intervalNs = 0 } = this.#feasible(options);
     const number = this.#markets.indexOf(market);
+    if (depth === "levels" && mode !== "everyChange" && this.#isAtExchange(number))
+      return this.#intervalLevels.remove({ agent, market: number, mode });
     return depth === "quotes" && mode !== "everyChange"
       ? this.#intervals.remove(agent, { market: number, mode, intervalNs })
       : this.#agents.followersOf(number, depth, mode).delete(agent);
+  }
+
+  /** Whether the desk makes all of a market's feeds itself. Older tapes were recorded without that. */
+  #isAtExchange(market: number): boolean {
+    const { rules = TODAYS_RULES } = this.#dependencies.options;
+    return rules["exchange-feeds"] && this.#feedOf(market).subscribeDirect === undefined;
   }
 
   #feasible(options: FeedOptions): FeedOptions {

@@ -19,6 +19,7 @@ export type LineNote =
   | { readonly kind: "tradeInDoubt"; readonly detail: string }
   | { readonly kind: "namesakesFound"; readonly orders: readonly NamesakeOrder[] }
   | { readonly kind: "orderLimits"; readonly limits: readonly RateLimit[] }
+  | { readonly kind: "bookJudged"; readonly market: number; readonly trust: "doubted" | "trusted" }
   /** Without a refusal, the key works again. */
   | { readonly kind: "keyJudged"; readonly refusal?: KeyRefusal };
 
@@ -42,6 +43,8 @@ export interface VenueFeed {
   subscribeDirect?(market: number, options: FeedOptions): void;
   /** Asks for each change of the best prices, where quotes otherwise come with the book's frames. */
   followTop?(market: number): void;
+  /** Asks for `bookJudged` when a book is lost or falls silent, and when it is back. */
+  watchBook?(market: number): void;
   /** Requests the whole book. Left out if the stream starts with it. */
   requestSnapshot?(market: number): void;
   /** Requests missed trades, both numbers included. Left out if the venue keeps none. */

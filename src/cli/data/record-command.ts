@@ -74,6 +74,7 @@ export async function recordCommand(
       onState: () => undefined,
       log: (text) => terminal.log(text),
     });
+    market.followTop();
     return { symbol, files, market };
   });
   await using uploads = new EarlyUploads((text) => terminal.log(text));

@@ -13,6 +13,7 @@ export interface StreamPart {
 }
 
 export interface BinanceLineOptions extends FeedLineOptions {
+  /** The first one has the book. */
   readonly parts: readonly StreamPart[];
   readonly shared: SharedSockets;
   readonly endpoint: SnapshotEndpoint;
@@ -29,6 +30,7 @@ export class BinanceLine implements FeedLine {
   #sockets: readonly SocketUse[] = [];
   /** Why the last snapshot failed; a repeated failure is logged once. */
   #failure: string | undefined;
+  #followsTop = false;
 
   constructor(options: BinanceLineOptions) {
     this.#options = options;
@@ -61,6 +63,13 @@ export class BinanceLine implements FeedLine {
         log: (text) => log(`${stream}${path}: ${text}`),
       }),
     );
+    if (this.#followsTop) this.followTop();
+  }
+
+  /** The quotes share the book's connection, so that one cannot be lost without the other. */
+  followTop(): void {
+    this.#followsTop = true;
+    this.#sockets.at(0)?.add(`${this.#options.symbol.toLowerCase()}@bookTicker`);
   }
 
   tick(): void {

@@ -43,8 +43,16 @@ export function readBinanceMessage(
     if (frame.symbol !== undefined && frame.symbol !== instrument.symbol) return [];
     const { eventMicros } = frame;
     const eventNs = eventMicros === undefined ? receiveNs : eventMicros * 1000 - epochNs;
-    return [messageOf(frame, instrument, { market: instrument.market, eventNs, receiveNs, checksum: undefined })];
+    const message = messageOf(frame, instrument, {
+      market: instrument.market,
+      eventNs,
+      receiveNs,
+      checksum: undefined,
+    });
+    return isQuoteOfCrumbs(message) ? [] : [message];
   } catch (error) {
+    // The book leaves such a relic out, so its next frame tells the best prices that can be traded at.
+    if (frame.type === "quote" && error instanceof DecimalError && error.code !== "not-a-decimal") return [];
     // A price or a quantity that is none, or a price between two ticks.
     if (error instanceof DecimalError) return "unreadable";
     throw error;
@@ -106,6 +114,12 @@ function messageOf(
       };
     }
   }
+}
+
+/** Whether a best price holds less than a lot, and so is no level of the book. */
+function isQuoteOfCrumbs(message: FeedMessage): boolean {
+  if (message.kind !== "quote") return false;
+  return (message.bidTicks > 0 && message.bidLots === 0) || (message.askTicks > 0 && message.askLots === 0);
 }
 
 /** Real books keep orders from before a change of the tick, and orders far beyond the range of prices. */

@@ -8,7 +8,7 @@ const STREAM_SYMBOL = /"stream"\s*:\s*"([^"@]+)@/;
 /** A frame without news. */
 const SIGN_OF_LIFE = "{}";
 
-export type SocketUse = Pick<StreamSocket, "isOpen" | "tick" | "close">;
+export type SocketUse = Pick<StreamSocket, "isOpen" | "add" | "tick" | "close">;
 
 interface Shared {
   readonly socket: StreamSocket;
@@ -48,6 +48,7 @@ export class SharedSockets {
       get isOpen() {
         return socket.isOpen;
       },
+      add: (stream) => socket.add(stream),
       tick: () => {
         // A quiet symbol would otherwise reconnect each minute, and pay for a new book.
         if (shared.frames > seen && peers.has(options)) options.onText(SIGN_OF_LIFE);

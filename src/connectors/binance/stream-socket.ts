@@ -1,5 +1,6 @@
 import { RateWindow } from "../../core/rate-window.ts";
 import { frameProblem, FRAMES_PER_SECOND_MAX } from "../feeds/frame-limits.ts";
+import { AddedStreams } from "./added-streams.ts";
 
 /** How long both sockets are read during a renewal, since either may be ahead. */
 const OVERLAP_MS = 2_000;
@@ -26,6 +27,7 @@ export interface StreamSocketOptions {
 export class StreamSocket {
   readonly #options: StreamSocketOptions;
   readonly #rate = new RateWindow({ eventsMax: FRAMES_PER_SECOND_MAX });
+  readonly #added: AddedStreams;
   #current: WebSocket | undefined;
   /** During a renewal: the new socket until it is open, then the old one. */
   #other: WebSocket | undefined;
@@ -38,6 +40,7 @@ export class StreamSocket {
 
   constructor(options: StreamSocketOptions) {
     this.#options = options;
+    this.#added = new AddedStreams(options.log);
     this.#current = this.#connect();
   }
 
@@ -45,8 +48,15 @@ export class StreamSocket {
     return this.#current?.readyState === WebSocket.OPEN;
   }
 
+  /** Subscribes to one more stream, without a new connection. */
+  add(stream: string): void {
+    this.#added.add(stream);
+    this.#subscribe();
+  }
+
   tick(): void {
     if (this.#current === undefined) return;
+    this.#subscribe();
     const nowMs = this.#options.nowMs();
     const silentMs = nowMs - this.#receivedMs;
     if (nowMs >= this.#overlapEndMs) this.#closeOther();
@@ -88,6 +98,13 @@ export class StreamSocket {
       this.#current = socket;
       this.#overlapEndMs = nowMs() + OVERLAP_MS;
     }
+    this.#added.onOpen();
+    this.#subscribe();
+  }
+
+  #subscribe(): void {
+    const request = this.isOpen ? this.#added.takeRequest(this.#options.nowMs()) : undefined;
+    if (request !== undefined) this.#current?.send(request);
   }
 
   #onFrame(socket: WebSocket, text: string): void {
@@ -96,8 +113,9 @@ export class StreamSocket {
     const problem = this.#rate.admits(this.#receivedMs)
       ? frameProblem(text)
       : `expected at most ${FRAMES_PER_SECOND_MAX} frames a second, found more`;
-    if (problem !== undefined) this.#fail(problem);
-    else if (SHUTDOWN.test(text)) {
+    if (problem !== undefined) return this.#fail(problem);
+    if (this.#added.takeAnswer(text)) return;
+    if (SHUTDOWN.test(text)) {
       if (socket !== this.#current) return;
       log("the server is about to shut down (serverShutdown); opening a new connection");
       this.#renewalMs = -Infinity;

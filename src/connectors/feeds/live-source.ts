@@ -56,6 +56,8 @@ export interface FeedLine {
   tick(): void;
   /** The snapshot goes to `onText`. If none comes, the caller asks again. */
   requestSnapshot(): Promise<void>;
+  /** Adds a quote for each change of the best prices, numbered like the book's changes. Left out if there are none. */
+  followTop?(): void;
   /** Asks the exchange apart from the stream. @returns undefined if that fails, or the rate limits allow no request */
   bestPrices?(): Promise<BestPrices | undefined>;
 }

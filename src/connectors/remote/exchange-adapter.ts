@@ -9,6 +9,9 @@ import { RecordKind } from "../../model/record.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
 import type { LineNote, VenueAdapter, VenueAdapterOptions } from "../../trading/venue-adapter.ts";
 
+/** `top` and `watch` stand for the feed's `followTop` and `watchBook`. */
+export type LineStream = FeedStream | "top" | "watch";
+
 /** What a desk asks of the line to a real exchange. */
 export type LineRequest =
   | { readonly kind: "submit"; readonly order: OutgoingOrder }
@@ -16,7 +19,7 @@ export type LineRequest =
   | { readonly kind: "query"; readonly market: number; readonly clientOrderId: string; readonly query: number }
   | { readonly kind: "cancelAll" }
   | { readonly kind: "requestAccount"; readonly fillsSinceNs: Nanos }
-  | { readonly kind: "subscribe"; readonly market: number; readonly stream: FeedStream };
+  | { readonly kind: "subscribe"; readonly market: number; readonly stream: LineStream };
 
 export type LineMessage = VenueEvent | LineNote | { readonly kind: "marketData"; readonly event: MarketEvent };
 
@@ -52,6 +55,8 @@ export function openExchangeVenue({ venue, listing, markets, context }: VenueAda
     feed: {
       rules: RULES,
       subscribe: (market, stream) => send({ kind: "subscribe", market, stream }),
+      followTop: (market) => send({ kind: "subscribe", market, stream: "top" }),
+      watchBook: (market) => send({ kind: "subscribe", market, stream: "watch" }),
       receive: (words, at, sink) => {
         const message = readStructured(words, at) as LineMessage;
         if (message.kind !== "marketData") return false;

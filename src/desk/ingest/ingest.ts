@@ -32,6 +32,7 @@ export class Ingest implements DurableStage {
   readonly #providers: readonly FeedProvider[];
   readonly #watch: ProviderWatch;
   readonly #queue: MarketEventQueue;
+  readonly #doubted = new Set<number>();
 
   constructor(options: IngestOptions) {
     const { venues, providers, policy, host } = options;
@@ -121,6 +122,13 @@ export class Ingest implements DurableStage {
     this.#providers[provider].onDown();
     this.#options.host.alarm({ kind: "providerDown", provider });
     this.#judge();
+  }
+
+  /** The provider's own verdict on one market's data. */
+  onJudged(market: number, trust: "doubted" | "trusted"): void {
+    if (trust === "doubted") this.#doubted.add(market);
+    else this.#doubted.delete(market);
+    this.#notifyState(this.#markets[market]);
   }
 
   /** A heartbeat, or whatever else shows that a connection is alive. */
@@ -314,7 +322,8 @@ export class Ingest implements DurableStage {
   #notifyState(market: FeedMarket): void {
     const { host } = this.#options;
     const source = this.#watch.activeOf(market.venue);
-    const isDegraded = !source.isFit || !source.hasWhole(market.number) || source.isOld(market.number);
+    const { number } = market;
+    const isDegraded = !source.isFit || !source.hasWhole(number) || source.isOld(number) || this.#doubted.has(number);
     if (market.reference.isDegraded === isDegraded) return;
     market.reference.isDegraded = isDegraded;
     host.onFeedState(market.number, isDegraded);

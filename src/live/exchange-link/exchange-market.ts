@@ -1,10 +1,10 @@
-import type { Ticks } from "../../core/units.ts";
+import type { Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
-import type { FeedStream } from "../../desk/ingest/feed-message.ts";
-import type { MarketEvent, PriceLevel } from "../../desk/model/market-event.ts";
+import { freshLevels } from "../../desk/ingest/fresh-levels.ts";
+import type { MarketEvent, PriceLevel, QuoteEvent } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
-import type { LineMessage } from "../../connectors/remote/exchange-adapter.ts";
+import type { LineMessage, LineStream } from "../../connectors/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { FollowedMarket } from "../live-feed/followed-market.ts";
 import { stepsOf } from "./exchange-rules.ts";
@@ -16,6 +16,9 @@ const LEVELS_MAX = 5_000;
 const MERGED_LEVELS_MAX = 50;
 /** On shorter delays the desk's own ingest stops new risk, while exits still have prices. */
 const POLICY = { ...DEFAULT_INGEST_POLICY, delayNsMax: 5 * NS_PER_SECOND };
+/** Frames that have not caught up with a quote after so long count again: its number may be wrong. */
+const TOP_NS_MAX = 5 * NS_PER_SECOND;
+const NO_LEVEL: PriceLevel = { priceTicks: 0, lots: 0 };
 
 export type Grids = Pick<FollowedMarketOptions["instrument"], "tick" | "lot">;
 
@@ -36,8 +39,14 @@ export class ExchangeMarket {
   #followed: FollowedMarket | undefined;
   /** How many of the feed's steps make one of the desk's. */
   #per = { tick: 1, lot: 1 };
-  readonly #streams = new Set<FeedStream>();
+  readonly #streams = new Set<LineStream>();
   #isWhole = false;
+  /** The exchange's last quote, on the feed's grids, while its update id is beyond the book's. */
+  #top: QuoteEvent | undefined;
+  /** How long the last frame was on its way. */
+  #frameDelayNs: Nanos = 0;
+  /** Undefined before the first book. */
+  #trust: "doubted" | "trusted" | undefined;
   #sequence = 0;
   #lastTicks = 0;
   #volumeLots = 0;
@@ -55,6 +64,7 @@ export class ExchangeMarket {
     this.#followed?.end();
     this.#onLost();
     this.#followed = grids && this.#follow(grids);
+    this.#extendFeed();
   }
 
   /** @returns 0 if that side is empty */
@@ -63,9 +73,11 @@ export class ExchangeMarket {
   }
 
   /** The last quote is not repeated, because that would make a silent feed look fresh. */
-  subscribe(stream: FeedStream): void {
+  subscribe(stream: LineStream): void {
     this.#streams.add(stream);
     if (stream === "levels") this.#sendBook();
+    else if (stream === "top" || stream === "watch") this.#extendFeed();
+    if (stream === "watch" && this.#trust === "doubted") this.#tellTrust(this.#trust);
   }
 
   end(): void {
@@ -101,7 +113,7 @@ export class ExchangeMarket {
       checksQuietBook: true,
       pauseMsMax: POLICY.delayNsMax / NS_PER_MILLISECOND,
       onUnreadable: onDoubt,
-      onEvent: (event) => this.#onEvent(this.#isFiner ? this.#coarsened(event) : event),
+      onEvent: (event) => (event.kind === "quote" ? this.#onQuote(event) : this.#onEvent(event)),
       onState: (state) => {
         this.#isWhole = false;
         if (state === "lost") this.#onLost();
@@ -109,8 +121,33 @@ export class ExchangeMarket {
     });
   }
 
+  #extendFeed(): void {
+    if (this.#streams.has("top")) this.#followed?.followTop();
+    if (this.#streams.has("watch")) this.#followed?.watchBook(() => this.#onSilent());
+  }
+
+  /** The prices stay, since exits need them. */
+  #onSilent(): void {
+    const { name, log } = this.#options;
+    if (this.#trust === "trusted") log(`${name}: the book is silent, and the exchange has not confirmed it`);
+    this.#judge("doubted");
+  }
+
+  #judge(trust: "doubted" | "trusted"): void {
+    const before = this.#trust;
+    if (trust === before || (before === undefined && trust === "doubted")) return;
+    this.#trust = trust;
+    if (before !== undefined && this.#streams.has("watch")) this.#tellTrust(trust);
+  }
+
+  #tellTrust(trust: "doubted" | "trusted"): void {
+    this.#options.tell({ kind: "bookJudged", market: this.#options.market, trust });
+  }
+
   #onLost(): void {
     this.#isWhole = false;
+    this.#top = undefined;
+    this.#judge("doubted");
     this.#sendBook();
     this.#sendQuote(this.#now);
   }
@@ -134,42 +171,71 @@ export class ExchangeMarket {
     return Object.fromEntries(fields) as MarketEvent;
   }
 
+  readonly #levels = (side: Side, count: number): PriceLevel[] => this.#levelsUnder(this.#top, side, count);
+
   /** The best levels on the desk's grids. Bids are rounded down and asks up, so each price can be traded at. */
-  #levels(side: Side, count: number): PriceLevel[] {
-    const levels = this.#isWhole ? this.#followed?.ingest.bookOf(0)?.levels : undefined;
-    if (levels === undefined) return [];
+  #levelsUnder(top: QuoteEvent | undefined, side: Side, count: number): PriceLevel[] {
+    const book = this.#isWhole ? this.#followed?.ingest.bookOf(0)?.levels : undefined;
+    if (book === undefined) return [];
+    const levels = freshLevels(book, side, count * this.#per.tick, top);
+    if (!this.#isFiner) return levels;
     const round = side === Side.buy ? Math.floor : Math.ceil;
     const merged: { priceTicks: Ticks; lots: number }[] = [];
-    for (let place = 0; place < levels.levelCount(side); place++) {
-      const priceTicks = round(levels.ticksAt(side, place) / this.#per.tick);
+    for (const level of levels) {
+      const priceTicks = round(level.priceTicks / this.#per.tick);
       if (merged.at(-1)?.priceTicks !== priceTicks) {
         if (merged.length === count || priceTicks === 0) break;
         merged.push({ priceTicks, lots: 0 });
       }
-      merged[merged.length - 1].lots += levels.lotsAt(side, place);
+      merged[merged.length - 1].lots += level.lots;
     }
     for (const level of merged) level.lots = Math.max(1, Math.floor(level.lots / this.#per.lot));
     return merged;
   }
 
-  #onEvent(event: MarketEvent): void {
+  #isAheadOfBook({ sequence }: QuoteEvent): boolean {
+    return sequence > (this.#followed?.ingest.bookOf(0)?.sequence ?? Infinity);
+  }
+
+  #onQuote(quote: QuoteEvent): void {
+    // After a failover, the ingest lets the new provider repeat older quotes.
+    if (!this.#isWhole || !this.#isAheadOfBook(quote) || quote.sequence <= (this.#top?.sequence ?? 0)) return;
+    // Binance's spot quotes have no time of their own. They come the same way as the frames.
+    const eventNs = quote.eventNs === quote.receiveNs ? quote.receiveNs - this.#frameDelayNs : quote.eventNs;
+    this.#top = { ...quote, eventNs };
+    this.#options.tap?.(this.#isFiner ? this.#coarsened(quote) : quote, this.#levels);
+    this.#sendQuote(this.#top);
+  }
+
+  #onBook(event: MarketEvent & { readonly kind: "bookSnapshot" | "bookDelta" }): void {
+    const wasWhole = this.#isWhole;
     this.#isWhole ||= event.kind === "bookSnapshot";
-    this.#options.tap?.(event, (side, count) => this.#levels(side, count));
-    if (event.kind === "bookSnapshot") {
-      if (this.#hasEmptySide) this.#options.onDoubt();
-      this.#sendBook();
-      this.#sendQuote(event);
-    } else if (event.kind === "bookDelta") {
-      if (!this.#isWhole) return;
-      if (this.#hasEmptySide) this.#options.onDoubt();
-      if (this.#isFiner || event.updates.length > 2 * LEVELS_MAX) this.#sendBook();
-      else if (this.#streams.has("levels")) this.#send({ ...event, sequence: ++this.#sequence });
-      this.#sendQuote(event);
-    } else if (event.kind === "trade") {
+    const top = this.#top;
+    if (top !== undefined && (!this.#isAheadOfBook(top) || event.receiveNs - top.receiveNs > TOP_NS_MAX))
+      this.#top = undefined;
+    this.#options.tap?.(event, this.#levels);
+    if (!this.#isWhole) return;
+    if (this.#hasEmptySide) this.#options.onDoubt();
+    if (event.kind === "bookDelta") this.#frameDelayNs = event.receiveNs - event.eventNs;
+
+    // A desk that lays its last quote over the levels must never have the newer levels first.
+    const isQuoteFirst = wasWhole && this.#streams.has("top");
+    if (isQuoteFirst && this.#top === undefined) this.#sendQuote(event);
+    if (event.kind === "bookSnapshot" || this.#isFiner || event.updates.length > 2 * LEVELS_MAX) this.#sendBook();
+    else if (this.#streams.has("levels")) this.#send({ ...event, sequence: ++this.#sequence });
+    if (!isQuoteFirst) this.#sendQuote(event);
+    this.#judge("trusted");
+  }
+
+  #onEvent(original: MarketEvent): void {
+    const event = this.#isFiner ? this.#coarsened(original) : original;
+    if (event.kind === "bookSnapshot" || event.kind === "bookDelta") return this.#onBook(event);
+    this.#options.tap?.(event, this.#levels);
+    if (event.kind === "trade") {
       this.#lastTicks = event.priceTicks;
       this.#volumeLots += event.qtyLots;
       if (this.#streams.has("trades")) this.#send({ ...event, sequence: 0 });
-    } else if (event.kind === "status" || (event.kind !== "quote" && this.#streams.has("ticker"))) this.#send(event);
+    } else if (event.kind === "status" || this.#streams.has("ticker")) this.#send(event);
   }
 
   #sendBook(): void {
@@ -180,29 +246,28 @@ export class ExchangeMarket {
       market: 0,
       sequence: ++this.#sequence,
       ...this.#now,
-      bids: this.#levels(Side.buy, count),
-      asks: this.#levels(Side.sell, count),
+      bids: this.#levelsUnder(undefined, Side.buy, count),
+      asks: this.#levelsUnder(undefined, Side.sell, count),
     });
   }
 
   #sendQuote({ eventNs, receiveNs }: Pick<MarketEvent, "eventNs" | "receiveNs">): void {
-    const [{ priceTicks: bidTicks, lots: bidLots }, { priceTicks: askTicks, lots: askLots }] = [
-      Side.buy,
-      Side.sell,
-    ].map((side) => this.#levels(side, 1).at(0) ?? { priceTicks: 0, lots: 0 });
-    const traded = { ...(this.#lastTicks > 0 && { lastTicks: this.#lastTicks }), volumeLots: this.#volumeLots };
-    this.#send({
+    const bid = this.#levels(Side.buy, 1).at(0) ?? NO_LEVEL;
+    const ask = this.#levels(Side.sell, 1).at(0) ?? NO_LEVEL;
+    const event: QuoteEvent = {
       kind: "quote",
-      market: 0,
+      market: this.#options.market,
       sequence: ++this.#sequence,
       eventNs,
       receiveNs,
-      bidTicks,
-      bidLots,
-      askTicks,
-      askLots,
-      ...traded,
-    });
+      bidTicks: bid.priceTicks,
+      bidLots: bid.lots,
+      askTicks: ask.priceTicks,
+      askLots: ask.lots,
+      volumeLots: this.#volumeLots,
+      ...(this.#lastTicks > 0 && { lastTicks: this.#lastTicks }),
+    };
+    this.#options.tell({ kind: "marketData", event });
   }
 
   #send(event: MarketEvent): void {

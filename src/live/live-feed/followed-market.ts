@@ -146,6 +146,16 @@ export class FollowedMarket {
     return true;
   }
 
+  /** Adds the exchange's fastest quotes, where it has any beside the book's frames. */
+  followTop(): void {
+    for (const line of this.#lines) line.followTop?.();
+  }
+
+  /** See `QuietBook.watch`. */
+  watchBook(onSilent: () => void): void {
+    this.#quiet.watch(onSilent);
+  }
+
   /** Asks the first provider for a snapshot, which its rate limits may prevent. */
   requestSnapshot(): void {
     void this.#lines[0].requestSnapshot();

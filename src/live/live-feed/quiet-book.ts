@@ -9,6 +9,10 @@ import type { FeedLine } from "../../connectors/feeds/live-source.ts";
 
 /** Shorter than the ingest's `refreshNs`, after which it would ask for a whole book at a far higher cost. */
 const QUIET_NS = 7 * NS_PER_SECOND;
+/** The same for a book on which quotes rest. No answer that symbols share is older. */
+const WATCHED_QUIET_NS = 3 * NS_PER_SECOND;
+/** Such a book counts as silent if it has neither changed nor been confirmed for so long. */
+const WATCHED_SILENT_NS = 5 * NS_PER_SECOND;
 /** From the request until the stream must have brought a change that the answer shows. */
 const CATCH_UP_NS = 3 * NS_PER_SECOND;
 
@@ -32,25 +36,37 @@ export class QuietBook {
   #dueNs: Nanos = Infinity;
   /** The provider whose book differs from the exchange's answer. */
   #suspect: number | undefined;
+  #quietNs: Nanos = QUIET_NS;
+  #bookNs: Nanos = Infinity;
+  #onSilent: (() => void) | undefined;
 
   constructor(options: QuietBookOptions) {
     this.#options = options;
+  }
+
+  /** Checks sooner from now on, and calls back at each tick while nothing shows that the book is current. */
+  watch(onSilent: () => void): void {
+    this.#onSilent = onSilent;
+    this.#quietNs = WATCHED_QUIET_NS;
+    this.#dueNs = Math.min(this.#dueNs, this.#bookNs + WATCHED_QUIET_NS);
   }
 
   /** The book has had a snapshot or a change. */
   onBook(): void {
     this.#changes++;
     this.#suspect = undefined;
-    this.#dueNs = this.#options.nowNs() + QUIET_NS;
+    this.#bookNs = this.#options.nowNs();
+    this.#dueNs = this.#bookNs + this.#quietNs;
   }
 
   /** To be called about once a second. */
   tick(): void {
     const { ingest, lines, nowNs, log } = this.#options;
+    if (nowNs() - this.#bookNs >= WATCHED_SILENT_NS) this.#onSilent?.();
     if (nowNs() < this.#dueNs || ingest.bookOf(0)?.isWhole !== true) return;
     const suspect = this.#suspect;
     this.#suspect = undefined;
-    this.#dueNs = nowNs() + QUIET_NS;
+    this.#dueNs = nowNs() + this.#quietNs;
     if (suspect === undefined) {
       void this.#check();
       return;
@@ -71,7 +87,10 @@ export class QuietBook {
     const book = ingest.bookOf(0);
     const changes = this.#changes;
     const askedNs = nowNs();
-    const best = await lines[provider].bestPrices?.();
+    const line = lines[provider];
+    // Such a line answers over its stream, which shows that it lives.
+    if (line.bestPrices === undefined && this.#onSilent !== undefined) return line.requestSnapshot();
+    const best = await line.bestPrices?.();
     if (best === undefined || changes !== this.#changes || book?.isWhole !== true) return;
 
     const bid = numberOnGrid(book.levels.ticksAt(Side.buy, 0), tick);

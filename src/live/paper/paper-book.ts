@@ -32,7 +32,7 @@ interface Working {
 
 /**
  * Fills an account's orders against a real market that does not see them. A taker walks the book, and what it takes is
- * gone until the feed names the level again. A resting order queues behind the level's lots, and is filled by trades
+ * gone until a frame names the level again. A resting order queues behind the level's lots, and is filled by trades
  * that reach it or by a book that crosses it. A stop triggers on a trade.
  */
 export class PaperBook {
@@ -72,7 +72,7 @@ export class PaperBook {
     if (event.kind === "trade") this.#onTrade(event);
     else if (event.kind === "bookDelta") this.#onDelta(event);
     else if (event.kind === "bookSnapshot") for (const taken of this.#taken) taken.clear();
-    else return;
+    else if (event.kind !== "quote") return;
     for (const working of this.#byPriority()) {
       const { limitTicks = 0, order } = working;
       if (this.#isReached(working)) {
@@ -89,9 +89,13 @@ export class PaperBook {
     for (const { side, priceTicks, lots } of updates) {
       this.#taken[otherThan(side)].delete(priceTicks);
       for (const working of this.#working.values()) {
-        if (working.side !== side || working.limitTicks !== priceTicks || lots >= working.aheadLots) continue;
-        working.advances.onChange(eventNs, lots - working.aheadLots);
-        working.aheadLots = lots;
+        if (working.side !== side || working.limitTicks !== priceTicks) continue;
+        // The order may have joined a best price that is newer than this frame.
+        const best = this.#market.levels(side, 1).at(0);
+        const shownLots = best?.priceTicks === priceTicks ? Math.max(lots, best.lots) : lots;
+        if (shownLots >= working.aheadLots) continue;
+        working.advances.onChange(eventNs, shownLots - working.aheadLots);
+        working.aheadLots = shownLots;
       }
     }
   }

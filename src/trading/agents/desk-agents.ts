@@ -353,6 +353,7 @@ export class DeskAgents {
         reports.serve(() => this.#replace(agent, markets.indexOf(market), orderId, change)),
       cancelAll: (market) => reports.serve(() => this.#cancelAll(agent, markets.indexOf(market))),
       subscribe: (market, feedOptions) => {
+        feed.checkServed(market, feedOptions);
         if (!isFeed(feedOptions) || !feed.subscribe(agent, market, feedOptions)) refuse(market, "invalidSubscription");
       },
       unsubscribe: (market, feedOptions) => {
