@@ -109,6 +109,8 @@ export interface DeskOptions {
   };
   /** Whether its files of own data are followed or read once; undefined if it has none. */
   readonly ownData?: "followed" | "fixed" | undefined;
+  /** Whether its accounts are on paper, so that no feed shows its orders. */
+  readonly isPaper?: boolean | undefined;
   readonly journal: DeskJournal;
   /** The topics that connect its agents to the rest of the run. */
   readonly topics: Topics;

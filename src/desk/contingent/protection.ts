@@ -8,7 +8,7 @@ import { openLotsOf } from "../order-path/yielding-orders.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentOrders } from "./contingent-orders.ts";
 import { exitsOf, pricesOf } from "./position-exits.ts";
-import { HEDGED } from "./resting-stops.ts";
+import { HEDGED, QUOTED } from "./resting-stops.ts";
 
 /** How an agent's position is protected. */
 export interface Protection {
@@ -22,7 +22,7 @@ export interface Protection {
   readonly restingLots: Lots;
   /** The stops that rest, nearest first. */
   readonly resting: readonly { readonly triggerTicks: Ticks; readonly lots: Lots }[];
-  /** The lots whose stop waits at the desk because agents are on both sides of the contract, or for a hedge. That is no fault. */
+  /** The lots whose stop waits at the desk because agents are on both sides of the contract, for a hedge or for quotes. That is no fault. */
   readonly waitingLots: Lots;
   /** Why `stopLots` and `restingLots` differ. */
   readonly problem: string | undefined;
@@ -46,14 +46,15 @@ export function protectionOf(contingent: ContingentOrders, { risk, execution }: 
       const restingLots = Math.min(stopLots, openLotsOf(stops));
       const isHedged = risk.desk.hedges.of(agent, market) !== undefined;
       const unrestedLots = stopLots - restingLots;
-      const waitingLots = isHedged
-        ? unrestedLots
-        : Math.min(unrestedLots, contingent.stops.lotsBeyondNet({ agent, market }));
+      const isQuoted = !isHedged && contingent.stops.waitsForQuotes({ agent, market });
+      const waitingLots =
+        isHedged || isQuoted ? unrestedLots : Math.min(unrestedLots, contingent.stops.lotsBeyondNet({ agent, market }));
       const missingLots = unrestedLots - waitingLots;
       const isCovered = missingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
       const onlyWaits = isCovered && waitingLots > 0;
       const fault = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
-      const problem = onlyWaits ? whyWaiting(risk.desk, { agent, market }) : fault;
+      let problem = fault;
+      if (onlyWaits) problem = isQuoted ? QUOTED : whyWaiting(risk.desk, { agent, market });
       const resting = stops
         .map((stop) => ({ triggerTicks: stop.plan.stop?.triggerTicks ?? 0, lots: openLotsOf([stop]) }))
         .toSorted((a, b) => Math.sign(lots) * (b.triggerTicks - a.triggerTicks));

@@ -34,6 +34,7 @@ const STAND_BACK_NS = 4 * NS_PER_SECOND;
 export const UNCONFIRMED = "the exchange has not confirmed it yet";
 export const HELD_BACK = "an operator has halted trading";
 export const HEDGED = "it is a leg of a hedged pair, and at the exchange it could close one leg alone";
+export const QUOTED = "the strategy leaves its lots to its quotes (stopsAtDesk)";
 export const JUMPED = "the price has jumped over the limit of its stop, so nothing is traded until it comes back";
 
 /** An agent's position in a market of a real exchange, while it has exits or stops. */
@@ -56,6 +57,8 @@ interface Guarded {
 export class RestingStops {
   /** By market: the exits whose targets wait at the desk for their price. */
   readonly heldTargets: readonly Set<ContingentOrder>[];
+  /** Whether an agent wants no stop at the exchange that would lock the lots of its quotes. */
+  leavesLotsToQuotes: (agent: number) => boolean = () => false;
   readonly #due = new Map<string, Holder>();
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
@@ -106,6 +109,15 @@ export class RestingStops {
   /** Whether the price has passed both trigger and limit of one of a position's stop-limits. */
   isJumped({ agent, market }: Holder): boolean {
     return [...this.#book.exitsOf(agent, market)].some((exit) => isTriggered(exit) && !isAtTarget(exit, this.#desk));
+  }
+
+  /** Whether a position has a stop that can rest only if no other order offers its lots. */
+  needsLots(holder: Holder): boolean {
+    return this.stopLots(holder) > 0 && this.#competesForLots(holder);
+  }
+
+  waitsForQuotes(holder: Holder): boolean {
+    return this.leavesLotsToQuotes(holder.agent) && !isSoleHolder(this.#desk, holder);
   }
 
   #competesForLots(holder: Holder): boolean {
@@ -448,6 +460,7 @@ export class RestingStops {
     const { rules, exposure, roster } = this.#desk;
     const { stops = "none", kind } = rules[market] ?? {};
     if (this.#desk.hedges.of(agent, market) !== undefined) return HEDGED;
+    if (this.waitsForQuotes({ agent, market })) return QUOTED;
     if (stops === "none") return "the venue has no such order";
     if (this.#host.restsStops !== true) return "the scenario keeps stops at the desk";
     const lots = exposure.held(agent, market);

@@ -49,6 +49,11 @@ export class LevelBook {
     return this.#of(side).lotsAt(place);
   }
 
+  /** 0 where there is no such level. */
+  lotsOf(side: Side, priceTicks: Ticks): Lots {
+    return this.#of(side).lotsOf(priceTicks);
+  }
+
   /**
    * The cost of taking this many lots beyond the mid, in millionths of it: Infinity where the book does not hold them.
    * @param side the taker's side
@@ -91,6 +96,12 @@ class LevelSide {
 
   lotsAt(place: number): Lots {
     return place < this.size ? this.#lots[this.size - 1 - place] : 0;
+  }
+
+  lotsOf(priceTicks: Ticks): Lots {
+    const key = priceTicks * this.#sign;
+    const at = this.#find(key);
+    return at < this.size && this.#keys[at] === key ? this.#lots[at] : 0;
   }
 
   set(priceTicks: Ticks, lots: Lots): void {

@@ -260,10 +260,15 @@ export class DeskEquity implements DeskObserver {
     return [this.#exits.long[market], this.#exits.short[market]];
   }
 
+  /** What an agent has spent outside the venues, as on a model. */
+  expensesOf(agent: number): Units {
+    return this.#expenses?.unitsOf(agent) ?? 0;
+  }
+
   /** An agent's profit at exit prices, net of fees, in the reporting asset. */
   profitOf(agent: number): Units {
     const account = this.#portfolio.subAccounts[agent];
-    let profit = 0 - (this.#expenses?.unitsOf(agent) ?? 0);
+    let profit = 0 - this.expensesOf(agent);
     for (const [market, position] of account.positions.entries())
       if (position.hasTraded) profit += this.#profitIn(market, position);
     for (const [asset, units] of account.fees) profit -= this.#known(asset, units);

@@ -5,7 +5,7 @@ import { oppositeOf } from "../../model/side.ts";
 import type { ContingentOrders } from "../contingent/contingent-orders.ts";
 import { protectionOf } from "../contingent/protection.ts";
 import type { Protection } from "../contingent/protection.ts";
-import { HEDGED, JUMPED } from "../contingent/resting-stops.ts";
+import { HEDGED, JUMPED, QUOTED } from "../contingent/resting-stops.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
@@ -66,7 +66,7 @@ export class PositionAlerts implements DeskObserver {
     const { market, lots, problem, stopLots, restingLots, onlyWaits } = protection;
     if (this.#contingent.stops.isJumped(protection))
       yield { name: "exitBlocked", detail: `${this.#qtyText(market, lots)} are open: ${JUMPED}` };
-    else if (problem !== undefined && problem !== HEDGED)
+    else if (problem !== undefined && problem !== HEDGED && problem !== QUOTED)
       yield {
         name: onlyWaits ? "stopWaits" : "stopNotResting",
         detail: `${this.#qtyText(market, stopLots - restingLots)}: ${problem}`,

@@ -3,7 +3,7 @@ import type { MadeAgent } from "../../agents/made-agent.ts";
 import type { Means } from "../../agents/strategy/allotment.ts";
 import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import type { Claim } from "../../desk/model/order-label.ts";
+import { type Claim, isQuote } from "../../desk/model/order-label.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
@@ -21,12 +21,14 @@ import { StrategyMemory } from "./strategy-memory.ts";
 import { DeskOwnData } from "../own-data/desk-own-data.ts";
 import { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { AgentHedges } from "./agent-hedges.ts";
+import type { DeskBooks } from "../books/desk-books.ts";
 
 const COMMON = -1;
 
 interface BarAgentsHost extends Pick<PurchaseHost, "reports" | "send"> {
   readonly members: readonly (HostedAgent | undefined)[];
   readonly hedges: AgentHedges;
+  readonly books: DeskBooks;
   readonly questions: DeskQuestions;
   readonly supervisor: AgentSupervisor | undefined;
   restate(agent: number, orderId: number, knownLots: number | undefined): void;
@@ -115,6 +117,7 @@ export class BarAgents {
       memory: this.memory,
       copies: this.#copies,
       hedges: this.#host.hedges.portOf(agent),
+      books: this.#host.books.portOf(agent, inLife),
       ownData: this.ownData,
       swarm: this.swarm,
       inLife,
@@ -174,7 +177,8 @@ export class BarAgents {
   /** Takes the orders of all agents. */
   submit(agent: number, market: number, request: OrderRequest): void {
     const port = this.#ports.get(agent);
-    if (port === undefined) return this.#host.send(agent, market, request);
+    // A quote must not wait in any queue.
+    if (port === undefined || isQuote(request)) return this.#host.send(agent, market, request);
     const { orderId, label = { orderId } } = request;
     port.ids.add(orderId);
     if (request.attempt?.isRepeat !== true) this.witness?.onOrder(agent, port.markets[market], request);

@@ -37,7 +37,8 @@ import { isFeed, isSoundOrder } from "./sound-requests.ts";
 import { watchForHogs } from "./watch-for-hogs.ts";
 import { NO_SWARM } from "../swarm/desk-capital.ts";
 import { AgentHedges } from "./agent-hedges.ts";
-import { isOfHedgeRule } from "../../desk/model/order-label.ts";
+import { isOfHedgeRule, isQuote } from "../../desk/model/order-label.ts";
+import { DeskBooks } from "../books/desk-books.ts";
 
 /** Covers the stall that a runaway agent causes, and the backlog after it. */
 const STALL_NS = 10 * NS_PER_SECOND;
@@ -58,6 +59,7 @@ export class DeskAgents {
   readonly reserves: Reserves;
   readonly contingent: ContingentOrders;
   readonly hedges: AgentHedges;
+  readonly #books: DeskBooks;
   readonly #netted: NettedOrders;
   readonly #waiting: WaitingOrders;
   readonly #direct: DirectOrders;
@@ -80,6 +82,7 @@ export class DeskAgents {
     this.#waiting = new WaitingOrders(dependencies, reports);
     this.contingent = this.#waiting.contingent;
     this.hedges = new AgentHedges(dependencies, reports);
+    this.#books = new DeskBooks(dependencies, this.contingent.stops);
     const takers = new OwnTakers(dependencies, (agent) => this.onBars.isStarting(agent));
     this.#direct = new DirectOrders(dependencies, reports, this.#waiting, takers);
     this.#large = new LargeOrders(dependencies, reports, this.#waiting);
@@ -98,6 +101,7 @@ export class DeskAgents {
     this.onBars = new BarAgents(dependencies, {
       ...parts,
       hedges: this.hedges,
+      books: this.#books,
       send: this.#submit.bind(this),
       restate: this.#restate.bind(this),
     });
@@ -154,7 +158,7 @@ export class DeskAgents {
       if (plan.agent === HOUSE || (plan.part ?? plan.parent) !== undefined || isOfHedgeRule(plan)) continue;
       const claimed = claim(plan);
       if (claimed !== undefined) this.#direct.adopt(order, claimed);
-      else if (cancels) execution.cancel(plan.number);
+      else if (cancels || isQuote(plan)) execution.cancel(plan.number);
     }
     this.#waiting.adopt(claim);
     this.#large.adopt(claim);
@@ -291,6 +295,7 @@ export class DeskAgents {
       member: (agent) => this.members[agent],
       cancelOrders: (agent) => this.#cancelEverywhere(agent),
       onFailed: (agent, error, restartsNs) => {
+        this.#books.onFailed(agent);
         if (error instanceof AgentStopped) this.#dependencies.feed.ingest.excuseDelays(context().nowNs + STALL_NS);
         observers.onAlarm({ kind: "agentFailed", agent, message: messageOf(error), restartsNs });
       },

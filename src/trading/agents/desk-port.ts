@@ -38,6 +38,7 @@ import type { DeskOwnData } from "../own-data/desk-own-data.ts";
 import type { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { MemberSeat } from "../swarm/member-seat.ts";
 import type { HedgePort } from "../../agents/strategy/hedge-rules.ts";
+import type { BookPort } from "../../agents/strategy/books/book-port.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -61,6 +62,7 @@ export interface PortParts {
   readonly memory: StrategyMemory;
   readonly copies: DeskCopies;
   readonly hedges: HedgePort;
+  readonly books: BookPort;
   readonly restate: StrategyStore["restate"];
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
@@ -76,6 +78,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly sharesFeatures = true;
   readonly copies: Copies | undefined;
   readonly hedges: HedgePort;
+  readonly books: BookPort;
   /** Of a strategy's orders that the desk has taken and not reported as ended. */
   readonly ids = new Set<number>();
   /** Whether the strategy has yet to take up its saved orders. It places those again that the desk no longer has by then. */
@@ -96,6 +99,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.markets = parts.desk.options.markets;
     this.copies = parts.copies.seenBy(agent);
     this.hedges = parts.hedges;
+    this.books = parts.books;
     this.ownLeverage = made.leverage ?? 1;
     const hasMargins = parts.desk.options.listing.markets.some(({ terms }) => terms?.initial !== undefined);
     this.leverage = hasMargins ? Infinity : this.ownLeverage;

@@ -5,6 +5,7 @@ import { mayRest, reachAt } from "../../desk/model/right-of-way.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import { isQuote } from "../../desk/model/order-label.ts";
 
 /** The news of a canceled order and that of the exit which has met it may lie this far apart, in either order. */
 const NEWS_NS_MAX = 5 * NS_PER_SECOND;
@@ -56,6 +57,7 @@ export class OwnTakers {
 
   /** Whether the exchange has ended a strategy's limit order, and an exit may have been the cause. */
   mayHaveMet(order: OrderRecord): boolean {
+    if (isQuote(order.plan)) return false;
     if (!isRestingOfStrategy(order.plan) || !isEndedByExchange(order) || this.#isStarting(order.plan.agent))
       return false;
     const mayHaveRunOut = order.status === "expired" && order.plan.timeInForce !== TimeInForce.GTC;

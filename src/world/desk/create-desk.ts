@@ -48,6 +48,7 @@ export interface DeskSurroundings {
   readonly intervalNsMin?: Nanos;
   readonly notices?: readonly string[];
   readonly ownData?: DeskOptions["ownData"];
+  readonly isPaper?: boolean | undefined;
   readonly rules?: Rules | undefined;
 }
 
@@ -64,6 +65,7 @@ export function createDesk(
     intervalNsMin,
     notices,
     rules,
+    isPaper,
     ownData = "fixed",
     openVenue = openSimulatedVenue,
   }: DeskSurroundings,
@@ -103,6 +105,7 @@ export function createDesk(
     intervalNsMin,
     notices,
     rules,
+    isPaper,
     ownData: spec.extraData && ownData,
     computeDelayNs: spec.computeDelay,
     dayEndNs: NS_PER_DAY - scenario.start,

@@ -65,7 +65,7 @@ export function prepareDesk(scenario: Scenario, options: PrepareDeskOptions): De
 /** The same without its agents, which is enough to read its journal. */
 export function vacantDesk(
   scenario: Scenario,
-  { name, journal, openVenue, rules }: Omit<PrepareDeskOptions, "factories">,
+  { name, journal, openVenue, rules, isPaper }: Omit<PrepareDeskOptions, "factories">,
 ): Desk {
   const spec = scenario.desks.find((desk) => desk.name === name);
   assert(spec !== undefined, () => `the scenario has no desk ${name}`);
@@ -90,6 +90,7 @@ export function vacantDesk(
     }),
     journal,
     rules,
+    isPaper: isLive && isPaper,
     // Real timers are no finer, and trying would take all of the process's time.
     intervalNsMin: NS_PER_MILLISECOND,
     ownData: "followed",
