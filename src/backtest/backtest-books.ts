@@ -34,6 +34,8 @@ export class BacktestBooks {
   /** So far, in the account's currency. `carry` is the funding and interest paid. */
   readonly totals = { fills: 0, fees: 0, carry: 0 };
   readonly isPaidInCash: boolean;
+  /** Whether its orders meet a recorded book, tick by tick. */
+  isOnBook = false;
   readonly extremes = new TradeExtremes();
   readonly #options: BooksOptions;
   readonly #unitsPerMoney: number;
@@ -143,7 +145,18 @@ export class BacktestBooks {
 
   #tracked(
     timeMs: number,
-    { order, exit, side, priceTicks, qtyLots, feeUnits, slippageTicks, spreadTicks = 0, impactTicks = 0 }: BarFill,
+    {
+      order,
+      exit,
+      side,
+      priceTicks,
+      qtyLots,
+      liquidity,
+      feeUnits,
+      slippageTicks,
+      spreadTicks = 0,
+      impactTicks = 0,
+    }: BarFill,
   ): TrackFill {
     const { agent, instrument } = this.#options;
     return {
@@ -154,6 +167,7 @@ export class BacktestBooks {
       price: numberOnGrid(priceTicks, instrument.tick),
       qty: numberOnGrid(qtyLots, instrument.lot),
       exit,
+      liquidity: this.isOnBook ? liquidity : undefined,
       pointValue: this.pointValue,
       isMargined: this.#options.account.terms.converts === "profit" || undefined,
       splitFactor: this.#splitFactor,

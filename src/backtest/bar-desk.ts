@@ -17,6 +17,7 @@ import type { BarRisk } from "./bar-risk.ts";
 import type { IncidentKind } from "./incidents.ts";
 import type { Ticker } from "./ticker.ts";
 import { TimeInForce } from "../model/order-flags.ts";
+import type { MakerMeter } from "./maker-meter.ts";
 
 /** A target that lacks no more than this share of the buying power is only trimmed. */
 export const TRIM_MAX = 0.01;
@@ -78,6 +79,7 @@ export class BarDesk implements BarClient {
   largestLots = 0;
   isMember = true;
   observer: BarDeskObserver | undefined;
+  meter: MakerMeter | undefined;
   verdicts: Verdicts | undefined;
   legGuard: LegGuard | undefined;
   onRefused: (() => void) | undefined;
@@ -188,6 +190,7 @@ export class BarDesk implements BarClient {
 
   submit(order: BarOrder): void {
     const { algorithm, orderId } = order.request;
+    this.meter?.onSent();
     if (algorithm === undefined) this.venue.orders.submit(order);
     const denial =
       algorithm && (this.verdicts?.denials.get(orderId) ?? this.algorithms.start(order, algorithm, this.nowNs));
@@ -210,6 +213,7 @@ export class BarDesk implements BarClient {
 
   replace(orderId: number, change: OrderTerms): void {
     const denial = this.verdicts?.replaceDenials.get(++this.#replaces);
+    this.meter?.onSent();
     const order = this.algorithms.parents.get(orderId)?.order ?? this.#find(orderId);
     if (order === undefined) return;
     if (denial !== undefined) this.onOrder(order, "requestRejected", denial);
@@ -298,6 +302,7 @@ export class BarDesk implements BarClient {
   onOrder(order: BarOrder, status: OrderEvent["status"], reason: string): void {
     this.ticker.wake();
     this.observer?.onOrder(order, status);
+    this.meter?.onOrder(order, status);
     if (order.isExit) return;
     const isRefused = status === "rejected" || reason === "insufficientFunds";
     // An order that was cut to nothing is counted already.
@@ -331,6 +336,7 @@ export class BarDesk implements BarClient {
       signOf(fill.side) * (qtyLots + dustLots) * priceTicks * this.account.terms.tickLotUnits + feeUnits;
     this.#onFill(fill);
     this.observer?.onFill(fill);
+    this.meter?.onFill(fill);
     this.reports.push({
       market: this.market,
       orderId: order?.request.orderId ?? 0,

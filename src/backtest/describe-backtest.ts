@@ -48,6 +48,7 @@ const HINTS: Readonly<Record<string, string>> = {
   freeBalance: FUNDS_HINT,
   insufficientFunds: FUNDS_HINT,
   reducingOnly: "a closing order found nothing left to close",
+  postOnlyWouldTrade: "the price reached a post-only order on its way",
   restricted: "the symbol was restricted, or outside of its inUniverse",
   hedgeRoom: "an entry is cut so that its hedge fits",
   hedgeOnly: "only agent.hedge adds to a hedge, so trade the first leg",
@@ -214,8 +215,10 @@ function* orderFindings({ record, counts, venues, stage: { settings, incidents }
   const hints: typeof HINTS =
     venues.length === 0 ? HINTS : { ...HINTS, freeBalance: VENUE_HINT, insufficientFunds: VENUE_HINT };
   const hint = [...new Set(refusals.map(([reason]) => hints[reason] ?? other))].join("; ");
-  // Now and then a stop closes the position just before the strategy's own order would.
-  const isHarmless = refusals.length === 1 && counts.refusals["reducingOnly"] <= counts.orders / 20;
+  // Now and then a stop closes the position just before the strategy's own order would, or the price reaches a quote on its way.
+  const isHarmless = refusals.every(
+    ([reason, count]) => (reason === "reducingOnly" || reason === "postOnlyWouldTrade") && count <= counts.orders / 20,
+  );
   const severity = isHarmless ? "note" : "warning";
   yield {
     check: "orders",

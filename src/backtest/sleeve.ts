@@ -195,6 +195,7 @@ function openSleeve(
   };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);
+  books.isOnBook = plan.hasTicks && book !== undefined;
   const gatherMs = barMs === bars.intervalMs ? 0 : barMs;
   const staysAwake = options.staysAwake === true;
   const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared, staysAwake });

@@ -74,6 +74,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSign
   readonly plots?: "points" | "columns" | "none" | undefined;
   /** False if nobody reads the equity between the ends of days. */
   readonly keepsCurve?: boolean | undefined;
+  /** Whether a run on books measures what a maker's report needs. By default, one that keeps its curve does. */
+  readonly metersMaker?: boolean | undefined;
   /** Receives the equity at every close. */
   readonly equityPath?: EquityPath | undefined;
   /** False if nobody compares the run with anything. A portfolio then follows no benchmark. */

@@ -14,6 +14,7 @@ import type { Stage } from "./stage.ts";
 import { netProfit } from "../runs/performance/performance.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
+import { MakerMeter, makerTrackOf } from "./maker-meter.ts";
 
 export interface Started {
   readonly sleeves: readonly Sleeve[];
@@ -25,6 +26,8 @@ export interface Started {
 export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
   const sleeves = openSleeves(stage);
+  const { keepsCurve = true, metersMaker = keepsCurve } = stage.options;
+  if (metersMaker && sleeves.every(({ books }) => books.isOnBook)) MakerMeter.attach(sleeves);
   const rowsAhead = new Map(sleeves.map((sleeve) => [sleeve.desk.market, rowsAheadOf(sleeve, stage)]));
   for (const { host } of sleeves) {
     host.port.openColumn = openColumn ?? stage.columns.open;
@@ -77,6 +80,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
   const instruments = traded.map((terms) => summaryOf(terms, settings));
   const venues = venueSummaries(stage, portfolio, record);
   const shortMargins = portfolio?.account.all.flatMap(({ tightest }) => tightest ?? []) ?? [];
+  const maker = makerTrackOf(sleeves, { record, originMs: stage.originMs, marks });
   options.onMetRules?.(rulesMetBy(stage, sleeves));
   return {
     ...record,
@@ -85,6 +89,7 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
     ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues }),
     ...(venues.length > 0 && { venues }),
     ...(shortMargins.length > 0 && { shortMargins }),
+    ...(maker && { maker }),
     counts,
     instruments,
     ownColumns: stage.columns.madeByUser,

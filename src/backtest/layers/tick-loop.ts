@@ -110,6 +110,7 @@ export class TickLoop extends BarLoop implements TapeListener {
         venue.match();
       } else while (host.arrive(dayEndNs)) if (tape !== undefined) venue.match();
       liquidity.updateShift();
+      if (desk.meter !== undefined) desk.meter.onMid(nowNs, 2 * liquidity.shifted(liquidity.midTicks));
       host.wake();
     }
   }

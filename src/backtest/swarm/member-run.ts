@@ -33,7 +33,13 @@ export class MemberRun implements Pace {
     this.name = name;
     this.weight = weight;
     this.cash = cash;
-    this.#options = { ...options, ...changes, equityPath: this.path, keepsCurve: false };
+    this.#options = {
+      ...options,
+      ...changes,
+      equityPath: this.path,
+      keepsCurve: false,
+      metersMaker: options.keepsCurve !== false,
+    };
     this.stage = this.#named(() => stageOf(speltAsBars(this.#options)));
   }
 

@@ -15,6 +15,7 @@ import type { FinishedMember, PlayedSwarm, SwarmEvents } from "./played-swarm.ts
 import { venueNamesOf } from "../venues/venue-names.ts";
 import { summedVenues } from "./member-venues.ts";
 import { liquidationRise } from "../portfolio/short-margin.ts";
+import { joinedReadings } from "../../runs/performance/maker/maker-result.ts";
 
 export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   const { options, plan, runs, events } = played;
@@ -38,6 +39,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     return there.toSorted((a, b) => liquidationRise(a) - liquidationRise(b)).slice(0, 1);
   });
   const counts = summedCounts(records, events);
+  const makers = new Map(funded.flatMap(({ run, record: { maker } }) => (maker ? [[run.name, maker] as const] : [])));
   const record: TrackRecord = {
     ...sum,
     ...(plotColumns && (options.plots === "columns" ? { plotColumns } : { plots: plotPointsOf(plotColumns) })),
@@ -56,6 +58,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ),
     openTrades: records.flatMap(({ openTrades }) => openTrades),
     overheads: new Map(records.flatMap(({ overheads }) => [...overheads])),
+    ...(first.maker && makers.size === funded.length && { maker: { ...first.maker, ...joinedReadings(makers) } }),
     costs: summedCosts(records),
     members: all.map((member) => {
       const transfers = events.transfers.filter((transfer) => transfer.member === member.run.name);

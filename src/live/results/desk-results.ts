@@ -21,6 +21,9 @@ import { NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
 import { ChartRecorder } from "../../runs/dashboard/trades/chart-recorder.ts";
 import type { ChartRow } from "../../runs/dashboard/trades/trade-views.ts";
+import { isMaker, type MakerReading } from "../../runs/performance/maker/maker-result.ts";
+import { DeskMeter } from "../../runs/performance/sources/desk-meter.ts";
+import { savedMaker, saveMaker } from "../../runs/performance/sources/saved-maker.ts";
 
 /** The present quote says nothing about the spread and slippage of a fill that is older than this. */
 const LATE_NS = 5 * NS_PER_SECOND;
@@ -57,6 +60,9 @@ export class DeskResults implements DeskObserver {
   readonly #earlier: SessionSummary | undefined;
   readonly #earlierFills = new Set<string>();
   readonly #fillCounts = new Map<string, number>();
+  readonly #meter: DeskMeter;
+  /** It is larger than the summary, so orders alone do not make it due. */
+  #makerDueNs = -Infinity;
   #trouble: string | undefined;
   #last: { readonly bookedNs: number; readonly timeNs: number; readonly isKnown: boolean } | undefined;
   #thinning = Promise.resolve();
@@ -93,6 +99,7 @@ export class DeskResults implements DeskObserver {
       );
     }
     void new ChartRecorder(desk, (row) => this.#charts.add(row));
+    this.#meter = new DeskMeter(desk, savedMaker(folder, options.log));
     desk.observers.add(this);
     desk.record.plotListeners.add((point) => this.#plots.add(point));
     watchFills(desk, (fill, agent, cause) => this.#addFill(fill, agent, cause));
@@ -111,10 +118,13 @@ export class DeskResults implements DeskObserver {
     // A restarted desk has no prices yet, which would look like a jump in profit.
     if (!this.#desk.equity.isOpen || !this.#options.isLeader()) return;
     const summary = this.#summary();
-    this.#addEquity(summary);
+    const maker = this.#readMaker();
+    this.#addEquity(summary, maker);
+    const isMakerDue = maker !== undefined && summary.timeNs >= this.#makerDueNs;
+    if (isMakerDue) this.#makerDueNs = isMaker(maker) ? summary.timeNs + SUMMARY_NS : Infinity;
     const isSummaryDue = summary.timeNs >= this.#summaryDueNs || this.#trouble !== undefined;
     if (isSummaryDue) this.#summaryDueNs = summary.timeNs + SUMMARY_NS;
-    this.#flush(isSummaryDue ? summary : undefined);
+    this.#flush(isSummaryDue ? summary : undefined, isMakerDue ? maker : undefined);
     if (summary.timeNs - this.#thinnedNs < NS_PER_HOUR) return;
     this.#thinnedNs = summary.timeNs;
     this.#thinning = this.#thinning.then(() => this.#thin());
@@ -130,8 +140,9 @@ export class DeskResults implements DeskObserver {
     const { isOpen } = this.#desk.equity;
     const now = this.#summary();
     const summary = { ...(isOpen ? now : (this.#earlier ?? now)), epochs: now.epochs, hasEnded: true };
-    if (isOpen) this.#addEquity(summary);
-    this.#flush(summary);
+    const maker = isOpen ? this.#readMaker() : undefined;
+    if (isOpen) this.#addEquity(summary, maker);
+    this.#flush(summary, maker);
     return summary;
   }
 
@@ -175,7 +186,11 @@ export class DeskResults implements DeskObserver {
     };
   }
 
-  #addEquity({ timeNs, profit, agents, members }: SessionSummary): void {
+  #readMaker(): MakerReading | undefined {
+    return this.#meter.mayBeMaker ? this.#meter.read(this.#desk.acting.nowNs) : undefined;
+  }
+
+  #addEquity({ timeNs, profit, agents, members }: SessionSummary, maker: MakerReading | undefined): void {
     const { equity, scopes, listing, valuation } = this.#desk.path.risk.desk;
     const units = BigInt(Math.round(equity.equity(scopes.portfolio.number)));
     this.#equity.add({
@@ -186,6 +201,7 @@ export class DeskResults implements DeskObserver {
       agents: Object.fromEntries(agents.map((agent) => [agent.name, agent.profit])),
       ...(members && { members: members.map(({ name, equity: own, profit: made }) => [name, own, made] as const) }),
       quotes: exitPrices(this.#desk),
+      ...(maker && isMaker(maker) && { maker: maker.units }),
     });
   }
 
@@ -230,17 +246,19 @@ export class DeskResults implements DeskObserver {
       this.#fills.add(row);
     }
     this.#summaryDueNs = -Infinity;
+    this.#makerDueNs = -Infinity;
     if (this.#trouble === undefined && this.#options.isLeader()) this.#flush();
   }
 
   /** Does not sync, since the desk must not wait for the disk. A failure does not stop trading. */
-  #flush(summary?: SessionSummary): void {
+  #flush(summary?: SessionSummary, maker?: MakerReading): void {
     try {
       this.#fills.flush();
       this.#transfers.flush();
       this.#equity.flush();
       this.#plots.flush();
       this.#charts.flush();
+      if (maker !== undefined) saveMaker(this.#options.folder, maker);
       if (summary === undefined) return;
       writeAtomically(this.#summaryPath, `${JSON.stringify(summary, undefined, 2)}\n`);
       this.#trouble = undefined;

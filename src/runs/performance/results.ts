@@ -26,6 +26,7 @@ import { tradeGroupsOf, type TradeGroups } from "./trade-groups.ts";
 import { staysInvested } from "./statistics/exposure.ts";
 import { carryOf } from "./carry.ts";
 import { withPairsJoined } from "./hedged-trades.ts";
+import { isMaker, makerResultOf } from "./maker/maker-result.ts";
 
 /** A track record with its statistics and their criticism. */
 export interface Results extends Evidence {
@@ -41,7 +42,10 @@ export interface Results extends Evidence {
 }
 
 /** What the JSON of every kind of run says about its results. */
-export type ResultFigures = Pick<Results, "performance" | "benchmarkPerformance" | "tradeGroups" | "members" | "carry">;
+export type ResultFigures = Pick<
+  Results,
+  "performance" | "benchmarkPerformance" | "tradeGroups" | "members" | "carry" | "maker"
+>;
 
 export interface ChecklistItem {
   readonly target: string;
@@ -79,6 +83,7 @@ export function resultsOf(record: TrackRecord): Results {
   const evidence = {
     record: joined,
     ...(joined !== record && { carry: carryOf(record) }),
+    ...(record.maker && isMaker(record.maker) && { maker: makerResultOf(record.maker) }),
     performance,
     returns,
     isInvested: staysInvested(joined),
@@ -106,8 +111,16 @@ export function resultFigures({
   tradeGroups,
   members,
   carry,
+  maker,
 }: ResultFigures): ResultFigures {
-  return { performance, benchmarkPerformance, tradeGroups, ...(members && { members }), ...(carry && { carry }) };
+  return {
+    performance,
+    benchmarkPerformance,
+    tradeGroups,
+    ...(members && { members }),
+    ...(carry && { carry }),
+    ...(maker && { maker }),
+  };
 }
 
 function findingsOf(evidence: Evidence): Finding[] {

@@ -3,6 +3,7 @@ import type { CalendarOptions } from "./calendar.ts";
 import type { PlotColumns } from "./plot-columns.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
+import type { MakerTrack } from "./maker/maker-result.ts";
 
 /**
  * What a strategy did in a run of any kind, as plain data that can pass between threads. `TrackRecorder` builds it.
@@ -71,6 +72,8 @@ export interface TrackDetails {
   readonly weights?: WeightSeries | undefined;
   /** Of a swarm, whose other figures describe the sum. */
   readonly members?: readonly MemberTrack[] | undefined;
+  /** Where the run had order books. */
+  readonly maker?: MakerTrack | undefined;
   /** Labels that every view of the results must show, such as "scripted stand-in". */
   readonly stamps?: readonly string[] | undefined;
   /** Risk limits that were broken, and liquidations. */
@@ -162,6 +165,8 @@ export interface TrackFill {
   readonly spread?: number | undefined;
   readonly slippage?: number | undefined;
   readonly impact?: number | undefined;
+  /** `maker` if it was passive. Left out in a backtest on candles. */
+  readonly liquidity?: "maker" | "taker" | undefined;
   /** Its order's. */
   readonly tag?: string | undefined;
   /** `outside` if the desk sent no order for it. */

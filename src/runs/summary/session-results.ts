@@ -2,6 +2,7 @@ import type { LocalDays } from "../../model/trading-day.ts";
 import type { DeskSummary } from "./desk-summary.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { ValuedFill } from "../events/desk-fills.ts";
+import type { MakerParts } from "../performance/maker/maker-parts.ts";
 
 /** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
 export const RESULT_FILES = {
@@ -11,6 +12,7 @@ export const RESULT_FILES = {
   transfers: "transfers.ndjson",
   plots: "plots.ndjson",
   charts: "charts.ndjson",
+  maker: "maker.json",
 } as const;
 
 /** A desk's summary over all its epochs in one market. */
@@ -43,6 +45,8 @@ export interface EquityRow {
   readonly members?: readonly (readonly [name: string, equity: string, profit: string])[];
   /** By symbol: the bid and ask behind the profit, as numbers. */
   readonly quotes?: Readonly<Record<string, readonly number[]>>;
+  /** Only on a maker's desk: the parts of the profit, in the asset's smallest units. */
+  readonly maker?: MakerParts;
 }
 
 export interface FillRow {

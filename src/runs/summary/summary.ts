@@ -36,6 +36,7 @@ import { type ChainSummary, summarizeChains } from "./chain-summary.ts";
 import type { BenchmarkPerformance } from "../performance/benchmark-performance.ts";
 import type { TradeGroups } from "../performance/trade-groups.ts";
 import { deskImpactUnits } from "./own-impact.ts";
+import type { MakerResult } from "../performance/maker/maker-result.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
@@ -72,6 +73,7 @@ export interface Summary {
   readonly performance?: Performance;
   readonly benchmarkPerformance?: BenchmarkPerformance;
   readonly tradeGroups?: TradeGroups;
+  readonly maker?: MakerResult;
   readonly recorded?: RecordedFlowCounts | undefined;
   /** Where the recording does not match the scenario, and what was assumed about a graph. */
   readonly inputNotes?: readonly string[] | undefined;

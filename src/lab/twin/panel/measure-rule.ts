@@ -1,12 +1,12 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_SECOND, type Nanos } from "../../../core/units.ts";
-import { BLOCKS_MIN, type Part, compareRatios } from "./block-ratio.ts";
+import { BP, gainsOf, HORIZONS_PER_BLOCK, HORIZONS_SECONDS } from "../../../runs/performance/maker/markouts.ts";
+import { BLOCKS_MIN, type Part } from "../../../runs/performance/statistics/block-ratio.ts";
+import { compareRatios } from "./compare-ratios.ts";
 import type { AfterFill, Block, Compared, Interval, RuleResult } from "./panel-result.ts";
 import type { RuleTape, TapedFill, TapedOrder } from "./rule-tape.ts";
 
 export const FILLED_ORDERS_MIN = 10;
-export const HORIZONS_SECONDS = [1, 10, 60];
-const BP = 10_000;
 
 export interface Measuring {
   readonly judged: readonly Block[];
@@ -66,7 +66,7 @@ function groupsFor(seconds: number, { judged, endNs }: Measuring): Block[][] {
     const block = { fromNs, toNs: Math.min(toNs, endNs - horizonNs) };
     if (block.toNs <= fromNs) break;
     const last = groups.at(-1);
-    if (last !== undefined && fromNs < last[0].fromNs + 2 * horizonNs) last.push(block);
+    if (last !== undefined && fromNs < last[0].fromNs + HORIZONS_PER_BLOCK * horizonNs) last.push(block);
     else groups.push([block]);
   }
   return groups;
@@ -84,14 +84,6 @@ function profitIn(tape: RuleTape, block: Block): Part {
 function savingIn(tape: RuleTape, block: Block, taskNs: Nanos): Part {
   const gainOf = ({ timeNs, priceTicks }: TapedFill): number => tape.midBefore(timeNs - (timeNs % taskNs)) - priceTicks;
   return gainsOf(within(tape.fills, [block]), gainOf);
-}
-
-/** @param gainOf in ticks, to a buyer */
-function gainsOf(fills: readonly TapedFill[], gainOf: (fill: TapedFill) => number): Part {
-  return {
-    amount: BP * sum(fills.map((fill) => fill.lots * gainOf(fill))),
-    weight: sum(fills.map(({ lots, priceTicks }) => Math.abs(lots) * priceTicks)),
-  };
 }
 
 function lotsIn(events: readonly TapedOrder[], block: Block): number {

@@ -1,4 +1,5 @@
 import type { Nanos } from "../../../core/units.ts";
+import type { Interval } from "../../../runs/performance/statistics/block-ratio.ts";
 
 export const RULE_KINDS = ["maker", "taker", "execution"] as const;
 export type RuleKind = (typeof RULE_KINDS)[number];
@@ -10,11 +11,7 @@ export interface Block {
 }
 
 /** A mean with its confidence interval. */
-export interface Interval {
-  readonly mean: number;
-  readonly low: number;
-  readonly high: number;
-}
+export type { Interval };
 
 /** One figure in both markets, with 95% intervals; null where there were too few fills. */
 export interface Compared {

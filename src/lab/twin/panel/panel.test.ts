@@ -6,7 +6,7 @@ import { MadeUpRows } from "../../../testing/recorded-market.ts";
 import type { DrivingRecording } from "../../../world/driven-books.ts";
 import { loadSubject } from "../../realism/simulated-day.ts";
 import { scenarioFrom } from "../../study/fly-scenario.ts";
-import { compareRatios } from "./block-ratio.ts";
+import { compareRatios } from "./compare-ratios.ts";
 import { flyRule } from "./fly-rule.ts";
 import { measureRule } from "./measure-rule.ts";
 import type { Block, RuleResult } from "./panel-result.ts";

@@ -3,6 +3,7 @@ import type { SharpeEstimate } from "../statistics/probabilistic-sharpe.ts";
 import type { Finding, TrackRecord } from "../track-record.ts";
 import type { BenchmarkPerformance } from "../benchmark-performance.ts";
 import type { CarryResult } from "../carry.ts";
+import type { MakerResult } from "../maker/maker-result.ts";
 
 /** The figures that checks and reports share. */
 export interface Evidence {
@@ -18,6 +19,8 @@ export interface Evidence {
   readonly benchmarkPerformance: BenchmarkPerformance;
   /** Of a run with hedged pairs. */
   readonly carry?: CarryResult;
+  /** Of a market maker. */
+  readonly maker?: MakerResult;
 }
 
 /** The result of a check, or undefined if the check does not apply to the run. */

@@ -24,9 +24,9 @@ export function checkLength({ record }: Evidence): Outcome {
   return ["warning", `${covers}, which leaves a Sharpe ratio uncertain by ±${margin}: test a year or more.`];
 }
 
-export function checkSampleSize({ record, isInvested }: Evidence): Outcome {
+export function checkSampleSize({ record, isInvested, maker }: Evidence): Outcome {
   const { trades, fills, parameters = {} } = record;
-  if (fills.length === 0 || isInvested) return undefined;
+  if (fills.length === 0 || isInvested || maker !== undefined) return undefined;
   const count = Object.keys(parameters).length;
   const wanted = Math.max(TRADES_MIN, TRADES_PER_PARAMETER * count);
   const found = plural(trades.length, "closed trade") + (count === 0 ? "" : ` for ${plural(count, "parameter")}`);

@@ -4,13 +4,15 @@ import { grossProfit, isRuined, netProfit, unlessNothing } from "../performance.
 import { compound } from "../statistics/returns.ts";
 import { valueOf } from "../statistics/turnover.ts";
 import type { Evidence, Outcome } from "./evidence.ts";
+import { PART_NAMES } from "../maker/maker-parts.ts";
+import type { MakerResult } from "../maker/maker-result.ts";
 
 /** Hardly any venue charges more for a fill. */
 const FEE_PLAUSIBLE_MAX = 0.01;
 /** Sharpe ratios that are closer count as equal. */
 const SHARPE_GAP_MIN = 0.05;
 
-export function checkProfit({ record, carry }: Evidence): Outcome {
+export function checkProfit({ record, carry, maker }: Evidence): Outcome {
   const profit = netProfit(record);
   if (isRuined(record)) return ["critical", "The account lost all its equity: trade smaller positions."];
   if (record.fills.length === 0 && record.findings?.some(({ check }) => check === "model") === true)
@@ -26,11 +28,21 @@ export function checkProfit({ record, carry }: Evidence): Outcome {
   if (profit >= 0) return undefined;
   const gross = grossProfit(record) + (carry?.funding ?? 0);
   const lost = `The strategy lost ${moneyText(-profit)} ${record.currency}`;
+  if (maker !== undefined) return ["critical", `${lost}${causeOfLoss(maker)}.`];
   if (gross <= 0) return ["critical", `${lost}, and made nothing before costs either.`];
   return ["critical", `${lost}, although it made ${moneyText(gross)} before costs: trade less often or more cheaply.`];
 }
 
-export function checkBestTrades({ record, isInvested }: Evidence): Outcome {
+function causeOfLoss(maker: MakerResult): string {
+  const worst = Math.min(...PART_NAMES.map((part) => maker[part]));
+  if (worst === maker.inventory)
+    return ", most of all on its inventory: see the markouts, and quote wider or hold less";
+  if (worst === maker.fees) return ", most of all in fees: quote wider, or check your venue's fees";
+  return worst === maker.spread ? ", most of all by trading at worse prices than the mid" : "";
+}
+
+export function checkBestTrades({ record, isInvested, maker }: Evidence): Outcome {
+  if (maker !== undefined) return undefined;
   if (isInvested && record.trades.length < record.openTrades.length) return undefined;
   const profits = [...record.trades, ...record.openTrades].map(({ profit }) => profit);
   const total = unlessNothing(sum(profits), record);
@@ -85,9 +97,15 @@ export function checkBorrowing({ record: { trades, openTrades, costs, mode } }: 
   return ["note", `${plural(shorts, "short trade")} paid neither borrowing costs nor funding: add your venue's rates.`];
 }
 
-export function checkBenchmark({ record, benchmarkPerformance: held, performance: own, carry }: Evidence): Outcome {
-  // A hedged pair takes no part in the market's moves.
-  if (carry !== undefined) return undefined;
+export function checkBenchmark({
+  record,
+  benchmarkPerformance: held,
+  performance: own,
+  carry,
+  maker,
+}: Evidence): Outcome {
+  // Neither a hedged pair nor a maker means to take part in the market's moves.
+  if (carry !== undefined || maker !== undefined) return undefined;
   if (held.totalReturn === null || own.totalReturn === null || record.fills.length === 0) return undefined;
   const found = `Buying and holding returned ${signed(percentText(held.totalReturn))}, against the strategy's ${signed(percentText(own.totalReturn))}`;
   if (own.totalReturn >= held.totalReturn) return ["passed", `${found}.`];

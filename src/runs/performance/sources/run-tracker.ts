@@ -22,6 +22,9 @@ import { liveBooksOf } from "../../../world/scenario/exchange-venues.ts";
 import type { PlotPoint } from "../../../agents/strategy/strategy-port.ts";
 import { originMsOf } from "../../../world/scenario/origin-of.ts";
 import { MemberCurves } from "./member-curves.ts";
+import { joinedReadings, type MakerTrack } from "../maker/maker-result.ts";
+import { AccountsMeter } from "./accounts-meter.ts";
+import { DeskMeter } from "./desk-meter.ts";
 
 /** A run may go on for days. Writing this many rows holds it up for about a millisecond. */
 const ROWS_IN_MEMORY = 512;
@@ -63,6 +66,8 @@ export class RunTracker {
   readonly #waiting: [number, number, number][] = [];
   readonly #members = new MemberCurves();
   readonly #traded = new Set<string>();
+  readonly #deskMeters: readonly DeskMeter[];
+  readonly #accountsMeter: AccountsMeter | undefined;
   #recorder: TrackRecorder | undefined;
   #startingCash = 0;
 
@@ -82,6 +87,8 @@ export class RunTracker {
     this.#leftOut = new Set(parties.filter(({ asset }) => asset !== this.#asset).map(({ name }) => name));
     this.#desks = this.#parties.flatMap(({ desk }) => desk ?? []);
     this.#accounts = new Set(this.#parties.flatMap(({ desk, accounts }) => (desk === undefined ? accounts : [])));
+    this.#deskMeters = this.#desks.map((desk) => new DeskMeter(desk));
+    this.#accountsMeter = this.#accounts.size === 0 ? undefined : new AccountsMeter(world, this.#accounts);
     this.#prices = world.markets.map(() => ({ bid: 0, ask: 0, last: 0 }));
     const { recorded, venues } = world.scenario;
     const instruments = venues.flatMap((venue) => venue.instruments);
@@ -98,8 +105,10 @@ export class RunTracker {
     const { scenario, recording, markets } = this.#world;
     const recorder = this.#begin();
     const desks = summary.desks.filter(({ name }) => this.#desks.some((desk) => desk.name === name));
-    this.#mark(Math.max(summary.simulatedNs, this.#world.kernel.nowNs));
-    for (const charge of [...this.#charges.list(), ...desks.flatMap(deskCharges)]) recorder.charge(charge);
+    const endNs = Math.max(summary.simulatedNs, this.#world.kernel.nowNs);
+    const charges = this.#charges.list();
+    this.#mark(endNs);
+    for (const charge of [...charges, ...desks.flatMap(deskCharges)]) recorder.charge(charge);
     const details = deskDetails(desks);
     const benchmark = markets[this.#parties[0].market].symbol;
     const otherMode = liveBooksOf(scenario).length === 0 ? "simulation" : "paper";
@@ -112,6 +121,7 @@ export class RunTracker {
         ...tradedTitle(this.#traded, benchmark),
         marketCalendars: marketCalendarsOf(this.#marketDays, this.#traded),
         stamps: [...(summary.lookAhead === undefined ? [] : [summary.lookAhead]), ...details.stamps],
+        maker: this.#makerTrack(endNs, charges),
         plots: this.#plots.list(),
         isUndated: (scenario.recorded?.startsAt ?? scenario.date) === undefined,
         findings: [...details.findings, ...this.#findings(summary)],
@@ -119,6 +129,28 @@ export class RunTracker {
       this.#exitPrices(),
     );
     return this.#parties.length === 1 && desks.length === 1 ? this.#members.addedTo(record, desks[0]) : record;
+  }
+
+  #makerTrack(endNs: number, charges: readonly TrackCharge[]): MakerTrack {
+    const readings = new Map(
+      this.#desks.map((desk, at) => {
+        const impacts = desk.roster.agents.map((_, agent) => deskImpactUnits(this.#world, desk, agent));
+        return [desk.name, this.#deskMeters[at].read(endNs, sum(impacts))];
+      }),
+    );
+    if (this.#accountsMeter !== undefined) {
+      const impact = this.#groupsImpact();
+      const heldValue = sum(Array.from(this.#held, ([symbol, qty]) => qty * this.#lastPrice(symbol)));
+      const reading = this.#accountsMeter.read(endNs, {
+        decimals: this.#opening.assets[this.#asset].decimals,
+        profit: this.#cash + heldValue - impact,
+        charges: sum(charges.map(({ amount }) => amount)),
+        impact,
+        lastPriceOf: (symbol) => this.#lastPrice(symbol),
+      });
+      readings.set("without a desk", reading);
+    }
+    return { ...joinedReadings(readings), originMs: this.#startMs, speed: this.#world.scenario.recorded?.speed };
   }
 
   /** Values open trades as their owner's equity does at this moment. */
@@ -160,6 +192,7 @@ export class RunTracker {
         side: event.side as TrackFill["side"],
         ...(desk.options.division && { venue: this.#world.markets[market].venue }),
         ...valued,
+        liquidity: event.liquidity as TrackFill["liquidity"],
       });
     } else if (quoteAsset !== this.#asset) {
       if (this.#accounts.has(event.account) || this.#accounts.has(event.counterAccount)) this.#leftOut.add(instrument);
@@ -180,7 +213,8 @@ export class RunTracker {
     const { bid, ask, last: price } = this.#prices[market];
     const side = (trade.side === "buy") === isMaker ? "sell" : "buy";
     const qty = (trade.qty ?? 0) * Number(this.#opening.markets[market].lot);
-    const fee = ((isMaker ? trade.counterFee : trade.fee) ?? 0) / this.#unitsPerWhole;
+    const feeUnits = (isMaker ? trade.counterFee : trade.fee) ?? 0;
+    const fee = feeUnits / this.#unitsPerWhole;
     const agent = (isMaker ? trade.counterAgent : trade.agent) ?? "";
     const pointValue = this.#world.markets[market].instrument.multiplier;
     const bought = (side === "buy" ? qty : -qty) * (pointValue ?? 1);
@@ -194,6 +228,14 @@ export class RunTracker {
       this.#groupOfAgent.set(agent, group);
       this.#heldOfTwin.set(group, (this.#heldOfTwin.get(group) ?? 0) + bought);
     }
+    const lots = (side === "buy" ? 1 : -1) * (trade.qty ?? 0);
+    this.#accountsMeter?.onFill(market, {
+      timeNs: trade.timeNs,
+      lots,
+      priceTicks: trade.price ?? 0,
+      isPassive: isMaker,
+      feeUnits,
+    });
     const costs = executionCosts({ side, price, qty: Math.abs(bought) }, { bid, ask, isMaker });
     this.#addFill({
       timeMs: this.#timeMs(trade.timeNs),
@@ -204,6 +246,7 @@ export class RunTracker {
       qty,
       fee,
       pointValue,
+      liquidity: role,
       ...costs,
     });
   }
@@ -244,13 +287,20 @@ export class RunTracker {
 
   /** How much of the open positions' value their owners have made themselves, by moving a twin's price. */
   #ownImpact(): number {
+    if (this.#world.scenario.twin === undefined) return 0;
+    let amount = this.#groupsImpact();
+    for (const desk of this.#desks)
+      for (const agent of desk.roster.agents.keys())
+        amount += deskImpactUnits(this.#world, desk, agent) / this.#unitsPerWhole;
+    return amount;
+  }
+
+  /** The part of that of agents without a desk. */
+  #groupsImpact(): number {
     const { twin } = this.#world.scenario;
     if (twin === undefined) return 0;
     let amount = 0;
     for (const [group, qty] of this.#heldOfTwin) amount += qty * this.#priceImpact(group, twin.symbol);
-    for (const desk of this.#desks)
-      for (const agent of desk.roster.agents.keys())
-        amount += deskImpactUnits(this.#world, desk, agent) / this.#unitsPerWhole;
     return amount;
   }
 

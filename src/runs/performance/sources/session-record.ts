@@ -15,6 +15,7 @@ import { attributeFills } from "./session-fills.ts";
 import { Readable } from "node:stream";
 import { MemberCurves } from "./member-curves.ts";
 import { quotedExit } from "../../events/desk-fills.ts";
+import { savedMaker } from "./saved-maker.ts";
 
 export interface SessionFacts {
   readonly summary: SessionSummary;
@@ -44,6 +45,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   let startingCash = 0;
   let timeMs = 0;
   let quotes: EquityRow["quotes"];
+  let makerUnits: EquityRow["maker"];
   let booked = 0;
   const members = new MemberCurves();
   const exitPriceOf = (entry: TrackFill): number | undefined => quotedExit(quotes, entry);
@@ -66,6 +68,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
       recorder = new TrackRecorder({ currency: summary.asset, startingCash, startMs, ...(calendar && { calendar }) });
     }
     ({ quotes } = row);
+    makerUnits = row.maker;
     bookFillsUntil(timeMs);
     recorder.openTrades.mark(exitPriceOf);
     const [bid = 0, ask = 0] = quotes?.[instrument] ?? [];
@@ -83,6 +86,11 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   bookFillsUntil(Infinity);
   for (const charge of deskCharges(summary)) recorder.charge(charge);
   const traded = new Set(fills.map((fill) => fill.instrument));
+  const details = deskDetails([summary], summary.capital);
+  const findings = [...details.findings];
+  const maker = savedMaker(folder, (text) =>
+    findings.push({ check: "maker", severity: "warning", sentence: `${text}.` }),
+  );
   const record = recorder.finish(
     {
       name: summary.name,
@@ -90,7 +98,9 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
       instrument,
       ...tradedTitle(traded, instrument),
       marketCalendars: marketCalendarsOf(summary.marketDays, traded),
-      ...deskDetails([summary], summary.capital),
+      ...details,
+      findings,
+      maker: maker && makerUnits && { ...maker, units: makerUnits, originMs },
     },
     exitPriceOf,
   );
@@ -99,10 +109,12 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
 
 async function readFills(path: string, originMs: number): Promise<SessionFill[]> {
   const fills: SessionFill[] = [];
-  for await (const { timeNs, agent, venue, symbol, side, price, qty, fee, valued, cause } of rowsOf<FillRow>(path)) {
+  for await (const { timeNs, agent, venue, symbol, side, price, qty, fee, valued, cause, liquidity } of rowsOf<FillRow>(
+    path,
+  )) {
     const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
     const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
-    fills.push({ timeMs, agent, venue, instrument: symbol, side, ...amounts, cause });
+    fills.push({ timeMs, agent, venue, instrument: symbol, side, ...amounts, cause, liquidity });
   }
   return fills;
 }

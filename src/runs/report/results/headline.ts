@@ -3,9 +3,11 @@ import { moneyText, numberText, percentText, signed, plural } from "../../perfor
 import { daysOf, grossProfit, netProfit } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
 import { ReportClock } from "./clock.ts";
+import { makerHeadline } from "./maker-rows.ts";
+import type { FigureRow } from "./part-rows.ts";
 
 /** The first figures of both terminal and page: a name, a value and a remark each. */
-export function headlineRows(results: Results): (readonly [string, string, string])[] {
+export function headlineRows(results: Results): FigureRow[] {
   const { record, performance, sharpeInterval, benchmarkReturn, benchmarkPerformance: held } = results;
   const { currency, openTrades } = record;
   const profit = netProfit(record);
@@ -24,7 +26,7 @@ export function headlineRows(results: Results): (readonly [string, string, strin
     ...(openTrades.length === 0 ? [] : [`${openTrades.length} still open`]),
   ];
   const ofPairs = results.carry === undefined ? "" : "; a hedged pair counts as one";
-  return [
+  const ofEquity: FigureRow[] = [
     ["Net return", signed(percentText(performance.totalReturn)), `${signed(moneyText(profit))} ${currency}${yearly}`],
     ["Buy and hold", signed(percentText(benchmarkReturn)), `${record.instrument}, without costs`],
     [
@@ -43,6 +45,10 @@ export function headlineRows(results: Results): (readonly [string, string, strin
         sharpeInterval === null ? "needs daily returns that vary" : `95% interval ${intervalText(sharpeInterval)}`,
       ),
     ],
+  ];
+  if (results.maker !== undefined) return [...ofEquity, ...makerHeadline(results.maker, currency)];
+  return [
+    ...ofEquity,
     record.mode === "backtest" && results.isInvested && performance.trades === 0
       ? ["Positions", numberText(openTrades.length, 0), `still open, after ${plural(record.fills.length, "fill")}`]
       : ["Closed trades", numberText(performance.trades, 0), trades.join(", ") + ofPairs],

@@ -31,6 +31,9 @@ import { equityChart, MARKED_TRADES_MAX, tradesChart } from "./time-charts.ts";
 import { GROUPINGS, groupTable } from "./group-tables.ts";
 import { withPairsJoined } from "../../performance/hedged-trades.ts";
 import { carryRows } from "./carry-rows.ts";
+import { makerPanels } from "./maker-panels.ts";
+import { makerPartRows } from "./maker-rows.ts";
+import { figuresTable } from "./part-rows.ts";
 
 const LISTED_TRADES_MAX = 20;
 
@@ -66,6 +69,28 @@ function articleOf(byLeg: Results): PanelArticle {
 }
 
 function panelsOf(results: Results, clock: ReportClock): Panel[] {
+  const { record, maker } = results;
+  const { currency } = record;
+  return [
+    {
+      title: "Equity and drawdown",
+      remark: `${currency}, after costs`,
+      width: 4,
+      isEssential: true,
+      html: equityChart(record, clock),
+    },
+    { ...profitPanel(results), remark: currency, width: 2, isEssential: true },
+    ...(maker === undefined ? [] : makerPanels(record, maker, clock)),
+    ...memberPanels(results, clock),
+    ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
+    ...(maker === undefined
+      ? tradePanels(results, clock)
+      : [{ title: "Worst drawdowns", html: drawdownsTable(record, clock) }]),
+    { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
+  ];
+}
+
+function tradePanels(results: Results, clock: ReportClock): Panel[] {
   const { record, portfolio } = results;
   const { currency, trades, openTrades, weights } = record;
   // A portfolio's curve has the price of its first instrument, and a named benchmark is not what was traded.
@@ -77,16 +102,6 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
   const years = record.isUndated !== true && daysOf(record) >= 2 && resultsByPeriod(record, "year");
   const marked = all.length > MARKED_TRADES_MAX ? `, the ${MARKED_TRADES_MAX} largest by P&L` : "";
   return [
-    {
-      title: "Equity and drawdown",
-      remark: `${currency}, after costs`,
-      width: 4,
-      isEssential: true,
-      html: equityChart(record, clock),
-    },
-    { ...profitPanel(results), remark: currency, width: 2, isEssential: true },
-    ...memberPanels(results, clock),
-    ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
     {
       title: "Monthly returns",
       remark: "% after costs",
@@ -153,16 +168,13 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       remark: `${openTrades.length > LISTED_TRADES_MAX ? `the best and worst of ${openTrades.length}, ` : ""}valued at the last price`,
       html: openTrades.length > 0 && tradesTable(bestAndWorst(openTrades), clock),
     },
-    { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
   ];
 }
 
-function profitPanel({ record, carry }: Results): Pick<Panel, "title" | "html"> {
+function profitPanel({ record, carry, maker }: Results): Pick<Panel, "title" | "html"> {
+  if (maker !== undefined) return { title: "Parts of the profit", html: figuresTable(makerPartRows(maker)) };
   if (carry === undefined) return { title: "From gross to net", html: costsTable(record) };
-  const rows = carryRows(carry).map(
-    ([name, value, remark]) => `<tr><td>${name}<br><small>${remark}</small></td><td>${value}</td></tr>`,
-  );
-  return { title: "Funding, basis and fees", html: `<table>${rows.join("")}</table>` };
+  return { title: "Funding, basis and fees", html: figuresTable(carryRows(carry)) };
 }
 
 function memberPanels({ record, members }: Results, clock: ReportClock): Panel[] {

@@ -8,6 +8,7 @@ import { portfolioRows } from "./portfolio-panels.ts";
 import { groupLines } from "./group-tables.ts";
 import { withPairsJoined } from "../../performance/hedged-trades.ts";
 import { carryRows } from "./carry-rows.ts";
+import { makerLines } from "./maker-rows.ts";
 
 const COLUMNS = 80;
 const REMARK_COLUMN = 32;
@@ -15,12 +16,12 @@ const REMARK_COLUMN = 32;
 const LINES_MAX = 21;
 
 /**
- * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades or of members. It ends with a line break.
+ * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades, members or a maker. It ends with a line break.
  * @param table lines that take the place of the lesser figures
  */
 export function resultsText(byLeg: Results, table?: string): string {
   const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
-  const { record, carry, performance, checklist, findings } = results;
+  const { record, carry, maker, performance, checklist, findings } = results;
   const { sortino, volatility } = performance;
   const passed = checklist.filter((item) => item.passed);
   const rows = [
@@ -41,9 +42,10 @@ export function resultsText(byLeg: Results, table?: string): string {
         ]),
     ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
   ];
-  const ofTrades = table === undefined ? groupLines(results) : [];
+  const ofTrades = table === undefined && maker === undefined ? groupLines(results) : [];
   const groups = [
-    ...(carry === undefined ? [] : [...carryRows(carry).flatMap(figureLines), ""]),
+    ...(maker === undefined ? [] : makerLines(maker, figureLines)),
+    ...(carry === undefined || maker !== undefined ? [] : [...carryRows(carry).flatMap(figureLines), ""]),
     ...(results.members === undefined ? ofTrades : memberLines(results.members, record.startingCash)),
   ];
   const lines = [
@@ -51,7 +53,9 @@ export function resultsText(byLeg: Results, table?: string): string {
     ...wrap(new ReportClock(record).period, COLUMNS),
     ...wrap((record.stamps ?? []).join("; "), COLUMNS),
     "",
-    ...rows.slice(0, table === undefined ? undefined : 4).flatMap(figureLines),
+    ...(maker === undefined ? rows.slice(0, table === undefined ? undefined : 4) : headlineRows(results)).flatMap(
+      figureLines,
+    ),
     "",
     ...groups,
     ...(table?.split("\n") ?? []),

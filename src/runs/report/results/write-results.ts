@@ -100,11 +100,13 @@ function writeTrades(path: string, trades: readonly DatedTrade[], hasVenues: boo
 
 function writeFills(path: string, fills: readonly TrackFill[], hasVenues: boolean, days: RecordDays): void {
   const rare = rareColumnsOf(fills);
+  const hasLiquidity = fills.some(({ liquidity }) => liquidity !== undefined);
   const head = [
     ..."time,agent,instrument,side,qty,price,fee,tag".split(","),
     ...(hasVenues ? ["venue"] : []),
     ...rare,
     "tradingDay",
+    ...(hasLiquidity ? ["liquidity"] : []),
   ];
   writeCsv(path, head, (file) => {
     for (const fill of fills) {
@@ -113,7 +115,9 @@ function writeFills(path: string, fills: readonly TrackFill[], hasVenues: boolea
       file.text(fill.exit ?? fill.tag ?? "");
       if (fill.venue !== undefined) file.text(fill.venue);
       for (const name of rare) file.number((fill as RareCells)[name] ?? RARE_COLUMNS[name]);
-      file.text(days.ofFill(fill)).endRow();
+      file.text(days.ofFill(fill));
+      if (hasLiquidity) file.text(fill.liquidity ?? "");
+      file.endRow();
     }
   });
 }

@@ -1,0 +1,37 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { hash } from "node:crypto";
+import { writeAtomically } from "../../../store/write-atomically.ts";
+import { RESULT_FILES } from "../../summary/session-results.ts";
+import { isUsed, type MakerReading } from "../maker/maker-result.ts";
+
+const FORMAT = 1;
+
+interface SavedMaker {
+  readonly format: number;
+  readonly sha256: string;
+  readonly reading: MakerReading;
+}
+
+export function saveMaker(folder: string, reading: MakerReading): void {
+  const text = JSON.stringify({ ...reading, markets: reading.markets.filter(isUsed) });
+  writeAtomically(
+    join(folder, RESULT_FILES.maker),
+    `{"format":${FORMAT},"sha256":"${hash("sha256", text)}","reading":${text}}\n`,
+  );
+}
+
+/** A report is no reason to keep a desk from starting, so a damaged file only brings a warning. */
+export function savedMaker(folder: string, warn: (text: string) => void): MakerReading | undefined {
+  const path = join(folder, RESULT_FILES.maker);
+  if (!existsSync(path)) return undefined;
+  try {
+    const { format, sha256, reading } = JSON.parse(readFileSync(path, "utf8")) as SavedMaker;
+    if (format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${format}`);
+    if (hash("sha256", JSON.stringify(reading)) !== sha256) throw new Error("its checksum is wrong");
+    return reading;
+  } catch (error) {
+    warn(`${path} cannot be read, so the maker's figures so far are lost: ${(error as Error).message}`);
+    return undefined;
+  }
+}
