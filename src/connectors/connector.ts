@@ -1,6 +1,7 @@
 import type { ConnectorMemory } from "./connector-memory.ts";
 import type { FixSettings } from "./fix/fix-settings.ts";
 import type { LiveSource } from "./feeds/live-source.ts";
+import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { MarketEvent, PriceLevel } from "../desk/model/market-event.ts";
 import type { ExchangeClosing } from "../desk/model/venue-fill.ts";
 import type { Instrument } from "../model/instrument.ts";
@@ -100,6 +101,8 @@ export interface Exchange {
   candles?(symbol: string, span: CandleSpan): Promise<readonly ExchangeCandle[]>;
   /** The rates that a perpetual has paid from one time to another, read without a key. Left out for spot markets. */
   readonly fundingRates?: ((symbol: string, fromMs: number, toMs: number) => Promise<readonly PaidRate[]>) | undefined;
+  /** How many orders an account may send, as of the last read of the exchange's rules. */
+  readonly orderLimits?: (() => readonly RateLimit[]) | undefined;
   /** Where only its data can be used: what to tell somebody who wants to trade there. */
   readonly noAccounts?: Error | undefined;
   /** Sends nothing yet. */
@@ -161,6 +164,8 @@ export interface Connector {
   readonly isDeadManBySymbol?: boolean;
   /** Whether that switch leaves stops alone. */
   readonly deadManSparesStops?: boolean;
+  /** Whether the exchange cancels the limit orders of a connection that ends. */
+  readonly cancelsOnDisconnect?: boolean;
   /** For an account on paper, which fills its own orders: each market event, before the desk has it. */
   onMarketEvent?(event: MarketEvent, book: FollowedBook): void;
   /** For a venue that cannot be asked about the past. Called before the first request about the account. */

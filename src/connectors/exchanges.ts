@@ -4,6 +4,7 @@ import type { Exchange, ExchangeSpec } from "./connector.ts";
 import { UserError } from "../core/errors.ts";
 import { didYouMean } from "../core/suggestion.ts";
 import { USUAL_EXCHANGES } from "./connector.ts";
+import { orderLimitsOf } from "./fix/fix-profile.ts";
 import { hasPlayMoney, isLocal } from "./local.ts";
 import { bypassProxy } from "../store/proxy.ts";
 
@@ -36,7 +37,11 @@ export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
     ]);
     const exchange = openCoinbase(spec);
     // Prices and paper accounts need no FIX gateway.
-    return { ...exchange, connector: (keys) => overFix(exchange, coinbaseProfile(spec), spec).connector(keys) };
+    return {
+      ...exchange,
+      orderLimits: () => orderLimitsOf({ ...coinbaseProfile(spec), ...spec.fix }),
+      connector: (keys) => overFix(exchange, coinbaseProfile(spec), spec).connector(keys),
+    };
   }
   if (spec.exchange === "databento" || spec.exchange === "databento-depth")
     return (await import("./databento/live/open-databento.ts")).openDatabento(spec);

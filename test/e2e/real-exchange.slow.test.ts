@@ -332,6 +332,7 @@ test.concurrent("each recorded file can be read alone, and backtest and paper ta
   recorder.child.kill("SIGKILL");
   await recorder.exit;
   const whole = files().slice(0, 2);
+  expect(gunzipSync(readFileSync(join(folder, whole[1]))).toString()).toContain("ethusdt@bookTicker");
   for (const [index, names] of [...whole, whole.join(" ")].entries()) {
     const summary: unknown = JSON.parse(await run(`import ${names} --out ${index}.tsd --json --quiet`));
     expect(summary).toMatchObject({

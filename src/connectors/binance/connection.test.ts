@@ -22,7 +22,10 @@ async function connect(feed: keyof typeof BINANCE_FEEDS, providers = 1, policy =
     requests.push(url);
     response.writeHead(reply.status, reply.headers).end(reply.body);
   });
-  new WebSocketServer({ server }).on("connection", (socket, { url = "" }) => clients.push({ url, socket }));
+  new WebSocketServer({ server }).on("connection", (socket, { url = "" }) => {
+    clients.push({ url, socket });
+    socket.on("message", (text: Buffer) => requests.push(`${url.split("?")[0]} ${text.toString()}`));
+  });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const at = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   let nowMs = 0;
@@ -53,6 +56,22 @@ async function connect(feed: keyof typeof BINANCE_FEEDS, providers = 1, policy =
   };
   return { lines, reply, requests, texts, events, clients, tickAt };
 }
+
+test("quotes are subscribed to on the book's connection, again on each new one, and a refusal is logged", async () => {
+  const { lines, clients, requests, texts, events, tickAt } = await connect("binance-usdm");
+  lines[0].followTop?.();
+  await expect.poll(() => requests, patience).toHaveLength(1);
+  clients.find(({ url }) => url.startsWith("/public"))?.socket.send('{"error":{"code":2,"msg":"No"},"id":1}');
+  await expect.poll(() => events, patience).toEqual([expect.stringContaining("btcusdt@bookTicker was refused")]);
+  clients.find(({ url }) => url.startsWith("/public"))?.socket.send('{"e":"serverShutdown"}');
+  await expect.poll(() => requests, patience).toHaveLength(2);
+  tickAt(1);
+  lines[0].open();
+  const request = (id: number): string =>
+    `/public/stream {"method":"SUBSCRIBE","params":["btcusdt@bookTicker"],"id":${id}}`;
+  await expect.poll(() => requests, patience).toEqual([1, 2, 1].map(request));
+  expect(texts).toEqual([]);
+});
 
 test.each([
   ["/public", "/market"],

@@ -29,6 +29,8 @@ export interface Dialect {
   banMs?(answer: RawAnswer): number | undefined;
   /** The period over which the exchange counts requests. */
   readonly windowMs?: number;
+  /** How many orders it takes in that period, if they have a limit of their own. */
+  ordersMax?(kind: "spot" | "swap"): number;
   /** The limit that a request counts against; one for all by default. */
   bucket?(path: string, method: string): string;
   /** Whether the default limit is a counter that falls steadily, and is empty after `windowMs`. */

@@ -65,6 +65,7 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
       await venue.load(client);
       return act(client);
     });
+  const { rateLimit } = offline;
   let hasListed = false;
   return {
     venue,
@@ -86,6 +87,7 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
         ? undefined
         : (symbol, fromMs, toMs) =>
             read((client) => readFundingRates(client, venue.marketOf(client, symbol), fromMs, toMs)),
+    orderLimits: () => [venue.transport.orderLimit({ rateLimit }, kind)],
     noAccounts,
     connector: (keys) => {
       if (noAccounts !== undefined) throw noAccounts;

@@ -8,6 +8,8 @@ import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
 import { isOfKey, messageOf, MissingRoute, outcomeOf, reasonOf } from "./outcome.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { RateLimit as OrderLimit } from "../../desk/execution/send-budget.ts";
 import type { RateLimit, RequestKind } from "./rate-bucket.ts";
 import { RateBucket } from "./rate-bucket.ts";
 import { CallCounter } from "./call-counter.ts";
@@ -16,6 +18,8 @@ import { checkMaySend, type MaySend } from "../connector-error.ts";
 
 const TIMEOUT_MS = 10_000;
 const WINDOW_MS = 2_000;
+/** A request stays in its window from its answer on, which is taken to come after so long. */
+const ANSWER_MS = 250;
 /** A smaller window would leave no room for a reserve. */
 const WINDOW_REQUESTS_MIN = 10;
 /** The pause after an answer that reports a rate limit and names no time. */
@@ -91,10 +95,24 @@ export class Transport {
     }
   }
 
+  /** The pace at which orders find room. ccxt knows only one rate for all requests, unless the dialect says more. */
+  orderLimit({ rateLimit = WINDOW_MS }: Pick<Client, "rateLimit">, kind: "spot" | "swap"): OrderLimit {
+    const windowMs = this.#windowMsOf(rateLimit);
+    const windowNs = (windowMs + ANSWER_MS) * NS_PER_MILLISECOND;
+    const orders = this.#dialect.ordersMax?.(kind);
+    return orders === undefined
+      ? { messages: Math.floor(windowMs / Math.max(1, rateLimit)), windowNs, counts: "messages" }
+      : { messages: orders, windowNs, counts: "orders" };
+  }
+
+  #windowMsOf(rateLimit: number): number {
+    return this.#dialect.windowMs ?? Math.max(WINDOW_MS, WINDOW_REQUESTS_MIN * rateLimit);
+  }
+
   /** Takes over a client's requests until the signal aborts. */
   attach(client: Client, signal: AbortSignal): void {
     const { rateLimit = WINDOW_MS } = client;
-    const { windowMs = Math.max(WINDOW_MS, WINDOW_REQUESTS_MIN * rateLimit) } = this.#dialect;
+    const windowMs = this.#windowMsOf(rateLimit);
     const signAndSend = client.fetch2.bind(client);
     client.fetchImplementation = (url: string, init: RequestInit) => this.#send(url, init, signal);
     client.fetch2 = async (path: string, api, method = "GET", params = {}, config = {}): Promise<unknown> => {

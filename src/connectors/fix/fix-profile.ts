@@ -1,4 +1,6 @@
 import { UserError } from "../../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { RateLimit } from "../../desk/execution/send-budget.ts";
 import type { FixMessage } from "../../fix/message.ts";
 import type { FixVersion } from "../../fix/tags.ts";
 import type { ConnectorError, ExchangeKeys, ExchangeSpec } from "../connector.ts";
@@ -28,6 +30,13 @@ export interface FixRoute extends FixProfile, Pick<ExchangeSpec, "maySend"> {
   readonly targetCompId: string;
   readonly version: FixVersion;
   readonly tags: NonNullable<FixSettings["tags"]>;
+}
+
+/** Longer than a second, because the journal can bunch orders that the desk has paced evenly. */
+const WINDOW_NS = 1_100 * NS_PER_MILLISECOND;
+
+export function orderLimitsOf({ ordersPerSecond }: FixSettings): RateLimit[] {
+  return ordersPerSecond === undefined ? [] : [{ messages: ordersPerSecond, windowNs: WINDOW_NS, counts: "messages" }];
 }
 
 /** @throws {UserError} if neither names the session */

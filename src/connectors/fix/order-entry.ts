@@ -122,7 +122,9 @@ export class OrderEntry {
     const [sentMs, nowMs] = [this.#sentMs, performance.now()];
     while (sentMs.length > 0 && sentMs[0] <= nowMs - 1_000) sentMs.shift();
     if (sentMs.length + 1 > share * ordersPerSecond)
-      throw new ConnectorError("limited", "the rate limit is used up", { retryAfterMs: sentMs[0] + 1_000 - nowMs });
+      throw new ConnectorError("limited", `the rate limit is used up: fix.ordersPerSecond is ${ordersPerSecond}`, {
+        retryAfterMs: sentMs[0] + 1_000 - nowMs,
+      });
     sentMs.push(nowMs);
   }
 }

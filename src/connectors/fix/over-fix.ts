@@ -13,7 +13,7 @@ import { Tag } from "../../fix/trading-tags.ts";
 import { Type } from "./message-types.ts";
 import { FixLink } from "./fix-link.ts";
 import type { FixProfile } from "./fix-profile.ts";
-import { routeOf } from "./fix-profile.ts";
+import { orderLimitsOf, routeOf } from "./fix-profile.ts";
 import { FixSymbols } from "./fix-symbols.ts";
 import { OrderEntry } from "./order-entry.ts";
 import type { Dialect } from "./reports.ts";
@@ -22,12 +22,15 @@ import { withMethods } from "../connector-methods.ts";
 
 /** Orders that end while FIX is down would pile up. */
 const SENT_MAX = 10_000;
+/** Coinbase's tag of the Logon: S for the session's orders, Y for all. */
+const CANCEL_ON_DISCONNECT = 8013;
 
 /** An exchange whose orders go by FIX. Its own connector does all else, and takes exits and cancels while FIX is down. */
 export function overFix(exchange: Exchange, profile: FixProfile, spec: ExchangeSpec): Exchange {
   const route = routeOf(profile, spec);
   return {
     ...exchange,
+    orderLimits: () => [...(exchange.orderLimits?.() ?? []), ...orderLimitsOf(route)],
     connector: (keys) => {
       // Refuses a key that cannot sign.
       route.sign?.(keys, {});
@@ -39,6 +42,7 @@ export function overFix(exchange: Exchange, profile: FixProfile, spec: ExchangeS
 }
 
 class FixOrders implements Pick<Connector, "listen" | "submit" | "cancel" | "close"> {
+  readonly cancelsOnDisconnect: boolean;
   readonly #rest: Connector;
   readonly #dialect: Dialect;
   readonly #link: FixLink;
@@ -49,6 +53,7 @@ class FixOrders implements Pick<Connector, "listen" | "submit" | "cancel" | "clo
   #hasStream = false;
 
   constructor(rest: Connector, keys: ExchangeKeys, dialect: Dialect) {
+    this.cancelsOnDisconnect = ["S", "Y"].includes(String(dialect.route.tags.logon?.[CANCEL_ON_DISCONNECT]));
     this.#rest = rest;
     this.#dialect = dialect;
     this.#link = new FixLink({

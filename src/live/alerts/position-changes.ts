@@ -6,6 +6,7 @@ import type { SessionFill } from "../../runs/performance/sources/session-fills.t
 import { attributeFills } from "../../runs/performance/sources/session-fills.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { NewsMemory } from "./news-memory.ts";
+import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
 
 /** Far more than a crash can take from the journal. */
 const FILLS_REMEMBERED = 1_000;
@@ -84,7 +85,7 @@ export class PositionChanges {
     const isKnown = cause === undefined ? this.#known.has(id) : before?.timeMs === timeMs && before.isKnown;
     const scopes = path.risk.desk.scopes.of(market, agent);
     const flatten = this.#desk.kill.engaged.find(({ grade, scope }) => grade === "flatten" && scopes.includes(scope));
-    const isTransfer = cause === "fee" || cause === "dust" || cause === "outside";
+    const isTransfer = isNoTrade(cause);
     (isTransfer ? this.#transfers : this.#fills).push({
       ...valued,
       tag: valued.tag ?? (flatten && `flatten by ${flatten.by}`),

@@ -160,7 +160,8 @@ export function paperContactOf(
     const { ofExchange, makerBps, takerBps } = scenario.venues[venue].fees;
     const [makerFee, takerFee] = [makerBps, takerBps].map((bps) => (bps / 10_000).toFixed(6));
     const fees = ofExchange === true ? undefined : { makerFee, takerFee };
-    const cash = own === undefined ? {} : cashAt(scenario, own, venue);
+    const cash =
+      own === undefined ? {} : { ...(isSpotExchange(spec.exchange) && own.holds), ...cashAt(scenario, own, venue) };
     const chargesBoughtAsset = /binance|^local|okx|bybit/.test(spec.exchange);
     return { ...spec, paper: { file: paperFile(folder, spec.name), cash, fees, chargesBoughtAsset } };
   });

@@ -26,6 +26,11 @@ export function usualDeadManPolicy({
   return spec.isShared === true && connector.isDeadManBySymbol !== true ? "untouched" : "unlessStops";
 }
 
+/** After how long the exchange cancels, while so many switches are armed. */
+export function countdownMs(switches: number): number {
+  return RENEWALS * Math.max(RENEWAL_MS, switches * RENEWAL_MS_EACH);
+}
+
 /** Keeps an exchange's dead-man switch armed where it protects, and disarmed where it would cancel a stop. */
 export class DeadManSwitch {
   readonly #parts: LineParts;
@@ -79,7 +84,7 @@ export class DeadManSwitch {
       const isDue = performance.now() >= (this.#dueMs.get(scope) ?? -Infinity);
       if (!wanted.has(scope)) {
         if (stopped.has(scope) || isDue) void this.#set(scope, 0);
-      } else if (isDue && isUp()) void this.#set(scope, Math.max(RENEWAL_MS, wanted.size * RENEWAL_MS_EACH));
+      } else if (isDue && isUp()) void this.#set(scope, countdownMs(wanted.size) / RENEWALS);
     }
   }
 

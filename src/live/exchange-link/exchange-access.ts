@@ -16,6 +16,7 @@ export interface ExchangeAccess {
   readonly feed: LiveSource;
   readonly candles?: Exchange["candles"] | undefined;
   readonly fundingRates?: Exchange["fundingRates"];
+  readonly orderLimits?: Exchange["orderLimits"];
   readonly connect: () => Connector;
   /** An error's message, without keys. Nothing from an exchange is shown in any other way. */
   readonly explain: (error: unknown) => string;
@@ -42,6 +43,7 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
     feed: exchange.feed,
     candles: exchange.candles?.bind(exchange),
     fundingRates: exchange.fundingRates,
+    orderLimits: exchange.orderLimits,
     connect: () =>
       paper === undefined
         ? exchange.connector(keys)

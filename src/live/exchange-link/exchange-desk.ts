@@ -216,6 +216,7 @@ export class ExchangeDesk implements DeskVenues {
         driver,
         cancelsOnDisconnect: scenario.desks.some((desk) => desk.name === name && desk.cancelOnDisconnect),
         takesOver: this.#options.takesOver,
+        isWatched: this.#options.isWatched,
         mayTrade: (order) => mayTrade(order) && !isFenced(),
         books: booksAt(standalone.desk.path, venue),
         sessions: standalone.desk.sessions,

@@ -18,7 +18,9 @@ import { ExchangeTerms, isExit } from "./exchange-terms.ts";
 import { KeyWatch } from "./key-watch.ts";
 import type { DeskBooks, LineParts } from "./line-parts.ts";
 import { lineMemory } from "./line-memory.ts";
+import { OrderLimits } from "./order-limits.ts";
 import { PriceBands } from "./price-bands.ts";
+import { quoteSafeguardsText } from "./quote-safeguards.ts";
 import { DELISTED } from "../../connectors/delistings.ts";
 
 const RECONNECT_MS = 200;
@@ -42,6 +44,7 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   readonly cancelsOnDisconnect: boolean;
   /** Whether a person has taken the account over, with whatever has happened there. */
   readonly takesOver?: boolean | undefined;
+  readonly isWatched?: boolean | undefined;
   readonly tell: (message: LineMessage) => void;
   readonly books: DeskBooks;
   readonly sessions: KeptSessions;
@@ -62,6 +65,7 @@ export class ExchangeLine {
   readonly #orders: ExchangeOrders;
   readonly #fills: ExchangeFills;
   readonly #deadMan: DeadManSwitch;
+  readonly #limits: OrderLimits;
   readonly #snapshots: AccountSnapshots;
   readonly #markets = new Map<number, ExchangeMarket>();
   readonly #ended = new AbortController();
@@ -69,6 +73,7 @@ export class ExchangeLine {
   #rulesRead = { atMs: -Infinity, done: Promise.resolve() };
   #isRulesReadDue = false;
   #isCleared = false;
+  #hasMaker = false;
 
   constructor(options: ExchangeLineOptions) {
     const { account, driver } = options;
@@ -112,6 +117,12 @@ export class ExchangeLine {
     const namesakes = options.takesOver === true ? "accepting" : "blocking";
     this.#snapshots = new AccountSnapshots(this.#parts, this.#fills, hasNamesakes ? namesakes : "off");
     if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
+    this.#limits = new OrderLimits({
+      ...this.#parts,
+      read: () => account.orderLimits?.() ?? [],
+      log: (text) => this.#log(text),
+    });
+    this.#limits.refresh();
     for (const [symbol, { number: market, listed }] of terms.markets) {
       if (this.#markets.size < BANDS_AT_START) void bands.read(market);
       const name = `${spec.name} ${symbol}`;
@@ -184,6 +195,7 @@ export class ExchangeLine {
   async #perform(request: LineRequest): Promise<void> {
     switch (request.kind) {
       case "submit":
+        if (this.#options.account.spec.paper !== undefined) this.#limits.onPaperOrder();
         if (
           this.#options.mayTrade(isExit(request.order) ? "exit" : "entry") &&
           (isExit(request.order) ? this.#isReachable : this.isUp && !this.#snapshots.isFailing)
@@ -210,7 +222,17 @@ export class ExchangeLine {
         break;
       case "subscribe":
         this.#markets.get(request.market)?.subscribe(request.stream);
+        if (request.stream === "watch") this.#onMaker();
     }
+  }
+
+  /** Says once what becomes of the quotes of a strategy on books. */
+  #onMaker(): void {
+    const { account, deadManSwitch, isWatched = false } = this.#options;
+    if (this.#hasMaker || account.spec.paper !== undefined) return;
+    this.#hasMaker = true;
+    const policy = deadManSwitch ?? usualDeadManPolicy(account);
+    this.#log(quoteSafeguardsText({ connector: account.connector, policy, isWatched, symbols: this.#markets.size }));
   }
 
   async #listen(): Promise<void> {
@@ -285,6 +307,7 @@ export class ExchangeLine {
     const { connector, terms, tell } = this.#parts;
     const filters = await connector.filters?.();
     if (filters === undefined || this.#ended.signal.aborted) return;
+    this.#limits.refresh();
     const regridded = filters.filter(
       ({ symbol, tick, lot }) => tick !== terms.filtersOf(symbol)?.tick || lot !== terms.filtersOf(symbol)?.lot,
     );

@@ -19,9 +19,11 @@ async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(t
   ]);
   onTestFinished(() => connector.close().then(() => rmSync(folder, { recursive: true, force: true })));
   await connector.describe();
+  const bids = [99, 98].map((priceTicks) => ({ priceTicks, lots: 10 }));
+  const asks = [101, 102].map((priceTicks) => ({ priceTicks, lots: 10 }));
   const book = {
     instrument: withFeeUnits(createInstrument(FILTERS)),
-    levels: (side: Side) => (side === Side.buy ? [99, 98] : [101, 102]).map((priceTicks) => ({ priceTicks, lots: 10 })),
+    levels: (side: Side) => (side === Side.buy ? bids : asks),
   };
   const see = (event: Partial<MarketEvent>): void =>
     connector.onMarketEvent({ eventNs: 9, ...event } as MarketEvent, book);
@@ -31,6 +33,8 @@ async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(t
     folder,
     connector,
     see,
+    bids,
+    asks,
     sold: (qtyLots: number, priceTicks: number, eventNs = 9) =>
       see({ kind: "trade", qtyLots, priceTicks, eventNs, aggressor: Side.sell }),
     submit: (side: "buy" | "sell", qty: string, price: string, more: Partial<ExchangeOrderRequest> = {}) =>
@@ -50,6 +54,23 @@ async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(t
   };
 }
 
+test("a quote that crosses a resting order fills it, with each lot once", async () => {
+  const { submit, fills, see, asks } = await open();
+  await submit("buy", "15", "100", { timeInForce: "postOnly" });
+  asks.unshift({ priceTicks: 100, lots: 10 });
+  see({ kind: "quote" });
+  see({ kind: "quote" });
+  expect(await fills()).toEqual(["10@100"]);
+});
+
+test("a frame that is older than the best price does not shorten its queue", async () => {
+  const { submit, fills, see, sold } = await open();
+  await submit("buy", "5", "99");
+  see({ kind: "bookDelta", eventNs: 1, updates: [{ side: Side.buy, priceTicks: 99, lots: 0 }] });
+  sold(12, 99, 5e9);
+  expect(await fills()).toEqual(["2@99"]);
+});
+
 test("a taker walks the book, gets each lot once, and pays in what it buys", async () => {
   const { submit, fills, balances } = await open();
   await expect(submit("buy", "1", "101", { timeInForce: "postOnly" })).rejects.toMatchObject({
@@ -63,8 +84,9 @@ test("a taker walks the book, gets each lot once, and pays in what it buys", asy
 });
 
 test("a resting order waits for its queue, which a trade that the book has shown first shortens once", async () => {
-  const { submit, see, sold, fills, balances } = await open();
+  const { submit, see, sold, fills, balances, bids } = await open();
   await submit("buy", "5", "99");
+  bids[0].lots = 3;
   see({ kind: "bookDelta", eventNs: 2, updates: [{ side: Side.buy, priceTicks: 99, lots: 3 }] });
   sold(7, 99, 1);
   expect(await fills()).toEqual([]);

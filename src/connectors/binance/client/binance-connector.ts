@@ -60,7 +60,7 @@ export interface BinanceDialect {
   /** The longest span of one request for fills. */
   readonly fillsSpanMs: number;
   readonly pricePath: string;
-  readonly weights: Readonly<Record<"order" | "openOrders" | "allOpenOrders" | "fills", number>>;
+  readonly weights: Readonly<Record<"submit" | "order" | "openOrders" | "allOpenOrders" | "fills", number>>;
 }
 
 /** What Binance's spot and USD-M connectors have in common. */
@@ -131,7 +131,13 @@ export abstract class BinanceConnector {
       selfTradePreventionMode: cancelsOwn ? "EXPIRE_MAKER" : order.sparesOwn && "EXPIRE_TAKER",
     };
     return this.rest.send(
-      { method: "POST", path: "order", query, weight: 1, kind: cancelsOwn || isExit ? "exit" : "order" },
+      {
+        method: "POST",
+        path: "order",
+        query,
+        weight: this.dialect.weights.submit,
+        kind: cancelsOwn || isExit ? "exit" : "order",
+      },
       orderAnswer,
     );
   }

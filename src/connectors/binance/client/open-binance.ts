@@ -57,6 +57,7 @@ export function openBinance({ exchange, testnet = false, address, instruments, m
     candles: (symbol, span) => readCandles(keyless, isLocal({ exchange }) ? "spot" : market, symbol, span),
     fundingRates:
       market === "spot" ? undefined : (symbol, fromMs, toMs) => readFundingRates(keyless, symbol, fromMs, toMs),
+    orderLimits: () => budget.orderLimits,
     connector: (keys) =>
       new (market === "spot" ? SpotConnector : UsdmConnector)({
         rest: new BinanceRest({ api, keys, budget, maySend }),

@@ -1,4 +1,6 @@
 import { DAY_MS } from "../../../core/bar-interval.ts";
+import { NS_PER_MILLISECOND } from "../../../core/units.ts";
+import type { RateLimit } from "../../../desk/execution/send-budget.ts";
 import { readRetryAfterMs } from "../../../store/retry-after.ts";
 
 /** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
@@ -37,6 +39,8 @@ export class RequestBudget {
   readonly #steadyMs: () => number;
   #offsetMs: number;
   #counters: readonly Counter[] = [];
+  /** The counter that had no room for the last request. */
+  #full: Counter | undefined;
   #pausedUntilMs = 0;
   #ordersPausedUntilMs = 0;
 
@@ -47,6 +51,19 @@ export class RequestBudget {
 
   get nowMs(): number {
     return Math.floor(this.#steadyMs() + this.#offsetMs);
+  }
+
+  get orderLimits(): RateLimit[] {
+    return this.#counters
+      .filter(({ type }) => type === "ORDERS")
+      .map(({ limit, windowMs }) => ({ messages: limit, windowNs: windowMs * NS_PER_MILLISECOND, counts: "orders" }));
+  }
+
+  /** Why `take` has just refused a request. */
+  get shortage(): string {
+    if (this.#full?.type !== "ORDERS") return "the rate limit is used up";
+    const { limit, windowMs } = this.#full;
+    return `the rate limit is used up: the exchange takes ${limit} orders in ${windowMs / 1_000} s, of which a tenth is kept for exits. Send fewer, or use agent.quote`;
   }
 
   setClock(nowMs: number): void {
@@ -70,21 +87,25 @@ export class RequestBudget {
   take(kind: RequestKind, weight: number): number {
     const { nowMs } = this;
     const isOrder = kind === "order" || kind === "exit";
-    const costOf = (type: string): number =>
-      type === "ORDERS" ? Number(isOrder) : type === "REQUEST_WEIGHT" ? weight : 1;
-    const windowsOf = (windowMs: number): Set<number> =>
-      new Set([nowMs - EDGE_MS, nowMs + EDGE_MS].map((ms) => Math.floor(ms / windowMs)));
     let waitMs = Math.max(this.#pausedUntilMs, isOrder ? this.#ordersPausedUntilMs : 0) - this.#steadyMs();
-    for (const { type, windowMs, limit, used } of this.#counters) {
+    this.#full = undefined;
+    for (const counter of this.#counters) {
+      const { type, windowMs, limit, used } = counter;
       if (type === "ORDERS" && !isOrder) continue;
-      const room = limit * (type !== "ORDERS" ? SHARES[kind] : kind === "exit" ? 1 : ORDERS_SHARE) - costOf(type);
-      for (const window of windowsOf(windowMs))
-        if ((used.get(window) ?? 0) > room) waitMs = Math.max(waitMs, (window + 1) * windowMs + EDGE_MS - nowMs);
+      const share = type === "ORDERS" ? ordersShareOf(kind) : SHARES[kind];
+      const room = limit * share - costOf(type, weight);
+      for (let window = Math.floor((nowMs - EDGE_MS) / windowMs); window * windowMs <= nowMs + EDGE_MS; window++) {
+        if ((used.get(window) ?? 0) <= room) continue;
+        waitMs = Math.max(waitMs, (window + 1) * windowMs + EDGE_MS - nowMs);
+        this.#full = counter;
+      }
     }
     if (waitMs > 0) return Math.ceil(waitMs);
     for (const { type, windowMs, used } of this.#counters) {
       for (const window of used.keys()) if ((window + 2) * windowMs < nowMs) used.delete(window);
-      for (const window of windowsOf(windowMs)) used.set(window, (used.get(window) ?? 0) + costOf(type));
+      if (type === "ORDERS" && !isOrder) continue;
+      for (let window = Math.floor((nowMs - EDGE_MS) / windowMs); window * windowMs <= nowMs + EDGE_MS; window++)
+        used.set(window, (used.get(window) ?? 0) + costOf(type, weight));
     }
     return 0;
   }
@@ -109,4 +130,12 @@ export class RequestBudget {
     else this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#steadyMs() + pauseMs);
     return pauseMs;
   }
+}
+
+function ordersShareOf(kind: RequestKind): number {
+  return kind === "exit" ? 1 : ORDERS_SHARE;
+}
+
+function costOf(type: string, weight: number): number {
+  return type === "REQUEST_WEIGHT" ? weight : 1;
 }

@@ -117,7 +117,7 @@ export class BinanceRest {
   async send<Answer>(request: RestRequest, schema: z.ZodType<Answer>): Promise<Answer> {
     const { path, weight, kind = "read", absentCodes = [] } = request;
     const waitMs = this.budget.take(kind, weight);
-    if (waitMs > 0) throw new ConnectorError("limited", "the rate limit is used up", { retryAfterMs: waitMs });
+    if (waitMs > 0) throw new ConnectorError("limited", this.budget.shortage, { retryAfterMs: waitMs });
     const sentMs = this.budget.nowMs;
     const [response, body] = await this.#fetch(request);
     const { status, ok } = response;

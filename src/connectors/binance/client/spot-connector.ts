@@ -39,7 +39,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
     fillsPath: "myTrades",
     fillsSpanMs: DAY_MS,
     pricePath: "ticker/price",
-    weights: { order: 4, openOrders: 6, allOpenOrders: 80, fills: 20 },
+    weights: { submit: 1, order: 4, openOrders: 6, allOpenOrders: 80, fills: 20 },
   };
   protected readonly stops = new SpotStops(this.rest);
   #movements = { atMs: -Infinity, rows: Promise.resolve<BalanceMovement[]>([]) };
@@ -72,7 +72,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
 
   countOrder({ isExit }: ExchangeOrderRequest): void {
     const retryAfterMs = this.rest.budget.take(isExit ? "exit" : "order", 0);
-    if (retryAfterMs > 0) throw new ConnectorError("limited", "the rate limit is used up", { retryAfterMs });
+    if (retryAfterMs > 0) throw new ConnectorError("limited", this.rest.budget.shortage, { retryAfterMs });
   }
 
   async holdings(): Promise<ExchangeHoldings> {

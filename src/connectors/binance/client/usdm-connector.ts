@@ -56,7 +56,7 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     fillsPath: "userTrades",
     fillsSpanMs: 7 * DAY_MS,
     pricePath: "/fapi/v2/ticker/price",
-    weights: { order: 1, openOrders: 1, allOpenOrders: 40, fills: 5 },
+    weights: { submit: 0, order: 1, openOrders: 1, allOpenOrders: 40, fills: 5 },
   };
   protected readonly stops = new UsdmStops(this.rest);
   readonly isDeadManBySymbol = true;

@@ -38,6 +38,7 @@ export function binanceDialect(): Dialect {
     },
     outcome: ({ status, text }) => (status < 400 || /"code":\s*-100[0167]\b/.test(text) ? "unknown" : "refused"),
     windowMs: WINDOW_MS,
+    ordersMax: () => limits["ORDERS 10 SECOND"],
     bucket: (path, method) => (path === "order" && method === "POST" ? "orders" : ""),
     costMs: (bucket, usualMs) =>
       bucket === "orders"

@@ -87,6 +87,7 @@ export const BYBIT: Dialect = {
   },
   banMs: ({ status, text }) => (status === 403 && /too frequent/i.test(text) ? 600_000 : undefined),
   windowMs: 1_000,
+  ordersMax: (kind) => (kind === "spot" ? 20 : 10),
   bucket: (path) => path,
   /** ccxt assumes spot's 20 orders a second, and contracts have 10. */
   costMs: (path, usualMs, { category }) =>

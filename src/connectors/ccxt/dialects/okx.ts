@@ -74,6 +74,8 @@ export const OKX: Dialect = {
     return { stops: "withTarget", ...(!market.quote.startsWith("USD") && { maxNotional: "0" }) };
   },
   isCandleFinished: (row) => row[CANDLE_CONFIRM] === "1",
+  /** ccxt leaves a tenth of OKX's 60 unused. */
+  ordersMax: () => 54,
   bucket: (path, method) => `${method} ${path}`,
   continuity() {
     let last: number | undefined;

@@ -1,5 +1,6 @@
 import type { Exchange, ExchangeSpec, InstrumentFilters } from "../../connector.ts";
 import { readKeys } from "../../exchange-keys.ts";
+import { orderLimitsOf } from "../fix-profile.ts";
 import { FixSymbols, productOf } from "../fix-symbols.ts";
 import { BrokerConnector } from "./broker-connector.ts";
 import { brokerFeed } from "./broker-feed.ts";
@@ -28,6 +29,7 @@ export function openBroker(spec: ExchangeSpec, data: Exchange | undefined): Exch
     noAccounts: undefined,
     feed: data?.feed ?? brokerFeed({ route, symbols: new FixSymbols(route, spec.instruments) }, () => readKeys(spec)),
     instruments,
+    orderLimits: () => orderLimitsOf(route),
     // An id has one session, which the users in one process share.
     connector: (keys) =>
       (shared =
