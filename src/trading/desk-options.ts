@@ -109,6 +109,8 @@ export interface DeskOptions {
   };
   /** Whether its files of own data are followed or read once; undefined if it has none. */
   readonly ownData?: "followed" | "fixed" | undefined;
+  /** Coins of the account that its strategy starts with. */
+  readonly holds?: readonly { readonly market: number; readonly qty: number }[] | undefined;
   /** Whether its accounts are on paper, so that no feed shows its orders. */
   readonly isPaper?: boolean | undefined;
   readonly journal: DeskJournal;

@@ -72,15 +72,21 @@ export class SessionBacktest {
   get onCandles(): ReadonlyMap<string, string> {
     const chosen = [...this.#agents].filter(([name, { trace }]) => {
       const member = this.#memberOf(name);
-      if (member?.layer === undefined || trace.needsMoreThanBars) return false;
+      if (member?.layer === undefined || trace.needsMoreThanBars || this.#isOnBooks(name)) return false;
       return (
         this.#desk?.options.bars?.source === "candles" ||
         member.strategy !== undefined ||
         member.handlers.onNote !== undefined
       );
     });
-    const remote = [...this.#remote].filter(([name]) => this.#memberOf(name)?.strategy !== undefined);
+    const remote = [...this.#remote].filter(
+      ([name]) => this.#memberOf(name)?.strategy !== undefined && !this.#isOnBooks(name),
+    );
     return new Map([...chosen.map(([name, { path }]) => [name, path] as const), ...remote]);
+  }
+
+  #isOnBooks(name: string): boolean {
+    return this.#memberOf(name)?.strategy?.books !== undefined;
   }
 
   #memberOf(name: string): HostedAgent | undefined {
@@ -101,6 +107,8 @@ export class SessionBacktest {
     for (const [agent, { path, trace }] of this.#agents) {
       if (onCandles.has(agent)) continue;
       try {
+        if (this.#isOnBooks(agent))
+          throw new UserError("it reads order books: record them beside the session, and backtest it on that");
         if (this.#memberOf(agent)?.strategy !== undefined)
           throw new UserError("it is a strategy that also reads a feed, a timer, a service or random numbers");
         results.push({ agent, ...this.#backtest(trace, await loadFreshAgent(path)) });

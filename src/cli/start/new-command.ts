@@ -5,7 +5,14 @@ import { pathToFileURL } from "node:url";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { pythonCommand } from "../../runs/python/python-process.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { agentTemplate, scenarioTemplate, STRATEGY_SYMBOLS, testTemplate, traderTemplate } from "./new-templates.ts";
+import {
+  agentTemplate,
+  scenarioTemplate,
+  MAKER_EXCHANGES,
+  STRATEGY_SYMBOLS,
+  testTemplate,
+  traderTemplate,
+} from "./new-templates.ts";
 import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { deskNameOf } from "../trade/desk-name.ts";
@@ -23,12 +30,22 @@ const NODE = IS_IN_WHEEL ? `node --import ${shellWord(REGISTER_URL)}` : "node";
 export function newStrategyCommand(path: string, template = "dip", extension: "ts" | "py" = "ts"): number {
   const symbols = STRATEGY_SYMBOLS[template];
   const example = join(import.meta.dirname, `../../../examples/strategies/${template}.${extension}`);
-  if (!existsSync(example)) throw new UserError(`--from: expected dip, rotation or carry in Python, found ${template}`);
+  if (!existsSync(example))
+    throw new UserError(`--from: expected dip, rotation, carry, ladder or hedged-maker in Python, found ${template}`);
   const source = boundedFile(example, BytesMax.note).toString();
   const [setting = "", sign = "", interval = ""] = /interval(: |=)"(\w+)"/.exec(source) ?? [];
   const universe = symbols.length === 1 ? "" : `, symbols${sign}["${symbols.join('", "')}"]`;
   const text = source.replace(setting, setting + universe);
   const [file] = writeFiles(path.replace(/\.py$/, ""), (name) => ({ [`${name}.${extension}`]: text }));
+  const steps = MAKER_EXCHANGES[template]?.map((exchange) =>
+    nextStep(["record", exchange, ...symbols, "--duration", "10m"]),
+  );
+  if (steps !== undefined) {
+    const need =
+      steps.length === 1 ? "a recorded order book" : "both order books, recorded at the same time in two terminals";
+    createTerminal({}).out(`Wrote ${shellWord(file)}. A backtest needs ${need}.\n${steps.join("\n")}`);
+    return ExitCode.ok;
+  }
   const download = (template === "carry" ? carryDownloadArgs : downloadArgs)(symbols, parseInterval(interval));
   const other =
     template === "ai"

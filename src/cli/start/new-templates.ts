@@ -7,7 +7,15 @@ export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   rotation: ["BTCUSDT", "ETHUSDT", "BNBUSDT", "SOLUSDT", "XRPUSDT", "ADAUSDT"],
   grid: ["BTCUSDT"],
   carry: ["BTCUSDT"],
+  ladder: ["BTCUSDT"],
+  "hedged-maker": ["BTCUSDT"],
   ai: ["BTCUSDT"],
+};
+
+/** The templates on order books, and the exchanges to record for each. */
+export const MAKER_EXCHANGES: Readonly<Partial<Record<string, readonly string[]>>> = {
+  ladder: ["binance-usdm"],
+  "hedged-maker": ["binance", "binance-usdm"],
 };
 
 interface Names {

@@ -11,6 +11,7 @@ import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";
 import { decimalMarkOption } from "../shell/reading-options.ts";
 import { byExchange, type ExchangeFlags, exchangeNames } from "./exchange-options.ts";
+import { type Holds, holdsOption } from "../shell/holds-option.ts";
 
 /** What stands in for a scenario where a command gets a strategy's file. */
 export interface StrategyFlags extends CarriedFlags, ExchangeFlags {
@@ -30,6 +31,7 @@ export interface StrategyFlags extends CarriedFlags, ExchangeFlags {
   readonly testnet?: boolean | undefined;
   readonly uncheckedKey?: boolean | undefined;
   readonly leverage?: number | undefined;
+  readonly holds?: Holds | undefined;
   readonly oneBudget?: boolean | undefined;
   readonly weight?: readonly string[] | undefined;
   readonly rebalanceNow?: boolean | undefined;
@@ -48,6 +50,7 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
   oneBudget: ". Give its desk strategies: [{ name: NAME, budget: 5000 }]",
+  holds: ". Give its desk holds: { BTC: 0.1 }",
   weight: ". Change the weights of its desk's swarm",
   rebalanceNow: ". Give its desk's swarm another rebalanceNow",
   leverage: ". Give its agent a line such as leverage: 2",
@@ -118,6 +121,7 @@ export function addStrategyFlags(command: Command): Command {
     ...(command.name() === "live" ? [deadMan] : []),
     many("--symbol <symbol>", "symbol to trade, unless the strategy lists its own"),
     ...(isSimulated ? [cash] : []),
+    holdsOption().hideHelp(isSimulated),
     new Option(
       "--leverage <factor>",
       "most that the strategy may hold, as a multiple of its equity; not above 1 at a spot exchange",
@@ -148,6 +152,10 @@ export function addStrategyFlags(command: Command): Command {
   for (const option of options) command.addOption(option.helpGroup(GROUP));
   return command.hook("preAction", async ({ args: files }) => {
     const [file] = files;
+    if (isSimulated && command.getOptionValue("holds") !== undefined)
+      throw new UserError(
+        "--holds is for backtest, paper and live: a simulated market lends a strategy the coins that it sells",
+      );
     // On candles, they also set up an AI trader's account.
     if (isStress && command.getOptionValue("data") !== undefined) return;
     const given = options.find((option) => command.getOptionValue(option.attributeName()) !== undefined);

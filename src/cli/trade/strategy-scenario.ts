@@ -1,11 +1,8 @@
 import { Document, isCollection, visit } from "yaml";
 import { DAY_MS, HOUR_MS, intervalText, isInMonths } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { didYouMean } from "../../core/suggestion.ts";
-import { LIMITS, LOSS_LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
 import { practiceInstrument, practiceMarket } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { pairs } from "../backtest/backtest-options.ts";
 import { type NamedExchange, quotesAt } from "./named-exchange.ts";
 import { type OpenedSwarm, scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
@@ -21,6 +18,7 @@ import { membersOnDesk } from "./swarm-scenario.ts";
 import { type CashDivision, divisionOf, divisionText, venuesOf } from "./cash-division.ts";
 import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listings.ts";
 import { flagsAt } from "./exchange-options.ts";
+import { limitsOf, orderRateOf } from "./strategy-limits.ts";
 
 export const CASH = 10_000;
 /** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
@@ -67,6 +65,11 @@ export async function scenarioAtExchange(
     throw new UserError(
       `--leverage: expected at most 1, since ${exchange} is a spot market and lends nothing. Perpetuals allow more, as at --exchange ${exchange === "local" ? "local" : "binance"}-usdm`,
     );
+  const untraded = Object.keys(flags.holds ?? {}).find(
+    (asset) => !strategy.symbols.some((each) => each.startsWith(asset)),
+  );
+  if (untraded !== undefined)
+    throw new UserError(`--holds: expected the coin of ${strategy.symbols.join(" or ")}, found ${untraded}`);
   const venues = listings.map((listing) => {
     const own = flagsAt(flags, listing.exchange);
     const instruments = listedIn(listing).map((symbol) => ({ symbol }));
@@ -92,7 +95,7 @@ export async function scenarioAtExchange(
   return buildScenario(strategy, flags, {
     quote: commonQuote(quotes),
     market: { venues },
-    desk: { monitor: notify && { notify }, reconcileEvery, deadManSwitch: flags.deadManSwitch },
+    desk: { monitor: notify && { notify }, reconcileEvery, deadManSwitch: flags.deadManSwitch, holds: flags.holds },
     existing,
   });
 }
@@ -223,7 +226,7 @@ export function buildScenario(
   const { quote, market, desk = {}, existing } = surroundings;
   const { name, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const { cash = CASH, duration, leverage } = flags;
-  const { limits, switches } = limitsOf(strategy, flags, existing);
+  const { limits, switches } = limitsOf(strategy, { ...flags, cash }, existing);
   const division = divisionOf(strategy, flags, cash);
   const isDivided = division !== undefined;
   const hasOneBudget = isDivided || sharesOneBudget(strategy, flags, existing);
@@ -292,7 +295,7 @@ function buildSwarm(
 ): StrategyScenario {
   const { name, symbols } = strategy;
   const { cash = CASH, duration, leverage } = flags;
-  const { ofLosses, given } = limitsOf(strategy, flags, existing);
+  const { ofLosses, given } = limitsOf(strategy, { ...flags, cash }, existing);
   const limits = { ...ofLosses, ...given } as LimitTexts;
   const division = divisionOf(strategy, flags, cash);
   const isDivided = division !== undefined;
@@ -420,53 +423,6 @@ function creditFor(
   if (leverage <= 1) return credit;
   const needed = cash * (leverage - 1);
   return { ...credit, [quote]: Math.ceil(Math.max(needed, Math.min(CREDIT_MULTIPLE * needed, AMPLE_CREDIT))) };
-}
-
-interface ChosenLimits {
-  readonly limits: readonly [string, unknown][];
-  /** Its parts: the default loss limits that apply, and `--limit`. */
-  readonly ofLosses: Readonly<Record<string, unknown>>;
-  readonly given: Readonly<Record<string, unknown>>;
-  /** The options that would turn defaults in money into shares. */
-  readonly switches: readonly string[];
-}
-
-/** None of the defaults holds back an order that closes a position for a stop or a kill. */
-function limitsOf(
-  strategy: StrategyFile,
-  { cash = CASH, limit = [] }: StrategyFlags,
-  existing?: ExistingDesk,
-): ChosenLimits {
-  const given = withSharesNamed(pairs("--limit", limit));
-  const names: string[] = LIMITS.map(({ name }) => name);
-  const unknown = Object.keys(given).find((name) => !names.includes(name));
-  if (unknown !== undefined)
-    throw new UserError(
-      `--limit: there is no limit ${unknown}${didYouMean(unknown, names) || `; expected one of ${names.join(", ")}`}`,
-    );
-  const losses: Record<string, unknown> = {};
-  const switches: string[] = [];
-  const lastLimits = existing?.scenario?.desks[0]?.limits ?? [];
-  for (const { money, share, defaultPercent } of Object.values(LOSS_LIMITS)) {
-    if (money in given || share in given) continue;
-    // After a profit a share is the looser limit, so an existing desk gets it only if it had it.
-    const isShare = existing === undefined || lastLimits.some((last) => last.limit === share);
-    if (isShare) losses[share] = `${defaultPercent}%`;
-    else {
-      losses[money] = Number(((defaultPercent / 100) * cash).toPrecision(3));
-      switches.push(`--limit ${money}=${defaultPercent}%`);
-    }
-  }
-  const all: Record<string, unknown> = {
-    ...losses,
-    ordersPerSecondMax: orderRateOf(strategy),
-    ...given,
-  };
-  return { limits: Object.entries(all).filter(([, value]) => value !== "none"), ofLosses: losses, given, switches };
-}
-
-function orderRateOf({ symbols }: StrategyFile): number {
-  return Math.max(50, 5 * symbols.length);
 }
 
 /** A scenario's longest unit is the hour. */

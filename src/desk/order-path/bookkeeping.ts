@@ -105,6 +105,7 @@ export class Bookkeeping {
     const { risk, portfolio } = this.#options;
     portfolio.transfer(transfer);
     risk.desk.exposure.hold(transfer.buyer, transfer.market, transfer.qtyLots);
+    if (transfer.cause === "holds") return this.#tell(transfer.buyer, transfer);
     risk.desk.exposure.hold(transfer.seller, transfer.market, 0 - transfer.qtyLots);
     this.#tell(transfer.buyer, transfer);
     this.#tell(transfer.seller, transfer);

@@ -55,7 +55,8 @@ export class InnerTrades {
     const entry: Transfer = { kind: "positionTransferred", ...terms };
     books.transfer(entry);
     host.write(entry);
-    return [terms.buyer, terms.seller].map((agent) => {
+    const parties = terms.cause === "holds" ? [terms.buyer] : [terms.buyer, terms.seller];
+    return parties.map((agent) => {
       const side = agent === terms.buyer ? Side.buy : Side.sell;
       const fill = { ...this.#fillOf({ ...terms, side }), ...feesPaidBy(agent, terms) };
       observers.onInternalFill(fill, agent, terms.cause);

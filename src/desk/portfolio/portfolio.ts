@@ -151,7 +151,9 @@ export class Portfolio {
     }
   }
 
-  transfer({ market, buyer, seller, qtyLots, priceTicks, fees }: Transfer): void {
+  transfer({ market, buyer, seller, qtyLots, priceTicks, fees, cause }: Transfer): void {
+    // The owner's coins were nobody's position, so nobody is left short of them.
+    if (cause === "holds") return this.#trade(market, buyer, qtyLots, priceTicks);
     this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
     this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
     if (fees === undefined) return;

@@ -8,6 +8,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
 import { cashAt } from "../../world/scenario/division.ts";
+import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 
 const FILE = "venues.json";
 

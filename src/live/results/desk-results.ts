@@ -24,6 +24,7 @@ import type { ChartRow } from "../../runs/dashboard/trades/trade-views.ts";
 import { isMaker, type MakerReading } from "../../runs/performance/maker/maker-result.ts";
 import { DeskMeter } from "../../runs/performance/sources/desk-meter.ts";
 import { savedMaker, saveMaker } from "../../runs/performance/sources/saved-maker.ts";
+import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
 
 /** The present quote says nothing about the spread and slippage of a fill that is older than this. */
 const LATE_NS = 5 * NS_PER_SECOND;
@@ -239,8 +240,7 @@ export class DeskResults implements DeskObserver {
     // An internal fill has no id. It shares the fate and the time of the venue's fill that brought it about.
     const { timeNs = nowNs, isKnown = false } = this.#last?.bookedNs === nowNs ? this.#last : {};
     if (isKnown) return;
-    if (cause === "fee" || cause === "dust" || cause === "outside")
-      this.#transfers.add({ ...row, number: 0, timeNs, cause });
+    if (isNoTrade(cause)) this.#transfers.add({ ...row, number: 0, timeNs, cause });
     else {
       this.#fillCounts.set(agent, row.number);
       this.#fills.add(row);

@@ -2,7 +2,7 @@ import type { DatabaseSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 11;
+export const JOURNAL_FORMAT_MAX = 12;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -30,6 +30,8 @@ const OF_FORMAT_9 = /"heldSinceMs":\d|"barsFromOpening":\[/;
 const OF_FORMAT_10 = /^\{"kind":"capitalKept"/m;
 /** A rule of `agent.hedge`, or money by venue. An older reader would close one leg without the other, or pool the money. */
 const OF_FORMAT_11 = /^\{"kind":(?:"hedgeKept"|"paymentsKept".*"receivedAt":|"capitalKept".*"place":)/m;
+/** Coins of `holds`. An older reader would leave the house short of them. */
+const OF_FORMAT_12 = /^\{"kind":(?:"holdsKept"|"positionTransferred","cause":"holds")/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
@@ -48,6 +50,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_12.test(body)) return 12;
   if (OF_FORMAT_11.test(body)) return 11;
   if (OF_FORMAT_10.test(body)) return 10;
   if (OF_FORMAT_9.test(body)) return 9;

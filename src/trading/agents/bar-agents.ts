@@ -22,6 +22,8 @@ import { DeskOwnData } from "../own-data/desk-own-data.ts";
 import { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { AgentHedges } from "./agent-hedges.ts";
 import type { DeskBooks } from "../books/desk-books.ts";
+import { DeskHolds } from "./desk-holds.ts";
+import { sameAtEachVenue } from "../../agents/find-markets.ts";
 
 const COMMON = -1;
 
@@ -40,6 +42,7 @@ export class BarAgents {
   readonly memory: StrategyMemory;
   readonly ownData: DeskOwnData;
   readonly swarm: DeskSwarm | undefined;
+  readonly holds: DeskHolds;
   witness: BarWitness | undefined;
   readonly #desk: DeskAgentsDependencies;
   readonly #host: BarAgentsHost;
@@ -50,6 +53,8 @@ export class BarAgents {
   readonly #purses = new Map<number, number>();
   readonly #ports = new Map<number, DeskPort>();
   readonly #strategies = new Set<number>();
+  /** Other agents than strategies do not wait for the account, so these give them their `holds` once that is known. */
+  readonly #lateHolds: (() => void)[] = [];
   readonly #venueHints = new Set<string>();
   readonly #withoutCapital: string[] = [];
 
@@ -59,6 +64,7 @@ export class BarAgents {
     this.bars = new DeskBars(desk, host.questions);
     this.memory = new StrategyMemory(desk.options, desk.path);
     this.ownData = new DeskOwnData(desk, host.questions, () => this.bars.nowMs());
+    this.holds = new DeskHolds(desk);
     this.#copies = new DeskCopies(desk, host.members, this.memory);
     const { bars, memory, ownData } = this;
     const parts = { hosted: host.members, reports: host.reports, bars, memory, ownData };
@@ -118,6 +124,7 @@ export class BarAgents {
       copies: this.#copies,
       hedges: this.#host.hedges.portOf(agent),
       books: this.#host.books.portOf(agent, inLife),
+      holds: this.holds,
       ownData: this.ownData,
       swarm: this.swarm,
       inLife,
@@ -126,6 +133,10 @@ export class BarAgents {
     });
     if (made.onBars !== undefined) this.#ports.set(agent, port);
     if (made.onBars === "strategy") this.#strategies.add(agent);
+    else if (made.market !== undefined && this.#desk.options.holds !== undefined) {
+      const own = sameAtEachVenue(made.market, port.markets);
+      this.#lateHolds.push(() => port.whenReady(own, () => undefined));
+    }
     if (made.onBars === "strategy" && !hasOwnMoney) this.#withoutCapital.push(made.name);
     if (made.venues !== undefined) this.bars.asksByVenue = true;
     else if (made.onBars === "strategy") this.#hintAtOtherVenues(made);
@@ -142,6 +153,8 @@ export class BarAgents {
   }
 
   start(): void {
+    this.holds.start();
+    for (const give of this.#lateHolds) give();
     if (this.#strategies.size > 0) this.#desk.record.met("position-exits");
     for (const text of this.#desk.options.notices ?? []) this.#desk.record.notice(text);
     for (const text of this.#venueHints) this.#desk.record.notice(text);

@@ -114,6 +114,7 @@ export class DeskAgents {
       this.reserves,
       this.hedges.real,
       this.onBars.memory,
+      this.onBars.holds,
       this.onBars.ownData.memory,
       ...(swarm === undefined ? [NO_SWARM] : [swarm.capital, swarm.columns]),
     ];

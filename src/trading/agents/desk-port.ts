@@ -39,6 +39,7 @@ import type { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { MemberSeat } from "../swarm/member-seat.ts";
 import type { HedgePort } from "../../agents/strategy/hedge-rules.ts";
 import type { BookPort } from "../../agents/strategy/books/book-port.ts";
+import type { DeskHolds } from "./desk-holds.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -63,6 +64,7 @@ export interface PortParts {
   readonly copies: DeskCopies;
   readonly hedges: HedgePort;
   readonly books: BookPort;
+  readonly holds: DeskHolds;
   readonly restate: StrategyStore["restate"];
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
@@ -88,6 +90,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly #parts: PortParts;
   readonly #seat: MemberSeat | undefined;
   #startingUnits = 0;
+  /** How many assets of `holds` those include. */
+  #holdsCount = 0;
   /** Of a member: its part of what the account lacks of the desk's budget. */
   #lackingUnits: number | undefined;
 
@@ -114,7 +118,9 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   cash(): number {
-    const { desk, account, copies } = this.#parts;
+    const { desk, account, copies, holds } = this.#parts;
+    if (holds.count !== this.#holdsCount) this.#startingUnits = 0;
+    this.#holdsCount = holds.count;
     const scale = powerOfTen(account.currency.decimals);
     if (this.#seat !== undefined && account.isOpen) {
       // A member's budget changes with each transfer.
@@ -268,7 +274,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
       const arePositionsKnown = risk.desk.isReconciling.every((is, venue) => !is || risk.desk.arePositionsKnown[venue]);
       const isKnown = account.isOpen && arePositionsKnown && !isInDoubt && !this.isEnding;
       const hasPrices = markets.every((market) => this.#hasPrices(market) || bars.isSuspended(market));
-      if (isKnown && (isLate || (hasPrices && !desk.passingHalts.isRecovering))) {
+      const isReady = isKnown && (isLate || (hasPrices && !desk.passingHalts.isRecovering));
+      if (isReady && this.#parts.holds.give(this.#agent, markets)) {
         this.isStarting = false;
         return run();
       }

@@ -3,6 +3,7 @@ import type { PriceLevel } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskFeed } from "../desk-feed.ts";
 import { OwnLevels, type PublicLevels } from "./own-levels.ts";
+import { freshLevels } from "../../desk/ingest/fresh-levels.ts";
 
 /** One market's book without the desk's orders. The last quote is never older than the levels, so it decides the top. */
 export class OthersBook implements PublicLevels {
@@ -29,17 +30,14 @@ export class OthersBook implements PublicLevels {
   }
 
   levels(side: Side, count: number): PriceLevel[] {
+    const book = this.#feed.ingest.bookOf(this.#market)?.levels;
+    const top = this.#feed.lastQuote(this.#market);
+    if (book === undefined || top === undefined) return [];
     const found: PriceLevel[] = [];
-    const levels = this.#feed.ingest.bookOf(this.#market)?.levels;
-    const topTicks = this.#topTicks(side);
-    if (levels === undefined || topTicks === 0) return found;
-    const topLots = this.own.othersLots(side, topTicks, this.#topLots(side));
-    if (topLots > 0) found.push({ priceTicks: topTicks, lots: topLots });
-    for (let place = 0; place < levels.levelCount(side) && found.length < count; place++) {
-      const priceTicks = levels.ticksAt(side, place);
-      if (!isBehind(side, priceTicks, topTicks)) continue;
-      const lots = this.own.othersLots(side, priceTicks, levels.lotsAt(side, place));
-      if (lots > 0) found.push({ priceTicks, lots });
+    for (const level of freshLevels(book, side, count + this.own.priceCount(side), top)) {
+      const lots = this.own.othersLots(side, level.priceTicks, level.lots);
+      if (lots > 0) found.push(lots === level.lots ? level : { priceTicks: level.priceTicks, lots });
+      if (found.length === count) break;
     }
     return found;
   }

@@ -56,6 +56,11 @@ export class OwnLevels {
     this.onChange(order);
   }
 
+  /** At how many prices the feed may show an order of the desk's. */
+  priceCount(side: Side): number {
+    return this.#bySide[side].size;
+  }
+
   othersLots(side: Side, priceTicks: Ticks, shownLots: Lots): Lots {
     const level = this.#bySide[side].get(priceTicks);
     if (level === undefined) return shownLots;

@@ -117,6 +117,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "accountTakenOver":
     case "expensesKept":
     case "hedgeKept":
+    case "holdsKept":
     case "intentsKept":
     case "ownDataKept":
     case "parentsCounted":

@@ -34,6 +34,7 @@ import { termsOf } from "../instrument-terms.ts";
 import type { DeskOptions } from "../../trading/desk-options.ts";
 import { limitsOfWeightless, swarmPolicyOf } from "./swarm-policy.ts";
 import { venueSharesOf } from "../scenario/division.ts";
+import { holdsOf } from "./holds-of.ts";
 
 /** A desk's markets, numbered as in its venues' run, and its journal. */
 export interface DeskSurroundings {
@@ -132,6 +133,7 @@ export function createDesk(
     },
     spansVenues: scenario.agents.some((group) => group.desk === spec.name && (group.venues?.length ?? 1) > 1),
     swarm,
+    holds: holdsOf(spec, scenario, markets),
     sellsHoldings: spec.sellsHoldings,
     exclusiveAccount: spec.exclusiveAccount,
     sharesAccount: isAccountShared(spec),

@@ -10,7 +10,7 @@ import { monitor } from "./desk-monitor-schema.ts";
 import { supervision } from "./desk-supervision-schema.ts";
 import { reconciliation } from "./desk-reconciliation-schema.ts";
 import { feature, strategy } from "./desk-signal-schema.ts";
-import { decimalFromZero, duration, name, positiveDuration, ticker } from "./fields.ts";
+import { decimalFromZero, positiveDecimal, duration, name, positiveDuration, ticker } from "./fields.ts";
 import { ENSEMBLE_FIELDS } from "./ensemble-schema.ts";
 import { extraData } from "./extra-data-schema.ts";
 import { swarm } from "./swarm-schema.ts";
@@ -109,6 +109,12 @@ export const desk = z
       .optional()
       .describe(
         "When an exchange's dead-man switch is armed; if left out, unless it would cancel a stop or others' orders",
+      ),
+    holds: z
+      .record(ticker, positiveDecimal)
+      .optional()
+      .describe(
+        "Coins of a spot account that its one strategy gets at its first start, at the mid and within its budget",
       ),
     sellsHoldings: z
       .boolean()

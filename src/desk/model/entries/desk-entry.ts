@@ -11,7 +11,7 @@ import type { ScoreEntry } from "./score-entry.ts";
 import type { SessionEntry } from "./session-entry.ts";
 import type { SignalEntry } from "./signal-entry.ts";
 import type { StrategyEntry } from "./strategy-entry.ts";
-import type { ReserveEntry, Transfer } from "./ensemble-entry.ts";
+import type { HoldsEntry, ReserveEntry, Transfer } from "./ensemble-entry.ts";
 import type { SavedStrategyEntry } from "./saved-strategy.ts";
 import type { OwnDataEntry } from "./own-data-entry.ts";
 import type { UnknownPastEntry } from "./unknown-past-entry.ts";
@@ -30,6 +30,7 @@ export type DeskEntry =
   | ExecutionEntry
   | ExpenseEntry
   | HedgeEntry
+  | HoldsEntry
   | IngestEntry
   | KillEntry
   | OwnDataEntry

@@ -4,8 +4,8 @@ import type { ExchangeClosing, VenueFee } from "../venue-fill.ts";
 /** A trade between two sub-accounts. The desk's account does not change, and one entry holds both sides. */
 export interface Transfer {
   readonly kind: "positionTransferred";
-  /** The house takes over what was closed `outside` the desk, and `dust` that is too small to sell. */
-  readonly cause: "netting" | "promotion" | "outside" | "dust";
+  /** The house takes over what was closed `outside` the desk, and `dust` that is too small to sell. `holds` are coins of the account that enter the books. */
+  readonly cause: "netting" | "promotion" | "outside" | "dust" | "holds";
   readonly market: number;
   readonly buyer: number;
   readonly seller: number;
@@ -15,6 +15,18 @@ export interface Transfer {
   readonly byExchange?: ExchangeClosing;
   /** The agent's share of what that has cost. The house has paid it with the fill, and gets it back. */
   readonly fees?: readonly VenueFee[];
+}
+
+/** Whether lots have come or gone without a trade of their agent's. */
+export function isNoTrade(cause: string | undefined): cause is "fee" | "dust" | "outside" | "holds" {
+  return cause === "fee" || cause === "dust" || cause === "outside" || cause === "holds";
+}
+
+/** The desk's strategy has been given these coins, and gets them no second time. */
+export interface HoldsEntry {
+  readonly kind: "holdsKept";
+  readonly asset: string;
+  readonly qty: number;
 }
 
 /** A reserve is `called` when its primary is stopped, and `promoted` when the primary's orders have all ended. */
