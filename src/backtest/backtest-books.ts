@@ -1,6 +1,6 @@
 import { DAY_MS } from "../core/bar-interval.ts";
 import { numberOnGrid, powerOfTen, stepsPerUnit } from "../core/decimal.ts";
-import type { Ticks, Units } from "../core/units.ts";
+import type { Lots, Ticks, Units } from "../core/units.ts";
 import type { Instrument } from "../model/instrument.ts";
 import { Side, SIDE_NAMES } from "../model/side.ts";
 import type { TrackFill } from "../runs/performance/track-record.ts";
@@ -93,6 +93,12 @@ export class BacktestBooks {
     interest?.onFill(timeMs);
     this.totals.fills++;
     this.totals.fees += this.#money(fill.feeUnits);
+  }
+
+  /** Opens a trade with coins that the strategy was given. */
+  hold(timeMs: number, qtyLots: Lots, priceTicks: Ticks): void {
+    const free = { order: undefined, exit: undefined, liquidity: "taker", feeUnits: 0, slippageTicks: 0 } as const;
+    this.#options.recorder.transfer(this.#tracked(timeMs, { ...free, side: Side.buy, qtyLots, priceTicks }));
   }
 
   /** The rate that was last charged. The next one is not known before its time. */

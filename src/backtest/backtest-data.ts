@@ -12,7 +12,7 @@ import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import { openUniverse } from "../data/universe.ts";
 import { fundingBeside, openFundingOf } from "./funding-by-symbol.ts";
 import { chainContracts } from "./instruments/contract-chain.ts";
-import { openBook } from "./layers/recorded-book.ts";
+import { bookBehind, bookFilesAt } from "./books/open-books.ts";
 import type { GivenSettings } from "./settings.ts";
 import type { BacktestOptions } from "./stage.ts";
 import { holdsDbn } from "../connectors/databento/import/holds-dbn.ts";
@@ -54,7 +54,7 @@ export interface DataSources<Source extends DataSource = string> extends Pick<Gi
   readonly readsBook?: boolean;
 }
 
-export interface BacktestData extends Pick<BacktestOptions, "book" | "funding"> {
+export interface BacktestData extends Pick<BacktestOptions, "book" | "otherBooks" | "funding"> {
   readonly bars: SpooledBars;
   readonly others: readonly SpooledBars[];
   /** Of all instruments' data. */
@@ -88,7 +88,9 @@ export async function loadData(
   const own = data.slice(0, data.length - roles.length);
   const paths = own.filter((source) => typeof source === "string");
   const options = { ...reading, ...shared, onProgress };
-  const atVenues = tags && (await openVenues({ paths, tags, instruments }, options));
+  const priced = paths.map((path, at) => ({ path, ...tags?.[at] })).filter(({ isFunding }) => isFunding !== true);
+  const bookFiles = sources.readsBook === true ? bookFilesAt(priced) : [];
+  const atVenues = tags && (await openVenues({ paths, tags, instruments, hasBooks: bookFiles.length > 0 }, options));
   const { read, traded, findings } = atVenues ?? (await openTraded(own, instruments, options));
   const naming = { ...shared, wantedSymbols: reading.wantedSymbols, findings };
   if (traded.every(({ count }) => count < 2))
@@ -134,11 +136,11 @@ export async function loadData(
   const bare = series.map(({ source }) => spooledBars(withBareSymbol(source)));
   const extra = await loadExtraData(sources.extraData ?? [], bare, { timeZone, dateOrder, decimalMark });
   const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));
-  let book: BacktestData["book"];
-  if (sources.readsBook === true && paths.length > 0 && atVenues === undefined)
-    book = (await holdsDbn(paths[0]))
-      ? await (await import("./layers/dbn-book.ts")).openDbnBook(paths, { symbols, findings, onProgress })
-      : openBook(paths);
+  if (sources.readsBook === true && paths.length > 0 && atVenues === undefined && (await holdsDbn(paths[0]))) {
+    const { openDbnBook } = await import("./books/dbn-book.ts");
+    bookFiles.push(...(await openDbnBook(paths, { symbols, findings, onProgress })));
+  }
+  const [book, ...otherBooks] = traded.map((each) => bookBehind(each, bookFiles, reading));
   const finalSymbols = bare.map(({ symbol }) => symbol);
   const readSymbols = respelt(
     read.map(({ symbol }) => symbol),
@@ -154,6 +156,7 @@ export async function loadData(
     extraSha256s: extra.sha256s,
     funding,
     book,
+    ...(book !== undefined && otherBooks.length > 0 && { otherBooks }),
   };
 }
 

@@ -11,6 +11,7 @@ import { barSettingsOf } from "../agents/strategy/declared-agent.ts";
 import { DAY_MS, isInMonths, parseInterval } from "../core/bar-interval.ts";
 import { isSwarmFile, isTrader } from "../runs/inputs/swarm-file.ts";
 import { type LoadedSwarm, swarmOf } from "../runs/inputs/swarm-module.ts";
+import { checkBooksServed, declaresBooks } from "./books/staged-books.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources extends DataSources {
@@ -21,6 +22,8 @@ export interface BacktestInputs
   extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf" | "castingOf"> {
   readonly services: Services;
   readonly name: string;
+  /** Where that is not bars. */
+  readonly usualLayer?: "queue";
   /** What the user should know before the run. */
   readonly warnings: readonly string[];
 }
@@ -33,13 +36,17 @@ export async function loadInputs(
   const { agent } = sources;
   const code =
     typeof agent === "string" ? await loadCode(agent) : { name: "strategy", agent, services: {}, warnings: [] };
-  const data = await loadData({ ...sources, reading: wantedBy(code.agent, sources.reading) }, onProgress);
+  const readsBook = sources.readsBook === true || declaresBooks(code.agent);
+  const data = await loadData({ ...sources, readsBook, reading: wantedBy(code.agent, sources.reading) }, onProgress);
   const warnings = [
     ...code.warnings,
     ...data.dataFindings.filter(({ severity }) => severity !== "note").map(({ sentence }) => sentence),
     ...(data.funding?.defects ?? []).map(({ sentence }) => `funding: ${sentence}`),
   ];
-  return { ...code, ...data, warnings };
+  const inputs = { ...code, ...data, warnings };
+  if (!declaresBooks(code.agent)) return inputs;
+  checkBooksServed(inputs, { layer: "queue", hasTicks: true });
+  return { ...inputs, usualLayer: "queue" };
 }
 
 /** Adds the interval and the markets that a strategy declares. Its settings are checked later, and may still be anything. */

@@ -9,6 +9,7 @@ import type { OpenColumn } from "../agents/strategy/own-column.ts";
 import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
 import type { ShortMargin } from "./portfolio/short-margin.ts";
+import type { RateSummary } from "./ticks/order-rate.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */
@@ -30,6 +31,10 @@ export interface BacktestRecord extends TrackRecord {
   readonly barMs: number;
   /** Whether the agent ran at every event. */
   readonly hasTicks: boolean;
+  /** Whether it exports `books`. */
+  readonly readsBooks?: boolean;
+  /** On ticks, by venue. */
+  readonly orderRates?: readonly RateSummary[];
   /** Whether it gets the rows before its start. */
   readonly isWarmed?: boolean;
   /** The columns of the user's own making that it has read. */

@@ -14,6 +14,9 @@ import { splitVenuePath } from "../data/venue-files.ts";
 import { hasVenuesSideBySide } from "./venues/side-by-side.ts";
 import type { VenueTag } from "./venues/venue-data.ts";
 import { splitByVenue, type VenueOptions } from "./venues/venue-options.ts";
+import { datasetsAt } from "../data/recording-files.ts";
+import { exchangeOf, isInverse } from "../data/recorded-venues.ts";
+import type { PathAtVenue } from "./books/open-books.ts";
 
 /** It is used without being named if it lies in a folder of data. */
 const INSTRUMENTS_FILE = "instruments.yaml";
@@ -100,8 +103,11 @@ async function taggedSources<Source extends DataSource>(
   const candles = data.flatMap((source) => (typeof source === "string" ? splitVenuePath(source) : []));
   const givenRates = [funding].flat().map((text) => ({ ...splitVenuePath(text), isFunding: true }));
   const rates = givenRates.filter((each) => each === givenRates.findLast(({ venue }) => venue === each.venue));
-  const all = [...candles, ...rates];
-  const namesVenue = wantsVenues || all.some(({ venue }) => venue !== undefined);
+  const recorded = candles.map((each) => recordingsAt(each));
+  const exchanges = new Set(recorded.flat().map(({ venue }) => venue));
+  const namesVenue =
+    wantsVenues || exchanges.size > 1 || [...candles, ...rates].some(({ venue }) => venue !== undefined);
+  const all = [...candles.flatMap((each, at) => (recorded[at].length > 0 ? recorded[at] : [each])), ...rates];
   const paths = candles.map(({ path }) => path);
   if (!namesVenue && !(await hasVenuesSideBySide(paths, { columns }))) return { data, funding: rates.at(-1)?.path };
   if (candles.length < data.length)
@@ -109,6 +115,22 @@ async function taggedSources<Source extends DataSource>(
       'data: bars in memory have no venue: give files, as in ["binance=spot.csv", "binance-usdm=perp.csv"]',
     );
   return { data: all.map(({ path }) => path as Source), venues: all.map(({ path: _path, ...tag }) => tag) };
+}
+
+/** The imported recordings there, by venue. Of a folder with those of several venues, a named venue takes its own. */
+function recordingsAt({ path: given, venue: named }: PathAtVenue): PathAtVenue[] {
+  const all = datasetsAt(given).map((dataset) => ({ ...dataset, venue: exchangeOf(dataset.header.instrument) }));
+  const isMixed = all.some(({ venue }) => venue !== all[0].venue);
+  const own = isMixed && named !== undefined ? all.filter(({ venue }) => venue === named) : all;
+  if (isMixed && own.length === 0)
+    throw new UserError(`--data: ${given} has recordings of several venues, and none of ${named}`);
+  for (const { path, venue, header } of own)
+    if (isInverse(header.instrument))
+      throw new UserError(
+        `--data: ${path} holds ${header.instrument.symbol} of ${venue}, an inverse contract, which is settled in the coin and cannot be valued: use a linear one, such as BTCUSDT of binance-usdm`,
+      );
+  own.sort((a, b) => Number(a.venue > b.venue) - Number(a.venue < b.venue));
+  return own.map(({ path, venue }) => ({ path, venue: named ?? venue }));
 }
 
 async function layersOf(

@@ -214,10 +214,10 @@ export class BarHost implements AgentHost {
     this.port.onWarm?.();
     this.ordersSent++;
     this.#hasHeld = true;
-    this.#record(market, command);
+    this.record(market, command);
   }
 
-  #record(market: Market, command: BarCommand): void {
+  protected record(market: Market, command: BarCommand): void {
     this.#options.onCommand(this.port.lanes.length === 1 ? command : { ...command, symbol: this.port.nameOf(market) });
   }
 
@@ -269,7 +269,9 @@ export class BarHost implements AgentHost {
 
   subscribe(market: Market, { depth = "quotes" }: FeedOptions): void {
     if (depth !== "quotes" && depth !== "trades")
-      throw new TypeError(`subscribe: a backtest on bars has no feed of ${depth}; run the agent in a scenario`);
+      throw new TypeError(
+        `subscribe: a backtest on bars has no feed of ${depth}; ${depth === "levels" ? "add --market queue, with a recorded order book as --data" : "run the agent in a scenario"}`,
+      );
     this.port.laneOf(market).wants[depth] = true;
     this.#hasFeeds = true;
   }
@@ -319,7 +321,7 @@ export class BarHost implements AgentHost {
   }
 
   protected send(market: Market, command: BarCommand): void {
-    this.#record(market, command);
+    this.record(market, command);
     const lane = this.port.laneOf(market);
     lane.outbox.push(command);
     lane.ticker.wake();

@@ -143,6 +143,7 @@ export class BarPort implements StrategyPort {
   listener: BarListener | undefined;
   /** With what they have brought in cash. */
   copies: (Copies & { cash(): number }) | undefined;
+  books: StrategyPort["books"];
   isMember: StrategyPort["isMember"];
   canShort?: (market: Market) => boolean;
   openColumn: StrategyPort["openColumn"];

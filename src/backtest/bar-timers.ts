@@ -1,17 +1,17 @@
 import type { Nanos } from "../core/units.ts";
 
-interface Timer {
+interface Timer<Tag> {
   readonly id: number;
   readonly dueNs: Nanos;
-  readonly tag: number;
+  readonly tag: Tag;
 }
 
 /** The timers of a backtest's agent. */
-export class BarTimers {
+export class BarTimers<Tag = number> {
   /** Canceled ones count until their time. */
   isEmpty = true;
   /** Latest first, once sorted. */
-  readonly #timers: Timer[] = [];
+  readonly #timers: Timer<Tag>[] = [];
   readonly #live = new Set<number>();
   #areSorted = true;
   #lastId = 0;
@@ -24,7 +24,7 @@ export class BarTimers {
   }
 
   /** @returns its id */
-  set(dueNs: Nanos, tag: number): number {
+  set(dueNs: Nanos, tag: Tag): number {
     const timer = { id: ++this.#lastId, dueNs, tag };
     this.#areSorted &&= dueNs < (this.#timers.at(-1)?.dueNs ?? Infinity);
     this.#timers.push(timer);
@@ -38,7 +38,7 @@ export class BarTimers {
   }
 
   /** A timer that `onTimer` sets waits for the next call, however short it is. */
-  fire(nowNs: Nanos, onTimer: (tag: number) => void): void {
+  fire(nowNs: Nanos, onTimer: (tag: Tag) => void): void {
     const timers = this.#timers;
     if (this.nextNs > nowNs) return;
     const due = timers.splice(timers.findLastIndex(({ dueNs }) => dueNs > nowNs) + 1);

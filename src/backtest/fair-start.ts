@@ -27,6 +27,7 @@ export class FairStart {
     this.#portfolio = portfolio;
     const isWarmingUp =
       stage.settings.rules["fair-start"] &&
+      stage.bookPeriod === undefined &&
       sleeves.every(({ host }) => host.agent.strategy !== undefined && host.ordersSent === 0) &&
       stage.agents.every(({ universe }) => universe?.lack(1) !== undefined);
     if (isWarmingUp)

@@ -36,6 +36,20 @@ const KINDS = {
     what: "unwound wholly or in part, because the hedge lacked cash or would have slipped too far",
     advice: "give its venue more of --cash, or agent.hedge a slippage above --slippage",
   },
+  hedgeLate: {
+    check: "hedges",
+    severity: "warning",
+    noun: "position",
+    what: "not hedged in time and so unwound, because the hedge lacked a book or cash, or would have slipped too far",
+    advice: "give agent.hedge a larger slippage or a longer within",
+  },
+  spotShort: {
+    check: "short sales",
+    severity: "warning",
+    noun: "sale",
+    what: "short at a spot exchange, which would deny that",
+    advice: "start with coins, as in --holds BTC=0.1, or use a perpetual's recording",
+  },
   hedgeWaits: {
     check: "hedges",
     severity: "warning",

@@ -6,6 +6,8 @@ import type { ManifestFile } from "../runs/manifest.ts";
 import { withStoredFiles } from "../store/s3/mirror.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "./backtest-inputs.ts";
 import { fundingHash, type BacktestManifest } from "./backtest-manifest.ts";
+import { rulesOfMarketModel } from "../core/stored-rules.ts";
+import { datasetsAt } from "../data/recording-files.ts";
 
 const CHANGED = "the backtest cannot be repeated: files that entered it have changed";
 
@@ -30,7 +32,7 @@ export async function reloadInputs(
     options.data === undefined
       ? find(await withStoredFiles(manifest.data))
       : [options.data, ...find(await withStoredFiles(untraded))];
-  const { instruments, rules } = manifest.settings;
+  const { instruments, rules, marketModel: model } = manifest.settings;
   const extraFiles = await withStoredFiles(manifest.extraData ?? []);
   const sources = {
     instruments,
@@ -40,7 +42,7 @@ export async function reloadInputs(
     funding: find(await withStoredFiles(manifest.funding)).at(0),
     extraData: extraFiles.map((file) => ({ path: find([file])[0], delayMs: file.delayMs })),
     reading: manifest.reading,
-    readsBook: manifest.settings.marketModel !== undefined,
+    readsBook: model !== undefined && (rulesOfMarketModel(model)["book-gaps"] || !isFolderOfDatasets(data[0])),
   };
   const inputs =
     manifest.trader === undefined
@@ -60,4 +62,8 @@ export async function reloadInputs(
   }
   if (problems.length > 0) throw new UserError(CHANGED, { problems });
   return { ...inputs, ...manifest.period, sources };
+}
+
+function isFolderOfDatasets(given: string): boolean {
+  return datasetsAt(given).some(({ path }) => path !== given);
 }

@@ -43,6 +43,7 @@ export function openBacktest(options: BacktestOptions): OpenBacktest {
   if (swarmOf(options.agent) !== undefined)
     throw new UserError("a swarm cannot be stepped bar by bar: take one member");
   const stage = stageOf(speltAsBars(options));
+  if (stage.bookPeriod !== undefined) throw new UserError("a backtest on order books cannot be stepped bar by bar");
   const { mail, originMs } = stage;
   const started = start(stage, options);
   const { sleeves, portfolio } = started;
@@ -113,7 +114,7 @@ export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
     const stage = stageOf(speltAsBars(options));
     const started = start(stage, options);
     const { sleeves, portfolio } = started;
-    yield* portfolio?.play(options.accountOf !== undefined) ?? play(sleeves[0], stage);
+    yield* started.onBooks?.play() ?? portfolio?.play(options.accountOf !== undefined) ?? play(sleeves[0], stage);
     return recordOf(stage, started);
   } finally {
     remoteOf(options.agent)?.close();

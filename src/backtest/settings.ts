@@ -25,6 +25,8 @@ export interface BacktestSettings {
   /** A swarm's AI traders, by member, as they were fitted to the data. */
   readonly traders?: Readonly<Record<string, FittedTrader>> | undefined;
   readonly cash: number;
+  /** By asset: the quantity that is bought out of the cash at the start. */
+  readonly holds?: Readonly<Record<string, string>> | undefined;
   /** The taker's fee, and the maker's unless `makerFee` is given. */
   readonly fee: number;
   readonly makerFee?: number | undefined;
@@ -114,6 +116,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     cashRate: given.cashRate,
     ...(given.weights !== undefined && { weights: given.weights }),
     ...(given.traders !== undefined && { traders: given.traders }),
+    ...(given.holds !== undefined && { holds: given.holds }),
     ...(given.byVenue !== undefined && { byVenue: given.byVenue }),
   };
 }

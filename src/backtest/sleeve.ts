@@ -24,6 +24,8 @@ import { Ticker } from "./ticker.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import type { BacktestVenue } from "./venues/backtest-venues.ts";
 import { isNamedForContracts } from "./venues/venue-names.ts";
+import { bookOf, declaresBooks, lendsNoCoins } from "./books/staged-books.ts";
+import { Side } from "../model/side.ts";
 
 /** The first order fills at a later price than the first, so the cash that is advised leaves room. */
 const CASH_HEADROOM = 1.25;
@@ -113,14 +115,18 @@ function openSleeve(
     hasMarginCalls,
   } = stage;
   const { seed, delayBars, borrow, volumeShare, cash } = settings;
-  const [{ book }, { instrument }, { currency }] = [options, market, rates];
+  const { instrument } = market;
+  const { currency } = rates;
   const terms = stage.markets.get(market);
   assert(terms !== undefined, "an agent's markets are those of the stage");
   const { bars } = terms;
   const { symbol } = bars;
   const venueAt = stage.venues.findIndex((each) => each.name === bars.venue);
   const venue = stage.venues[venueAt];
-  const lending = { currency, hasMarginCalls: venue.hasMarginCalls, isLongOnly: venue.isSpot };
+  const book = bookOf(options, bars);
+  const lacksCoins = lendsNoCoins(stage, market);
+  const isLongOnly = venue.isSpot || (lacksCoins && declaresBooks(options.agent));
+  const lending = { currency, hasMarginCalls: venue.hasMarginCalls, isLongOnly };
   const account = new MarginAccount(marginTermsOf(terms, instrument, venue.settings, lending));
   const cashElsewhere = cash - venue.settings.cash;
   const funding = fundingOf(options.funding, symbol);
@@ -130,13 +136,14 @@ function openSleeve(
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
   const rules = { ...fillRulesOf(terms, instrument, venue.settings, options.feeScale), sales };
   const ticker = new Ticker(market, originMs);
-  const desk = new BarDesk({
+  const desk: BarDesk = new BarDesk({
     ticker,
     account,
     rules,
     risk: new BarRisk(account, rules, { limits: settings.limits, currency, ticker, cashElsewhere }, first?.desk.risk),
     onFill: (fill) => {
       books.fill(loop.closingMs ?? ticker.nowMs, fill);
+      if (lacksCoins && account.lots < 0 && fill.side === Side.sell) desk.note("spotShort");
       loop.isRuined ||= fill.exit === "liquidation";
     },
     note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? ticker.nowMs),
@@ -168,7 +175,7 @@ function openSleeve(
   const lane = new Lane(desk, terms, features);
   const onCommand = (command: BarCommand): void =>
     options.onCommand?.(
-      markets.length > 1 ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs,
+      markets.length > 1 && stage.events === undefined ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs,
       command,
       command.symbol ?? symbol,
     );
@@ -198,7 +205,14 @@ function openSleeve(
   books.isOnBook = plan.hasTicks && book !== undefined;
   const gatherMs = barMs === bars.intervalMs ? 0 : barMs;
   const staysAwake = options.staysAwake === true;
-  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared, staysAwake });
+  const { host, loop }: OpenMarket = openMarket(plan, {
+    ...parts,
+    gatherMs,
+    lane,
+    shared,
+    staysAwake,
+    events: stage.events,
+  });
   const sleeve = { terms, desk, lane, books, host, loop, venueAt, rate: rates.of(terms) };
   // A portfolio puts its own in place of this.
   host.onClosing = ([{ closeMs }]) => tradeAloneAtClose(sleeve, closeMs, recorder);

@@ -31,7 +31,10 @@ import { marketOfTerms } from "./instruments/bar-market.ts";
 import { accountDaysOf } from "./instruments/account-days.ts";
 import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
 import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
-import type { RecordedBook } from "./layers/recorded-book.ts";
+import type { Period, RecordedBook } from "./books/recorded-book.ts";
+import { bookOf, bookPeriodOf, checkBooksServed, firstMidTicks, openEvents } from "./books/staged-books.ts";
+import type { TickEvents } from "./ticks/tick-events.ts";
+import { priceOf } from "../agents/strategy/plain-numbers.ts";
 import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
 import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
 import { checkModelData } from "./model-findings.ts";
@@ -66,6 +69,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSign
   readonly startMs?: number | undefined;
   /** The order book behind the trades. It sets tick and lot. */
   readonly book?: RecordedBook | undefined;
+  /** Those behind `others`, in their order. */
+  readonly otherBooks?: readonly (RecordedBook | undefined)[] | undefined;
   /** By symbol, in place of the settings. */
   readonly grids?: ReadonlyMap<string, Pick<GivenSettings, "tick" | "lot" | "minNotional">>;
   /** What the readers have found in the data. */
@@ -131,6 +136,12 @@ export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "metRu
   readonly recorder: TrackRecorder;
   readonly calendar: Calendar;
   readonly startMs: number;
+  /** The first instrument's. */
+  readonly startPrice: number;
+  /** Undefined on bars. */
+  readonly events: TickEvents | undefined;
+  /** Set if the order books lead the run. */
+  readonly bookPeriod: Period | undefined;
   readonly rates: Rates;
   readonly incidents: Incidents;
   readonly columns: BacktestColumns;
@@ -143,11 +154,13 @@ export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "metRu
 export function stageOf(options: BacktestOptions): Stage {
   const { bars, book, name = "strategy", fromMs = -Infinity, toMs = Infinity, onProgress } = options;
   const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
+  const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
+  checkBooksServed(options, plan);
   const { cast, cashRate = 0 } = options;
   const declared = !settings.rules["strategy-layer"] ? undefined : cast ? {} : barSettingsOf(options.agent);
   const given = [bars, ...(options.others ?? [])];
   const sessions = sharedSessions(given);
-  const all = given.map((each, at) => termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }, sessions[at]));
+  const all = given.map((each, at) => termsOf(each, { ...settings, ...gridOf(options, each) }, sessions[at]));
   const { untraded = [], venueOrder = venueNamesOf(given) } = options;
   const offered = all.filter((terms) => !untraded.includes(terms.bars.symbol));
   const rankOf = (terms: MarketTerms): number => venueOrder.indexOf(terms.bars.venue ?? "");
@@ -156,8 +169,10 @@ export function stageOf(options: BacktestOptions): Stage {
   const venues = venuesOf(traded, settings, options);
   const series = traded.map((terms) => terms.bars);
   const starts = series.map((each) => new BarCursor(each, fromMs));
-  const { startMs = Math.min(...starts.map(({ openMs }) => openMs)) } = options;
-  if (startMs >= toMs)
+  const bookPeriod = bookPeriodOf(options, series, plan);
+  const firstRowMs = Math.min(...starts.map(({ openMs }) => openMs));
+  const { startMs = bookPeriod === undefined ? firstRowMs : Math.max(fromMs, bookPeriod.fromMs) } = options;
+  if (startMs >= Math.min(toMs, bookPeriod?.toMs ?? Infinity))
     throw new UserError(
       `the period has no bars: the data runs from ${timeText(bars.firstMs)} to ${timeText(bars.lastMs)}`,
     );
@@ -167,26 +182,33 @@ export function stageOf(options: BacktestOptions): Stage {
   const chosen = benchmarkOf(all, traded, settings, rates.currency);
   const followed = options.isCompared === false && traded.length > 1 ? undefined : chosen;
   const trades = series.find(({ kind }) => kind !== "candles");
-  if (trades !== undefined && (series.length > 1 || chosen !== undefined))
+  if (trades !== undefined && bookPeriod === undefined && (series.length > 1 || chosen !== undefined))
     throw new UserError(
-      `--data: several instruments, a benchmark, splits and rates need candles, found trades of ${trades.symbol}: make candles with tradeswarm data resample`,
+      `--data: several instruments, a benchmark, splits and rates need candles, found trades of ${trades.symbol}: make candles with tradeswarm data resample${series.length > 1 ? ", or add --market queue for order books" : ""}`,
     );
   const wantsFineMoney = declared !== undefined || chosen !== undefined;
   const markets = new Map(traded.map((terms) => [marketOfTerms(terms, settings, wantsFineMoney), terms]));
   const readable = new Map(markets);
   for (const terms of untradedOf(all, traded, declared))
     readable.set(marketOfTerms(terms, settings, wantsFineMoney), terms);
-  const price = starts[0].chunk.open.at(starts[0].row) ?? NaN;
-  const prices = followed === undefined ? { startPrice: price } : { startPrice: BENCHMARK_START, leadPrice: price };
   const calendar = accountDaysOf(traded, settings);
   const times = {
-    originMs: options.zeroMs ?? Math.min(...series.map(({ firstMs }) => firstMs)),
+    originMs: options.zeroMs ?? originOfBooks(bookPeriod) ?? Math.min(...series.map(({ firstMs }) => firstMs)),
     startMs,
     fromMs,
     toMs,
   };
+  const ofBooks = { options, readable, bookPeriod, ...times };
+  const [lead] = markets.keys();
+  const price =
+    bookPeriod === undefined
+      ? (starts[0].chunk.open.at(starts[0].row) ?? NaN)
+      : priceOf(lead, firstMidTicks(ofBooks, lead));
+  const prices = followed === undefined ? { startPrice: price } : { startPrice: BENCHMARK_START, leadPrice: price };
   const barMs = barMsOf(series, settings, declared);
-  const endsNs = series.map(({ lastMs, intervalMs }) => (lastMs + intervalMs - times.originMs) * 1e6);
+  const endsNs = series.map(
+    ({ lastMs, intervalMs }) => ((bookPeriod?.toMs ?? lastMs + intervalMs) - times.originMs) * 1e6,
+  );
   const traitsOf = (market: Market): SeriesTraits => {
     const { periodOf, lastCloseBy, actions } = readable.get(market) ?? traded[0];
     return { periodOf, lastCloseBy, isAdjusted: actions.length > 0 };
@@ -207,8 +229,7 @@ export function stageOf(options: BacktestOptions): Stage {
   const agents = cast ? [cast(casting)] : backtestAgents(casting);
   const watched = new Set(agents.flatMap(({ universe }) => universe?.watched ?? []));
   for (const [market, terms] of readable) if (watched.has(market)) checkWatchedRows(terms.bars, barMs);
-  const { hasTicks } = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
-  checkModelData(agents[0], { ticks: hasTicks, book: book !== undefined });
+  checkModelData(agents[0], { ticks: plan.hasTicks, book: book !== undefined });
   return {
     options,
     name,
@@ -220,6 +241,9 @@ export function stageOf(options: BacktestOptions): Stage {
     rates,
     onProgress,
     ...times,
+    startPrice: price,
+    bookPeriod,
+    events: plan.hasTicks ? openEvents(ofBooks, [...markets.keys(), ...watched], plan) : undefined,
     plots: options.plots === "none" ? undefined : new PlotRecorder(),
     notices: new Map(),
     metRules: new Set(),
@@ -246,6 +270,17 @@ export function stageOf(options: BacktestOptions): Stage {
     hasMarginCalls: venues.some(({ hasMarginCalls }) => hasMarginCalls),
     benchmark: followed && new Benchmark(followed.name, followed.members, rates, startMs),
   };
+}
+
+function gridOf(options: BacktestOptions, bars: Bars): Pick<GivenSettings, "tick" | "lot" | "minNotional"> {
+  const book = bookOf(options, bars);
+  const ofBook = book && { tick: options.tick ?? book.bookTick, lot: options.lot ?? book.lot };
+  return { ...ofBook, ...options.grids?.get(bars.symbol) };
+}
+
+/** A whole second, so that `books.every` keeps its beat wherever the recording begins. */
+function originOfBooks(period: Period | undefined): number | undefined {
+  return period && period.fromMs - (period.fromMs % 1_000);
 }
 
 /** A strategy gets the instruments that it names, in an order that the files have no say in. */

@@ -15,10 +15,14 @@ import { netProfit } from "../runs/performance/performance.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
 import { MakerMeter, makerTrackOf } from "./maker-meter.ts";
+import { BookPortfolio } from "./books/book-portfolio.ts";
+import { declaresBooks } from "./books/staged-books.ts";
 
 export interface Started {
   readonly sleeves: readonly Sleeve[];
   readonly portfolio: Portfolio | undefined;
+  /** In place of that, where order books lead the run. */
+  readonly onBooks: BookPortfolio | undefined;
   readonly fairStart: FairStart;
 }
 
@@ -33,19 +37,24 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
     host.port.openColumn = openColumn ?? stage.columns.open;
     host.port.barsAhead = (market) => rowsAhead.get(market);
   }
-  const portfolio = sleeves.length === 1 && stage.benchmark === undefined ? undefined : new Portfolio(sleeves, stage);
+  const onBooks = stage.bookPeriod && new BookPortfolio(sleeves, stage);
+  const isAlone = sleeves.length === 1 && stage.benchmark === undefined;
+  const portfolio = isAlone || onBooks !== undefined ? undefined : new Portfolio(sleeves, stage);
   const account = accountOf?.(stage, sleeves);
   if (account !== undefined) sleeves[0].host.desk = { ...sleeves[0].host.desk, account };
   for (const agent of new Set(sleeves.map(({ host }) => host.agent))) {
     stage.options.onAgent?.(agent);
     agent.handlers.onStart?.(agent);
   }
-  return { sleeves, portfolio, fairStart: new FairStart(stage, sleeves, portfolio) };
+  return { sleeves, portfolio, onBooks, fairStart: new FairStart(stage, sleeves, portfolio) };
 }
 
-export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): BacktestRecord {
+export function recordOf(stage: Stage, started: Started): BacktestRecord {
+  const { sleeves, fairStart } = started;
+  const portfolio = started.portfolio ?? started.onBooks;
+  const readsBooks = declaresBooks(stage.options.agent);
   const { options, name, settings, recorder, barMs, plots, agents, benchmark } = stage;
-  const lacks = agents.map(({ universe }) => universe?.lack());
+  const lacks = agents.map(({ universe }) => universe?.lack(readsBooks ? 1 : 0));
   // A column that no member has plotted has a finding of its own.
   if (stage.toMs === Infinity && !lacks.includes(undefined) && !stage.columns.lacksPlot)
     throw new UserError(`${name} has too little history: ${lacks[0]}`);
@@ -94,12 +103,18 @@ export function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Starte
     instruments,
     ownColumns: stage.columns.madeByUser,
     hasTicks: plan.hasTicks,
+    ...(readsBooks && { readsBooks }),
+    ...(stage.events && { orderRates: Array.from(stage.events.rates.values(), ({ summary }) => summary) }),
     isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
     barMs,
   };
 }
 
-function venueSummaries({ venues }: Stage, portfolio: Portfolio | undefined, record: TrackRecord): VenueSummary[] {
+function venueSummaries(
+  { venues }: Stage,
+  portfolio: Pick<Portfolio, "account"> | undefined,
+  record: TrackRecord,
+): VenueSummary[] {
   return venues.flatMap(({ name, isSpot, settings }, at) => {
     if (name === undefined) return [];
     const own = venues.length > 1 ? portfolio?.account.all[at] : undefined;

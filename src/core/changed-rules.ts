@@ -271,6 +271,10 @@ export const CHANGED_RULES = {
     3,
     "on paper and live, agents get Binance's every quote and levels at intervals, and fail if a feed cannot be served",
   ),
+  "book-gaps": kept(
+    3,
+    "in a backtest, a gap in a recorded book ends the orders that rest in it, and a folder's books are read",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

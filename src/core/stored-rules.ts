@@ -128,6 +128,11 @@ export function rulesOfInstrument(instrument: { readonly keepsHours?: true } | u
   return { "market-hours": instrument?.keepsHours === true };
 }
 
+/** The market of an older backtest lacks the field: its orders rested through a gap in the book. */
+export function rulesOfMarketModel(model: { readonly stopsAtGaps?: boolean | undefined }): Pick<Rules, "book-gaps"> {
+  return { "book-gaps": model.stopsAtGaps === true };
+}
+
 interface TraderRules {
   readonly answerReader?: number;
   readonly wake?: { readonly onlyIfAble?: boolean; readonly atCloses?: boolean };

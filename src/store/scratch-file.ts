@@ -16,3 +16,10 @@ export function openScratchFile(owner: object): number {
   unlinkSync(path);
   return fd;
 }
+
+/** Opens a file for reading, until the result has been collected. */
+export function openWhileUsed(path: string): { readonly path: string; readonly fd: number } {
+  const file = { path, fd: openSync(path, "r") };
+  openFiles.register(file, file.fd);
+  return file;
+}

@@ -31,6 +31,8 @@ export class BarExits {
   readonly unmet = new Set<BarOrder>();
   /** Whether the agent has ever asked for exits or a stop-loss. */
   isUsed = false;
+  /** How often a stop-loss or a time limit has been reached. */
+  stops = 0;
   readonly #orders: Orders;
   readonly #rules: FillRules;
   readonly #bySlice = new Map<number, BarOrder>();
@@ -91,11 +93,15 @@ export class BarExits {
       leg.triggerTicks = this.plan.stopOf(this.#sliceOf(order))?.ticks;
   }
 
-  /** A stop-loss or a time limit has been reached. It ends the rest of its entries, and a strategy's orders that were to reduce the position. */
+  /** A stop-loss or a time limit has been reached. It ends all quotes, the rest of its entries, and a strategy's orders that were to reduce the position. */
   onStopped(stop: BarOrder): void {
     const { plan } = this;
     const { side } = stop.legs[0];
     if (signOf(side) * plan.state.lots >= 0) return;
+    this.stops++;
+    for (const order of this.#orders.all)
+      if (!order.isExit && order.request.label?.isQuote === true)
+        this.#orders.end(order, "canceled", "canceledByOwner");
     const others = this.#orders.all.filter((order) => order !== stop && !order.isExit && order.state !== "done");
     if (others.length > 0) this.#endByStop(stop, others);
     if (stop.isExit) plan.fire(stop.sliceId);

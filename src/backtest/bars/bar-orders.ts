@@ -133,7 +133,14 @@ export class BarOrders {
       order.leavesLots -= lots;
       order.filledLots += lots;
       liquidity?.take(side, lots);
-      this.#book({ ...fill, order, impactTicks: offer?.impactTicks ?? 0 });
+      const impactTicks = offer?.impactTicks ?? 0;
+      const midTicks = liquidity?.midTicks ?? 0;
+      if (offer === undefined || midTicks === 0) this.#book({ ...fill, order, impactTicks });
+      else {
+        const spreadTicks = signOf(side) * (offer.touchTicks - midTicks);
+        const slippageTicks = Math.abs(signOf(side) * (fill.priceTicks - offer.touchTicks) - impactTicks);
+        this.#book({ ...fill, order, impactTicks, spreadTicks, slippageTicks });
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import type { Finding, TrackRecord } from "../../runs/performance/track-record.t
 import { checkLookAhead } from "./look-ahead.ts";
 import type { CheckSubject } from "./subject.ts";
 import { checkWarmUp } from "./warm-up.ts";
+import { withLatency } from "../layers/market-layers.ts";
 
 /** Undefined if the check does not apply. */
 type Outcome = Promise<Omit<Finding, "check"> | undefined>;
@@ -54,7 +55,7 @@ async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
   const slower =
     model === undefined
       ? { delayBars: settings.delayBars + 1 }
-      : { marketModel: { ...model, latencyMs: model.latencyMs + 100 } };
+      : { marketModel: withLatency(model, (latencyMs) => latencyMs + 100) };
   const [prompt, late] = [returnOf(record), returnOf(await rerun(slower))];
   const [delay, advice] = model === undefined ? ["one bar", "test on finer data"] : ["100 ms", "measure your latency"];
   const figures = `Acting ${delay} later, the return is ${percentText(late)} instead of ${percentText(prompt)}`;

@@ -14,7 +14,7 @@ const BARS_PER_START = 1_000;
 export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit<Finding, "check"> | undefined> {
   const { barMs } = record;
   const { timeMs: marks } = record.curve;
-  if (marks.length < 4 * STARTS) return undefined;
+  if (record.readsBooks === true || marks.length < 4 * STARTS) return undefined;
   const traders = tradersOf(record);
   const strayed = new Set<string>();
   const lags: number[] = [];

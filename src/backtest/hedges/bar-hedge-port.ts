@@ -29,7 +29,7 @@ export class BarHedgePort implements HedgePort {
   /** @throws {TypeError} if the legs' prices cannot be played side by side */
   set(rule: HedgeRule): void {
     const lengths = [rule.lead, rule.hedge].map((market) => this.#legOf(market).rowMs);
-    if (lengths[0] !== lengths[1] || lengths[0] === 0)
+    if (lengths[0] !== lengths[1])
       throw new TypeError(
         `hedge: ${pairText(rule)}: expected candles of one length, found ${lengths.map(intervalText).join(" and ")}`,
       );

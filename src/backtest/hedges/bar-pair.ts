@@ -21,7 +21,7 @@ export class BarPair implements ByLeg<Holding> {
   readonly #account: VenueAccounts;
   /** The hedge's position after the rule's last step. Any other means that a stop, a close or the venue has reduced it. */
   #knownLots: Lots;
-  /** Frees the buying power that is kept for the hedges of the lead's orders. */
+  /** Undoes `#reserve`. */
   #release: (() => void) | undefined;
 
   constructor({ lead, hedge }: ByLeg<Holding>, terms: HedgeTerms, account: VenueAccounts) {
@@ -47,45 +47,60 @@ export class BarPair implements ByLeg<Holding> {
   }
 
   end(): void {
-    this.#free();
+    this.free();
     this.lead.sleeve.desk.legGuard = undefined;
     this.hedge.sleeve.desk.legGuard = undefined;
   }
 
   /** Makes the legs equal, at their marks. */
   follow(): void {
-    this.#free();
+    this.free();
     const isCut = this.hedge.account.lots !== this.#knownLots;
     if (isCut && !this.canTrade.lead) return;
-    if (isCut) this.#trade(unwindStep(this.#legs));
+    if (isCut) this.#trade(unwindStep(this.legs));
     this.#reduceHedge();
-    const step = hedgeStep(this.#legs);
+    const step = hedgeStep(this.legs);
     if (step?.opens === true && !isCut && this.canTrade.lead) this.#open(step);
     this.#knownLots = this.hedge.account.lots;
+    this.afterStep();
+  }
+
+  /** Must follow `free`, whether or not a leg has traded. */
+  afterStep(): void {
     this.#endOrdersThatAdd();
     this.#reserve();
   }
 
-  #open(step: HedgeStep): void {
+  /** How many lots of a step the hedge has room for. */
+  lotsToOpen(step: HedgeStep): Lots {
     const lots = this.#roomOfHedge(step.side, step.lots, this.hedge.markTicks);
-    if (lots >= this.#legs.hedge.leastToOpen) this.#trade({ ...step, lots });
-    if (hedgeStep(this.#legs) === undefined) return;
+    return lots >= this.legs.hedge.leastToOpen ? lots : 0;
+  }
+
+  #open(step: HedgeStep): void {
+    const lots = this.lotsToOpen(step);
+    if (lots > 0) this.#trade({ ...step, lots });
+    if (hedgeStep(this.legs) === undefined) return;
     this.lead.sleeve.desk.note("unhedged");
-    this.#trade(unwindStep(this.#legs));
+    this.#trade(unwindStep(this.legs));
     this.#reduceHedge();
   }
 
   #reduceHedge(): void {
-    const step = hedgeStep(this.#legs);
+    const step = hedgeStep(this.legs);
     if (step?.opens === false) this.#trade(step);
   }
 
   #trade(step: HedgeStep | undefined): void {
     if (step === undefined || !this.canTrade[step.leg]) return;
-    const { leg, side, lots, opens } = step;
-    const holding = this[leg];
+    const { leg, side, opens } = step;
     // A backtest's slippage is rounded up to a tick.
-    const worstTicks = opens ? slippedTicks(side, holding.markTicks, this.terms) + signOf(side) : undefined;
+    this.force(step, opens ? slippedTicks(side, this[leg].markTicks, this.terms) + signOf(side) : undefined);
+  }
+
+  /** Trades as much of a step as is offered up to a price. */
+  force({ leg, side, lots }: HedgeStep, worstTicks: Ticks | undefined): void {
+    const holding = this[leg];
     const request = { ...plainRequest(side, lots, worstTicks), label: leg === "lead" ? FOR_UNWINDING : FOR_HEDGE };
     this.#account.share(holding);
     holding.sleeve.desk.venue.orders.force(
@@ -109,7 +124,7 @@ export class BarPair implements ByLeg<Holding> {
     const hedgeSide = oppositeOf(side);
     // An offer above the market fills only after a rise, which makes the hedge dearer too.
     const hedgeTicks = Math.ceil(hedge.markTicks * (side === Side.sell ? Math.max(1, priceTicks / lead.markTicks) : 1));
-    this.#free();
+    this.free();
     const fitting = mostThatFit(0, lots, (tried) => {
       const undo = lead.risk.suppose([plainRequest(side, tried, priceTicks)], [order]);
       this.#account.value(lead);
@@ -158,14 +173,15 @@ export class BarPair implements ByLeg<Holding> {
     this.#account.value(hedge);
   }
 
-  #free(): void {
+  /** Frees what is kept for the hedges of the lead's orders. */
+  free(): void {
     if (this.#release === undefined) return;
     this.#release();
     this.#release = undefined;
     this.#account.value(this.hedge);
   }
 
-  get #legs(): ByLeg<HedgeLeg> {
+  get legs(): ByLeg<HedgeLeg> {
     return { lead: legOf(this.lead, this.lotSizes.lead), hedge: legOf(this.hedge, this.lotSizes.hedge) };
   }
 }

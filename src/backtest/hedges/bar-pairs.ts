@@ -66,12 +66,12 @@ export class BarPairs {
   }
 
   #onRule(market: Market, rule: HedgeRule | undefined): void {
-    const lead = this.#holdingOf(market);
+    const lead = holdingOf(this.#holdings, market);
     const known = this.#all.find((pair) => pair.lead === lead);
     if (known !== undefined && rule !== undefined) known.terms = rule.terms;
     else if (known !== undefined) this.#end(known);
     else if (rule !== undefined)
-      this.#begin(new BarPair({ lead, hedge: this.#holdingOf(rule.hedge) }, rule.terms, this.#account));
+      this.#begin(new BarPair({ lead, hedge: holdingOf(this.#holdings, rule.hedge) }, rule.terms, this.#account));
   }
 
   #begin(pair: BarPair): void {
@@ -91,12 +91,12 @@ export class BarPairs {
       holding.loop.lotsMax = Infinity;
     }
   }
+}
 
-  #holdingOf(market: Market): Holding {
-    const holding = this.#holdings.find(({ sleeve }) => sleeve.desk.market === market);
-    assert(holding !== undefined, "an agent hedges only markets that it trades");
-    return holding;
-  }
+export function holdingOf(holdings: readonly Holding[], market: Market): Holding {
+  const holding = holdings.find(({ sleeve }) => sleeve.desk.market === market);
+  assert(holding !== undefined, "an agent hedges only markets that it trades");
+  return holding;
 }
 
 function fillableLots({ cursor, loop }: Holding, openMs: number): number {

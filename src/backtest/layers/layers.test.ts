@@ -16,6 +16,7 @@ import { settingsOf } from "../settings.ts";
 import { compareLayers, layersText } from "./compare-layers.ts";
 import type { MarketModel } from "./market-layers.ts";
 import { DEFAULT_MODEL } from "./market-layers.ts";
+import { bookOfRows } from "../books/recorded-book.ts";
 
 const ACCOUNT = { tick: "1", lot: "1", fee: 0, cash: 1e12 };
 const BID = { side: "buy", priceTicks: 99, qtyLots: 100 } as const;
@@ -33,8 +34,7 @@ function recorded(lines: readonly string[]): Pick<BacktestOptions, "bars" | "boo
   for (const line of ["clear &", "snapshotLevel bid 99 10 &", "snapshotLevel ask 101 10 &", "snapshotLevel ask 103 10"])
     made.add(line);
   for (const [at, line] of lines.entries()) made.add(`@${(at + 1) * 1e6} ${line}`);
-  const timesNs = Float64Array.of(...made.columns.receiveTime, Infinity);
-  const book = { rows: made.columns, timesNs, startUnixNs: 0n, hasOrders: true, tick: "1", bookTick: "1", lot: "1" };
+  const book = { ...bookOfRows(made.columns, { tick: "1", lot: "1" }), hasOrders: true };
   return { bars: tradesOf([100, 100]), book };
 }
 

@@ -1,6 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
 import type { QueueModelName } from "../ticks/queue-models.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
+import type { ByVenue } from "../venues/venue-options.ts";
 
 /** From the simplest market on. Each includes those before it, as far as the data allows. */
 export const MARKET_LAYERS = ["bars", "ticks", "queue", "impact", "reactive"] as const;
@@ -10,6 +11,14 @@ export interface MarketModel {
   readonly layer: MarketLayer;
   /** From an event at the venue until the agent's answer arrives there. */
   readonly latencyMs: number;
+  /** In place of that, by venue. */
+  readonly latencyMsAt?: Readonly<Record<string, number>> | undefined;
+  /** Such as "300/10s" or "none", in place of the exchange's published limits. */
+  readonly orderRate?: ByVenue<string> | undefined;
+  /** The rule `book-gaps`. */
+  readonly stopsAtGaps?: boolean | undefined;
+  /** For a check: a new order waits behind this multiple of the lots that its level shows. */
+  readonly queueFactor?: number | undefined;
   /** By default exact on a recording of orders, and otherwise risk-averse. */
   readonly queue?: QueueModelName | undefined;
   /** Y of the square-root law. */
@@ -26,6 +35,7 @@ export interface MarketModel {
 export const DEFAULT_MODEL: MarketModel = {
   layer: "bars",
   latencyMs: 10,
+  stopsAtGaps: true,
   impactFactor: 1,
   halfLifeMs: 600_000,
   permanentShare: 2 / 3,
@@ -60,13 +70,13 @@ export function planOf(model: MarketModel, data: LayerData): LayerPlan {
 
 /** What a layer adds to the one before it. */
 export function additionOf(plan: LayerPlan): string {
-  const { layer, latencyMs, queue, impactFactor, halfLifeMs, permanentShare, decayExponent, outstanding } = plan;
+  const { layer, queue, impactFactor, halfLifeMs, permanentShare, decayExponent, outstanding } = plan;
   const permanent = `${Math.round(100 * permanentShare)}% permanent`;
   const memory =
     decayExponent === undefined ? permanent : `β = ${decayExponent}${permanentShare > 0 ? `, ${permanent}` : ""}`;
   return {
     bars: "fees, slippage and funding",
-    ticks: `spread, ${durationText(latencyMs)} latency`,
+    ticks: `spread, ${latencyText(plan)} latency`,
     queue: `depth, ${queue} queue`,
     impact: `${outstanding === undefined ? "square-root law" : "Almgren 2005"}, Y = ${impactFactor}`,
     reactive: `${memory}, half-life ${durationText(halfLifeMs)}`,
@@ -81,7 +91,7 @@ export function layerAssumptions(plan: LayerPlan, { book }: LayerData): [string,
     rows.push(
       [
         "Fills",
-        `At bid and ask after ${durationText(plan.latencyMs)}; limit orders ${book === undefined ? "only if traded through" : queued}`,
+        `At bid and ask after ${latencyText(plan)}; limit orders ${book === undefined ? "only if traded through" : queued}`,
       ],
       ["Volume", plan.queue === undefined ? "No limit for takers" : "What the order book shows"],
     );
@@ -90,6 +100,17 @@ export function layerAssumptions(plan: LayerPlan, { book }: LayerData): [string,
   const law = plan.layer === "impact" && plan.outstanding !== undefined ? "Almgren et al. 2005" : "Square-root law";
   if (plan.hasImpact) rows.push(["Impact", `${law} with Y = ${plan.impactFactor}; ${memory}`]);
   return rows;
+}
+
+export function latencyText({ latencyMs, latencyMsAt = {} }: MarketModel): string {
+  const own = Object.entries(latencyMsAt).map(([venue, ms]) => `${durationText(ms)} at ${venue}`);
+  return `${durationText(latencyMs)}${own.length === 0 ? "" : ` (${own.join(", ")})`}`;
+}
+
+/** The same model with each venue's latency changed. */
+export function withLatency(model: MarketModel, change: (latencyMs: number) => number): MarketModel {
+  const own = Object.entries(model.latencyMsAt ?? {}).map(([venue, ms]) => [venue, change(ms)] as const);
+  return { ...model, latencyMs: change(model.latencyMs), latencyMsAt: Object.fromEntries(own) };
 }
 
 function durationText(ms: number): string {

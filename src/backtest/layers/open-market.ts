@@ -5,8 +5,9 @@ import { realizedImpact } from "../../desk/execution/algorithms/market-impact.ts
 import { barImpact, OwnImpact } from "../bars/own-impact.ts";
 import { Propagator } from "../bars/propagator.ts";
 import { QUEUE_MODELS } from "../ticks/queue-models.ts";
-import { TickLiquidity } from "../ticks/tick-liquidity.ts";
-import { TickVenue } from "../ticks/tick-venue.ts";
+import { OrderRate } from "../ticks/order-rate.ts";
+import type { TickEvents } from "../ticks/tick-events.ts";
+import { TickLane } from "../ticks/tick-lane.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import type { BarHostOptions } from "../bar-host.ts";
 import { BarHost } from "../bar-host.ts";
@@ -16,15 +17,15 @@ import { dailyImpact } from "./daily-impact.ts";
 import type { LayerPlan } from "./market-layers.ts";
 import { obstacleTo } from "./market-layers.ts";
 import { ReactiveBarLoop } from "./reactive-bar-loop.ts";
-import type { RecordedBook } from "./recorded-book.ts";
-import { tapeOf } from "./recorded-book.ts";
-import { TickFeed } from "./tick-feed.ts";
+import type { RecordedBook } from "../books/recorded-book.ts";
 import { TickHost } from "./tick-host.ts";
 import { TickLoop } from "./tick-loop.ts";
 
 export interface MarketParts extends Omit<LoopParts, "host"> {
   readonly bars: Bars;
   readonly book: RecordedBook | undefined;
+  /** Undefined on bars. */
+  readonly events: TickEvents | undefined;
   readonly handlers: AgentHandlers;
   readonly hosting: BarHostOptions;
   readonly startMs: number;
@@ -39,14 +40,14 @@ export interface OpenMarket {
 
 /** Builds the layers of a plan around a desk. @throws {UserError} if the data does not support them */
 export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
-  const { desk, lane, shared, book, handlers, hosting, startMs } = parts;
+  const { desk, lane, shared, book, events, handlers, hosting, startMs } = parts;
   const { orders } = desk.venue;
   const obstacle = obstacleTo(plan.layer, parts);
   if (obstacle !== undefined) throw new UserError(`--market ${plan.layer} ${obstacle}`);
   if (plan.queue === "exact" && book?.hasOrders !== true)
     throw new UserError("--queue exact needs a recording of single orders, found price levels");
   const impact = plan.hasImpact ? impactOf(plan, parts) : undefined;
-  if (!plan.hasTicks) {
+  if (events === undefined) {
     orders.liquidity = impact && barImpact(impact);
     const host = shared ?? new BarHost(handlers, lane, hosting);
     shared?.add(lane);
@@ -54,13 +55,29 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
       return { host, loop: new ReactiveBarLoop({ ...parts, host, impact }, startMs) };
     return { host, loop: new BarLoop({ ...parts, host }, startMs) };
   }
-  const tape = book && tapeOf(book, desk.market.instrument);
-  const queue = plan.queue && QUEUE_MODELS[plan.queue];
-  const liquidity = new TickLiquidity({ book: tape?.book, hasDepth: queue !== undefined, impact });
-  const venue = new TickVenue({ orders, account: desk.account, liquidity, tape, queue });
-  const feed = new TickFeed(desk.market, liquidity, tape?.book);
-  const host = new TickHost(handlers, lane, { ...hosting, feed, latencyNs: Math.round(plan.latencyMs * 1e6) });
-  return { host, loop: new TickLoop({ ...parts, host, venue, liquidity, feed, tape }, startMs) };
+  const venue = parts.bars.venue ?? book?.venue ?? "";
+  const rate = events.rates.get(venue) ?? orderRateAt(venue, plan, parts);
+  events.rates.set(venue, rate);
+  const ticks = new TickLane({
+    lane,
+    book: events.books.get(desk.market),
+    latencyNs: Math.round((plan.latencyMsAt?.[venue] ?? plan.latencyMs) * 1e6),
+    queue: plan.queue && QUEUE_MODELS[plan.queue],
+    queueFactor: plan.queueFactor ?? 1,
+    rate,
+    impact,
+  });
+  const host = shared instanceof TickHost ? shared : new TickHost(handlers, ticks, hosting, events);
+  if (host === shared) host.addTicks(ticks);
+  const loop = new TickLoop({ ...parts, host, ticks, events }, startMs);
+  events.add(loop, host);
+  return { host, loop };
+}
+
+function orderRateAt(venue: string, { orderRate }: LayerPlan, { book, desk }: MarketParts): OrderRate {
+  const given = typeof orderRate === "object" ? (orderRate[venue] ?? orderRate["*"]) : orderRate;
+  const { ordersPerSecondMax } = desk.risk.desk.scopes.portfolio.limits;
+  return new OrderRate({ venue, exchange: book?.venue ?? venue, given, ordersPerSecondMax });
 }
 
 function impactOf(

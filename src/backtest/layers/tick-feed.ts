@@ -5,7 +5,8 @@ import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { channelOf } from "../../market/feed/subscription.ts";
 import { Depth, FeedMode } from "../../model/market-data.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
-import type { LevelEvent, TapeBook } from "../ticks/book-tape.ts";
+import type { LevelEvent } from "../books/book-tape.ts";
+import type { LevelBook } from "../books/level-book.ts";
 import type { TickLiquidity } from "../ticks/tick-liquidity.ts";
 import type { BarFeatures } from "../bar-features.ts";
 
@@ -21,9 +22,11 @@ interface Subscription extends Required<FeedOptions> {
 
 /** The market data of a backtest on ticks. It shows the recording, without the agent's own orders. */
 export class TickFeed {
+  /** False for as long as the agent has asked only for snapshots of the levels. */
+  wantsEachFrame = false;
   readonly #market: Market;
   readonly #liquidity: TickLiquidity;
-  readonly #book: TapeBook | undefined;
+  readonly #book: LevelBook | undefined;
   readonly #trades: Trade[] = [];
   #subscriptions: readonly Subscription[] = [];
   #quote: Quote | undefined;
@@ -33,7 +36,7 @@ export class TickFeed {
   #lastLots = 0;
   #volumeLots = 0;
 
-  constructor(market: Market, liquidity: TickLiquidity, book: TapeBook | undefined) {
+  constructor(market: Market, liquidity: TickLiquidity, book: LevelBook | undefined) {
     this.#market = market;
     this.#liquidity = liquidity;
     this.#book = book;
@@ -52,6 +55,7 @@ export class TickFeed {
     const channel = channelOf({ instrument: 0, depth: Depth[depth], mode: FeedMode[mode], levels, intervalNs });
     if (channel === undefined) throw new TypeError(`subscribe: no venue has the feed ${JSON.stringify(options)}`);
     this.unsubscribe(options);
+    this.wantsEachFrame ||= depth !== "levels" || mode !== "snapshots";
     const added = { ...channel, depth, mode, dueNs: nowNs, sent: 0, shiftTicks: NaN, changed: new Set<number>() };
     this.#subscriptions = [...this.#subscriptions, added];
   }
@@ -62,6 +66,17 @@ export class TickFeed {
 
   requestQuote(nowNs: Nanos): void {
     this.#requestedNs = nowNs;
+    this.wantsEachFrame = true;
+  }
+
+  /** Forgets the trades. It stands for `deliver` while nobody wants each frame. */
+  passFrame(): void {
+    while (this.#trades.length > 0) this.#trades.pop();
+  }
+
+  /** The next message about levels is a snapshot. */
+  startAfresh(): void {
+    for (const subscription of this.#subscriptions) subscription.shiftTicks = NaN;
   }
 
   onTrade(taker: Side | undefined, recordedTicks: Ticks, qtyLots: Lots): void {
@@ -79,6 +94,7 @@ export class TickFeed {
   }
 
   onLevel({ side, priceTicks }: LevelEvent): void {
+    if (!this.wantsEachFrame) return;
     for (const { depth, mode, changed } of this.#subscriptions)
       if (depth === "levels" && mode !== "snapshots") changed.add(2 * priceTicks + side);
   }
@@ -86,6 +102,7 @@ export class TickFeed {
   /** Sends what has happened since the last call. */
   deliver(agent: HostedAgent, features: BarFeatures): void {
     const { nowNs, handlers } = agent;
+    if (!this.wantsEachFrame && !features.isUsed && this.nextNs > nowNs) return this.passFrame();
     const quote = this.#currentQuote();
     features.addTicks(nowNs, this.#trades, quote === this.#quote ? undefined : quote);
     this.#quote = quote;
@@ -100,7 +117,7 @@ export class TickFeed {
         handlers.onQuote?.(agent, { ...quote, firstSequence: sent + 1 });
       }
     }
-    this.#trades.length = 0;
+    this.passFrame();
     if (this.#requestedNs > nowNs) return;
     this.#requestedNs = Infinity;
     handlers.onQuote?.(agent, quote);

@@ -5,70 +5,80 @@ import type { Nanos } from "../../core/units.ts";
 import type { Lane } from "../bar-port.ts";
 import type { BarCommand, BarHostOptions } from "../bar-host.ts";
 import { BarHost } from "../bar-host.ts";
-import type { TickFeed } from "./tick-feed.ts";
-
-export interface TickHostOptions extends BarHostOptions {
-  readonly feed: TickFeed;
-  readonly latencyNs: Nanos;
-}
+import { RecordedBookPort } from "../books/recorded-book-port.ts";
+import type { TickEvents } from "../ticks/tick-events.ts";
+import type { TickLane } from "../ticks/tick-lane.ts";
 
 /** Hosts an agent that runs at every event. Data reaches it at once, and its commands take the whole round trip. */
 export class TickHost extends BarHost {
   /** Whether the agent is handling the close of a bar, its mail or its start. */
   isAtClose = true;
-  readonly #options: TickHostOptions;
-  readonly #inFlight: { readonly dueNs: Nanos; readonly command: BarCommand }[] = [];
+  readonly #events: TickEvents;
+  readonly #lanes: TickLane[];
+  readonly #books: RecordedBookPort;
   #busyUntilNs = 0;
 
-  constructor(handlers: AgentHandlers, lane: Lane, options: TickHostOptions) {
-    super(handlers, lane, options);
-    this.#options = options;
+  constructor(handlers: AgentHandlers, first: TickLane, options: BarHostOptions, events: TickEvents) {
+    super(handlers, first.lane, options);
+    this.#events = events;
+    this.#lanes = [first];
+    this.#books = new RecordedBookPort(events, first.desk.ticker);
+    this.port.books = this.#books;
   }
 
   /** When the next command arrives, or a timer or a feed is due. */
   get nextNs(): Nanos {
-    return Math.min(this.#inFlight.at(0)?.dueNs ?? Infinity, this.nextTimerNs, this.#options.feed.nextNs);
+    let nextNs = Math.min(this.nextTimerNs, this.#books.nextNs);
+    for (const lane of this.#lanes) nextNs = Math.min(nextNs, lane.nextNs);
+    return nextNs;
+  }
+
+  /** Gives the agent a further market. */
+  addTicks(ticks: TickLane): void {
+    this.add(ticks.lane);
+    this.#lanes.push(ticks);
   }
 
   wake(): void {
     this.isAtClose = false;
     this.deliverReports();
-    this.#options.feed.deliver(this.agent, this.port.lanes[0].features);
+    for (const { feed, lane } of this.#lanes) feed.deliver(this.agent, lane.features);
+    this.#books.deliver();
     this.fireTimers();
   }
 
-  /** Hands the venue one command that has arrived. @returns false if there is none */
-  arrive(dayEndNs: Nanos): boolean {
-    const next = this.#inFlight.at(0);
-    if (next === undefined || next.dueNs > this.nowNs) return false;
-    this.#inFlight.shift();
-    this.execute(this.port.lanes[0].desk, next.command, dayEndNs);
-    return true;
+  /** Hands a venue one command that has arrived. @returns false if there is none */
+  arrive(ticks: TickLane, dayEndNs: Nanos): boolean {
+    const command = ticks.takeArrival();
+    if (command !== undefined) this.execute(ticks.desk, command, dayEndNs);
+    return command !== undefined;
   }
 
   override onBar(bar: Bar, lane: Lane): void {
     this.isAtClose = true;
+    // A close may change exits and bring orders, without any command.
+    for (const { venue } of this.#lanes) venue.stir();
     super.onBar(bar, lane);
   }
 
-  override subscribe(_market: Market, options: FeedOptions): void {
-    this.#options.feed.subscribe(options, this.nowNs);
+  override subscribe(market: Market, options: FeedOptions): void {
+    this.#events.laneOf(market).feed.subscribe(options, this.nowNs);
   }
 
-  override unsubscribe(_market: Market, options: FeedOptions): void {
-    this.#options.feed.unsubscribe(options);
+  override unsubscribe(market: Market, options: FeedOptions): void {
+    this.#events.laneOf(market).feed.unsubscribe(options);
   }
 
-  override requestQuote(): void {
-    this.#options.feed.requestQuote(this.nowNs);
+  override requestQuote(market: Market): void {
+    this.#events.laneOf(market).feed.requestQuote(this.nowNs);
   }
 
   override spend(durationNs: Nanos = 0): void {
     this.#busyUntilNs = Math.max(this.#busyUntilNs, this.nowNs) + durationNs;
   }
 
-  protected override send(_market: Market, command: BarCommand): void {
-    this.#options.onCommand(command);
-    this.#inFlight.push({ dueNs: Math.max(this.#busyUntilNs, this.nowNs) + this.#options.latencyNs, command });
+  protected override send(market: Market, command: BarCommand): void {
+    this.record(market, command);
+    this.#events.laneOf(market).send(command, Math.max(this.#busyUntilNs, this.nowNs));
   }
 }

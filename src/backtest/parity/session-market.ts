@@ -4,7 +4,7 @@ import type { MarketEvent } from "../../desk/model/market-event.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
-import type { RecordedBook } from "../layers/recorded-book.ts";
+import { bookOfRows, type RecordedBook } from "../books/recorded-book.ts";
 import type { Bars } from "../../data/bar-types.ts";
 
 /** The rows are kept in memory. */
@@ -67,7 +67,7 @@ export class SessionMarket {
     const grid = { tick: instrument.tick.text, lot: instrument.lot.text };
     const extent = { intervalMs: 0, firstMs: originMs, lastMs: openMs[trades.length], count: openMs.length };
     const facts = { symbol: instrument.symbol, hasVolume: true, sha256: "", defects: [], assumptions: [] };
-    const timesNs = Float64Array.from([...timeNs, Infinity]);
+    const timesNs = Float64Array.from(timeNs);
     const zeros = new Float64Array(kind.length);
     const head = {
       rows: kind.length,
@@ -93,14 +93,7 @@ export class SessionMarket {
         ...facts,
         chunks: () => [{ openMs, open: close, high: close, low: close, close, volume }],
       },
-      book: {
-        ...grid,
-        bookTick: grid.tick,
-        rows,
-        timesNs,
-        startUnixNs: BigInt(originMs) * 1_000_000n,
-        hasOrders: false,
-      },
+      book: bookOfRows(rows, { ...grid, startUnixNs: BigInt(originMs) * 1_000_000n }),
     };
   }
 

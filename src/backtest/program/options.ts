@@ -25,6 +25,8 @@ import { rulesOf } from "../../core/rules.ts";
 import { type ExtraData, extraSources } from "./extra-option.ts";
 import type { Overrules } from "../../data/bar-types.ts";
 import type { ByVenue } from "../venues/venue-options.ts";
+import type { BookSettings } from "../../agents/strategy/books/book-settings.ts";
+import { AN_ORDER_RATE, parseOrderRate } from "../ticks/order-rate.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -39,11 +41,15 @@ export interface LabOptions extends Overrules {
   readonly weights?: Readonly<Record<string, number>>;
   /** For a strategy that is a function: what its file would export as `bars`. */
   readonly bars?: BarSettings;
+  /** The same for `books`. */
+  readonly books?: BookSettings;
   readonly data: Data;
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly from?: string | Date;
   readonly to?: string | Date;
   readonly cash?: ByVenue<number>;
+  /** By asset, such as `{ BTC: 0.1 }`. */
+  readonly holds?: Readonly<Record<string, number>>;
   readonly fee?: ByVenue<Rate>;
   readonly makerFee?: ByVenue<Rate>;
   readonly slippage?: ByVenue<Rate>;
@@ -80,7 +86,7 @@ export interface LabOptions extends Overrules {
   readonly seed?: number;
   readonly timeoutMs?: number;
   /** The layer, alone or with its settings. */
-  readonly market?: MarketLayer | Partial<MarketModel>;
+  readonly market?: MarketLayer | Partial<Omit<MarketModel, "stopsAtGaps" | "queueFactor">>;
   /** A folder to store the run and its report in. By default nothing is written. */
   readonly runs?: string;
 }
@@ -106,6 +112,8 @@ const layer = z.enum(MARKET_LAYERS);
 const model = z.strictObject({
   layer,
   latencyMs: z.number().min(0),
+  latencyMsAt: z.record(text, z.number().min(0)),
+  orderRate: orByVenue(text.refine((given) => parseOrderRate(given) !== undefined, `expected ${AN_ORDER_RATE}`)),
   queue: z.enum(Object.keys(QUEUE_MODELS)),
   impactFactor: positive,
   halfLifeMs: positive,
@@ -121,6 +129,8 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   }),
   weights: z.record(text, z.number().min(0)),
   bars: bySymbol,
+  books: bySymbol,
+  holds: z.record(text, positive),
   data,
   parameters: bySymbol,
   from: text.or(z.date()),
@@ -188,9 +198,10 @@ export async function prepare(
   more: Readonly<Record<string, z.ZodType>>,
 ): Promise<Prepared> {
   checkOptions(call, options, { ...SHAPE, ...more });
-  const { strategy, bars, runs } = options;
-  if (typeof strategy !== "function" && bars !== undefined)
-    throw new UserError(`${call}: bars: a strategy's file exports its own`);
+  const { strategy, runs } = options;
+  for (const name of ["bars", "books"] as const)
+    if (typeof strategy !== "function" && options[name] !== undefined)
+      throw new UserError(`${call}: ${name}: a strategy's file exports its own`);
   using written = new DisposableStack();
   const scratchFolder = (): string =>
     written.adopt(mkdtempSync(join(tmpdir(), "tradeswarm-list-")), (path) => rmSync(path, { recursive: true }));
@@ -206,7 +217,8 @@ async function load(
   strategy: string | AgentFactory<never>,
   options: LabOptions,
 ): Promise<Omit<Prepared, keyof Disposable>> {
-  const { bars, market } = options;
+  const { books, holds, market } = options;
+  const bars = books === undefined ? options.bars : { ...options.bars, books };
   const [from, to] = [options.from, options.to].map((time) => (time instanceof Date ? time.toISOString() : time));
   const [tick, lot, minNotional] = [options.tick, options.lot, options.minNotional].map((given) =>
     eachValue<string | number, string>(given, (step) =>
@@ -238,7 +250,7 @@ async function load(
     rates: [options.rates ?? []].flat(),
     intervalMs: parseInterval(options.interval ?? ""),
     delayBars: options.delay,
-    marketModel: market && { ...DEFAULT_MODEL, ...(typeof market === "string" ? { layer: market } : market) },
+    holds: holds && Object.fromEntries(Object.entries(holds).map(([asset, qty]) => [asset.toUpperCase(), String(qty)])),
     wantsVenues: typeof strategy === "string" && namesExchanges(strategy),
   });
   const file = typeof strategy === "string" ? strategy : undefined;
@@ -248,13 +260,11 @@ async function load(
     typeof strategy === "string" || bars === undefined
       ? strategy
       : onBarsOf<AgentFactory<never>>((setup) => strategy(setup), bars);
-  return {
-    file,
-    swarm,
-    sources,
-    settings,
-    inputs: await loadInputs({ ...sources, agent, readsBook: market !== undefined }),
-  };
+  const inputs = await loadInputs({ ...sources, agent, readsBook: (market ?? holds) !== undefined });
+  const usual = inputs.usualLayer && { layer: inputs.usualLayer };
+  const given = typeof market === "string" ? { layer: market } : market;
+  const marketModel = (given ?? usual) && { ...DEFAULT_MODEL, ...usual, ...given };
+  return { file, swarm, sources, settings: { ...settings, marketModel }, inputs };
 }
 
 function strategyProblem(strategy: unknown): string | undefined {

@@ -10,12 +10,13 @@ import { withSharesNamed } from "../../desk/model/limits.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
 import { type LimitTexts, type Member, type Swarm, withChanges } from "../../runs/inputs/swarm-file.ts";
 import { limitsOfSwarm, stricter } from "../../runs/inputs/swarm-limits.ts";
-import { ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { type LoadedSwarm, ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
 import { type BacktestSettings, type FittedTrader, settingsOf } from "../settings.ts";
 import { isMeantBy, venueNamesOf } from "../venues/venue-names.ts";
 import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
+import { declaresBooks } from "../books/staged-books.ts";
 
 export interface MemberOptions {
   readonly name: string;
@@ -57,6 +58,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const isOneFunded = weights.filter((weight) => weight > 0).length === 1;
   const limitsOfSum = isOneFunded ? {} : ofSum;
   const isInStep = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
+  checkBooks(options, loaded);
   checkLayer(options, isInStep);
   checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]));
   checkPeriod(swarm, options.bars.intervalMs);
@@ -131,6 +133,18 @@ function checkPeriod({ rebalancing }: Swarm, rowMs: number): void {
   const period = intervalText(rebalancing.everyMs);
   const hint = /^\d+m$/.test(period) ? `; ${period} means minutes, and ${period}o months` : "";
   throw new UserError(`rebalance: ${period} is shorter than the data's ${intervalText(rowMs)} bars${hint}`);
+}
+
+function checkBooks({ holds, book, otherBooks = [] }: BacktestOptions, { modules }: LoadedSwarm): void {
+  for (const [name, { create }] of modules)
+    if (declaresBooks(create))
+      throw new UserError(
+        `the member ${name} exports books, and in a swarm's backtest the members would not share a queue: backtest it alone`,
+      );
+  if (holds !== undefined)
+    throw new UserError("--holds gives coins to one strategy, found a swarm: backtest that member alone");
+  if (otherBooks.length > 0 || (book?.parts.length ?? 0) > 1)
+    throw new UserError("--data: a swarm's backtest takes one recording of an order book: backtest each member alone");
 }
 
 function checkLayer(options: BacktestOptions, isInStep: boolean): void {

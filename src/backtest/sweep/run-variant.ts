@@ -12,7 +12,7 @@ import { trialOf } from "../../runs/performance/trials.ts";
 import type { Trial } from "../../runs/performance/trials.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
-import type { RecordedBook } from "../layers/recorded-book.ts";
+import type { RecordedBook } from "../books/recorded-book.ts";
 import { type BacktestRecord, runWithServices } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { BacktestOptions } from "../stage.ts";
@@ -31,6 +31,7 @@ export interface SweepInputs {
   readonly bars: SpooledBars["source"];
   readonly others?: readonly SpooledBars["source"][];
   readonly book?: RecordedBook | undefined;
+  readonly otherBooks?: BacktestOptions["otherBooks"];
   /** Of the data files. */
   readonly sha256: string;
   readonly funding: Funding | undefined;
@@ -77,9 +78,19 @@ export function sweepInputsOf(
   inputs: BacktestInputs,
   settings: BacktestSettings,
 ): SweepInputs {
-  const { name, bars, others, book, funding, sha256, dataFindings } = inputs;
+  const { name, bars, others, book, otherBooks, funding, sha256, dataFindings } = inputs;
   const series = { bars: bars.source, others: others.map(({ source }) => source) };
-  return { agentPath: file && resolve(file), name, ...series, book, sha256, funding, dataFindings, settings };
+  return {
+    agentPath: file && resolve(file),
+    name,
+    ...series,
+    book,
+    otherBooks,
+    sha256,
+    funding,
+    dataFindings,
+    settings,
+  };
 }
 
 /** All that the runs share, with bars that can be read. */

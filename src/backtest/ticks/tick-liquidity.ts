@@ -4,11 +4,12 @@ import { Side } from "../../model/side.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Liquidity, Offer } from "../bars/liquidity.ts";
 import type { OwnImpact } from "../bars/own-impact.ts";
-import type { LevelEvent, TapeBook } from "./book-tape.ts";
+import type { LevelEvent } from "../books/book-tape.ts";
+import type { LevelBook } from "../books/level-book.ts";
 
 export interface TickLiquidityOptions {
   /** Without a book, the last buy is the ask and the last sale the bid. */
-  readonly book: TapeBook | undefined;
+  readonly book: LevelBook | undefined;
   /** Whether takers get only what each level shows. */
   readonly hasDepth: boolean;
   readonly impact: OwnImpact | undefined;
@@ -51,6 +52,10 @@ export class TickLiquidity implements Liquidity {
     this.shiftTicks = this.#options.impact?.shiftTicks(this.#lastTicks[Side.buy] || this.midTicks) ?? 0;
   }
 
+  forgetTaken(): void {
+    for (const taken of this.#taken) taken.clear();
+  }
+
   onTrade(side: Side | undefined, priceTicks: Ticks): void {
     const last = this.#lastTicks;
     last[Side.buy] = side === Side.sell ? Math.max(last[Side.buy], priceTicks) : priceTicks;
@@ -65,6 +70,7 @@ export class TickLiquidity implements Liquidity {
   }
 
   available({ side, limitTicks }: Leg, _volumeLots: Lots, wantedLots: Lots): Lots {
+    if (this.#options.book?.isHidden === true) return 0;
     if (!this.#options.hasDepth) return wantedLots;
     let lots = 0;
     for (let price = this.touchTicks(side); price > 0 && lots < wantedLots; price = this.#next(side, price)) {

@@ -1,11 +1,12 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
-import type { Side } from "../../model/side.ts";
+import { Side } from "../../model/side.ts";
 import { isReached, signOf } from "../bars/bar-order.ts";
 import type { BarOrder } from "../bars/bar-order.ts";
 import type { BarOrders } from "../bars/bar-orders.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
-import type { LevelEvent, Tape } from "./book-tape.ts";
+import type { LevelEvent } from "../books/book-tape.ts";
+import type { LoggedTape } from "../books/logged-tape.ts";
 import type { QueueModel } from "./queue-models.ts";
 import type { TickLiquidity } from "./tick-liquidity.ts";
 
@@ -14,9 +15,11 @@ export interface TickVenueParts {
   readonly account: MarginAccount;
   readonly liquidity: TickLiquidity;
   /** Without a book the queue is unknown, so only a trade through an order's price fills it. */
-  readonly tape: Tape | undefined;
+  readonly tape: LoggedTape | undefined;
   /** With a book and no model, every order is first in its queue. */
   readonly queue: QueueModel | undefined;
+  /** See `MarketModel`. */
+  readonly queueFactor: number;
 }
 
 /** A resting leg's place in the queue. */
@@ -27,6 +30,8 @@ interface Place {
   /** Recorded orders up to this one came first. */
   lastAheadId: number;
   aheadLots: Lots;
+  /** Ahead of it too, and not in the recording. Only trades take them away. */
+  unseenLots: Lots;
 }
 
 /** Fills orders event by event. Order types, account and fees are those of bars, so that results can be compared. */
@@ -34,7 +39,12 @@ export class TickVenue {
   readonly #parts: TickVenueParts;
   /** Within each side by price, then by time. */
   readonly #places: Place[] = [];
-  readonly #queued = new WeakSet<Leg>();
+  readonly #queued = new Set<Leg>();
+  /** Whether all orders are limits that wait in their queues, and none has changed since `match`. */
+  #isSettled = false;
+  /** Of the limits that wait. */
+  #highestBidTicks: Ticks = 0;
+  #lowestAskTicks: Ticks = Infinity;
 
   constructor(parts: TickVenueParts) {
     this.#parts = parts;
@@ -43,6 +53,7 @@ export class TickVenue {
 
   expire(nowNs: Nanos): void {
     const { orders } = this.#parts;
+    if (this.#isSettled) return;
     for (const order of orders.all) if (nowNs >= order.expiresNs) orders.end(order, "expired", "none");
   }
 
@@ -55,7 +66,10 @@ export class TickVenue {
       if (beyond < 0 || (beyond === 0 && (taker === side || place.aheadLots === Infinity))) continue;
       const aheadLots = beyond > 0 ? 0 : place.aheadLots;
       place.aheadLots = Math.max(0, aheadLots - lots);
-      filled += this.#make(place, Math.round(lots - aheadLots) - filled);
+      const reachingLots = Math.round(lots - aheadLots) - filled;
+      const unseenLots = beyond > 0 ? 0 : place.unseenLots;
+      place.unseenLots = Math.max(0, unseenLots - Math.max(0, reachingLots));
+      filled += this.#make(place, reachingLots - unseenLots);
     }
     liquidity.onTrade(taker, priceTicks);
     const ticks = liquidity.shifted(priceTicks);
@@ -80,12 +94,35 @@ export class TickVenue {
     }
   }
 
+  /** Somebody else may have added or changed an order. */
+  stir(): void {
+    this.#isSettled = false;
+  }
+
+  /** After a gap, orders are last in their queues. */
+  startAfresh(): void {
+    this.#places.length = 0;
+    this.#queued.clear();
+    this.#parts.liquidity.forgetTaken();
+    this.stir();
+  }
+
+  /** Stands for `match` after a frame. Most frames reach no order. Own impact only moves the market away from one. */
+  matchIfStirred(): void {
+    const { liquidity } = this.#parts;
+    const isClear =
+      liquidity.touchTicks(Side.buy) > this.#highestBidTicks && liquidity.touchTicks(Side.sell) < this.#lowestAskTicks;
+    if (!isClear || !this.#isSettled) this.match();
+  }
+
   /** Lets every order act on the market as it is now. An order waits while there is no price for it. */
   match(): void {
     const { orders, liquidity } = this.#parts;
     if (orders.all.length === 0) return;
+    this.#isSettled = true;
     for (const order of orders.all) {
-      const ticks = order.state === "done" ? 0 : liquidity.marketTicks(order.legs[0].side);
+      const hasArrived = order.state === "new" || order.change !== undefined;
+      const ticks = order.state === "done" || !hasArrived ? 0 : liquidity.marketTicks(order.legs[0].side);
       if (ticks > 0) orders.receive(order, ticks);
       for (const leg of order.legs) if (isWorking(order, leg)) this.#work(order, leg);
     }
@@ -94,9 +131,16 @@ export class TickVenue {
     for (const place of places) {
       this.#cross(place);
       if (isWorking(place.order, place.leg)) places[kept++] = place;
+      else this.#queued.delete(place.leg);
     }
     while (places.length > kept) places.pop();
     orders.sweep();
+    this.#isSettled &&= kept === orders.all.length && orders.all.every(onlyWaits);
+    this.#highestBidTicks = 0;
+    this.#lowestAskTicks = Infinity;
+    for (const { leg, limitTicks } of places)
+      if (leg.side === Side.buy) this.#highestBidTicks = Math.max(this.#highestBidTicks, limitTicks);
+      else this.#lowestAskTicks = Math.min(this.#lowestAskTicks, limitTicks);
     // Every event meets every order here.
     if (orders.exits.unmet.size > 0) orders.exits.unmet.clear();
   }
@@ -104,7 +148,7 @@ export class TickVenue {
   #work(order: BarOrder, leg: Leg): void {
     const { orders, liquidity } = this.#parts;
     const sign = signOf(leg.side);
-    const ticks = liquidity.marketTicks(leg.side);
+    const ticks = isLimit(leg) ? 0 : liquidity.marketTicks(leg.side);
     if (ticks > 0 && leg.triggerTicks !== undefined) {
       orders.exits.trail(order, leg, ticks);
       if (isReached(leg, sign, ticks)) orders.reach(order, leg, ticks);
@@ -114,10 +158,11 @@ export class TickVenue {
   }
 
   #join(order: BarOrder, leg: Leg, limitTicks: Ticks): void {
-    const { tape, queue } = this.#parts;
-    const place = { order, leg, limitTicks, lastAheadId: tape?.newestOrderId ?? 0, aheadLots: Infinity };
+    const { tape, queue, queueFactor } = this.#parts;
+    const place = { order, leg, limitTicks, lastAheadId: tape?.newestOrderId ?? 0, aheadLots: Infinity, unseenLots: 0 };
     if (tape !== undefined)
       place.aheadLots = queue === undefined ? 0 : tape.book.levelLots(leg.side, this.#levelOf(place));
+    if (queueFactor > 1) place.unseenLots = (queueFactor - 1) * Math.max(place.aheadLots, order.leavesLots);
     this.#queued.add(leg);
     this.#places.splice(this.#places.findLastIndex((other) => rankOf(other) >= rankOf(place)) + 1, 0, place);
   }
@@ -126,6 +171,7 @@ export class TickVenue {
   #cross(place: Place): void {
     const { liquidity } = this.#parts;
     const { side } = place.leg;
+    if (signOf(side) * (place.limitTicks - liquidity.touchTicks(side)) < 0) return;
     while (isWorking(place.order, place.leg)) {
       const ticks = liquidity.bestLeft(side);
       if (ticks === 0 || signOf(side) * (this.#levelOf(place) - ticks) < 0) return;
@@ -138,6 +184,7 @@ export class TickVenue {
     if (lots <= 0 || !isWorking(order, leg)) return 0;
     const { orders } = this.#parts;
     const before = order.filledLots;
+    this.stir();
     orders.lotsLeft = lots;
     orders.reach(order, leg, limitTicks);
     return order.filledLots - before;
@@ -152,6 +199,14 @@ export class TickVenue {
 
 function isWorking(order: BarOrder, leg: Leg): boolean {
   return order.state === "working" && order.legs.includes(leg);
+}
+
+function isLimit({ triggerTicks, limitTicks }: Leg): boolean {
+  return triggerTicks === undefined && limitTicks !== undefined;
+}
+
+function onlyWaits({ state, change, expiresNs, legs }: BarOrder): boolean {
+  return state === "working" && change === undefined && expiresNs === Infinity && legs.length === 1 && isLimit(legs[0]);
 }
 
 function rankOf({ leg, limitTicks }: Place): number {

@@ -33,6 +33,7 @@ interface VenueSources {
   /** One for each path. */
   readonly tags: readonly VenueTag[];
   readonly instruments: readonly InstrumentDescriptions[];
+  readonly hasBooks: boolean;
 }
 
 interface VenueFiles {
@@ -59,7 +60,7 @@ export async function openVenues(sources: VenueSources, options: BarOptions): Pr
   if (chosenVenue !== undefined) checkVenue("--symbol", chosenVenue, [...byVenue.keys()]);
   for (const [venue, files] of byVenue) {
     if ((chosenVenue ?? venue) !== venue) continue;
-    const own = await openVenue(venue, files, sources.instruments, options);
+    const own = await openVenue(venue, files, sources, options);
     read.push(...own.read);
     findings.push(...own.findings.map((finding) => ({ ...finding, sentence: `At ${venue}: ${finding.sentence}` })));
     for (const bars of own.traded)
@@ -77,7 +78,7 @@ export async function openVenues(sources: VenueSources, options: BarOptions): Pr
 async function openVenue(
   venue: string,
   files: VenueFiles,
-  instruments: VenueSources["instruments"],
+  { instruments, hasBooks }: VenueSources,
   given: BarOptions,
 ): Promise<VenueData> {
   const wanted = given.wantedSymbols?.map((name) => splitMarketName(name));
@@ -89,9 +90,9 @@ async function openVenue(
   };
   const paths = files.candles.filter((path) => downloadOf(path)?.isFunding !== true);
   const { series: read, findings } = await openUniverse(paths, options);
-  if (read.some(({ kind }) => kind !== "candles"))
+  if (!hasBooks && read.some(({ kind }) => kind !== "candles"))
     throw new UserError(
-      `--data: a backtest by venue takes only candles, found trades or an order book at ${venue}: make candles with tradeswarm data resample`,
+      `--data: a backtest by venue takes candles or order books, found trades at ${venue}: add --market queue if they have a book, or make candles with tradeswarm data resample`,
     );
   const traded = namedAsWanted(chainContracts(read, instruments, findings), { ...options, findings });
   const symbols = traded.map(({ symbol }) => symbol);

@@ -22,7 +22,7 @@ import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
-import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
+import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
@@ -66,7 +66,7 @@ export async function backtestCommand(
     );
   const sources = {
     ...files,
-    readsBook: hasMarketModel(options) || options.queue !== undefined,
+    readsBook: readsBook(options),
   };
   const bar = new ProgressBar(terminal);
   const started = new Date();
@@ -86,7 +86,10 @@ export async function backtestCommand(
       isCostConfirmed: options.confirmCost === true,
       outsideTests: await outsideTestsOf(options),
     };
-    const book = inputs.book && { ...inputs.book, isPlayedOnce: !checks.isChecked && !checks.isCompared };
+    const isPlayedOnce = !checks.isChecked && !checks.isCompared;
+    const [book, ...otherBooks] = [inputs.book, ...(inputs.otherBooks ?? [])].map(
+      (each) => each && { ...each, isPlayedOnce },
+    );
     const isTold = options.json !== true && !terminal.isQuiet;
     let checked =
       options.queueUrl === undefined
@@ -94,7 +97,7 @@ export async function backtestCommand(
             runChecked({
               ...checks,
               file,
-              inputs: { ...inputs, book },
+              inputs: { ...inputs, book, otherBooks },
               settings,
               show: (share, text) => bar.update(share, text),
               onDivided: isTold

@@ -7,13 +7,19 @@ import type { QueueModelName } from "../../backtest/ticks/queue-models.ts";
 import { QUEUE_MODELS } from "../../backtest/ticks/queue-models.ts";
 import { rate } from "./backtest-options.ts";
 import { milliseconds, positive } from "../shell/option-values.ts";
+import { AN_ORDER_RATE, parseOrderRate } from "../../backtest/ticks/order-rate.ts";
+import type { ByVenue } from "../../backtest/venues/venue-options.ts";
+import { type Holds, holdsOption } from "../shell/holds-option.ts";
+import { byVenue } from "./venue-flags.ts";
 
 const MODEL_NAMES = Object.keys(QUEUE_MODELS).join(", ");
 
 export interface MarketFlags {
   readonly market?: MarketLayer;
   readonly compare?: boolean;
-  readonly latency?: number;
+  readonly latency?: ByVenue<number>;
+  readonly orderRate?: ByVenue<string>;
+  readonly holds?: Holds | undefined;
   readonly queue?: QueueModelName;
   /** The other meaning of `--queue`: a job queue. */
   readonly queueUrl?: string;
@@ -27,10 +33,23 @@ export interface MarketFlags {
 export function addMarketFlags(command: Command): Command {
   return (
     command
-      .addOption(new Option("--market <layer>", "how realistic the market is (default: bars)").choices(MARKET_LAYERS))
-      .option("--latency <duration>", "round-trip latency to the venue, for tick data (default: 10ms)", (text) =>
-        /^0(?:[mun]?s)?$/.test(text) ? 0 : milliseconds(text),
+      .addOption(
+        new Option(
+          "--market <layer>",
+          "how realistic the market is (default: queue for a strategy with books, else bars)",
+        ).choices(MARKET_LAYERS),
       )
+      .option(
+        "--latency <duration>",
+        "round-trip latency for tick data; binance=5ms to one venue (default: 10ms)",
+        byVenue(latency),
+      )
+      .option(
+        "--order-rate <limit>",
+        "orders that a venue takes, such as 300/10s, binance=100/10s or none (default: what it has published)",
+        byVenue(orderRate),
+      )
+      .addOption(holdsOption("on order books, start with coins that --cash pays for, such as BTC=0.1; may be repeated"))
       .option(
         "--queue <model|url>",
         `redis://… to run on workers, or a queue model: ${MODEL_NAMES} (default: exact on single orders, else risk-averse); repeat it for both`,
@@ -68,9 +87,23 @@ export function addMarketFlags(command: Command): Command {
   );
 }
 
+function latency(text: string): number {
+  return /^0(?:[mun]?s)?$/.test(text) ? 0 : milliseconds(text);
+}
+
+function orderRate(text: string): string {
+  if (parseOrderRate(text) === undefined) throw new InvalidArgumentError(`Expected ${AN_ORDER_RATE}.`);
+  return text;
+}
+
 function exponent(text: string): number {
   if (Number(text) >= 0.1 && Number(text) <= 1) return Number(text);
   throw new InvalidArgumentError("Expected a number from 0.1 to 1.");
+}
+
+/** Whether an option needs the data's order book, if only to say why it does not fit. */
+export function readsBook(flags: MarketFlags): boolean {
+  return hasMarketModel(flags) || (flags.queue ?? flags.holds) !== undefined;
 }
 
 export function hasMarketModel({ market, compare }: MarketFlags): boolean {
@@ -80,13 +113,19 @@ export function hasMarketModel({ market, compare }: MarketFlags): boolean {
 /** `--compare` alone reports on the last layer that the data supports. @throws {UserError} for a flag without effect */
 export function marketModelOf(
   flags: MarketFlags & { readonly delay?: number },
-  data: LayerData,
+  data: LayerData & { readonly usualLayer?: MarketLayer | undefined },
 ): MarketModel | undefined {
   const deepest =
     flags.compare === true ? MARKET_LAYERS.findLast((layer) => obstacleTo(layer, data) === undefined) : undefined;
+  const latencies: Readonly<Record<string, number>> =
+    typeof flags.latency === "number" ? { "*": flags.latency } : { ...flags.latency };
+  const { "*": latencyMs = DEFAULT_MODEL.latencyMs, ...latencyMsAt } = latencies;
   const model: MarketModel = {
-    layer: flags.market ?? deepest ?? "bars",
-    latencyMs: flags.latency ?? DEFAULT_MODEL.latencyMs,
+    ...DEFAULT_MODEL,
+    layer: flags.market ?? deepest ?? data.usualLayer ?? "bars",
+    latencyMs,
+    ...(typeof flags.latency === "object" && { latencyMsAt }),
+    orderRate: flags.orderRate,
     queue: flags.queue,
     impactFactor: flags.impact ?? DEFAULT_MODEL.impactFactor,
     halfLifeMs: flags.halfLife ?? DEFAULT_MODEL.halfLifeMs,
@@ -99,6 +138,8 @@ export function marketModelOf(
   const plan = planOf({ ...model, layer: deepest ?? model.layer }, data);
   for (const [flag, value, layer, isUsed] of [
     ["--latency", flags.latency, "ticks", plan.hasTicks],
+    ["--order-rate", flags.orderRate, "ticks", plan.hasTicks],
+    ["--holds", flags.holds, "queue", plan.hasTicks && data.book !== undefined],
     ["--queue", flags.queue, "queue", plan.queue !== undefined],
     ["--impact", flags.impact, "impact", plan.hasImpact],
     ["--almgren", flags.almgren, "impact", model.layer === "impact"],
@@ -113,5 +154,5 @@ export function marketModelOf(
   }
   if (plan.hasTicks && flags.almgren !== undefined) throw new UserError("--almgren needs candles, found trades");
   if (plan.hasTicks && (flags.delay ?? 0) > 0) throw new UserError("--delay counts bars; on ticks use --latency");
-  return hasMarketModel(flags) ? model : undefined;
+  return hasMarketModel(flags) || data.usualLayer !== undefined ? model : undefined;
 }

@@ -3,7 +3,9 @@ import { InvalidArgumentError, Option } from "commander";
 /** By asset in capitals, a quantity above 0 as decimal text. */
 export type Holds = Readonly<Record<string, string>>;
 
-export function holdsOption(description: string): Option {
+export function holdsOption(
+  description = "start with these coins, which --cash pays for, such as BTC=0.1; may be repeated",
+): Option {
   return new Option("--holds <asset=quantity>", description).argParser(parseHolds);
 }
 

@@ -19,10 +19,10 @@ import { netAmountOf } from "./pair-text.ts";
 import { marketText, subjectOf } from "../monitor/market-text.ts";
 
 /** The pause after an attempt that has traded nothing. It doubles each time. */
-const PAUSE_NS = 100 * NS_PER_MILLISECOND;
-const PAUSE_NS_MAX = 2 * NS_PER_SECOND;
+export const PAUSE_NS = 100 * NS_PER_MILLISECOND;
+export const PAUSE_NS_MAX = 2 * NS_PER_SECOND;
 /** After a hedge has failed, a quote that came back at once would only be filled and unwound again. */
-const COOLING_NS = 10 * NS_PER_SECOND;
+export const COOLING_NS = 10 * NS_PER_SECOND;
 /** A desk that is ending has only seconds left to unwind. */
 const SHUTDOWN_NS = 2 * NS_PER_SECOND;
 /** A starting desk has this long to reach both venues before `within` counts. */

@@ -16,14 +16,17 @@ export class DatasetFile {
   /** Where the first chunk starts. */
   readonly firstChunkOffset: number;
   #fd: number | undefined;
+  readonly #isLent: boolean;
 
   /**
+   * @param fd the file, if the caller keeps it open
    * @throws {DatasetError} where the file is no dataset, has another version, or its header is damaged.
    * @throws {UserError} where the file cannot be opened.
    */
-  constructor(path: string) {
+  constructor(path: string, fd?: number) {
     this.path = path;
-    this.#fd = openForReading(path);
+    this.#isLent = fd !== undefined;
+    this.#fd = fd ?? openForReading(path);
     try {
       this.byteLength = fstatSync(this.#fd).size;
       const { header, byteLength } = this.#readHeader();
@@ -49,7 +52,7 @@ export class DatasetFile {
   }
 
   close(): void {
-    if (this.#fd !== undefined) closeSync(this.#fd);
+    if (this.#fd !== undefined && !this.#isLent) closeSync(this.#fd);
     this.#fd = undefined;
   }
 

@@ -33,8 +33,8 @@ export class DatasetReader {
   #footer: DatasetFooter | undefined;
 
   /** @throws {DatasetError} where the header is no good; {UserError} where the file cannot be opened. */
-  constructor(path: string) {
-    this.#file = new DatasetFile(path);
+  constructor(path: string, fd?: number) {
+    this.#file = new DatasetFile(path, fd);
     this.path = path;
     this.header = this.#file.header;
     this.columns = this.header.columns.map(({ type }) => newColumn(type, this.header.rowsPerChunk));

@@ -18,8 +18,8 @@ export class RecordingReader {
   readonly #chunk: Mutable<RecordingChunk>;
 
   /** @throws {DatasetError} where the file is no dataset, damaged at its start, or holds something else. */
-  constructor(path: string) {
-    this.#dataset = new DatasetReader(path);
+  constructor(path: string, fd?: number) {
+    this.#dataset = new DatasetReader(path, fd);
     this.header = this.#dataset.header;
     if (!areRecordingColumns(this.header.columns)) {
       this.#dataset.close();

@@ -99,9 +99,9 @@ export class RecordedFlow implements OrderFlow {
   #row = 0;
   /** Update id of the newest levels played; Infinity while there is no book, so that no quote is newer. */
   #depthSequence = Infinity;
-  /** Update id of the last quote played, and the row of its bid. */
+  /** Update id of the last quote played, and its recorded prices by side. */
   #quoteSequence = -1;
-  #quoteRow = 0;
+  readonly #quotePrices = new Int32Array(2);
 
   constructor(options: RecordedFlowOptions) {
     assert(options.speed > 0, "a recording is played at a speed above 0");
@@ -140,6 +140,16 @@ export class RecordedFlow implements OrderFlow {
     this.#mirror.attach(book, execute);
     this.#play(this.#row++);
     this.#lookAhead();
+  }
+
+  /** For rows that are a window on a longer recording. @returns how many the caller must now drop from their start */
+  forgetPlayed(): number {
+    const trade = this.#trades.next;
+    // The last one may be the bid of a quote.
+    const rows = Math.max(0, Math.min(this.#row - 1, trade < 0 ? Infinity : trade));
+    this.#row -= rows;
+    this.#trades.forget(rows);
+    return rows;
   }
 
   #lookAhead(): void {
@@ -220,10 +230,7 @@ export class RecordedFlow implements OrderFlow {
     const side = rows.side[row] as Side;
     this.#depthSequence = rows.sequence[row];
     // A quote that has overtaken this frame has the newer word on its own price and on better ones.
-    if (
-      rows.sequence[row] >= this.#quoteSequence ||
-      isBetter(side, rows.price[this.#quoteRow + side], rows.price[row])
-    ) {
+    if (rows.sequence[row] >= this.#quoteSequence || isBetter(side, this.#quotePrices[side], rows.price[row])) {
       this.#playTradesBefore(row, price, lots);
       this.#mirror.setLevel(side, price, lots);
     }
@@ -241,7 +248,8 @@ export class RecordedFlow implements OrderFlow {
     this.#playTradesBefore(row, bid, bidLots);
     this.#playTradesBefore(row + 1, ask, askLots);
     this.#quoteSequence = this.#rows.sequence[row];
-    this.#quoteRow = row;
+    this.#quotePrices[Side.buy] = this.#rows.price[row];
+    this.#quotePrices[Side.sell] = this.#rows.price[row + 1];
     mirror.removeBetter(Side.buy, bid);
     mirror.removeBetter(Side.sell, ask);
     mirror.setLevel(Side.buy, bid, bidLots);

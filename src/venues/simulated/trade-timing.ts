@@ -1,7 +1,7 @@
 import { type RecordingChunk, RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
 
 /** A trade is played at most this long before it was received, which bounds the harm of a damaged time. */
-const LATENESS_NS_MAX = 5e9;
+export const LATENESS_NS_MAX = 5e9;
 /** A trade waits at most this long for the quote that shows it. */
 const WAIT_NS_MAX = 250e6;
 /** How far the estimated time of a row without a venue's time may be off. */
@@ -33,6 +33,12 @@ export class TradeTiming {
     const { rows, kind } = this.#rows;
     while (this.#cursor < rows && kind[this.#cursor] !== RowKind.trade) this.#cursor++;
     return this.#cursor < rows ? this.#cursor : -1;
+  }
+
+  /** So many rows at the start have been dropped. */
+  forget(rows: number): void {
+    this.#cursor -= rows;
+    this.#quoteCursor = Math.max(0, this.#quoteCursor - rows);
   }
 
   /** Marks the next trade as played. */

@@ -7,7 +7,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
 import { dataFinding } from "../../data/data-findings.ts";
 import { importRecording, isRecording } from "../../data/import-recording.ts";
-import { openBook, type RecordedBook } from "./recorded-book.ts";
+import { type BookFile, bookFilesAt } from "./open-books.ts";
 
 /** The book in DBN files, if they have one. What its import notes is added to the findings. @throws {UserError} */
 export async function openDbnBook(
@@ -17,8 +17,8 @@ export async function openDbnBook(
     findings,
     onProgress,
   }: Pick<BarOptions, "onProgress"> & { symbols: readonly string[]; findings: Finding[] },
-): Promise<RecordedBook | undefined> {
-  if (!(await isRecording(inputPath, moreInputPaths))) return undefined;
+): Promise<BookFile[]> {
+  if (!(await isRecording(inputPath, moreInputPaths))) return [];
   if (symbols.length > 1)
     throw new UserError(`--data: an order book holds one instrument: choose with --symbol from ${namesText(symbols)}`);
   const folder = mkdtempSync(join(tmpdir(), "tradeswarm-dbn-"));
@@ -33,7 +33,7 @@ export async function openDbnBook(
     for (const warning of warnings)
       if (!findings.some(({ sentence }) => sentence.includes(warning)))
         findings.push(dataFinding("note", `${warning}.`));
-    return openBook([outputPath]);
+    return bookFilesAt([{ path: outputPath }]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,0 +1,89 @@
+import type { Nanos } from "../../core/units.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import { Side } from "../../model/side.ts";
+import type { TapeListener } from "./book-tape.ts";
+import type { LevelBook } from "./level-book.ts";
+import { LoggedTape } from "./logged-tape.ts";
+import type { RecordedBook } from "./recorded-book.ts";
+import { logOf } from "./tape-log.ts";
+
+/** The orders that rest in a book, and the feed that shows it. */
+export interface BookTrader extends TapeListener {
+  beforeFrame(): void;
+  /** @returns whether its agent has news */
+  afterFrame(): boolean;
+  /** A gap has begun or ended. */
+  onGap(): void;
+}
+
+export interface BookFollower {
+  readonly wantsEachChange: boolean;
+  onChange(): void;
+}
+
+export interface Playing {
+  readonly originMs: number;
+  readonly startMs: number;
+  /** Which lack of data stops all trading. Otherwise the last book stands until the next. */
+  readonly stopsAt: "nothing" | "gaps" | "gaps and the end";
+}
+
+/** A recorded book in one run, on the agent's clock. */
+export class PlayedBook {
+  readonly tape: LoggedTape;
+  readonly levels: LevelBook;
+  /** Infinity after the last frame. */
+  nextNs: Nanos;
+  /** Whether it is whole, and has both sides. */
+  isTrusted = false;
+  /** Undefined if it is only watched. */
+  trader: BookTrader | undefined;
+  readonly followers: BookFollower[] = [];
+  readonly #startNs: Nanos;
+  readonly #stopsAt: Playing["stopsAt"];
+  #hasBegun = false;
+
+  /** @throws {UserError} if the instrument's grid cannot hold the book */
+  constructor(book: RecordedBook, instrument: Instrument, { originMs, startMs, stopsAt }: Playing) {
+    this.tape = new LoggedTape(logOf(book, instrument));
+    this.levels = this.tape.book;
+    this.#stopsAt = stopsAt;
+    this.#startNs = Number(book.startUnixNs - BigInt(originMs) * 1_000_000n);
+    this.nextNs = this.#startNs + this.tape.nextNs;
+    while (this.nextNs < (startMs - originMs) * 1e6) this.playFrame();
+  }
+
+  get isInGap(): boolean {
+    return this.levels.isHidden;
+  }
+
+  /** @returns whether an agent has news */
+  playFrame(): boolean {
+    const { tape, levels } = this;
+    const trader = levels.isHidden ? undefined : this.trader;
+    trader?.beforeFrame();
+    tape.playFrame(trader);
+    this.nextNs = this.#startNs + tape.nextNs;
+    let hasNews = trader?.afterFrame() === true;
+
+    this.#hasBegun ||= tape.isWhole;
+    if (this.#lacksData() !== levels.isHidden) {
+      levels.isHidden = !levels.isHidden;
+      this.trader?.onGap();
+      hasNews = true;
+    }
+    const wasTrusted = this.isTrusted;
+    this.isTrusted = tape.isWhole && levels.bestPriceTicks(Side.buy) > 0 && levels.bestPriceTicks(Side.sell) > 0;
+    for (const follower of this.followers) {
+      if (wasTrusted === this.isTrusted && !follower.wantsEachChange) continue;
+      follower.onChange();
+      hasNews = true;
+    }
+    return hasNews || wasTrusted !== this.isTrusted;
+  }
+
+  #lacksData(): boolean {
+    if (this.tape.isWhole) return this.nextNs === Infinity && this.#stopsAt === "gaps and the end";
+    return this.#hasBegun && this.#stopsAt !== "nothing";
+  }
+}
