@@ -16,10 +16,10 @@ export const HEAT_MAP_STYLE = `
 
 /** The mean score by two parameters, given as indices of axes. With one parameter, the map is a single row. */
 export function heatMap(
-  { plan, variants }: Sweep,
+  { plan, objective, variants }: Sweep,
   { across, down }: { readonly across: number; readonly down: number },
 ): string {
-  const { title, text } = FIGURES[plan.objective];
+  const { title, text } = FIGURES[objective];
   const [x, y] = [plan.space.axes[across], plan.space.axes.at(down)];
   // A sparse search would leave a fine map empty.
   const bins =

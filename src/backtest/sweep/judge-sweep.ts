@@ -9,7 +9,7 @@ import { withOutsideTests } from "../checks/look-ahead.ts";
 import type { OutsideTest } from "../checks/outside-tests.ts";
 import { derivedColumnFindings } from "../luck/backtest-luck.ts";
 import { luckFinding } from "../luck/luck.ts";
-import type { Sweep } from "./run-sweep.ts";
+import { SCORE_NAMES, type Sweep } from "./run-sweep.ts";
 import { parametersText, sizeOf } from "./space.ts";
 
 export interface JudgedSweep extends Sweep {
@@ -28,7 +28,10 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
     { runs: plan.runs, data: plan.inputs.sha256 },
     variants.map(({ runs }) => runs[0].trial),
   );
-  const findings = withOutsideTests([...searchFindings(sweep), ...(best.findings ?? [])], outsideTests);
+  const findings = withOutsideTests(
+    [...objectiveFindings(sweep), ...searchFindings(sweep), ...(best.findings ?? [])],
+    outsideTests,
+  );
   const results = resultsOf({ ...best, trials, findings });
   const sharpes = trials.sharpes.map((each) => each ?? 0);
   const spread = { trials: sharpes.length, variance: deviation(sharpes) ** 2 / periodsPerYear(best) };
@@ -40,6 +43,19 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
     deflatedSharpe: deflated,
     overfitting: trials.overfitting ?? null,
   };
+}
+
+function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Sweep): Generator<Finding> {
+  const name = SCORE_NAMES[plan.objective];
+  if (objective !== plan.objective) {
+    const lacking = variants.filter(({ performance }) => performance[plan.objective] === null).length;
+    const sentence = `The variants are ranked by return, because the ${name} is undefined for ${lacking} of ${variants.length}: it needs more days, with gains and losses.`;
+    yield { check: "objective", severity: "warning", sentence };
+  }
+  if (windowsByReturn > 0) {
+    const sentence = `In ${plural(windowsByReturn, "training window")} the choice went by return, because the ${name} was undefined: train on more days.`;
+    yield { check: "objective", severity: "warning", sentence };
+  }
 }
 
 function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {

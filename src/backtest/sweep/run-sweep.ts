@@ -1,5 +1,4 @@
 import { UserError } from "../../core/errors.ts";
-import { mean } from "../../core/statistics/descriptive.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
@@ -11,14 +10,24 @@ import { inParallel, type Lane, Lanes } from "./lanes.ts";
 import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
 import { type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
-import { joinFolds, type WalkForward } from "./walk-forward.ts";
+import { joinFolds, type Objective, type WalkForward } from "./walk-forward.ts";
+import { chooseByWindow } from "./ranking.ts";
 
 export type { SweepPlan, Variant } from "./sweep-runner.ts";
 
-const SCORE_NAMES = { sharpe: "Sharpe ratio", sortino: "Sortino ratio", calmar: "Calmar ratio", totalReturn: "return" };
+export const SCORE_NAMES = {
+  sharpe: "Sharpe ratio",
+  sortino: "Sortino ratio",
+  calmar: "Calmar ratio",
+  totalReturn: "return",
+};
 
 export interface Sweep {
   readonly plan: SweepPlan;
+  /** The plan's, or the return where that cannot name a winner. */
+  readonly objective: Objective;
+  /** In so many training windows, the plan's could not. */
+  readonly windowsByReturn: number;
   /** The best first. A variant with a failed run is not among them. */
   readonly variants: readonly Variant[];
   readonly failures: readonly FailedRun[];
@@ -41,14 +50,16 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   await using lanes = new Lanes(plan);
   const runner = new SweepRunner(plan, lanes.all);
   await runner.search();
-  const { outcomes, start, failures, ranked: variants } = runner;
+  await runner.fallBackOnReturns();
+  const { objective, outcomes, start, failures, ranked: variants } = runner;
   const runs = outcomes.length;
   const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
   if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
   if (variants.length === 0) throw new UserError(allFailedText(failures));
   const { best, walkForward } = await recordsOf(plan, runner, openInputs(plan.inputs));
   if (plan.walkForward !== undefined && walkForward === undefined) throw tooShort(plan);
-  const sweep = { plan, variants, failures, runs, cached, start, best, walkForward };
+  const windowsByReturn = chooseByWindow(runner.variants).filter(({ isByReturn }) => isByReturn).length;
+  const sweep = { plan, objective, windowsByReturn, variants, failures, runs, cached, start, best, walkForward };
   return plan.luck === undefined ? sweep : { ...sweep, luck: await luckOf(sweep, plan.luck, lanes.all) };
 }
 
@@ -69,7 +80,7 @@ async function recordsOf(
   history: History,
 ): Promise<Pick<Sweep, "best" | "walkForward">> {
   // In the order of the search: ties must not be broken by a ranking that knows the future.
-  const chosen = chooseByWindow(runner.variants);
+  const chosen = chooseByWindow(runner.variants).map(({ variant }) => variant);
   const needed = [...new Set([runner.ranked[0], ...chosen])];
   const records = await runner.recordsOf(needed);
   const [best] = records;
@@ -81,13 +92,13 @@ async function recordsOf(
 
 /** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
 function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
-  const { plan, start, best } = sweep;
+  const { plan, objective, start, best } = sweep;
   const real = openInputs(plan.inputs);
   const total = histories * sweep.runs;
   let done = 0;
   const onProgress = (): void => plan.onProgress?.(Math.min(++done, total), total);
   const searchOn = async (history: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> => {
-    const runner = new SweepRunner({ ...plan, onProgress }, own, { history, start });
+    const runner = new SweepRunner({ ...plan, onProgress }, own, { history, start, objective });
     await runner.search();
     if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
     const walked = plan.walkForward && (await recordsOf(plan, runner, otherHistory(real, history)));
@@ -97,7 +108,7 @@ function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promis
   const teams = [...Map.groupBy(lanes, (_, at) => at % histories).values()];
   return testLuck({
     subject: sweep.walkForward === undefined ? "search" : "walk-forward",
-    scoreName: sweep.walkForward === undefined ? `best ${SCORE_NAMES[plan.objective]}` : "out-of-sample Sharpe ratio",
+    scoreName: sweep.walkForward === undefined ? `best ${SCORE_NAMES[objective]}` : "out-of-sample Sharpe ratio",
     real: achievedBy(sweep.variants[0], sweep.walkForward),
     comparesReturns: mostlyHolds(sweep.walkForward?.record ?? best),
     period: { startMs: best.startMs, endMs: endOfData(plan.inputs) },
@@ -142,17 +153,6 @@ export function checkSearch(
   if (walkForward !== undefined && search === "direct") {
     throw new UserError("--walk-forward needs --search grid or random: the optimiser would have seen the test days");
   }
-}
-
-function chooseByWindow(variants: readonly Variant[]): Variant[] {
-  const best: { variant: Variant; score: number }[] = [];
-  for (const variant of variants) {
-    for (const window of variant.runs[0].trainingScores.keys()) {
-      const score = mean(variant.runs.map((run) => run.trainingScores.at(window) ?? -Infinity));
-      if (window === best.length || score > best[window].score) best[window] = { variant, score };
-    }
-  }
-  return best.map(({ variant }) => variant);
 }
 
 /** Where instruments have fees of their own, the run's fills show what they come to. */

@@ -27,6 +27,9 @@ export interface SweepSummary extends Pick<
   readonly tradeGroups: ResultFigures["tradeGroups"];
   /** Of the best variant, if it is a swarm. */
   readonly members?: ResultFigures["members"];
+  /** Of the best variant, if it makes markets. */
+  readonly maker?: ResultFigures["maker"];
+  /** What the scores are: `totalReturn` if the one that was asked for is undefined. */
   readonly objective: Objective;
   readonly walkForward: (Omit<WalkForward, "record"> & { readonly record?: undefined }) | null;
   readonly findings: readonly Finding[];
@@ -49,7 +52,7 @@ export function storeSweep(sweep: JudgedSweep, command: string): { directory: Ru
 }
 
 export function sweepSummary(sweep: JudgedSweep): SweepSummary {
-  const { plan, runs, cached, trials, deflatedSharpe, overfitting, walkForward, failures } = sweep;
+  const { objective, runs, cached, trials, deflatedSharpe, overfitting, walkForward, failures } = sweep;
   const variants = sweep.variants.map(({ parameters, score, spread, performance }) => ({
     parameters,
     score,
@@ -62,7 +65,8 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     benchmarkPerformance: sweep.results.benchmarkPerformance,
     tradeGroups: sweep.results.tradeGroups,
     ...(sweep.results.members && { members: sweep.results.members }),
-    objective: plan.objective,
+    ...(sweep.results.maker && { maker: sweep.results.maker }),
+    objective,
     runs,
     cached,
     trials,

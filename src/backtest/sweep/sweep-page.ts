@@ -47,7 +47,7 @@ function mapPanels(sweep: JudgedSweep): Panel[] {
       ? [{ across: 0, down: 1 }]
       : axes.flatMap((down) => axes.slice(0, down).map((across) => ({ across, down })));
   return pairs.slice(0, MAPS_MAX).map((pair) => ({
-    title: `Mean ${FIGURES[sweep.plan.objective].title}`,
+    title: `Mean ${FIGURES[sweep.objective].title}`,
     remark: "the best variant is framed; trust a plateau more than a peak",
     isEssential: true,
     html: heatMap(sweep, pair),

@@ -11,6 +11,7 @@ import type { LateStart, RunTask } from "./run-variant.ts";
 import { SEARCHES } from "./searches.ts";
 import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "./space.ts";
 import { type Objective, trainingScores, type Windows } from "./walk-forward.ts";
+import { needsReturns, type Scored } from "./ranking.ts";
 
 /** One is enough, unless a strategy warms up anew wherever it starts. */
 const ALIGNMENTS_MAX = 2;
@@ -37,7 +38,7 @@ export interface SweepRun extends RunTask {
   readonly lacksHistory: boolean;
   readonly lateStart: LateStart | undefined;
   readonly isCached: boolean;
-  readonly trainingScores: readonly number[];
+  readonly training: readonly Scored[];
 }
 export type FailedRun = RunTask & { readonly failure: string };
 type Outcome = SweepRun | FailedRun;
@@ -58,6 +59,8 @@ type Start = (LateStart & Pick<RunTask, "parameters">) | undefined;
 /** Searches the parameters on one history. */
 export class SweepRunner {
   start: Start;
+  /** What `ranked` goes by. Each training window falls back on the return by itself. */
+  objective: Objective;
   /** After the search: in its order, and with the best first. A variant with a failed run is not among them. */
   variants: readonly Variant[] = [];
   ranked: readonly Variant[] = [];
@@ -71,7 +74,11 @@ export class SweepRunner {
   readonly #history: Pick<RunTask, "history">;
 
   /** @param other a history in place of the real one. Its runs are not cached, as they would fill the disk. */
-  constructor(plan: SweepPlan, lanes: readonly Lane[], other?: { history: HistoryRecipe; start: Start }) {
+  constructor(
+    plan: SweepPlan,
+    lanes: readonly Lane[],
+    other?: { history: HistoryRecipe; start: Start; objective: Objective },
+  ) {
     const { agentPath } = plan.inputs;
     const isCached = agentPath !== undefined && other === undefined;
     this.#plan = plan;
@@ -79,6 +86,7 @@ export class SweepRunner {
     this.#lanes = lanes;
     this.#history = other === undefined ? {} : { history: other.history };
     this.start = other?.start;
+    this.objective = other?.objective ?? plan.objective;
   }
 
   get failures(): FailedRun[] {
@@ -94,6 +102,25 @@ export class SweepRunner {
     const { seed } = plan.inputs.settings;
     await SEARCHES[plan.search]({ ...plan, seed, evaluate: (points) => this.#evaluate(points) });
     await this.#align();
+    this.#rank();
+  }
+
+  /** Ranks by return if the objective cannot name a winner. The optimiser, which has followed the objective, starts again. */
+  async fallBackOnReturns(): Promise<void> {
+    const scored = this.variants.map(({ score, performance }) => ({
+      score,
+      totalReturn: performance.totalReturn ?? 0,
+    }));
+    if (this.objective === "totalReturn" || !needsReturns(scored)) return;
+    this.objective = "totalReturn";
+    this.#rank();
+    if (this.#plan.search !== "direct") return;
+    this.#outcomes.clear();
+    this.#done = 0;
+    await this.search();
+  }
+
+  #rank(): void {
     this.variants = Array.from(this.#outcomes.keys(), (point) => this.#variantAt(point) ?? []).flat();
     this.ranked = this.variants.toSorted((a, b) => (b.score ?? -Infinity) - (a.score ?? -Infinity) || 0);
   }
@@ -121,7 +148,7 @@ export class SweepRunner {
 
   #variantAt(point: Point): Variant | undefined {
     const runs = (this.#outcomes.get(point) ?? []).filter((outcome) => "trial" in outcome);
-    return runs.length < this.#plan.seeds ? undefined : variantOf(point, runs, this.#plan.objective);
+    return runs.length < this.#plan.seeds ? undefined : variantOf(point, runs, this.objective);
   }
 
   /** The start moves only between calls, so that it does not depend on which thread is faster. */
@@ -185,7 +212,7 @@ export class SweepRunner {
       lacksHistory,
       lateStart,
       isCached: known !== undefined,
-      trainingScores: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
+      training: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
     };
   }
 }

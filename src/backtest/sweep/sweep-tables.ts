@@ -22,8 +22,8 @@ export function sweepSubtitle({ plan, runs, cached, best }: Sweep): string {
 
 /** The first figures of both terminal and page: a name, a value and a remark each. */
 export function sweepHeadline(sweep: JudgedSweep): string[][] {
-  const { plan, variants, walkForward, results } = sweep;
-  const { title, text } = FIGURES[plan.objective];
+  const { objective, variants, walkForward, results } = sweep;
+  const { title, text } = FIGURES[objective];
   const held = results.benchmarkPerformance;
   const gain = FIGURES.totalReturn.text;
   const profitable = variants.filter(({ performance }) => (performance.totalReturn ?? 0) > 0).length;
@@ -61,9 +61,12 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
 }
 
 /** A header, then the best variants; without parameters, the seeds. */
-export function rankingRows({ plan, variants }: Sweep, rowsMax: number): string[][] {
-  const { objective, space } = plan;
-  const names = [...new Set([objective, "sharpe", "totalReturn", "maxDrawdown", "trades", "winRate"] as const)];
+export function rankingRows(
+  { plan: { space }, objective, variants, results }: JudgedSweep,
+  rowsMax: number,
+): string[][] {
+  const ofTrades = results.maker === undefined ? (["trades", "winRate"] as const) : [];
+  const names = [...new Set([objective, "sharpe", "totalReturn", "maxDrawdown", ...ofTrades] as const)];
   const titles = names.map((name) => FIGURES[name].title);
   const figures = (performance: Performance, spread: number | null): string[] =>
     names.map(

@@ -6,7 +6,9 @@ import { type Choice, joinFolds, trainingScores } from "./walk-forward.ts";
 const WINDOWS = { trainDays: 2, testDays: 1 };
 
 test("a training window sees nothing after its end, not even ruin", () => {
-  expect(trainingScores(Float64Array.of(1, 2, 4, 3, -1), "totalReturn", WINDOWS)).toEqual([3, 0.5]);
+  expect(trainingScores(Float64Array.of(1, 2, 4, 3, -1), "totalReturn", WINDOWS).map(({ score }) => score)).toEqual([
+    3, 0.5,
+  ]);
 });
 
 test("the joined equity pays for each change of position", () => {

@@ -11,6 +11,7 @@ import type { Value } from "./space.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { BarCursor } from "../bar-cursor.ts";
 import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
+import type { Scored } from "./ranking.ts";
 
 /** What a sweep can maximise, computed from daily returns and their excess over cash. Only the order of the scores matters. */
 const OBJECTIVES = {
@@ -65,13 +66,13 @@ export function trainingScores(
   objective: Objective,
   { trainDays, testDays }: Windows,
   cashGrowth?: Float64Array,
-): number[] {
-  const scores: number[] = [];
+): Scored[] {
+  const scores: Scored[] = [];
   for (let end = trainDays; end < equity.length - 1; end += testDays) {
     const closes = equity.subarray(end - trainDays, end + 1);
     const returns = returnsOf(closes);
     const excess = cashGrowth === undefined ? returns : excessReturnsOf(closes, cashGrowth.subarray(end - trainDays));
-    scores.push(OBJECTIVES[objective](returns, excess) ?? 0);
+    scores.push({ score: OBJECTIVES[objective](returns, excess), totalReturn: compound(returns) });
   }
   return scores;
 }

@@ -131,7 +131,7 @@ function sweepText(sweep: JudgedSweep): string {
       ? []
       : [["The best variant's members", ...memberLines(members, sweep.best.startingCash)].join("\n").trimEnd()]),
     doubts
-      .filter(({ check }, at) => at < 2 || check === "history" || check === "failures" || check === OWN_DATA)
+      .filter(({ check }, at) => at < 2 || ["history", "failures", "objective", OWN_DATA].includes(check))
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
       .join("\n"),
   ].join("\n\n");
