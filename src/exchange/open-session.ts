@@ -98,7 +98,7 @@ function withFutures(scenario: Scenario): Scenario {
   const [{ quote }] = instruments;
   const unused = { symbol: "UNUSED", base: "UNUSED", quote, tick: "1", lot: "1", referencePrice: "1" };
   const [spot] = scenarioSchema.shape.venues.parse([{ name: "UNUSED-SPOT", instruments: [unused] }]);
-  const rates = { makerBps: Math.max(0, fees.makerBps), takerBps: fees.takerBps };
+  const rates = { makerBps: fees.makerBps, takerBps: fees.takerBps };
   return {
     ...scenario,
     venues: [...scenario.venues, spot],

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { balancesOf, order, scene, SPOT, statusesOf, symbol, tradeAt } from "./scene.ts";
+import { balancesOf, order, scene, SPOT, statusesOf, symbol, tradeAt, USDM } from "./scene.ts";
 
 const OCO = {
   symbol,
@@ -26,6 +26,18 @@ test("a trade moves both balances, less commission in the received asset", async
     quoteVolume: "91000.00000000",
     count: 2,
   });
+});
+
+test("a negative maker fee is paid out, on spot and on USD-M", async () => {
+  const { alice, bob } = await scene({
+    edit: (text) => text.replace("makerBps: 2", "makerBps: -0.5").replace("{ venue: SPOT,", "$& makerBps: -0.5,"),
+  });
+  for (const route of [SPOT, USDM]) {
+    await alice.call(route, order("SELL", 1, 60_000));
+    await bob.call(route, order("BUY", 1));
+  }
+  expect(await balancesOf(alice)).toMatchObject({ USDT: [1_060_003, 0] });
+  expect(await alice.call("GET /fapi/v1/userTrades", { symbol })).toMatchObject([{ commission: "-3.00000000" }]);
 });
 
 test("a client order id is taken only while its order is open", async () => {

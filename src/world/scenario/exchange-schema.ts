@@ -6,7 +6,12 @@ const bps = z.number().min(0).max(100);
 
 const PRODUCT = {
   venue: name.describe("Venue whose instruments are its symbols"),
-  makerBps: bps.default(10).describe("Clients' maker commission in basis points"),
+  makerBps: z
+    .number()
+    .min(-100)
+    .max(100)
+    .default(10)
+    .describe("Clients' maker commission in basis points; negative is a rebate"),
   takerBps: bps.default(10).describe("Clients' taker commission in basis points"),
   minNotional: decimalFromZero.prefault("5").describe("Minimum notional of a client's order"),
   madeUpPast: z
