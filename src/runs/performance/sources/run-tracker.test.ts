@@ -13,6 +13,7 @@ import { portfolioRows } from "../../report/results/portfolio-panels.ts";
 import { summarize } from "../../summary/summary.ts";
 import { netProfit } from "../performance.ts";
 import { RunTracker } from "./run-tracker.ts";
+import { makerResultOf } from "../maker/maker-result.ts";
 
 const trader = scripted({
   3: (agent, market) => void agent.submit(market, { side: "buy", qtyLots: 10, orderType: "market" }),
@@ -39,6 +40,15 @@ test("agents with and without a desk get the same trades, and the totals equal t
   const profit = sum([...summary.groups, ...summary.desks].map((each) => Number(each.profit)));
   expect(netProfit(record)).toBeCloseTo(profit, 5);
   expect(sum([...record.trades, ...record.openTrades].map((trade) => trade.profit))).toBeCloseTo(profit, 5);
+  const { units, markets, profit: ofParts } = makerResultOf(record.maker ?? expect.unreachable());
+  expect(ofParts).toBeCloseTo(profit, 8);
+  expect([units.unexplained, units.unmeasured]).toEqual([0, 0]);
+  // Each trader pays 0.10 on 25 lots, and the maker earns both.
+  expect(markets).toMatchObject([
+    { spread: -2.5, orders: 2 },
+    { spread: 2.5, passiveFills: 4, orders: 6 },
+  ]);
+  expect(markets[1].quotedBothSides).toBeCloseTo(0.9, 2);
   expect(record.startingCash).toBe(10e6 + 2 * (100e6 + 100_000 * 1_000));
   expect(summary.performance?.fees).toBeCloseTo(sum(summary.money.map(({ fees }) => Number(fees))), 8);
   expect(readFileSync(directory.report, "utf8")).toContain("Equity and drawdown");

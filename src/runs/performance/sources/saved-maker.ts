@@ -14,7 +14,9 @@ interface SavedMaker {
 }
 
 export function saveMaker(folder: string, reading: MakerReading): void {
-  const text = JSON.stringify({ ...reading, markets: reading.markets.filter(isUsed) });
+  // Any other desk may list hundreds of markets.
+  const markets = reading.reads === "books" ? reading.markets : reading.markets.filter(isUsed);
+  const text = JSON.stringify({ ...reading, markets });
   writeAtomically(
     join(folder, RESULT_FILES.maker),
     `{"format":${FORMAT},"sha256":"${hash("sha256", text)}","reading":${text}}\n`,
