@@ -4,6 +4,7 @@ from typing import TYPE_CHECKING
 
 from .engine import EngineError, EngineNotFoundError, engine_command
 from .strategy.base import Strategy
+from .strategy.books import Book, Books, Level
 from .strategy.indicator import Indicator
 from .strategy.models import Model
 from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent, Target, Trade
@@ -32,12 +33,15 @@ __all__ = [
     "Adjustment",
     "Bar",
     "Bars",
+    "Book",
+    "Books",
     "EngineError",
     "EngineNotFoundError",
     "Exits",
     "Fill",
     "Holding",
     "Indicator",
+    "Level",
     "Market",
     "Model",
     "Order",

@@ -1,11 +1,14 @@
 """The class that a strategy derives from."""
 
 import math
+import os
+import sys
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 from random import Random
 from typing import Any, ClassVar, Literal, SupportsFloat
 
+from .books import Book, Books, Levels, level_rows
 from .indicator import number
 from .indicators import Indicators
 from .link import Link
@@ -30,13 +33,14 @@ from .values import (
 
 
 class Strategy:
-    """A strategy on bars. Its parameters are the arguments of `__init__`, where it also declares its indicators.
+    """A strategy on bars or books. Its parameters are the arguments of `__init__`, where it declares its indicators.
 
     Each handler is a transaction: if it raises, none of its orders leave and the saved state stays. A call that the
     engine refuses raises ValueError. docs/strategies/bars.md has the rules of each call.
     """
 
     bars: ClassVar[Bars] = Bars()
+    books: ClassVar[Books | None] = None
     _engine_link: Link
 
     def __new__(cls, *_given: object, **_parameters: object) -> "Strategy":
@@ -50,6 +54,9 @@ class Strategy:
 
     def on_bars(self, bars: list[Bar]) -> None:
         """One call for each close, with the bars of all markets, by venue and then by symbol."""
+
+    def on_book(self) -> None:
+        """Runs at each `books.every`, while all its books can be trusted. If it is late, it gets only the newest."""
 
     def on_fill(self, fill: Fill) -> None:
         """An order or an exit has traded."""
@@ -131,6 +138,32 @@ class Strategy:
         """The last closed trades, at most 100, oldest first. They outlast restarts."""
         rows = self._engine_link.call("trades", self._engine_link.name_of(market), fields(count=count))
         return [Trade._make(row) for row in rows]
+
+    def book(self, market: Market | str) -> Book:
+        """A market's order book when this handler began, without the desk's own orders."""
+        return self._engine_link.book(self._engine_link.name_of(market))
+
+    def quote(
+        self, market: Market | str, *, bids: Levels = (), asks: Levels = (), tolerance: str | None = None
+    ) -> bool:
+        """State the post-only orders that are to rest, each as (price, qty), in place of the last call's.
+
+        They hold for ten seconds. Return False if nothing was stated: during the warm-up, or while a book is lost.
+        The engine checks the ladder later, so one that it refuses fails the strategy and cannot be caught.
+        """
+        link = self._engine_link
+        if not link.books_event("quote")["mayQuote"]:
+            return False
+        check_json(tolerance, "quote: tolerance")
+        caller = sys._getframe(1)
+        link.state_ladder(
+            place=f"{os.path.basename(caller.f_code.co_filename)}:{caller.f_lineno}",
+            market=link.name_of(market),
+            bids=level_rows(bids, "quote: bids"),
+            asks=level_rows(asks, "quote: asks"),
+            tolerance=tolerance,
+        )
+        return True
 
     def buy(
         self,

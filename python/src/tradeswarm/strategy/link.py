@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from random import Random
 from typing import Any, TypeVar
 
+from .books import Book, book_of
 from .indicator import number
 from .indicators import Indicators
 from .pipe import Pipe, camel, fields, plain, value_of
@@ -34,6 +35,7 @@ class Link:
         self._stretches = Stretches()
         self._event: Any = None
         self._has_commanded = False
+        self._ladders: list[dict[str, object]] = []
         self._state_text = "{}"
         self._histories: dict[tuple[str, str | None], list[Bar]] = {}
         self._stretch_histories: dict[str, list[Bar]] = {}
@@ -103,6 +105,8 @@ class Link:
         reply: dict[str, object] = {"plots": self.plots} if self.plots else {}
         if self.indicators._crossings:
             reply["crossings"] = self.indicators._take_crossings()
+        if self._ladders:
+            reply["ladders"] = self._take_ladders()
         if self._state_text == "{}" and self.state == {}:
             return reply
         try:
@@ -121,13 +125,14 @@ class Link:
     def call(self, name: str, *given: object) -> Any:
         if name != "series" or not self.indicators._is_computing:
             self.check_turn()
-        if not self._pipe.is_mine:
-            raise RuntimeError("call the engine from the handler's own thread")
+        self._check_thread()
         for each in given:
             check_json(each, name)
-        reply = {"call": [camel(name), *given]}
+        reply: dict[str, object] = {"call": [camel(name), *given]}
         if self.indicators._crossings:
             reply["crossings"] = self.indicators._take_crossings()
+        if self._ladders:
+            reply["ladders"] = self._take_ladders()
         result = self._pipe.exchange(reply)
         if "endsStretch" in result:
             self._stretches.end()
@@ -139,6 +144,28 @@ class Link:
             return 0
         self._has_commanded = True
         return self.call(name, *given)
+
+    def _check_thread(self) -> None:
+        if not self._pipe.is_mine:
+            raise RuntimeError("call the engine from the handler's own thread")
+
+    def books_event(self, call: str) -> Any:
+        if "books" not in self.event:
+            raise ValueError(f'{call} is for strategies on order books: add books = Books(every="100ms") to the class')
+        return self._event
+
+    def book(self, symbol: str) -> Book:
+        return book_of(self.books_event("book")["books"].get(symbol) or self.call("book", symbol))
+
+    def state_ladder(self, **ladder: object) -> None:
+        """It goes with the next message, and so keeps its place among the calls."""
+        self._check_thread()
+        self._ladders.append(ladder)
+
+    def _take_ladders(self) -> list[dict[str, object]]:
+        ladders = self._ladders
+        self._ladders = []
+        return ladders
 
     def holding(self, symbol: str) -> Holding:
         self.check_turn()

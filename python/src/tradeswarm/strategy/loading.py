@@ -9,10 +9,14 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from .base import Strategy
+from .books import Books
 from .kept_code import KeptCode
+from .pipe import fields
 from .values import Bars
 
-_HANDLERS = ("on_start", "on_bar", "on_bars", "on_fill", "on_order")
+_HANDLERS = ("on_start", "on_bar", "on_bars", "on_book", "on_fill", "on_order")
+_FEED_HANDLERS = ("on_quote", "on_snapshot", "on_tick", "on_depth", "on_order_book")
+_BOOKS_EXAMPLE = 'books = Books(every="100ms")'
 
 
 def load_strategy(path: Path) -> type[Strategy]:
@@ -38,6 +42,11 @@ def load_strategy(path: Path) -> type[Strategy]:
     return leaves[0]
 
 
+def settings_of(kind: type[Strategy]) -> dict[str, object]:
+    """Any other value under the name `books` is the strategy's own."""
+    return fields(**vars(kind.bars), books=vars(kind.books) if isinstance(kind.books, Books) else None)
+
+
 def handlers_of(kind: type[Strategy]) -> list[str]:
     return [name for name in (*_HANDLERS, "migrate") if getattr(kind, name) is not getattr(Strategy, name)]
 
@@ -61,14 +70,19 @@ def _bases(value: object) -> tuple[type, ...]:
 def _check_class(kind: type[Strategy]) -> None:
     if not isinstance(kind.bars, Bars):
         raise TypeError(f'bars: expected settings such as Bars(interval="1h"), found {kind.bars!r}')
-    squeezed = {name.replace("_", "") for name in _HANDLERS}
+    if "on_book" in handlers_of(kind) and not isinstance(kind.books, Books):
+        raise TypeError(f"on_book needs order books: expected {_BOOKS_EXAMPLE} in the class, found {kind.books!r}")
+    # A strategy on bars may have had a method `onBook` before there were books.
+    squeezed = {name.replace("_", "") for name in _HANDLERS if name != "on_book" or isinstance(kind.books, Books)}
     for name, member in inspect.getmembers(kind, callable):
+        if name in _FEED_HANDLERS:
+            raise TypeError(f"there is no handler {name}: add {_BOOKS_EXAMPLE}, and read self.book(market) in on_book")
         if name not in _HANDLERS and (name.startswith("on_") or name.lower() in squeezed):
             raise TypeError(f"there is no handler {name}{_hint(name.lower(), _HANDLERS)}")
         if name in _HANDLERS and (inspect.iscoroutinefunction(member) or inspect.isgeneratorfunction(member)):
             raise TypeError(f"{name}: expected a plain method, found an async function or a generator")
-    if not {"on_start", "on_bar", "on_bars"} & set(handlers_of(kind)):
-        raise TypeError(f"{kind.__name__} would never be called: expected on_bar or on_bars, found neither")
+    if not {"on_start", "on_bar", "on_bars", "on_book"} & set(handlers_of(kind)):
+        raise TypeError(f"{kind.__name__} would never be called: expected on_bar, on_bars or on_book, found none")
 
 
 def _hint(name: str, known: Sequence[str]) -> str:

@@ -6,9 +6,9 @@ from typing import Any
 
 from .base import Strategy
 from .link import Link
-from .loading import check_parameters, handlers_of, load_strategy
+from .loading import check_parameters, handlers_of, load_strategy, settings_of
 from .models import bound_models, declarations_of
-from .pipe import Pipe, camel, fields
+from .pipe import Pipe, camel
 from .values import Bar, Fill, OrderEvent
 
 _VERSION = 1
@@ -33,7 +33,7 @@ def serve(path: str) -> bool:
         declared = declarations_of(kind, load.get("isForTraining", False))
         if load.get("offersStretches"):
             declared = {**declared, "takesStretches": True}
-        pipe.send({"version": _VERSION, "bars": fields(**vars(kind.bars)), "handlers": handlers, **declared})
+        pipe.send({"version": _VERSION, "bars": settings_of(kind), "handlers": handlers, **declared})
         made: list[Strategy] = []
         while request := pipe.receive():
             if request["kind"] == "close":
@@ -73,6 +73,8 @@ def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
             for bar in bars:
                 strategy.on_bar(bar)
             strategy.on_bars(bars)
+        case "book":
+            strategy.on_book()
         case "fill":
             strategy.on_fill(link.report(Fill, event))
         case "order":

@@ -5,6 +5,7 @@ import type { Market } from "../../market.ts";
 import type { Model } from "../../models/with-models.ts";
 import type { RunningAgent } from "../../port.ts";
 import { marketRow } from "./remote-protocol.ts";
+import { bookRow } from "./remote-books.ts";
 
 /** Keeps a page well below the size of a question. */
 const PAGE_BARS = 4_000;
@@ -26,6 +27,7 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     setExits: (agent, symbol, exits) => agent.setExits(marketNamed("setExits", symbol, markets), exits),
     hedge: (agent, symbol, options) => agent.hedge(marketNamed("hedge", symbol, markets), options),
     target: (agent, weights, options) => agent.target(weights, options),
+    book: (agent, symbol) => bookRow(agent.book(symbol)),
     holding: (agent, symbol) => holdingRow(agent, symbol),
     trades: (agent, symbol, { count }: { count?: number }) =>
       agent

@@ -5,7 +5,7 @@ import { defineAgent } from "../../define-agent.ts";
 import type { AgentGuard } from "../../guard/agent-guard.ts";
 import { HostedAgent } from "../../hosted-agent.ts";
 import { withModels } from "../../models/with-models.ts";
-import type { AgentFactory, AgentHandlers, AgentSetup, Answer, Fill, OrderEvent } from "../../port.ts";
+import type { AgentFactory, AgentHandlers, AgentSetup, Answer, OrderEvent } from "../../port.ts";
 import { onBarsOf } from "../declared-agent.ts";
 import type { DeclaredAgent } from "../declared-agent.ts";
 import { RunningStrategy } from "../running-strategy.ts";
@@ -16,6 +16,10 @@ import type { Loaded, Made, Progress, Remote, RemoteQuestion, RemoteRequest } fr
 import { StrategyProxy } from "./strategy-proxy.ts";
 import type { UniverseOptions } from "../universe.ts";
 import { chooseMarkets } from "../market-choice.ts";
+import type { Market } from "../../market.ts";
+import { NO_LADDER } from "../books/ladder.ts";
+import { RENEWAL_NS } from "../books/quoted-market.ts";
+import type { HostedFill } from "../working-orders.ts";
 
 /** A process that dies between two long bars is missed within this time. */
 const PING_MS = 60_000;
@@ -52,6 +56,9 @@ class RemoteLife {
   readonly #view: LaggingView;
   readonly #agent: HostedAgent;
   #running: { readonly strategy: RunningStrategy; readonly handlers: AgentHandlers } | undefined;
+  /** The markets of the fills of exits that still wait for their turn. */
+  readonly #untoldExits: Market[] = [];
+  #handlerBeganNs = 0;
   #onReply: ((reply: unknown) => void) | undefined;
 
   constructor(member: HostedAgent, parts: RemoteParts) {
@@ -73,8 +80,14 @@ class RemoteLife {
     });
   }
 
-  onReport(handler: "onFill" | "onOrder", report: Fill | OrderEvent): void {
-    this.#view.arrive([report.market], () => this.#running?.strategy.handle(handler, report));
+  onReport(handler: "onFill" | "onOrder", report: HostedFill | OrderEvent): void {
+    const isExit = !("status" in report) && report.exit !== undefined;
+    if (isExit) this.#untoldExits.push(report.market);
+    this.#running?.strategy.onArrival(report);
+    this.#view.arrive([report.market], () => {
+      if (isExit) this.#untoldExits.shift();
+      this.#running?.strategy.handle(handler, report);
+    });
   }
 
   /** Models of the book take their rows by the clock. */
@@ -113,6 +126,7 @@ class RemoteLife {
       proxy = new StrategyProxy(setup, made);
       return {
         ...proxy.handlers(loaded, (agent, request) => {
+          this.#handlerBeganNs = agent.nowNs;
           beganNs = request["name"] === "bars" && !agent.isWarmingUp ? agent.nowNs : Infinity;
           if (request["name"] === "start" && intervalMs > PING_MS) this.#pingLater();
           this.#converse(request);
@@ -121,7 +135,8 @@ class RemoteLife {
           if (agent.nowNs - beganNs > intervalMs * NS_PER_MILLISECOND)
             throw new RemoteFailure(`it took longer than a bar of ${intervalText(intervalMs)} to decide on one`);
           const request = proxy.proceed(agent, answer as Progress);
-          if (request !== undefined) this.#converse(request);
+          if (request === undefined) this.#dropOutdatedLadders(strategy);
+          else this.#converse(request);
         },
       };
     });
@@ -137,6 +152,16 @@ class RemoteLife {
     this.#running = { strategy, handlers: declared.handlers };
     this.#member.layer = this.#member.strategy = strategy;
     strategy.start();
+    if (strategy.books !== undefined)
+      strategy.books.inTurn = (call) => this.#view.arrive(strategy.universe.markets, call);
+  }
+
+  /** A ladder must not come back from a book that is older than a ladder may be, or for a position that an exit has changed. */
+  #dropOutdatedLadders({ books, universe }: RunningStrategy): void {
+    const isLate = this.#agent.nowNs - this.#handlerBeganNs >= RENEWAL_NS;
+    if (books !== undefined && isLate)
+      this.#member.host.port.notice("a handler took ten seconds or more, so its quotes were dropped");
+    for (const market of isLate ? universe.markets : this.#untoldExits) books?.quotes.state(market, NO_LADDER);
   }
 
   /** The reply passes the guard, as any event does. */

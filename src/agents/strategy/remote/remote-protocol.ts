@@ -44,7 +44,7 @@ export interface RemoteQuestion {
 export interface Loaded {
   readonly version: number;
   readonly bars: BarSettings;
-  readonly handlers: readonly ("onBar" | "onBars" | "onFill" | "onOrder" | "migrate")[];
+  readonly handlers: readonly ("onBar" | "onBars" | "onBook" | "onFill" | "onOrder" | "migrate")[];
   /** As a file in TypeScript exports them. */
   readonly models?: unknown;
   readonly features?: unknown;
@@ -58,10 +58,24 @@ export interface Made {
   readonly indicators: readonly { name: keyof Indicators; given: unknown[]; options: object; place: string }[];
 }
 
+export type LevelRow = readonly [price: number, qty: number];
+
+/** A call of `quote`, which has not waited for a result. */
+export interface StatedLadder {
+  /** Its file and line. */
+  readonly place: string;
+  readonly market: string;
+  readonly bids: readonly LevelRow[];
+  readonly asks: readonly LevelRow[];
+  readonly tolerance: string | null;
+}
+
 /** The reply to `event`, `series` and `result`. */
 export interface Progress {
   /** What the function of a series has returned. */
   readonly computed?: number | null;
+  /** They were stated before the call. */
+  readonly ladders?: readonly StatedLadder[];
   readonly call?: readonly [name: string, ...given: never[]];
   /** As JSON, if it has changed. */
   readonly state?: string;

@@ -11,6 +11,10 @@ import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { Stretches } from "./stretches.ts";
 import { fullName, spansVenues } from "../../find-markets.ts";
+import { INNER } from "../../guard/checked-strategy.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import { RunningStrategy } from "../running-strategy.ts";
+import { bookRow, stateLadder } from "./remote-books.ts";
 
 const NEXT: RemoteRequest = { kind: "next" };
 
@@ -31,6 +35,8 @@ export class StrategyProxy {
   readonly #sent: object[] = [];
   readonly #computed = new LaterValue();
   #begin: ((request: RemoteRequest) => void) | undefined;
+  /** The markets whose books and holdings go with each event. Undefined without `books`. */
+  #followed: Pick<RunningStrategy["universe"], "markets" | "watched"> | undefined;
   #stretches: Stretches | undefined;
   /** As the other side has it. */
   #state = "{}";
@@ -86,14 +92,19 @@ export class StrategyProxy {
     return {
       onStart: (agent) => {
         this.#begin = (request) => begin(agent, request);
+        const inner = (agent as RunningAgent & Record<typeof INNER, () => HostedAgent>)[INNER]();
+        if (settings.books !== undefined && inner.strategy instanceof RunningStrategy)
+          this.#followed = inner.strategy.universe;
         const parts = { settings, made: this.#made, series: this.#series };
         // A forecast is a call at each bar, and its features are series that only the engine has declared.
-        if (takesStretches && models === undefined) this.#stretches = Stretches.of(agent, parts);
+        if (takesStretches && models === undefined && settings.books === undefined)
+          this.#stretches = Stretches.of(inner, parts);
         const start = { migratesFrom: this.migratesFrom, lines: this.#series.all.map(({ lines }) => lines) };
         begin(agent, this.#event(agent, "start", start, []));
       },
       ...(handlers.includes("onBar") && { onBar: (agent, bar) => onBars(agent, [bar]) }),
       ...(handlers.includes("onBars") && { onBars }),
+      ...(handlers.includes("onBook") && { onBook: (agent) => begin(agent, this.#event(agent, "book", null, [])) }),
       ...(handlers.includes("onFill") && { onFill: onReport }),
       ...(handlers.includes("onOrder") && { onOrder: onReport }),
     };
@@ -102,11 +113,12 @@ export class StrategyProxy {
   /** @returns the next request; undefined once the handler has returned */
   proceed(
     agent: RunningAgent,
-    { call, computed, state, stateProblem, plots = [], crossings = [] }: Progress,
+    { call, computed, state, stateProblem, plots = [], crossings = [], ladders }: Progress,
   ): RemoteRequest | undefined {
     // Asking again also gives the warning about a level that moves.
     for (const [name, question, term, found] of crossings)
       assert(this.#series.ask(name, question, term)[0] === Number(found), "both sides find the same crossings");
+    if (ladders !== undefined) for (const ladder of ladders) stateLadder(agent, ladder);
     if (call !== undefined) {
       const result = this.#call(agent, call);
       return this.#stretches?.endIfOrdered() === true ? { ...result, endsStretch: true } : result;
@@ -138,6 +150,7 @@ export class StrategyProxy {
     const text = JSON.stringify(agent.state);
     // JSON would make the stand-in's NaN look like a saved null.
     if (text !== known && !Object.values({ ...agent.state }).some(Number.isNaN)) this.#state = text;
+    const held = this.#followed?.markets ?? about.map(({ market }) => market);
     return {
       kind: "event",
       instance: this.#instance,
@@ -147,9 +160,25 @@ export class StrategyProxy {
       equity: finite(agent.equity),
       cash: finite(agent.cash),
       hasOrders: agent.orders.length > 0,
-      holdings: Object.fromEntries(about.map(({ market }) => [this.#nameOf(market), holdingRow(agent, market)])),
+      holdings: Object.fromEntries(held.map((market) => [this.#nameOf(market), holdingRow(agent, market)])),
       indicators: this.#changedIndicators(),
       state: known === this.#state ? undefined : this.#state,
+      ...this.#books(agent),
+    };
+  }
+
+  #books(agent: RunningAgent): { books: object; mayQuote: boolean } | undefined {
+    if (this.#followed === undefined) return undefined;
+    const { markets, watched } = this.#followed;
+    const followed = [...markets, ...watched];
+    const books = followed.map((market) => agent.book(market));
+    // The bare symbol of a market that is watched elsewhere may be that of a traded one.
+    const names = followed.map((market) =>
+      market.venue === markets[0].venue ? this.#nameOf(market) : fullName(market),
+    );
+    return {
+      books: Object.fromEntries(books.map((book, at) => [names[at], bookRow(book)])),
+      mayQuote: !agent.isWarmingUp && books.every(({ mid }) => !Number.isNaN(mid)),
     };
   }
 

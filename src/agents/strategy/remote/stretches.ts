@@ -3,10 +3,8 @@
 // each of them, and takes the next answer in place of asking. An order ends the stretch.
 import { assert } from "../../../core/assert.ts";
 import type { Bar } from "../../bar.ts";
-import { INNER } from "../../guard/checked-strategy.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
-import type { RunningAgent } from "../../port.ts";
 import type { BarSettings } from "../bar-settings.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
 import { RunningStrategy } from "../running-strategy.ts";
@@ -54,8 +52,7 @@ export class Stretches {
   }
 
   /** Call it at the strategy's start. @returns undefined if what the strategy sees cannot be known ahead */
-  static of(checked: RunningAgent, parts: StretchParts): Stretches | undefined {
-    const agent = (checked as RunningAgent & Record<typeof INNER, () => HostedAgent>)[INNER]();
+  static of(agent: HostedAgent, parts: StretchParts): Stretches | undefined {
     const { strategy, host } = agent;
     if (!(strategy instanceof RunningStrategy)) return undefined;
     const { markets, watched } = strategy.universe;
