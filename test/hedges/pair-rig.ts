@@ -31,6 +31,10 @@ export interface PairOptions {
   readonly onStart?: Call;
   /** Takes the place of the strategy that makes the given calls. */
   readonly agent?: AgentFactory;
+  /** More fields of the desk. */
+  readonly desk?: object;
+  /** Whether the caller starts it. */
+  readonly waits?: boolean;
 }
 
 const hedgeSpot: Call = (agent, spot, perp) => agent.hedge(spot, { in: perp, slippage: "0.1%", within: "5s" });
@@ -64,7 +68,7 @@ export class PairRig extends UnattendedDesk {
       openAccount: (rules, listed, host) =>
         new TroubledAccount({ ...rules, notionalUnitsMin: listed.notionalUnitsMin }, listed, host),
     });
-    this.start().run(7);
+    if (options.waits !== true) this.start().run(7);
   }
 
   /** The ether in both accounts, by the exchanges' own records, in whole lots. */
@@ -134,7 +138,7 @@ export class PairRig extends UnattendedDesk {
   }
 }
 
-function pairScenario({ limits = {}, cash = [10_000, 10_000] }: PairOptions): Scenario {
+function pairScenario({ limits = {}, cash = [10_000, 10_000], desk: more }: PairOptions): Scenario {
   const names = ["SPOT", "PERP"];
   const venues = ["binance", "binance-usdm"].map((exchange, venue) => {
     const grid = { tick: 1 / TICKS, lot: 1 / LOTS[venue], minNotional: NOTIONAL_MIN[venue] };
@@ -149,6 +153,7 @@ function pairScenario({ limits = {}, cash = [10_000, 10_000] }: PairOptions): Sc
     division: { SPOT: cash[SPOT], PERP: cash[PERP] },
     strategies: [{ name: "s", budget }],
     limits: Object.entries(limits).map(([limit, value]) => ({ scope: "strategy", of: "s", limit, value })),
+    ...more,
   };
   const agents = [{ name: "s", file: AGENT_FILE, desk: "pair", strategy: "s", venues: names }];
   const fields = { version: 1, name: "s", date: DATE, start: "00:00", venues, desks: [desk], agents };

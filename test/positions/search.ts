@@ -1,7 +1,7 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
 // Each seed draws one strategy each for the judges of positions, of orders and of slots, members on both
-// sides of a contract, and a hedged pair, unless an option picks one.
+// sides of a contract, a hedged pair and a maker, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
 import { tryMemberCase, tryMemberSeed } from "./members/member-trial.ts";
@@ -11,6 +11,8 @@ import type { Failure } from "./trial.ts";
 import { failureText, shrink, tryCase, trySeed, trySharedSeed } from "./trial.ts";
 import { tryPairCase } from "./pairs/pair-trial.ts";
 import { pairCaseOf } from "./pairs/random-pairs.ts";
+import { tryMakerCase } from "./makers/maker-trial.ts";
+import { makerCaseOf } from "./makers/random-makers.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -20,6 +22,7 @@ const { values, positionals } = parseArgs({
     slots: { type: "boolean", default: false },
     members: { type: "boolean", default: false },
     pairs: { type: "boolean", default: false },
+    makers: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     examples: { type: "string", default: "1" },
@@ -27,7 +30,8 @@ const { values, positionals } = parseArgs({
 });
 const [first = 1, count = 1] = positionals.map(Number);
 const picksPositions = values.positions || values.basic || values.shared;
-const picksAll = !picksPositions && !values.orders && !values.slots && !values.members && !values.pairs;
+const picksAll =
+  !picksPositions && !values.orders && !values.slots && !values.members && !values.pairs && !values.makers;
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
@@ -55,6 +59,11 @@ for (let seed = first; seed < first + count; seed++) {
     const outcome = await tryPairCase(pairCaseOf(seed));
     trades += outcome.fills;
     await report(seed, outcome, tryPairCase);
+  }
+  if (values.makers || picksAll) {
+    const outcome = await tryMakerCase(makerCaseOf(seed));
+    trades += outcome.fills;
+    await report(seed, outcome, tryMakerCase);
   }
   if (values.slots || picksAll)
     await report(seed, trySlotCase(slotCaseOf(seed)), async (played) => trySlotCase(played));

@@ -121,7 +121,9 @@ export function addStrategyFlags(command: Command): Command {
     ...(command.name() === "live" ? [deadMan] : []),
     many("--symbol <symbol>", "symbol to trade, unless the strategy lists its own"),
     ...(isSimulated ? [cash] : []),
-    holdsOption().hideHelp(isSimulated),
+    holdsOption("coins of the account that it gets at its first start, within --cash, such as BTC=0.1").hideHelp(
+      isSimulated,
+    ),
     new Option(
       "--leverage <factor>",
       "most that the strategy may hold, as a multiple of its equity; not above 1 at a spot exchange",

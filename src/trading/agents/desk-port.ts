@@ -40,6 +40,7 @@ import type { MemberSeat } from "../swarm/member-seat.ts";
 import type { HedgePort } from "../../agents/strategy/hedge-rules.ts";
 import type { BookPort } from "../../agents/strategy/books/book-port.ts";
 import type { DeskHolds } from "./desk-holds.ts";
+import { isQuote } from "../../desk/model/order-label.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -321,8 +322,9 @@ export class DeskPort implements StrategyPort, StrategyStore {
   facesTaker(market: Market, side: SideName): boolean {
     const { execution, risk } = this.#parts.desk.strategies.pathOf(this.#agent);
     const number = this.markets.indexOf(market);
-    return execution.orders.working.some(({ plan }) => {
+    return execution.orders.working.some(({ plan, isUnwanted }) => {
       const isAgainst = plan.market === number && plan.side !== Side[side];
+      if (isQuote(plan)) return isAgainst && isUnwanted;
       const isOwnOrder = plan.agent === this.#agent && plan.part === undefined;
       return isAgainst && !isOwnOrder && (!mayRest(plan) || isTaking(plan, risk.desk));
     });

@@ -17,6 +17,14 @@ const PAUSE_NS = NS_PER_SECOND / 2;
 /** After a refusal by a limit or for want of funds, a side does not grow for so long, unless a fill changes the position. */
 const CAP_NS = 5 * NS_PER_SECOND;
 
+/** An order that a limit has cut gives up its place after so long, to be tried at its whole size. */
+const CUT_NS = 30 * NS_PER_SECOND;
+
+interface KeptOrder extends QuoteOrder {
+  /** Infinity unless it was cut. */
+  untilNs: Nanos;
+}
+
 /** What the ladders of one strategy share. */
 export interface Quoting {
   readonly agent: HostedAgent;
@@ -42,7 +50,7 @@ interface Restraint {
 export class QuotedMarket implements LadderScene {
   /** The part of the wanted ladder that can rest now. */
   ladder = NO_LADDER;
-  readonly orders: BySide<QuoteOrder[]> = { buy: [], sell: [] };
+  readonly orders: BySide<KeptOrder[]> = { buy: [], sell: [] };
   firstSide: SideName = "buy";
   readonly #market: Market;
   readonly #quoting: Quoting;
@@ -76,8 +84,10 @@ export class QuotedMarket implements LadderScene {
   /** Takes the steps that are possible now. */
   keep(): void {
     if (this.#wanted === NO_LADDER || this.#quoting.isTaking(this.#market)) return this.withdraw();
-    if (this.#quoting.agent.nowNs - this.#statedNs >= RENEWAL_NS)
+    const { nowNs } = this.#quoting.agent;
+    if (nowNs - this.#statedNs >= RENEWAL_NS)
       return this.withdraw("the strategy has not stated them again for ten seconds");
+    for (const side of SIDES) for (const order of this.orders[side]) if (nowNs >= order.untilNs) this.#cancel(order);
     const { toleranceTicks } = this.#wanted;
     this.ladder = { buy: this.#feasible("buy"), sell: this.#feasible("sell"), toleranceTicks };
     const { cancels, places } = stepsToLadder(this);
@@ -115,7 +125,9 @@ export class QuotedMarket implements LadderScene {
     const order = this.orders[side].find(({ id }) => id === orderId);
     if (order === undefined || status === "requestRejected") return false;
     if (status === "accepted") {
-      if (event.qtyLots < order.lots) this.#tell(side, "a limit or the free funds have made an order smaller");
+      if (order.lots - event.qtyLots < leastQuoteLots(this.#quoting, this.#market, order.priceTicks)) return false;
+      order.untilNs = this.#quoting.agent.nowNs + CUT_NS;
+      this.#tell(side, "a limit or the free funds have made an order smaller");
       return false;
     }
     this.#end(side, order);
@@ -123,7 +135,7 @@ export class QuotedMarket implements LadderScene {
     return true;
   }
 
-  #end(side: SideName, order: QuoteOrder): void {
+  #end(side: SideName, order: KeptOrder): void {
     const orders = this.orders[side];
     orders.splice(orders.indexOf(order), 1);
     if (!order.isLeaving && order.lots > 0) this.#lose({ side, priceTicks: order.priceTicks, lots: order.lots });
@@ -187,7 +199,7 @@ export class QuotedMarket implements LadderScene {
     const order: NewOrder = { side, priceTicks, qtyLots: lots, postOnly: "reject", tag: "quote" };
     const request = requestOf(agent.name, order, id);
     Object.assign(request, { label: { orderId: id, tag: order.tag, joins: "nearest", isQuote: true } });
-    this.orders[side].push({ id, priceTicks, lots, isLeaving: false });
+    this.orders[side].push({ id, priceTicks, lots, isLeaving: false, untilNs: Infinity });
     this.firstSide = side === "buy" ? "sell" : "buy";
     working.add(id, this.#market, order);
     agent.host.submit(this.#market, request);
