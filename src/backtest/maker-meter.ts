@@ -2,16 +2,13 @@ import { powerOfTen, stepsPerUnit } from "../core/decimal.ts";
 import { sum } from "../core/statistics/descriptive.ts";
 import type { Lots, Nanos, Ticks } from "../core/units.ts";
 import type { OrderEvent } from "../agents/port.ts";
-import { leastSaleLots, saleRulesOf } from "../desk/model/dust.ts";
-import { type HedgeLeg, hedgeStep, lotSizesOf } from "../desk/model/hedge.ts";
 import { mayRest } from "../desk/model/right-of-way.ts";
 import { makerParts, type MeteredMarket, valuationUnits } from "../runs/performance/maker/maker-parts.ts";
 import { type MakerTrack, readByAgents } from "../runs/performance/maker/maker-result.ts";
 import { MarketMeter } from "../runs/performance/maker/market-meter.ts";
 import { netProfit } from "../runs/performance/performance.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
-import type { BarDesk } from "./bar-desk.ts";
-import { type BarFill, type BarOrder, leastLotsAt, signOf } from "./bars/bar-order.ts";
+import { type BarFill, type BarOrder, signOf } from "./bars/bar-order.ts";
 import type { Sleeve } from "./sleeve.ts";
 
 /** Feeds the maker's report from one market of a backtest on a book. */
@@ -27,11 +24,9 @@ export class MakerMeter {
   }
 
   private constructor(sleeve: Sleeve, decimals: number) {
-    const { lots, costUnits, terms } = sleeve.desk.account;
     this.#sleeve = sleeve;
     this.#meter = new MarketMeter(sleeve.desk.nowNs);
     this.decimals = decimals;
-    if (lots !== 0) this.hold(lots, costUnits / lots / terms.tickLotUnits);
   }
 
   /** @param halfTicks bid plus ask; 0 while there is no mid */
@@ -66,7 +61,14 @@ export class MakerMeter {
       feeUnits: Math.round(feeUnits * this.#rate),
     });
     if (order?.leavesLots === 0) this.#meter.onEnded(nowNs, order);
-    this.#comparePair(priceTicks);
+  }
+
+  setLeg(leg: MarketMeter["leg"]): void {
+    this.#meter.leg = leg;
+  }
+
+  setUnhedged(isUnhedged: boolean): void {
+    this.#meter.setUnhedged(this.#sleeve.desk.nowNs, isUnhedged);
   }
 
   marketAt(endNs: Nanos): MeteredMarket {
@@ -81,28 +83,6 @@ export class MakerMeter {
     const { account, market } = this.#sleeve.desk;
     return account.rate * powerOfTen(this.decimals - market.instrument.quoteDecimals);
   }
-
-  #comparePair(priceTicks: Ticks): void {
-    const { market, nowNs } = this.#sleeve.desk;
-    const { port } = this.#sleeve.host;
-    const rule = port.hedges.rules().find(({ lead, hedge }) => lead === market || hedge === market);
-    if (rule === undefined) return this.#meter.setUnhedged(nowNs, false);
-    const lead = port.laneOf(rule.lead).desk;
-    const hedge = port.laneOf(rule.hedge).desk;
-    if (lead.meter === undefined || hedge.meter === undefined) return undefined;
-    const sizes = lotSizesOf({ lead: rule.lead.instrument, hedge: rule.hedge.instrument });
-    const price = priceTicks / stepsPerUnit(market.instrument.tick);
-    const step = hedgeStep({ lead: legOf(lead, sizes.lead, price), hedge: legOf(hedge, sizes.hedge, price) });
-    lead.meter.#meter.leg = "lead";
-    hedge.meter.#meter.leg = "hedge";
-    return lead.meter.#meter.setUnhedged(nowNs, step !== undefined);
-  }
-}
-
-function legOf({ account: { lots }, rules }: BarDesk, lotSize: number, price: number): HedgeLeg {
-  const markTicks = Math.round(price * stepsPerUnit(rules.instrument.tick));
-  const leastToOpen = leastSaleLots(saleRulesOf(rules.instrument), markTicks * rules.instrument.tickLotUnits);
-  return { lots, lotSize, stepLots: 1, leastToOpen, leastToClose: lots > 0 ? leastLotsAt(rules, markTicks) : 1 };
 }
 
 interface Ending {

@@ -8,6 +8,7 @@ import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-de
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
 import { TroubledAccount } from "../positions/troubled-account.ts";
+import type { RemoteQuestion } from "../../src/agents/strategy/remote/remote-protocol.ts";
 
 const DATE = "2024-02-29";
 const START_MS = Date.parse(DATE);
@@ -35,6 +36,8 @@ export interface PairOptions {
   readonly desk?: object;
   /** Whether the caller starts it. */
   readonly waits?: boolean;
+  /** Answers for a strategy in another process. */
+  readonly serve?: (question: RemoteQuestion) => unknown;
 }
 
 const hedgeSpot: Call = (agent, spot, perp) => agent.hedge(spot, { in: perp, slippage: "0.1%", within: "5s" });
@@ -64,7 +67,10 @@ export class PairRig extends UnattendedDesk {
       kinds: ["spot", "contract"],
       scenario: pairScenario(options),
       agent: options.agent ?? onBarsOf(strategy, { interval: "5s" }),
-      serve: (question) => ({ rows: this.#candles(question as CandleQuestion) }),
+      serve: (question) =>
+        "request" in (question as object)
+          ? options.serve?.(question as RemoteQuestion)
+          : { rows: this.#candles(question as CandleQuestion) },
       openAccount: (rules, listed, host) =>
         new TroubledAccount({ ...rules, notionalUnitsMin: listed.notionalUnitsMin }, listed, host),
     });

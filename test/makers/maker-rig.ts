@@ -13,7 +13,7 @@ export const OTHERS_QTY = 50;
 const GAP_TICKS = 100;
 const FRAME_NS = 100e6;
 
-export interface MakerOptions extends Pick<PairOptions, "limits" | "cash" | "desk"> {
+export interface MakerOptions extends Pick<PairOptions, "limits" | "cash" | "desk" | "agent" | "serve"> {
   /** Where it quotes. */
   readonly venue?: number;
   readonly isHedged?: boolean;
@@ -64,7 +64,7 @@ export class MakerRig extends PairRig {
       onFill: (_, { tag, tradeId }) => void (tag === "quote" && script.heard.add(tradeId)),
       onOrder: (_, { status, reason }) => void (/denied|rejected/.test(status) && script.refusals.push(reason)),
     }));
-    super({ ...options, agent: onBarsOf(strategy, { interval: "5s", books }), waits: true });
+    super({ ...options, agent: options.agent ?? onBarsOf(strategy, { interval: "5s", books }), waits: true });
     this.script = script;
     this.venue = venue;
     for (const account of this.accounts) account.spreadTicks = GAP_TICKS;

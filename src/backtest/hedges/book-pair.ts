@@ -42,11 +42,14 @@ export class BookPair {
     this.#lanes = lanes;
     this.#knownLots = pair.hedge.account.lots;
     lanes.lead.pairObstacle = (side) => this.#obstacle(side);
+    lanes.lead.desk.meter?.setLeg("lead");
+    lanes.hedge.desk.meter?.setLeg("hedge");
   }
 
   end(): void {
     this.pair.end();
     this.#lanes.lead.pairObstacle = undefined;
+    this.#lanes.lead.desk.meter?.setUnhedged(false);
   }
 
   /** Takes the step that is due, if there is one. @returns when the next is, unless a position or a book changes first */
@@ -61,6 +64,7 @@ export class BookPair {
     pair.afterStep();
 
     const gap = this.#gap;
+    this.#lanes.lead.desk.meter?.setUnhedged(gap !== undefined);
     if (this.#attempt !== undefined) return this.#attempt.arrivesNs;
     if (gap === undefined) return Infinity;
     return Math.min(gap.dueNs > nowNs ? gap.dueNs : Infinity, gap.isLate ? Infinity : this.#lateNs(gap));
@@ -109,6 +113,7 @@ export class BookPair {
       if (signOf(side) * (touchTicks - limitTicks) > 0) return;
     }
     rate.onOrder(nowNs);
+    this.#lanes[leg].desk.meter?.onSent();
     this.#attempt = { step, limitTicks, sentNs: nowNs, arrivesNs: nowNs + latencyNs };
   }
 

@@ -113,6 +113,7 @@ export class MarketMeter {
     const sums = this.#sums;
     const midHalfTicks = this.#mids.before(timeNs - SPREAD_BEFORE_NS);
     const fromHalfTicks = midHalfTicks || 2 * priceTicks;
+    this.#notePosition(nowNs);
     this.#take(nowNs, lots, fromHalfTicks);
     sums[isPassive ? "passiveGain" : "takingGain"] += lots * (fromHalfTicks - 2 * priceTicks);
     sums[isPassive ? "passiveTickLots" : "takingTickLots"] += Math.abs(lots) * priceTicks;
@@ -189,7 +190,12 @@ export class MarketMeter {
     sums.markHalfTicks ||= fromHalfTicks;
     sums.inventoryGain += lots * (sums.markHalfTicks - fromHalfTicks);
     sums.lots += lots;
-    addToBlock(this.#positions, this.#countedNs - this.#startNs, [sums.lots, sums.lots, sums.lots], POSITIONS);
+    this.#notePosition(nowNs);
+  }
+
+  #notePosition(nowNs: Nanos): void {
+    const { lots } = this.#sums;
+    addToBlock(this.#positions, Math.max(nowNs, this.#countedNs) - this.#startNs, [lots, lots, lots], POSITIONS);
   }
 
   #countTime(nowNs: Nanos): void {

@@ -45,7 +45,7 @@ body { max-width: 80rem; margin: 1rem auto; }
 .plot b { position: absolute; transform: translate(-50%, -50%); font-size: 9px; cursor: default; }
 figure:hover .plot::after { content: ""; position: absolute; left: var(--pointer); height: 100%; border-left: 1px dashed; pointer-events: none; }
 .axis span { position: absolute; padding-left: 4px; border-left: 1px solid var(--market); white-space: nowrap; }
-.markouts .axis { display: flex; justify-content: space-around; } .markouts:hover .plot::after { content: none; }
+.panel small { white-space: normal; } .markouts .axis { display: flex; justify-content: space-around; } .markouts:hover .plot::after { content: none; }
 @media screen and (max-width: 1000px) { .results > .panel { grid-column: span 6; } .tiles { grid-template-columns: repeat(3, 1fr); } .panel .waterfall td { height: 2em; } }
 @media screen and (max-width: 640px) {
   body { padding: 0 8px; } .results > .findings { grid-template-columns: 1fr; } .tiles { grid-template-columns: 1fr 1fr; }

@@ -83,11 +83,23 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
     ...(maker === undefined ? [] : makerPanels(record, maker, clock)),
     ...memberPanels(results, clock),
     ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
-    ...(maker === undefined
-      ? tradePanels(results, clock)
-      : [{ title: "Worst drawdowns", html: drawdownsTable(record, clock) }]),
+    ...(maker === undefined ? tradePanels(results, clock) : accountPanels(record, clock)),
     { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
   ];
+}
+
+/** What a maker keeps of the usual panels. */
+function accountPanels(record: TrackRecord, clock: ReportClock): Panel[] {
+  const years = yearsOf(record);
+  return [
+    { title: "Monthly returns", remark: "% after costs", html: years && monthsTable(record, years) },
+    { title: "Worst drawdowns", html: drawdownsTable(record, clock) },
+    { title: "By agent", remark: "including open trades", html: record.members === undefined && agentsTable(record) },
+  ];
+}
+
+function yearsOf(record: TrackRecord): ReturnType<typeof resultsByPeriod> | false {
+  return record.isUndated !== true && daysOf(record) >= 2 && resultsByPeriod(record, "year");
 }
 
 function tradePanels(results: Results, clock: ReportClock): Panel[] {
@@ -99,7 +111,7 @@ function tradePanels(results: Results, clock: ReportClock): Panel[] {
     record.curve.leadPrice === undefined ? record.instrument : (weights?.symbols.length ?? 1) === 1 ? lone : undefined;
   const all = [...trades, ...openTrades];
   const agents = new Set(all.map(({ agent }) => agent)).size;
-  const years = record.isUndated !== true && daysOf(record) >= 2 && resultsByPeriod(record, "year");
+  const years = yearsOf(record);
   const marked = all.length > MARKED_TRADES_MAX ? `, the ${MARKED_TRADES_MAX} largest by P&L` : "";
   return [
     {
