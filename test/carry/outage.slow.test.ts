@@ -1,19 +1,13 @@
-import { expect, onTestFinished, test, vi } from "vitest";
-import { sum } from "../../src/core/statistics/descriptive.ts";
+import { expect, test, vi } from "vitest";
 import { requestDesk } from "../../src/live/control/control-socket.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
 import type { ResultFigures } from "../../src/runs/performance/results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { type Body, type TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { LOCAL_KEYS } from "../../src/connectors/local.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
-
-const SYMBOL = "ETHUSDT";
-const LOT = 0.001;
-const SPOT = { api: "/api/v3", fills: "myTrades" };
-const USDM = { api: "/fapi/v1", fills: "userTrades" };
+import { SPOT, SYMBOL, USDM, heldLots, openExchange } from "./still-exchange.ts";
 
 const place = new Workplace();
 
@@ -67,62 +61,4 @@ test("the carry template enters hedged, waits through an outage of the short's e
 async function status(): Promise<DeskStatus | undefined> {
   const answer = await requestDesk(new DeskFolder(place.file("desk")), { ask: "status" }, { patienceMs: 5_000 });
   return typeof answer === "string" || "problem" in answer ? undefined : answer.status;
-}
-
-/** By the exchange's list of fills, less the fees that it took in the coin. */
-async function heldLots(exchange: TestExchange, { api, fills }: typeof SPOT): Promise<number> {
-  const rows = await ask(exchange.account(), `GET ${api}/${fills}`, {});
-  const changes = rows.map(({ isBuyer, buyer, qty, commission, commissionAsset }) => {
-    const sign = (isBuyer ?? buyer) === true ? 1 : -1;
-    return sign * Number(qty) - (commissionAsset === "ETH" ? Number(commission) : 0);
-  });
-  return sum(changes) / LOT;
-}
-
-async function ask(account: TestAccount, route: string, fields: Body): Promise<Body[]> {
-  const answer = await account.request(route, { symbol: SYMBOL, ...fields, recvWindow: 60_000 });
-  if (!answer.ok) throw new Error(`${route}: ${await answer.text()}`);
-  return (await answer.json()) as Body[];
-}
-
-/** A local exchange with one dealer, whose quotes stand still. Its made-up past has paid funding to shorts. */
-async function openExchange(product: typeof SPOT): Promise<TestExchange> {
-  const instruments = [
-    { symbol: SYMBOL, base: "ETH", quote: "USDT", referencePrice: 3_000, tick: 0.01, lot: LOT, minNotional: 5 },
-  ];
-  const terms = { madeUpPast: true, makerBps: 10, takerBps: 10 };
-  const scenario = {
-    version: 1,
-    name: "still",
-    start: "00:00",
-    duration: "24h",
-    network: { kind: "constant", delay: "1ms" },
-    exchange: {
-      spot: { venue: "SPOT", ...terms, balances: { USDT: 1e6, ETH: 100 } },
-      usdm: { venue: "USDM", ...terms, balances: { USDT: 1e6 } },
-    },
-    venues: ["SPOT", "USDM"].map((name) => ({ name, instruments })),
-  };
-  const exchange = await TestExchange.start({
-    limits: 100,
-    holds: { USDT: "10000" },
-    edit: () => JSON.stringify(scenario),
-  });
-  onTestFinished(() => exchange.close());
-  exchange.server.keys.accept("default", LOCAL_KEYS);
-  for (const { api } of [SPOT, USDM])
-    for (const [side, price] of Object.entries({ BUY: "3000.00", SELL: "3000.01" }))
-      await ask(exchange.account("dealer"), `POST ${api}/order`, {
-        side,
-        price,
-        quantity: 30,
-        type: "LIMIT",
-        timeInForce: "GTC",
-      });
-  // Bars need trades. Those of an outage are refused.
-  const customer = exchange.account("customer");
-  const sale = { side: "SELL", quantity: 0.002, type: "MARKET" };
-  const pulse = setInterval(() => void ask(customer, `POST ${product.api}/order`, sale).catch(() => undefined), 300);
-  onTestFinished(() => clearInterval(pulse));
-  return exchange;
 }

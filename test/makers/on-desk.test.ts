@@ -3,7 +3,11 @@ import { describe, expect, test } from "vitest";
 import type { PlainBook } from "../../src/api/agents.ts";
 import { type Call, PERP, SPOT } from "../hedges/pair-rig.ts";
 import { type MakerOptions, MakerRig } from "./maker-rig.ts";
+import { DeskNews } from "../../src/live/alerts/desk-news.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { Workplace } from "../e2e/command-line.ts";
 
+const place = new Workplace();
 const at = (price: number, qty = 0.1) => ({ price, qty });
 const BOTH = { bids: [at(2999)], asks: [at(3002)] };
 const RESTING = ["buy 0.1 at 2999", "sell 0.1 at 3002"];
@@ -241,4 +245,23 @@ describe("holds", () => {
   ])("of %o are refused", (holds, text) => {
     expect(() => new MakerRig({ desk: { holds } })).toThrow(text);
   });
+});
+
+test("a chat hears of a maker's stop, and not of each quote's fill", () => {
+  const rig = new MakerRig().keep(BOTH).keep(undefined);
+  const told: string[] = [];
+  const sender = { tell: (_: unknown, { text }: { text: string }) => void told.push(text), send: () => undefined };
+  const options = {
+    chats: ["slack"],
+    mode: "LIVE",
+    process: { market: "one", life: 1 },
+    log: () => undefined,
+  } as const;
+  void new DeskNews(rig.desk, sender, { ...options, folder: new DeskFolder(place.path) });
+  rig
+    .hit("buy", 0.1)
+    .run(2)
+    .call((agent, _, perp) => agent.setExits(perp, { stopPrice: 2950 }));
+  rig.price(2940).run(3);
+  expect(told.filter((text) => /ENTRY|EXIT/.test(text))).toEqual([expect.stringContaining("reason: stop")]);
 });

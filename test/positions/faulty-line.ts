@@ -16,7 +16,9 @@ export class FaultyLine {
   ordersToLose = 0;
   #condition: Condition = "normal";
   readonly #port: number;
-  readonly #sockets = new Set<Duplex>();
+  /** With their paths. */
+  readonly #sockets = new Map<Duplex, string>();
+  #cutPaths: RegExp | undefined;
   readonly #server = createServer({ keepAliveTimeout: 600_000 }, (asked, answer) => this.#forward(asked, answer));
 
   constructor(exchangeUrl: string) {
@@ -34,7 +36,13 @@ export class FaultyLine {
 
   setCondition(condition: Condition): void {
     this.#condition = condition;
-    if (condition === "reconnect") for (const socket of this.#sockets) socket.destroy();
+    if (condition === "reconnect") for (const socket of this.#sockets.keys()) socket.destroy();
+  }
+
+  /** Cuts the streams of these paths, and refuses them until the next call. */
+  cutStreams(paths: RegExp | undefined): void {
+    this.#cutPaths = paths;
+    for (const [socket, path] of this.#sockets) if (paths?.test(path) === true) socket.destroy();
   }
 
   close(): void {
@@ -62,8 +70,8 @@ export class FaultyLine {
     asked.pipe(onward.on("error", () => answer.destroy()));
   }
 
-  #join({ url, headers }: IncomingMessage, near: Duplex): void {
-    if (this.#condition === "reconnect") return void near.destroy();
+  #join({ url = "", headers }: IncomingMessage, near: Duplex): void {
+    if (this.#condition === "reconnect" || this.#cutPaths?.test(url) === true) return void near.destroy();
     const far = connect(this.#port, HOST);
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`);
     far.write(`GET ${url} HTTP/1.1\r\n${lines.join("")}\r\n`);
@@ -74,6 +82,6 @@ export class FaultyLine {
     };
     near.on("error", cut).on("close", cut).pipe(far);
     far.on("error", cut).on("close", cut).pipe(near);
-    this.#sockets.add(near);
+    this.#sockets.set(near, url);
   }
 }

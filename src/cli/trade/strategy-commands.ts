@@ -212,7 +212,9 @@ function print(yaml: string): number {
   return ExitCode.ok;
 }
 
-function closeLines({ intervalMs = 0 }: StrategyFile, scenario: Scenario, options: TradeOptions): string[] {
+function closeLines({ intervalMs = 0, books }: StrategyFile, scenario: Scenario, options: TradeOptions): string[] {
+  if (books !== undefined)
+    return [`  decides  ${books.every === undefined ? "at each change of a book" : `every ${books.every}`}`];
   if (intervalMs < 60_000) return [];
   const periodOf = ownDaysOf(scenario, scenario.venues[0].instruments[0])?.periodOf ?? periodInUtc;
   const closeMs = periodOf(Date.now(), intervalMs).endMs;
@@ -299,6 +301,7 @@ function tradedArgs(flags: StrategyFlags): string[] {
   return [
     ...repeated("--symbol", flags.symbol ?? []),
     ...carriedArgs(flags),
+    ...Object.entries(flags.holds ?? {}).flatMap((holding) => ["--holds", holding.join("=")]),
     ...repeated("--weight", flags.weight ?? []),
     ...repeated("--extra-data", flags.extraData ?? []),
     ...repeated("--extra-delay", flags.extraDelay ?? []),

@@ -58,6 +58,8 @@ export interface StrategyFile {
   readonly isPortfolio: boolean;
   /** Undefined if it takes no bars. */
   readonly intervalMs: number | undefined;
+  /** Its `export const books`. */
+  readonly books?: BarSettings["books"] | undefined;
   /** Neither the file nor the command line names the interval. */
   readonly lacksInterval: boolean;
   readonly warnings: readonly string[];
@@ -171,6 +173,7 @@ export async function openStrategyFile(
     parameters,
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
+    books: settings?.books,
     lacksInterval,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],

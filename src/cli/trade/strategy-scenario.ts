@@ -224,7 +224,7 @@ export function buildScenario(
 ): StrategyScenario {
   if (strategy.swarm !== undefined) return buildSwarm(strategy, strategy.swarm, flags, surroundings);
   const { quote, market, desk = {}, existing } = surroundings;
-  const { name, symbols, parameters, isPortfolio, intervalMs } = strategy;
+  const { name, symbols, parameters, isPortfolio } = strategy;
   const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, { ...flags, cash }, existing);
   const division = divisionOf(strategy, flags, cash);
@@ -256,7 +256,7 @@ export function buildScenario(
     scenario: scenarioOfFields(fields),
     yaml: yamlOf(fields),
     lines: [
-      `${name} trades ${symbols.join(", ")}${intervalMs === undefined ? "" : ` on bars of ${intervalText(intervalMs)}`}`,
+      `${name} trades ${symbols.join(", ")}${dataText(strategy)}`,
       ...(strategy.watched.length === 0 ? [] : [`  watches  ${strategy.watched.join(", ")}`]),
       ...(Object.keys(parameters).length === 0
         ? []
@@ -268,6 +268,9 @@ export function buildScenario(
       ...exchangeLines(strategy),
       termLine("budget", budgetText(cash, quote)),
       ...divisionLines(division, flags),
+      ...Object.entries(flags.holds ?? {}).map(([asset, amount]) =>
+        termLine("holds", `${amount} ${asset} of the account, given once, as a part of that budget`),
+      ),
       ...(hasOneBudget || isPortfolio || symbols.length === 1
         ? []
         : [
@@ -358,11 +361,18 @@ function buildSwarm(
   };
 }
 
+function dataText({ books, intervalMs }: StrategyFile): string {
+  if (books !== undefined) return " on order books";
+  return intervalMs === undefined ? "" : ` on bars of ${intervalText(intervalMs)}`;
+}
+
 function exchangeLines(strategy: StrategyFile): string[] {
   const { listings = [], swarm } = strategy;
   if (listings.length < 2) return [];
   const places = listings.map((listing) => `${listedIn(listing).join(", ")} at ${listing.exchange}`);
-  const copied = (swarm?.opened ?? [strategy]).filter((each) => !each.isPortfolio && venuesOf(each).length > 1);
+  const copied = (swarm?.opened ?? [strategy]).filter(
+    (each) => !each.isPortfolio && each.books === undefined && venuesOf(each).length > 1,
+  );
   const copies = "one copy for each symbol, which gets the first exchange's bars and can trade at each";
   return [termLine("markets", places.join("; ")), ...copied.map(({ name }) => termLine("", `${name} has ${copies}`))];
 }

@@ -94,14 +94,21 @@ export class DeskNews implements DeskObserver {
     const { day } = this.#memory;
     const holdings = holdingsOf(this.#desk);
     for (const change of changes) {
+      if (change.first.cause === "holds") continue;
       const text = changeText(change, this.#desk, holdings);
       if (this.#options.title !== undefined) this.#options.log(printable(text));
-      this.#tell("trade", text, this.#msOf(change.first.venueTimeNs));
+      if (!this.#isMakersRoutine(change)) this.#tell("trade", text, this.#msOf(change.first.venueTimeNs));
       if (day === undefined || !change.isExit) continue;
       day.exits++;
       if (change.profit > 0) day.wins++;
     }
     this.#save();
+  }
+
+  /** A maker has thousands of these a day, which would bury its stops and alerts in a chat. */
+  #isMakersRoutine({ first }: PositionChange): boolean {
+    const member = this.#desk.agents.members[this.#desk.roster.agents.indexOf(first.agent)];
+    return member?.strategy?.books !== undefined && (first.tag === "quote" || first.tag === "hedge");
   }
 
   #tellDay(): void {
