@@ -24,6 +24,7 @@ import { rulesOf } from "../core/rules.ts";
 import { namedAsWanted } from "./spellings.ts";
 import { openVenues, type VenueData, type VenueTag } from "./venues/venue-data.ts";
 import { withBareSymbol } from "./venues/venue-names.ts";
+import { gapFindings } from "./books/book-gaps.ts";
 
 /** A file or a folder, or a program's bars by symbol. */
 export type DataSource = string | Readonly<Record<string, BarArrays>>;
@@ -141,6 +142,10 @@ export async function loadData(
     bookFiles.push(...(await openDbnBook(paths, { symbols, findings, onProgress })));
   }
   const [book, ...otherBooks] = traded.map((each) => bookBehind(each, bookFiles, reading));
+  const booked = [book, ...otherBooks].flatMap((each, at) =>
+    each === undefined ? [] : [[symbols[at], each] as const],
+  );
+  findings.push(...gapFindings(new Map(booked)));
   const finalSymbols = bare.map(({ symbol }) => symbol);
   const readSymbols = respelt(
     read.map(({ symbol }) => symbol),

@@ -34,6 +34,8 @@ export interface BacktestSummary
   /** If the data names venues. */
   readonly venues?: readonly VenueSummary[];
   readonly layers: CheckedBacktest["layers"];
+  /** Of a maker: the profit at twice the latency, and behind twice the queue. */
+  readonly harderMarkets?: CheckedBacktest["harderMarkets"];
   /** If it was asked for. */
   readonly luck?: CheckedBacktest["luck"];
   /** Its folder, if it was stored. */
@@ -41,7 +43,7 @@ export interface BacktestSummary
 }
 
 export function backtestSummary(
-  { record, layers, luck }: CheckedBacktest,
+  { record, layers, harderMarkets, luck }: CheckedBacktest,
   results: Results,
   run?: string,
 ): BacktestSummary {
@@ -65,6 +67,7 @@ export function backtestSummary(
     findings,
     checklist,
     layers,
+    ...(harderMarkets && { harderMarkets }),
     ...(luck && { luck }),
     run,
   };

@@ -31,8 +31,6 @@ export interface BacktestRecord extends TrackRecord {
   readonly barMs: number;
   /** Whether the agent ran at every event. */
   readonly hasTicks: boolean;
-  /** Whether it exports `books`. */
-  readonly readsBooks?: boolean;
   /** On ticks, by venue. */
   readonly orderRates?: readonly RateSummary[];
   /** Whether it gets the rows before its start. */

@@ -13,10 +13,11 @@ import { type Checkpoint, OrderTape } from "./order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
 import type { BacktestSettings } from "./settings.ts";
 import { unrecordedModelOf } from "./paid-calls.ts";
-import { liveLimitFindings } from "./live-limits.ts";
+import { liveLimitFindings, orderRateFindings } from "./live-limits.ts";
 import type { OutsideTest } from "./checks/outside-tests.ts";
 import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
+import { type HarderMarket, isOfMaker, tryHarderMarkets } from "./checks/harder-markets.ts";
 
 export interface Checks {
   readonly isChecked: boolean;
@@ -41,6 +42,8 @@ export interface CheckedBacktest {
   readonly record: BacktestRecord;
   readonly orders: readonly Checkpoint[];
   readonly layers: LayerRow[] | undefined;
+  /** Of a maker that was checked. */
+  readonly harderMarkets?: readonly HarderMarket[];
   readonly answers: RecordedAnswer[];
   readonly luck?: Luck;
 }
@@ -105,9 +108,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
         {
           check: "reruns",
           severity: "not checked",
-          sentence: `Look-ahead, warm-up and delay were not checked: ${remedy}.`,
+          sentence: `Look-ahead, ${isOfMaker(record) ? "latency and queue" : "warm-up and delay"} were not checked: ${remedy}.`,
         } as const,
       ];
+  const harder = isChecked
+    ? await withConsole("nowhere", () => tryHarderMarkets(subject, (check) => void (phase = `checking ${check}`)))
+    : undefined;
   const without = isChecked
     ? await withConsole("nowhere", () => compareWithout(subject, (member) => void (phase = `without ${member}`)))
     : undefined;
@@ -117,15 +123,18 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const compared = layers === undefined ? [] : [layersFinding(layers)];
   return {
     layers,
+    ...(harder !== undefined && harder.rows.length > 0 && { harderMarkets: harder.rows }),
     answers,
     record: {
       ...record,
       ...(without && { members: without.members }),
       findings: [
+        ...orderRateFindings(record),
         ...(record.findings ?? []),
         ...liveLimitFindings(record),
         ...compared,
         ...withOutsideTests(findings, outsideTests),
+        ...(harder?.findings ?? []),
         ...(without?.findings ?? []),
         ...serviceFindings(answers),
       ],

@@ -17,6 +17,8 @@ import type { MarketTerms } from "./instruments/market-terms.ts";
 import type { Stage } from "./stage.ts";
 import { modelFindings } from "./model-findings.ts";
 import { divisionText, type VenueSummary } from "./venues/backtest-venues.ts";
+import { declaresBooks } from "./books/staged-books.ts";
+import { limitsText } from "./ticks/order-rate.ts";
 
 export interface BacktestCounts {
   readonly bars: number;
@@ -72,8 +74,10 @@ export function describeBacktest(
   const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
   return {
     ...(stamps.length > 0 && { stamps }),
-    market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${intervalText(barMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
-    assumptions: [...new Map([...assumptionsOf(backtest), ...venueRows(backtest), ...backtest.layers])],
+    market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${declaresBooks(backtest.stage.options.agent) ? "order book" : `${intervalText(barMs)} bars`}${layer === "bars" ? "" : `, ${layer}`}`,
+    assumptions: [
+      ...new Map([...assumptionsOf(backtest), ...venueRows(backtest), ...backtest.layers, ...bookRows(backtest)]),
+    ],
     findings: [
       ...findings,
       ...ruleFindings(settings.rules),
@@ -169,6 +173,16 @@ function venueRows({ stage, venues, traded }: Backtest): [string, string][] {
   ];
 }
 
+function bookRows({ stage: { bookPeriod, events, settings } }: Backtest): [string, string][] {
+  if (bookPeriod === undefined || events === undefined) return [];
+  const limits = Array.from(events.rates, ([venue, { summary }]) => `At ${venue} ${limitsText(summary.limits)}`);
+  const coins = Object.entries(settings.holds ?? {}).map(([asset, qty]) => `${qty} ${asset}`);
+  return [
+    ["Order limits", limits.join(". ")],
+    ["Coins at the start", coins.length === 0 ? "None" : `${coins.join(", ")}, at the first mid and without a fee`],
+  ];
+}
+
 function venueLiquidations({ venues, counts }: Backtest): Finding[] {
   const places = venues.flatMap(({ name, liquidatedMs }) =>
     liquidatedMs === undefined ? [] : `at ${name} in the bar of ${timeText(liquidatedMs)}`,
@@ -249,6 +263,8 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
 /** To warm up on the first rows of a file is the usual case, and only a note. */
 function* noticeFindings({ stage: { notices }, record }: Backtest): Iterable<Finding> {
   for (const [check, alike] of Map.groupBy(notices, ([text]) => checkOfNotice(text))) {
+    // The findings on the data name each gap.
+    if (check === "lost books") continue;
     // A backtest that starts with its data must warm up on it, which is no lack.
     if (check === "history" && record.warmUp && alike.every(([text]) => text.endsWith("on the bars that follow"))) {
       const sentence = `The first bars were the warm-up. Strategy and benchmark count from ${record.warmUp.from}.`;
@@ -257,16 +273,26 @@ function* noticeFindings({ stage: { notices }, record }: Backtest): Iterable<Fin
     }
     const sentence = alike
       .slice(0, LISTED_MAX)
-      .map(([text, count]) => `${text[0].toUpperCase()}${text.slice(1)}${count > 1 ? ` (${count} times)` : ""}.`)
+      .map(
+        ([text, count]) =>
+          `${text.replace(/^(?!onBook)./, (first) => first.toUpperCase())}${count > 1 ? ` (${count} times)` : ""}.`,
+      )
       .concat(alike.length > LISTED_MAX ? `There were ${alike.length - LISTED_MAX} more such notices.` : [])
       .concat(check === "history" && record.warmUp ? `Strategy and benchmark count from ${record.warmUp.from}.` : [])
       .join(" ");
-    yield { check, severity: check === "history" ? "note" : "warning", sentence };
+    yield {
+      check,
+      severity: check === "history" || check === "paused quotes" ? "note" : "warning",
+      sentence: sentence.replaceAll("@bars", ""),
+    };
   }
 }
 
 function checkOfNotice(text: string): string {
   if (text.startsWith("too little history")) return "history";
+  if (/the book of \S+ (?:is lost|has no current data)$/.test(text)) return "lost books";
+  if (text.includes(": none rests while ")) return "paused quotes";
+  if (/^onBook waits|^\S+, (?:bids|asks|the quotes|a level)\b/.test(text)) return "quotes";
   if (text.startsWith("the strategy reads signals")) return "signals";
   if (/indicators\.|bars\.preload|^the feature |no value/.test(text)) return "series";
   return /\b(?:stop|exits|trail|take-profit|nearest|expires)\b/.test(text) ? "exits" : "universe";

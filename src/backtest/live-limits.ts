@@ -3,6 +3,11 @@ import { plural } from "../runs/performance/figure-text.ts";
 import type { Finding, TrackRecord } from "../runs/performance/track-record.ts";
 import { ReportClock } from "../runs/report/results/clock.ts";
 import type { BacktestRecord } from "./run-backtest.ts";
+import { formatDuration } from "../core/duration.ts";
+import { limitsText } from "./ticks/order-rate.ts";
+
+/** Quotes that wait in more of their seconds than this are no longer those that the strategy states. */
+const HELD_SHARE_MAX = 0.1;
 
 /** Says where the default loss limits of `paper` and `live` would have held a backtest's entries back. */
 export function liveLimitFindings(record: BacktestRecord): Finding[] {
@@ -36,6 +41,32 @@ export function liveLimitFindings(record: BacktestRecord): Finding[] {
   if (effects.length === 0) return [];
   const sentence = `Live's default limits would have ${effects.join(" and ")}: ${options.join(" ")} changes that.`;
   return [{ check: "live limits", severity: "warning", sentence }];
+}
+
+/** Says where a venue's order limits have held quotes back, or would have held other orders back. */
+export function orderRateFindings({ orderRates = [] }: BacktestRecord): Finding[] {
+  const findings: Finding[] = [];
+  const excesses = orderRates.flatMap(({ venue, broken }) =>
+    broken.map(({ limit, peak, isOfDesk }) => {
+      const who = isOfDesk ? "live's default ordersPerSecondMax" : venue || "--order-rate";
+      return `${peak} in ${formatDuration(limit.windowNs)}, where ${who} allows ${limit.messages}`;
+    }),
+  );
+  if (excesses.length > 0) {
+    const sentence = `The order rate is too high for live: ${excesses.join("; ")}. Send fewer orders, or use agent.quote.`;
+    findings.push({ check: "order rate", severity: "warning", sentence });
+  }
+  const held = orderRates.filter(({ secondsHeld }) => secondsHeld > 0);
+  if (held.length > 0) {
+    const places = held.map(
+      ({ venue, limits, secondsHeld, secondsAsked }) =>
+        `in ${secondsHeld} of the ${plural(secondsAsked, "second")} with new ones at ${venue} (${limitsText(limits)})`,
+    );
+    const isOften = held.some(({ secondsHeld, secondsAsked }) => secondsHeld > HELD_SHARE_MAX * secondsAsked);
+    const sentence = `The order rate held quotes back ${places.join(" and ")}: raise their tolerance, or state your limit with --order-rate.`;
+    findings.push({ check: "held quotes", severity: isOften ? "warning" : "note", sentence });
+  }
+  return findings;
 }
 
 /** An open position may earn a breach back unharmed. This is the first trade that opens after a day that was so deep down. */

@@ -103,7 +103,6 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
     instruments,
     ownColumns: stage.columns.madeByUser,
     hasTicks: plan.hasTicks,
-    ...(readsBooks && { readsBooks }),
     ...(stage.events && { orderRates: Array.from(stage.events.rates.values(), ({ summary }) => summary) }),
     isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
     barMs,

@@ -3,6 +3,8 @@ import { DatasetFile } from "../store/columnar/dataset-file.ts";
 import type { DatasetHeader } from "../store/columnar/dataset-header.ts";
 import { inspectInput } from "../store/import/input-file.ts";
 import { dataFilesAt } from "./folder-choice.ts";
+import { UserError } from "../core/errors.ts";
+import { timeText } from "./bar-time.ts";
 
 export interface DatasetAt {
   readonly path: string;
@@ -20,4 +22,10 @@ export function datasetsAt(given: string): DatasetAt[] {
     file.close();
     return { path, header: file.header };
   });
+}
+
+export function overlapError(paths: readonly [string, string], fromMs: number, toMs: number): UserError {
+  return new UserError(
+    `--data: ${paths.join(" and ")} overlap: both have one market's book from ${timeText(fromMs)} to ${timeText(toMs)}. Leave one out, or merge the raw files with tradeswarm import`,
+  );
 }

@@ -123,8 +123,7 @@ export class BookPortfolio implements Joint {
     this.#updateRates();
     this.#value();
     for (const each of holdings) {
-      if (!each.hasPrice) continue;
-      each.ticker.onClose(each.markTicks);
+      if (each.hasPrice) each.ticker.onClose(each.markTicks);
       if (!each.hasCarry) continue;
       each.sleeve.books.accrue(nowMs, each.markTicks);
       account.value(each);

@@ -3,9 +3,8 @@ import { decimalGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import { NS_PER_SECOND, type Nanos } from "../../core/units.ts";
-import { timeText } from "../../data/bar-time.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
-import { type DatasetAt, datasetsAt } from "../../data/recording-files.ts";
+import { type DatasetAt, datasetsAt, overlapError } from "../../data/recording-files.ts";
 import { exchangeOf } from "../../data/recorded-venues.ts";
 import { openWhileUsed } from "../../store/scratch-file.ts";
 import { gridRatio } from "../../venues/simulated/grid-ratio.ts";
@@ -96,10 +95,7 @@ function surveyed({ path, header }: DatasetAt): BookFile | undefined {
 
 function checkInTurn(earlier: BookFile, later: BookFile): void {
   if (later.firstMs >= earlier.lastMs) return;
-  const period = `from ${timeText(later.firstMs)} to ${timeText(Math.min(earlier.lastMs, later.lastMs))}`;
-  throw new UserError(
-    `--data: ${earlier.path} and ${later.path} overlap: both have the book of ${later.header.instrument.symbol} ${period}. Leave one out, or merge their sources with tradeswarm import`,
-  );
+  throw overlapError([earlier.path, later.path], later.firstMs, Math.min(earlier.lastMs, later.lastMs));
 }
 
 /** How much later a venue's news reached the recorder than the nearest venue's. Without it, the further one would seem to lead. */

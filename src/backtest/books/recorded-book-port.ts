@@ -40,7 +40,8 @@ export class RecordedBookPort implements BookPort {
   }
 
   isTrusted(market: Market): boolean {
-    return this.#bookOf(market).isTrusted;
+    const book = this.#bookOf(market);
+    return book.tape.isWhole && !book.isInGap;
   }
 
   bestTicks(market: Market, side: SideName): Ticks {

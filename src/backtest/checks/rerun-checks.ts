@@ -6,6 +6,7 @@ import { checkLookAhead } from "./look-ahead.ts";
 import type { CheckSubject } from "./subject.ts";
 import { checkWarmUp } from "./warm-up.ts";
 import { withLatency } from "../layers/market-layers.ts";
+import { isOfMaker } from "./harder-markets.ts";
 
 /** Undefined if the check does not apply. */
 type Outcome = Promise<Omit<Finding, "check"> | undefined>;
@@ -51,6 +52,8 @@ async function checkFees({ record, isThorough, rerun }: CheckSubject): Outcome {
 }
 
 async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
+  // A maker has the check of its latency instead.
+  if (isOfMaker(record)) return undefined;
   const model = record.hasTicks ? settings.marketModel : undefined;
   const slower =
     model === undefined
@@ -65,6 +68,7 @@ async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
 }
 
 async function checkAmbiguousBars({ record, settings, rerun }: CheckSubject): Outcome {
+  if (isOfMaker(record)) return undefined;
   const { ambiguousBars } = record.counts;
   if (ambiguousBars === 0)
     return { severity: "passed", sentence: "No stop depended on whether a bar's high or its low came first." };

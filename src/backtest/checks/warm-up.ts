@@ -3,6 +3,7 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
 import type { CheckSubject } from "./subject.ts";
+import { isOfMaker } from "./harder-markets.ts";
 
 const STARTS = 8;
 const BARS_PER_START = 1_000;
@@ -14,7 +15,8 @@ const BARS_PER_START = 1_000;
 export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit<Finding, "check"> | undefined> {
   const { barMs } = record;
   const { timeMs: marks } = record.curve;
-  if (record.readsBooks === true || marks.length < 4 * STARTS) return undefined;
+  // A maker's inventory always depends on when it began.
+  if (isOfMaker(record) || marks.length < 4 * STARTS) return undefined;
   const traders = tradersOf(record);
   const strayed = new Set<string>();
   const lags: number[] = [];

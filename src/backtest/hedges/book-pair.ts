@@ -102,7 +102,7 @@ export class BookPair {
   /** What must be closed goes at the market once it is late. */
   #send(gap: Gap, step: HedgeStep, nowNs: Nanos): void {
     const { leg, side, opens } = step;
-    const { liquidity, rate, latencyNs } = this.#lanes[leg];
+    const { liquidity, rate, latencyNs, desk } = this.#lanes[leg];
     let limitTicks: Ticks | undefined;
     if (leg === "hedge" && (opens || !gap.isLate)) {
       const touchTicks = liquidity.shifted(liquidity.touchTicks(side));
@@ -113,7 +113,7 @@ export class BookPair {
       if (signOf(side) * (touchTicks - limitTicks) > 0) return;
     }
     rate.onOrder(nowNs);
-    this.#lanes[leg].desk.meter?.onSent();
+    desk.meter?.onSent();
     this.#attempt = { step, limitTicks, sentNs: nowNs, arrivesNs: nowNs + latencyNs };
   }
 

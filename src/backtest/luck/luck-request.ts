@@ -1,6 +1,7 @@
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import { checkCostConfirmed } from "../paid-calls.ts";
 import { checkCandles } from "../histories/other-history.ts";
+import { UserError } from "../../core/errors.ts";
 
 export interface LuckRequest {
   /** On how many histories without an edge to run it again. A verdict needs 19 or more. */
@@ -21,6 +22,10 @@ interface Job {
 /** Refuses a backtest or a sweep before anything has run or been paid. @throws {UserError} */
 export function checkRequest({ luck, confirmCost: isConfirmed = false }: LuckRequest, job: Job): void {
   const { inputs, runs } = job;
+  if (luck !== undefined && inputs.usualLayer !== undefined)
+    throw new UserError(
+      "the luck test redraws candles, and cannot serve a strategy with books: leave it out, and see the intervals of the markouts",
+    );
   if (luck !== undefined) {
     checkCandles([inputs.bars, ...inputs.others], "the luck test");
     checkCostConfirmed({ ...job, runs: (luck + 1) * runs, isConfirmed });

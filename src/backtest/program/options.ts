@@ -27,6 +27,7 @@ import type { Overrules } from "../../data/bar-types.ts";
 import type { ByVenue } from "../venues/venue-options.ts";
 import type { BookSettings } from "../../agents/strategy/books/book-settings.ts";
 import { AN_ORDER_RATE, parseOrderRate } from "../ticks/order-rate.ts";
+import { withRawImported } from "../../data/raw-markets.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -205,10 +206,12 @@ export async function prepare(
   using written = new DisposableStack();
   const scratchFolder = (): string =>
     written.adopt(mkdtempSync(join(tmpdir(), "tradeswarm-list-")), (path) => rmSync(path, { recursive: true }));
-  const loaded = await load(
-    typeof strategy === "object" ? fileOfList(strategy, runs ?? scratchFolder()) : strategy,
-    options,
-  );
+  const paths = [options.data].flat().filter((source) => typeof source === "string");
+  const imported = paths.length === 0 ? options.data : await withRawImported(paths, () => runs ?? scratchFolder());
+  const loaded = await load(typeof strategy === "object" ? fileOfList(strategy, runs ?? scratchFolder()) : strategy, {
+    ...options,
+    data: imported,
+  });
   const kept = written.move();
   return { ...loaded, [Symbol.dispose]: () => kept.dispose() };
 }

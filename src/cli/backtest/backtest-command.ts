@@ -33,6 +33,7 @@ import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepToPaper, stepToStress } from "./steps-after.ts";
+import { harderMarketsText } from "../../backtest/checks/harder-markets.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -129,16 +130,18 @@ export async function backtestCommand(
       inputs,
       settings,
     });
-    const { record, layers } = checked;
+    const { record, layers, harderMarkets } = checked;
     // A queue's worker could not print the division at the start.
     if (isTold) logInstruments(terminal, options.queueUrl === undefined ? { ...record, venues: undefined } : record);
     notices.notes(record.findings);
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
     else {
-      const summary = resultsText(notices.withoutRepeats(withoutLuck(results)), layers && layersText(layers));
+      const tables = [harderMarkets && harderMarketsText(harderMarkets), layers && layersText(layers)];
+      const table = tables.filter((text) => text !== undefined).join("\n") || undefined;
+      const summary = resultsText(notices.withoutRepeats(withoutLuck(results)), table);
       terminal.out(`${summary}${luckLines(checked.luck, results)}Report: ${directory.report}`);
     }
-    const hasShortLeg = results.carry !== undefined && record.shortMargins !== undefined;
+    const hasShortLeg = results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks;
     const next = hasShortLeg ? stepToStress(args, named) : stepToPaper(named, { record, inputs, settings }, options);
     if (isTold && next !== undefined) terminal.out(next);
     if (options.dashboard === true)

@@ -35,7 +35,7 @@ export function addBacktestFlags(command: Command): Command {
         "input",
         new Option(
           "--data <file>",
-          "candles or trades: a file or a folder; repeat it for more periods or instruments; binance=FILE names its venue",
+          "candles, trades or order books: a file or a folder; repeat it for more periods or instruments; binance=FILE names its venue",
         ),
       )
         .argParser((file, files?: string[]) => collect(file, files ?? []))

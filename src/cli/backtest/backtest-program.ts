@@ -39,7 +39,7 @@ const STRATEGY_FLAGS = [
 export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {
   addMarketFlags(addBacktestFlags(addPythonFlags(command)));
   addTraderFlags(addLuckFlags(command, "the strategy"))
-    .description("test a strategy on candles or trades, and report how far the result can be trusted")
+    .description("test a strategy on candles, trades or order books, and report how far the result can be trusted")
     .argument(
       "<agent...>",
       "a strategy's file, a scenario with an AI trader, or a swarm: several files, or a YAML file with members",
@@ -49,7 +49,10 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .addOption(portOption().implies({ dashboard: true }))
     .option("--compare", "show how much profit is lost at each level of market realism")
     .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
-    .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
+    .option(
+      "--no-check",
+      "skip the reruns that check look-ahead, warm-up, delay, ambiguous bars, and a maker's latency and queue",
+    )
     .option("--workers <count>", "threads for --luck (default and maximum: one per core)", aboveZero)
     .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
     .option(

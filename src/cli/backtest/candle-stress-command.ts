@@ -107,6 +107,10 @@ async function stressStrategy(
   const inputs = await withConsole("stderr", () =>
     loadInputs(sources, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
+  if (inputs.usualLayer !== undefined)
+    throw new UserError(
+      "stress --data redraws candles, and cannot serve a strategy with books: backtest it on the recording of a wild day",
+    );
   checkCandles([inputs.bars, ...inputs.others], "stress --data");
   const isConfirmed = options.confirmCost === true;
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });

@@ -106,7 +106,7 @@ export function readsBook(flags: MarketFlags): boolean {
   return hasMarketModel(flags) || (flags.queue ?? flags.holds) !== undefined;
 }
 
-export function hasMarketModel({ market, compare }: MarketFlags): boolean {
+function hasMarketModel({ market, compare }: MarketFlags): boolean {
   return market !== undefined || compare === true;
 }
 

@@ -11,6 +11,7 @@ import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
+import { isKnownExchange } from "../../data/venue-files.ts";
 
 /** The options of `backtest` that `stress` does not have. */
 const BACKTEST_ONLY = /^--(?:dashboard|port|compare|luck|check|no-check|no-cache)(?:=|$)/;
@@ -52,6 +53,7 @@ export function stepToPaper(
     ...options,
     cash: options.cash === undefined ? undefined : settings.cash,
     venueArgs,
+    exchange: inputs.book !== undefined && isKnownExchange(inputs.book.venue) ? inputs.book.venue : undefined,
     interval: options.interval ?? ofData,
     instruments:
       typeof options.instruments === "string"

@@ -12,7 +12,7 @@ import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { isYamlOrJson, requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
-import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
+import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
@@ -71,19 +71,18 @@ export async function sweepCommand(
   const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
-  const readsBook = hasMarketModel(options) || options.queue !== undefined;
+  const withBook = { ...sources, readsBook: readsBook(options) };
   const code = codeFiles(file);
   const inputs = await withConsole("stderr", () =>
-    loadInputs({ ...sources, readsBook }, (share) => bar.update(share, "reading")),
+    loadInputs(withBook, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
-  const { bars, book, warnings } = inputs;
-  const settings = { ...given, marketModel: marketModelOf(options, { bars, book }) };
+  const settings = { ...given, marketModel: marketModelOf(options, inputs) };
   const notices = new DataNotices(terminal, options);
-  notices.beforeRun(inputs, warnings);
+  notices.beforeRun(inputs, inputs.warnings);
   const plan = { ...options, space, trials: options.trials ?? 100 };
   checkRequest(options, { file, inputs, runs: runsOfSearch(plan), option: CONFIRM_COST });
   try {
-    const job = { sources: { ...sources, readsBook }, inputs, settings, bar };
+    const job = { sources: withBook, inputs, settings, bar };
     const searched = await withWorkers(job, options, (workers) => runSweep({ ...plan, ...workers }));
     const sweep = judgeSweep(searched, outsideTests);
     notices.notes(sweep.best.findings);

@@ -1,6 +1,7 @@
 import { DAY_MS, HOUR_MS, intervalText } from "../../core/bar-interval.ts";
 import { commandLine } from "./shell-word.ts";
 import { joinedPair } from "../../core/symbol-spelling.ts";
+import type { Holds } from "./holds-option.ts";
 
 /** The options that a strategy takes from one command to the next. */
 export interface CarriedFlags {
@@ -58,6 +59,9 @@ interface Backtested extends CarriedFlags {
   readonly dateOrder?: string | undefined;
   /** Exchanges, symbols and cash, after a backtest by venue. */
   readonly venueArgs?: readonly string[] | undefined;
+  /** Where its order book was recorded. */
+  readonly exchange?: string | undefined;
+  readonly holds?: Holds | undefined;
   readonly hasShorts: boolean;
   /** Whether all are coins, with no terms that an exchange would refuse. */
   readonly suitsExchange: boolean;
@@ -90,19 +94,26 @@ function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder, decimalMar
 /** Pairs of coins go on to an exchange's market data. For anything else there is only a simulated market. */
 export function stepAfterBacktest(files: readonly string[], symbols: readonly string[], flags: Backtested): string {
   const subject = [...files, ...repeated("--weight", flags.weight ?? [])];
+  const holds = Object.entries(flags.holds ?? {}).flatMap(([asset, qty]) => ["--holds", `${asset}=${qty}`]);
   if (flags.venueArgs !== undefined) {
     const rest = [...carriedArgs(flags), ...extraArgs(flags), ...repeated("--limit", flags.limit ?? [])];
-    return nextStep(["paper", ...subject, ...flags.venueArgs, ...rest]);
+    return nextStep(["paper", ...subject, ...flags.venueArgs, ...holds, ...rest]);
   }
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
     return nextStep(["run", ...subject, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
   const pairs = symbols.map((symbol) => joinedPair(symbol));
-  const where = ["--exchange", flags.hasShorts ? "binance-usdm" : "binance", "--symbol", pairs.join(",")];
+  const where = [
+    "--exchange",
+    flags.exchange ?? (flags.hasShorts ? "binance-usdm" : "binance"),
+    "--symbol",
+    pairs.join(","),
+    ...holds,
+  ];
   const { limit = [], cash } = flags;
-  // A limit in money suits only the cash that it was tested with.
+  // A limit in money and given coins suit only the cash that they were tested with.
   const limits = [
     ...repeated("--limit", limit),
-    ...(limit.length > 0 && cash !== undefined ? ["--cash", String(cash)] : []),
+    ...(limit.length + holds.length > 0 && cash !== undefined ? ["--cash", String(cash)] : []),
   ];
   return nextStep(["paper", ...subject, ...where, ...carriedArgs(flags), ...extraArgs(flags), ...limits]);
 }

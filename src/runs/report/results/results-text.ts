@@ -63,10 +63,11 @@ export function resultsText(byLeg: Results, table?: string): string {
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
   const severityWidth = (unchecked > 0 ? "  not checked  " : "  critical  ").length;
+  const tableLines = groups.length + (maker === undefined ? 0 : (table?.split("\n").length ?? 0));
   let shown = 0;
   for (const { severity, sentence } of doubts) {
     const wrapped = wrap(sentence, COLUMNS - severityWidth);
-    const room = LINES_MAX + groups.length - 1 - lines.length;
+    const room = LINES_MAX + tableLines - 1 - lines.length;
     if (wrapped.length > room && (shown > 0 || room < 1)) break;
     // A finding on many symbols can be longer than the screen.
     if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);

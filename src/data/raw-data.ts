@@ -1,16 +1,21 @@
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { UserError } from "../../core/errors.ts";
-import { importRecording } from "../../data/import-recording.ts";
-import { chooseFiles } from "../../data/folder-choice.ts";
+import { UserError } from "../core/errors.ts";
+import { importRecording } from "./import-recording.ts";
+import { chooseFiles } from "./folder-choice.ts";
 
 /**
  * Imports the files of `tradeswarm record` or of Databento that `--data` names. The dataset stays beside the runs, whose replays need it,
  * and is used again until a file changes.
+ * @param check runs before a new import
  * @returns its path
  */
-export async function importRawData(paths: readonly string[], runs: string): Promise<string> {
+export async function importRawData(
+  paths: readonly string[],
+  runs: string,
+  check?: (paths: readonly string[]) => Promise<void>,
+): Promise<string> {
   const versions = chooseFiles(paths, {}).files.map((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined) throw new UserError(`there is no file ${path}`);
@@ -20,6 +25,7 @@ export async function importRawData(paths: readonly string[], runs: string): Pro
   const folder = join(runs, ".imported", hash("sha256", JSON.stringify(versions)).slice(0, 16));
   const outputPath = join(folder, basename(inputPath).replace(/(\.raw|\.dbn)?(\.gz|\.zst)?$/, ".tsd"));
   if (existsSync(outputPath)) return outputPath;
+  await check?.(paths);
   try {
     mkdirSync(folder, { recursive: true });
   } catch (error) {
