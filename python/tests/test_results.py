@@ -3,6 +3,7 @@
 import re
 from dataclasses import replace
 from datetime import timedelta
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -10,7 +11,7 @@ import pandas as pd
 import pytest
 from notebook_parts import QUICK, in_cell, walk
 
-from tradeswarm import EngineError, Model, backtest, display, sweep, train
+from tradeswarm import BacktestResult, EngineError, Model, backtest, display, sweep, train
 
 DAYS = walk(400, freq="D")
 TREND = in_cell("""
@@ -81,3 +82,13 @@ def test_a_long_curve_stays_small_and_keeps_its_extremes() -> None:
     curve = display.curve(equity)
     assert len(curve) < 20_000
     assert set(re.findall(r"\.\d,([\d.]+)", curve)) == {"0.0", "85.0", "170.0"}
+
+
+def test_a_maker_shows_the_parts_of_its_profit() -> None:
+    maker = {"spread": 1.5, "inventory": -2.0, "profit": -0.5, "units": {"spread": 150, "inventory": -200, "fees": 0}}
+    findings = pd.DataFrame(columns=["check", "severity", "sentence"])
+    none = pd.DataFrame()
+    equity = DAYS.assign(equity=1.0)
+    result = BacktestResult(pd.Series(), equity, none, none, none, findings, {"maker": maker}, Path("run"))
+    assert repr(result).split()[:6] == ["spread", "1.5", "inventory", "-2.0", "profit", "-0.5"]
+    assert "+1.50" in result._repr_html_()

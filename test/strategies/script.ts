@@ -29,7 +29,7 @@ export function scripted(
   return onBarsOf(create, bars);
 }
 
-export function failuresOf({ desk }: CandleDesk): string[] {
+export function failuresOf({ desk }: Pick<CandleDesk, "desk">): string[] {
   return desk.record.alarms.flatMap((alarm) => (alarm.kind === "agentFailed" ? alarm.message : []));
 }
 

@@ -16,7 +16,18 @@ from .engine import EngineError, engine_command, engine_environment
 Duration = str | timedelta
 
 _RATES = ("fee", "maker-fee", "slippage", "volume-share", "maintenance", "borrow", "cash-rate", "permanent", "hold-out")
-_BY_VENUE = ("cash", "fee", "maker-fee", "slippage", "leverage", "maintenance", "tick", "lot", "min-notional")
+_BY_VENUE = (
+    "latency",
+    "cash",
+    "fee",
+    "maker-fee",
+    "slippage",
+    "leverage",
+    "maintenance",
+    "tick",
+    "lot",
+    "min-notional",
+)
 _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 _PROGRESS = re.compile(r"  [ \d]{3} %  ")
 _ERROR_LINES_MAX = 200

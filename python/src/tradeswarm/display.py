@@ -59,6 +59,10 @@ def performance(values: "pd.Series[Any]") -> str:
     return figures({label: figure(values[name], form) for name, (label, form) in _HEADLINE.items()})
 
 
+def amounts(values: "pd.Series[float]") -> str:
+    return figures({str(name).capitalize(): figure(value, "+,.2f") for name, value in values.items()})
+
+
 def table(frame: pd.DataFrame) -> str:
     rows = frame.round(3).reset_index(allow_duplicates=True)
     return rows.to_html(index=False, border=0, na_rep="-", max_rows=_TABLE_ROWS_MAX, escape=True)

@@ -48,6 +48,13 @@ class BacktestResult:
         return _table(path).pivot_table("growth", "time", "member", aggfunc="last") if path.exists() else pd.DataFrame()
 
     @property
+    def maker(self) -> "pd.Series[float]":
+        """The parts of a market maker's profit that are not zero, and their sum. Empty for any other strategy."""
+        found = self.summary.get("maker")
+        names = [] if found is None else [*(name for name, units in found["units"].items() if units != 0), "profit"]
+        return pd.Series({name: self.summary["maker"][name] for name in names}, dtype=float)
+
+    @property
     def by_exit_reason(self) -> pd.DataFrame:
         return self._groups("byExitReason")
 
@@ -66,10 +73,12 @@ class BacktestResult:
 
     def __repr__(self) -> str:
         members = "" if self.members.empty else f"\n\n{self.members[_MEMBER_COLUMNS_SHOWN].to_string()}"
-        return display.text(self.performance.to_string() + members, self.findings, self.run / "report.html")
+        figures = self.performance if self.maker.empty else self.maker
+        return display.text(figures.to_string() + members, self.findings, self.run / "report.html")
 
     def _repr_html_(self) -> str:
-        parts = [display.performance(self.performance), display.curve(self.equity["equity"])]
+        figures = display.performance(self.performance) if self.maker.empty else display.amounts(self.maker)
+        parts = [figures, display.curve(self.equity["equity"])]
         if not self.members.empty:
             parts.append(display.table(self.members[_MEMBER_COLUMNS_SHOWN]))
         return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
@@ -163,8 +172,7 @@ def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepR
     variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
     varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
     of_best = {name: summary[name] for name in ("findings", "benchmarkPerformance", "tradeGroups")}
-    if "members" in summary:
-        of_best["members"] = summary["members"]
+    of_best |= {name: summary[name] for name in ("members", "maker") if name in summary}
     return SweepResult(
         parameters={**fixed, **summary["best"]["parameters"]},
         best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}),

@@ -1,10 +1,10 @@
 """The class that a strategy derives from."""
 
 import math
-import os
 import sys
 from collections.abc import Mapping, Sequence
 from functools import cached_property
+from pathlib import PurePath
 from random import Random
 from typing import Any, ClassVar, Literal, SupportsFloat
 
@@ -157,7 +157,7 @@ class Strategy:
         check_json(tolerance, "quote: tolerance")
         caller = sys._getframe(1)
         link.state_ladder(
-            place=f"{os.path.basename(caller.f_code.co_filename)}:{caller.f_lineno}",
+            place=f"{PurePath(caller.f_code.co_filename).name}:{caller.f_lineno}",
             market=link.name_of(market),
             bids=level_rows(bids, "quote: bids"),
             asks=level_rows(asks, "quote: asks"),
