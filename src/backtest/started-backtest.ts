@@ -14,7 +14,7 @@ import type { Stage } from "./stage.ts";
 import { netProfit } from "../runs/performance/performance.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
-import { MakerMeter, makerTrackOf } from "./maker-meter.ts";
+import { attachMeters, makerTrackOf } from "./maker-track.ts";
 import { BookPortfolio } from "./books/book-portfolio.ts";
 import { declaresBooks } from "./books/staged-books.ts";
 
@@ -31,7 +31,7 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
   const sleeves = openSleeves(stage);
   const { keepsCurve = true, metersMaker = keepsCurve } = stage.options;
-  if (metersMaker && sleeves.every(({ books }) => books.isOnBook)) MakerMeter.attach(sleeves);
+  if (metersMaker && sleeves.every(({ books }) => books.isOnBook)) attachMeters(sleeves);
   const rowsAhead = new Map(sleeves.map((sleeve) => [sleeve.desk.market, rowsAheadOf(sleeve, stage)]));
   for (const { host } of sleeves) {
     host.port.openColumn = openColumn ?? stage.columns.open;

@@ -8,6 +8,7 @@ import { DeskResults } from "../../src/live/results/desk-results.ts";
 import { readSummary, writeSessionReport } from "../../src/live/results/session-report.ts";
 import { PERP, SPOT } from "../hedges/pair-rig.ts";
 import { type MakerOptions, MakerRig } from "./maker-rig.ts";
+import { savedMaker, saveMaker } from "../../src/runs/performance/sources/saved-maker.ts";
 
 /** Behind the others' 3,000 and 3,001, so the mid stays 3,000.50. */
 const LADDER = { bids: [{ price: 2_990, qty: 1 }], asks: [{ price: 3_050, qty: 1 }] };
@@ -118,6 +119,15 @@ test("a damaged maker.json is named, and the sum still holds", async () => {
   rig.start().run(4);
   expect((await report()).maker).toMatchObject({ spread: 0, unmeasured: 60 });
   expect(logged).toEqual([expect.stringContaining("maker.json cannot be read")]);
+});
+
+test("sums that were saved with another tick are not continued", async () => {
+  const { rig, folder, report } = reported({ venue: PERP });
+  rig.keep(LADDER).hit("buy", 1).run(1).hit("sell", 1).run(2).crash();
+  const saved = savedMaker(folder, (text) => expect.fail(text)) ?? expect.unreachable();
+  saveMaker(folder, { ...saved, markets: [{ ...saved.markets[PERP], tick: 0.1 }] });
+  rig.start().run(4);
+  expect((await report()).maker).toMatchObject({ spread: 0, unmeasured: 60 });
 });
 
 function decimalsOf({ desk: { options } }: MakerRig): number {

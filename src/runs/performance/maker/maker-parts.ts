@@ -21,6 +21,7 @@ export type MakerParts = Readonly<Record<(typeof PART_NAMES)[number], number>>;
 /** A meter's state, with what it takes to turn that into money. */
 export interface MeteredMarket {
   readonly name: string;
+  readonly tick: number;
   readonly lot: number;
   /** What a tick of one lot is worth, in the account's smallest units. */
   readonly tickLotUnits: number;

@@ -1,4 +1,3 @@
-import type { HostedAgent } from "../../../agents/hosted-agent.ts";
 import { powerOfTen } from "../../../core/decimal.ts";
 import { sum } from "../../../core/statistics/descriptive.ts";
 import { NS_PER_SECOND } from "../../../core/units.ts";
@@ -67,7 +66,11 @@ export function isMaker({ reads, markets }: Pick<MakerReading, "reads" | "market
   return passive >= PASSIVE_FILLS_MIN && 2 * passive >= sum(quoted.map(({ fills }) => fills));
 }
 
-export function readByAgents(agents: readonly (HostedAgent | undefined)[]): MakerReading["reads"] {
+interface ReadingAgent {
+  readonly strategy: { readonly books: unknown } | undefined;
+}
+
+export function readByAgents(agents: readonly (ReadingAgent | undefined)[]): MakerReading["reads"] {
   const layers = agents.filter((agent) => agent !== undefined).map(({ strategy }) => strategy);
   if (layers.some((layer) => layer?.books !== undefined)) return "books";
   return layers.includes(undefined) ? "events" : "bars";

@@ -60,12 +60,13 @@ export class AccountsMeter {
     const names = namesOf(world.markets);
     const markets = world.markets.map((market, at) => ({
       name: names[at],
+      tick: Number(market.instrument.tick.text),
       lot: Number(market.instrument.lot.text),
       tickLotUnits: world.listing(market).listed.tickLotUnits,
       state: this.#meters[at].stateAt(nowNs),
     }));
-    const valuations = world.markets.map(({ symbol, instrument }, at) =>
-      valuationUnits(markets[at], markets[at].state.sums.lots, lastPriceOf(symbol) / Number(instrument.tick.text)),
+    const valuations = world.markets.map(({ symbol }, at) =>
+      valuationUnits(markets[at], markets[at].state.sums.lots, lastPriceOf(symbol) / markets[at].tick),
     );
     const sums = markets.map(({ state }) => state.sums);
     const volumes = sums.map((each, at) => (each.passiveTickLots + each.takingTickLots) * markets[at].tickLotUnits);

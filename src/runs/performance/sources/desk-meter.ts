@@ -14,7 +14,7 @@ import type { Desk } from "../../../trading/desk.ts";
 import { watchFills } from "../../events/desk-fills.ts";
 import { type BookedAmounts, makerParts, type MeteredMarket, valuationUnits } from "../maker/maker-parts.ts";
 import { type MakerReading, readByAgents } from "../maker/maker-result.ts";
-import { MarketMeter } from "../maker/market-meter.ts";
+import { MarketMeter, type MeterState } from "../maker/market-meter.ts";
 import { namesOf } from "../../../agents/find-markets.ts";
 
 /** Feeds the maker's report from a desk, in a simulation, on paper or live. It counts all agents and the house together. */
@@ -28,11 +28,10 @@ export class DeskMeter implements DeskObserver {
 
   /** @param earlier what the desk's last process has saved */
   constructor(desk: Desk, earlier?: MakerReading) {
-    const saved = new Map(earlier?.markets.map(({ name, state }) => [name, state]));
     this.#desk = desk;
     this.#names = namesOf(desk.options.markets);
-    this.#meters = this.#names.map((name) => new MarketMeter(this.#nowNs, saved.get(name)));
-    this.#hasPassiveFills = [...saved.values()].some(({ sums }) => sums.passiveFills > 0);
+    this.#meters = this.#names.map((_, market) => new MarketMeter(this.#nowNs, this.#savedState(market, earlier)));
+    this.#hasPassiveFills = earlier?.markets.some(({ state }) => state.sums.passiveFills > 0) === true;
     this.#hasReadBooks = earlier?.reads === "books";
     this.#catchUp();
     desk.observers.add(this);
@@ -87,6 +86,7 @@ export class DeskMeter implements DeskObserver {
       const tickLotUnits = valuation.unitsOf(listed.quoteAsset, listed.tickLotUnits);
       return {
         name: this.#names[market],
+        tick: Number(listed.instrument.tick.text),
         lot: Number(listed.instrument.lot.text),
         tickLotUnits: Number.isFinite(tickLotUnits) ? tickLotUnits : 0,
         state: this.#meters[market].stateAt(nowNs),
@@ -94,7 +94,7 @@ export class DeskMeter implements DeskObserver {
     });
     return {
       reads: this.#reads(),
-      decimals: listing.assets.assets[valuation.reportingAsset].decimals,
+      decimals: this.#decimals,
       units: makerParts(markets, this.#booked(markets, impactUnits)),
       markets,
     };
@@ -102,6 +102,19 @@ export class DeskMeter implements DeskObserver {
 
   get #nowNs(): Nanos {
     return this.#desk.context?.nowNs ?? 0;
+  }
+
+  get #decimals(): number {
+    const { listing, reportingAsset } = this.#desk.options;
+    return listing.assets.assets[reportingAsset].decimals;
+  }
+
+  /** Sums in other ticks, lots or units cannot be continued. What they held then shows as unmeasured. */
+  #savedState(market: number, earlier: MakerReading | undefined): MeterState | undefined {
+    const { tick, lot } = this.#desk.options.listing.markets[market].listed.instrument;
+    const saved = earlier?.markets.find(({ name }) => name === this.#names[market]);
+    const isAlike = saved?.tick === Number(tick.text) && saved.lot === Number(lot.text);
+    return isAlike && earlier?.decimals === this.#decimals ? saved.state : undefined;
   }
 
   /** A maker stays one while its strategy is starting anew. */

@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { hash } from "node:crypto";
 import { writeAtomically } from "../../../store/write-atomically.ts";
 import { RESULT_FILES } from "../../summary/session-results.ts";
 import { isUsed, type MakerReading } from "../maker/maker-result.ts";
+import { boundedFile, BytesMax } from "../../../store/bounded-read.ts";
 
 const FORMAT = 1;
 
@@ -28,7 +29,7 @@ export function savedMaker(folder: string, warn: (text: string) => void): MakerR
   const path = join(folder, RESULT_FILES.maker);
   if (!existsSync(path)) return undefined;
   try {
-    const { format, sha256, reading } = JSON.parse(readFileSync(path, "utf8")) as SavedMaker;
+    const { format, sha256, reading } = JSON.parse(boundedFile(path, BytesMax.text).toString()) as SavedMaker;
     if (format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${format}`);
     if (hash("sha256", JSON.stringify(reading)) !== sha256) throw new Error("its checksum is wrong");
     return reading;
