@@ -34,14 +34,16 @@ export function makerTrackOf(sleeves: readonly Sleeve[], { record, originMs, mar
   });
   const { funding, borrow, model } = record.costs;
   const dividends = sum([...record.trades, ...record.openTrades].map((trade) => trade.dividends ?? 0));
+  const cashUnits = record.startingCash * scale;
+  // The equity is a float, to which each market adds. Beyond 2^53 units, each fill rounds the cash too.
+  const roundedSteps = markets.length + 1 + (cashUnits > Number.MAX_SAFE_INTEGER / 2 ? record.fills.length : 0);
   const units = makerParts(markets, {
     profit: netProfit(record) * scale,
     netFees: sum(markets.map(({ state }) => state.sums.feeUnits - state.sums.rebateUnits)),
     funding: 0 - funding * scale,
     valuation: sum(valuations),
     other: ((record.interest ?? 0) + dividends - borrow - model) * scale,
-    // The record's equity is a float, to which each market adds.
-    rounding: (markets.length + 1) * Number.EPSILON * record.startingCash * scale,
+    rounding: roundedSteps * Number.EPSILON * cashUnits,
   });
   return { reads: readByAgents(sleeves.map(({ host }) => host.agent)), decimals, units, markets, originMs };
 }
