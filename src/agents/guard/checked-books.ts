@@ -7,9 +7,9 @@ import { HostedAgent } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
 import type { BookCalls, PlainLevel, QuoteLadder } from "../strategy/books/book-calls.ts";
-import { type Ladder, NO_LADDER, type Rung, aheadBy, bounded } from "../strategy/books/ladder.ts";
+import { type Ladder, NO_LADDER, type Rung, bounded, sortInnerFirst } from "../strategy/books/ladder.ts";
 import { RENEWAL_NS } from "../strategy/books/quoted-market.ts";
-import type { StrategyBooks } from "../strategy/books/strategy-books.ts";
+import type { BooksLayer } from "../strategy/books/books-layer.ts";
 import { lotsOf, priceOf } from "../strategy/plain-numbers.ts";
 import { CONVERTED } from "./argument-shapes.ts";
 import { isWarmingUp } from "./checked-strategy.ts";
@@ -54,7 +54,7 @@ export function checkedBookCalls(agent: Agent, markets: readonly Market[], gate:
 }
 
 /** A ladder in ticks and lots. @param onTooSmall hears of a quantity below one lot @throws {TypeError} */
-export function checkedLadder(given: QuoteLadder, market: Market, onTooSmall: () => void): Ladder {
+function checkedLadder(given: QuoteLadder, market: Market, onTooSmall: () => void): Ladder {
   check("quote: ladder", LADDER, given);
   const tolerance = toleranceOf(given.tolerance);
   const buy = rungsOf("buy", given.bids ?? [], market, onTooSmall);
@@ -68,7 +68,12 @@ export function checkedLadder(given: QuoteLadder, market: Market, onTooSmall: ()
   return { buy, sell, toleranceTicks: roundDown(tolerance * innermost.priceTicks) };
 }
 
-function rungsOf(side: SideName, levels: readonly PlainLevel[], market: Market, onTooSmall: () => void): Rung[] {
+function rungsOf(
+  side: SideName,
+  levels: readonly PlainLevel[],
+  market: Market,
+  onTooSmall: () => void,
+): readonly Rung[] {
   const rungs: Rung[] = [];
   for (let at = 0; at < levels.length; at++) {
     const level = levels[at];
@@ -79,7 +84,7 @@ function rungsOf(side: SideName, levels: readonly PlainLevel[], market: Market, 
     if (lots === 0 && level.qty > 0) onTooSmall();
     rungs.push({ priceTicks: passiveTicks(side, level.price, market), lots });
   }
-  rungs.sort((one, other) => aheadBy(side, other.priceTicks, one.priceTicks));
+  sortInnerFirst(side, rungs);
   return bounded(side, rungs, side === "buy" ? Infinity : 0, Infinity);
 }
 
@@ -96,8 +101,16 @@ function passiveTicks(side: SideName, price: number, { instrument }: Market): Ti
   return side === "buy" ? Math.floor(ticks + NOISE_TICKS) : Math.ceil(ticks - NOISE_TICKS);
 }
 
-/** @returns a fraction of the price */
+/** Most strategies state the same one at each book. */
+let lastTolerance: { readonly text: unknown; readonly fraction: number } = { text: undefined, fraction: 0 };
+
 function toleranceOf(text: unknown): number {
+  if (text !== lastTolerance.text) lastTolerance = { text, fraction: parseTolerance(text) };
+  return lastTolerance.fraction;
+}
+
+/** @returns a fraction of the price */
+function parseTolerance(text: unknown): number {
   if (text === undefined) return 0;
   const found = typeof text === "string" ? /^([\d.e-]{1,30}) ?(bps?|%)$/.exec(text) : null;
   const fraction = found === null ? NaN : Number(found[1]) / (found[2] === "%" ? 100 : 10_000);
@@ -105,7 +118,7 @@ function toleranceOf(text: unknown): number {
   throw new TypeError(`quote: ladder.tolerance${mismatch('a share of the price, such as "0.5bp" or "0.01%"', text)}`);
 }
 
-function booksOf(call: string, agent: Agent): StrategyBooks {
+function booksOf(call: string, agent: Agent): BooksLayer {
   const books = agent instanceof HostedAgent ? agent.strategy?.books : undefined;
   if (books !== undefined) return books;
   throw new TypeError(`${call} is for strategies on order books: add \`export const books = {}\` to the file`);

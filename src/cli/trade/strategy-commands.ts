@@ -68,7 +68,7 @@ export async function runStrategyCommand(files: readonly string[], parsed: RunCo
   if (code === ExitCode.ok && options.json !== true && options.dryRun !== true)
     terminal.log(
       nextStep(
-        market === undefined && arePairsOfCoins(strategy.symbols)
+        market === undefined && arePairsOfCoins(strategy.symbols) && strategy.books === undefined
           ? downloadArgs(strategy.symbols, strategy.intervalMs)
           : ["dashboard", join(options.runs, "latest")],
       ),

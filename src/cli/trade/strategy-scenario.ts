@@ -126,7 +126,9 @@ function lastQuotes(last: Scenario | undefined, { symbols }: Listing): string[] 
  * @throws {UserError}
  */
 export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, endMs?: number): StrategyScenario {
-  const { symbols, layers, intervalMs = 10_000 } = strategy;
+  const { symbols, layers } = strategy;
+  const isOnBooksOnly = strategy.books !== undefined && strategy.intervalMs === 60_000;
+  const intervalMs = isOnBooksOnly ? 10_000 : (strategy.intervalMs ?? 10_000);
   const longestMs = Math.max(intervalMs, ...(strategy.swarm?.opened ?? []).map((member) => member.intervalMs ?? 0));
   const wantedMs = Math.min(SIMULATED_BARS * longestMs, Math.max(SIMULATED_MS_MAX, longestMs + DAY_MS));
   const { duration = Math.min(wantedMs, SHORTEST_BARS_MAX * intervalMs) } = flags;

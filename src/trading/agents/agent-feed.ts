@@ -105,18 +105,27 @@ export class AgentFeed {
     this.each(followers, (agent) => agent.handlers.onSnapshot?.(agent, snapshot));
   }
 
-  #onQuote({ market: number, sequence, bidTicks, askTicks, bidLots, askLots, ...rest }: QuoteEvent): void {
+  #onQuote(event: QuoteEvent): void {
+    const {
+      market: number,
+      sequence: lastSequence,
+      bidTicks,
+      askTicks,
+      bidLots,
+      askLots,
+      lastTicks = 0,
+      volumeLots = 0,
+    } = event;
     const last = this.quotes[number];
-    const { lastTicks = 0, volumeLots = 0 } = rest;
     const market = this.#markets[number];
-    const covered = { firstSequence: (last?.lastSequence ?? 0) + 1, lastSequence: sequence };
-    const quote = { market, bidTicks, askTicks, bidLots, askLots, lastTicks, volumeLots, ...covered };
+    const firstSequence = (last?.lastSequence ?? 0) + 1;
+    const quote = { market, bidTicks, askTicks, bidLots, askLots, lastTicks, volumeLots, firstSequence, lastSequence };
     // A restarted feed repeats its last state.
     if (isSameQuote(quote, last)) return;
     this.quotes[number] = quote;
     this.each(this.#followers[number].quotes.everyChange, (agent) => agent.handlers.onQuote?.(agent, quote));
     if (last !== undefined) return;
-    for (const [agent, firstSequence] of this.#awaited[number]) this.sendQuote(agent, { ...quote, firstSequence });
+    for (const [agent, from] of this.#awaited[number]) this.sendQuote(agent, { ...quote, firstSequence: from });
     this.#awaited[number].clear();
   }
 

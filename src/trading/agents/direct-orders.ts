@@ -3,7 +3,7 @@ import { isOfTheMoment } from "../../agents/strategy/delays.ts";
 import { type Lots, NS_PER_SECOND } from "../../core/units.ts";
 import { fillableLots } from "../../desk/execution/replace.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { Claim } from "../../desk/model/order-label.ts";
+import { type Claim, isQuote } from "../../desk/model/order-label.ts";
 import { type OrderRecord, type ReplaceOutcome, isRestingOfStrategy } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
@@ -451,7 +451,7 @@ export class DirectOrders implements DeskObserver {
 
   /** The block, if there is one that passes, which lets only the closing part of a strategy's limit order through. */
   #passingCut(agent: number, market: number, terms: OrderRequest): string | undefined {
-    if (!isRestingOfStrategy(terms) || terms.reduceOnly === true) return undefined;
+    if (!isRestingOfStrategy(terms) || terms.reduceOnly === true || isQuote(terms)) return undefined;
     const { intents, record, strategies } = this.#dependencies;
     const { desk } = strategies.pathOf(agent).risk;
     const { lots, rule } = intents.preview(agent, market, terms, terms.signal);

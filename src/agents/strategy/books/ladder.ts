@@ -50,6 +50,8 @@ export interface LadderSteps {
   readonly places: readonly NewQuote[];
 }
 
+const NO_STEPS: LadderSteps = { cancels: [], places: [] };
+
 interface Need extends NewQuote {
   /** Its rung's place, from 0 for the innermost. */
   readonly depth: number;
@@ -67,14 +69,25 @@ export function aheadBy(side: SideName, ticks: Ticks, ofTicks: Ticks): number {
   return side === "buy" ? ticks - ofTicks : ofTicks - ticks;
 }
 
+/** In place. A ladder is short and mostly in order already, where this costs less than `Array.sort`. */
+export function sortInnerFirst(side: SideName, rungs: Rung[]): void {
+  for (let next = 1; next < rungs.length; next++) {
+    const rung = rungs[next];
+    let at = next;
+    for (; at > 0 && aheadBy(side, rung.priceTicks, rungs[at - 1].priceTicks) > 0; at--) rungs[at] = rungs[at - 1];
+    rungs[at] = rung;
+  }
+}
+
 export function totalLots(rungs: readonly Rung[]): Lots {
   let total = 0;
   for (const { lots } of rungs) total += lots;
   return total;
 }
 
-/** Sorted rungs within bounds. Those beyond `innermostTicks` step back to it, and the outer ones give up what exceeds `lots`. */
-export function bounded(side: SideName, rungs: readonly Rung[], innermostTicks: Ticks, lotsMax: Lots): Rung[] {
+/** Sorted rungs within bounds. Those beyond `innermostTicks` step back to it, and the outer ones give up what exceeds `lotsMax`. */
+export function bounded(side: SideName, rungs: readonly Rung[], innermostTicks: Ticks, lotsMax: Lots): readonly Rung[] {
+  if (areWithin(side, rungs, innermostTicks, lotsMax)) return rungs;
   const kept: Rung[] = [];
   let leftLots = lotsMax;
   for (const rung of rungs) {
@@ -88,6 +101,15 @@ export function bounded(side: SideName, rungs: readonly Rung[], innermostTicks: 
   return kept;
 }
 
+function areWithin(side: SideName, rungs: readonly Rung[], innermostTicks: Ticks, lotsMax: Lots): boolean {
+  for (let at = 0; at < rungs.length; at++) {
+    const { priceTicks, lots } = rungs[at];
+    const isTwin = at > 0 && rungs[at - 1].priceTicks === priceTicks;
+    if (lots === 0 || isTwin || aheadBy(side, priceTicks, innermostTicks) > 0) return false;
+  }
+  return totalLots(rungs) <= lotsMax;
+}
+
 /**
  * The next steps towards a ladder. Orders that are leaving still count, so a successor waits for its predecessor, and a side
  * never gets more lots that can fill than it wants.
@@ -96,6 +118,7 @@ export function stepsToLadder(scene: LadderScene): LadderSteps {
   const { ladder, orders } = scene;
   const matchings = { buy: match(ladder, "buy", orders.buy), sell: match(ladder, "sell", orders.sell) };
   const needs = needsOf(scene, matchings);
+  if (needs.length + matchings.buy.strays.length + matchings.sell.strays.length === 0) return NO_STEPS;
   const allowance = needs.length === 0 ? 0 : scene.allowance();
   const roomLots = {
     buy: totalLots(ladder.buy) - totalLots(orders.buy),
@@ -161,7 +184,7 @@ function match(ladder: Ladder, side: SideName, orders: readonly QuoteOrder[]): M
   };
   const inexact = orders.filter((order) => !order.isLeaving && !joinsRung(order, 0));
   if (ladder.toleranceTicks === 0) return { lacking, strays: inexact };
-  inexact.sort((one, other) => aheadBy(side, other.priceTicks, one.priceTicks));
+  sortInnerFirst(side, inexact);
   return { lacking, strays: inexact.filter((order) => !joinsRung(order, ladder.toleranceTicks)) };
 }
 

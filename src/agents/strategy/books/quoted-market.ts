@@ -66,6 +66,10 @@ export class QuotedMarket implements LadderScene {
     this.#quoting = quoting;
   }
 
+  get isJustStated(): boolean {
+    return this.#statedNs === this.#quoting.agent.nowNs;
+  }
+
   state(ladder: Ladder): void {
     this.#wanted = ladder;
     this.#statedNs = this.#quoting.agent.nowNs;

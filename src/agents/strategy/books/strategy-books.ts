@@ -10,6 +10,7 @@ import type { PlainBook, PlainLevel } from "./book-calls.ts";
 import type { BookPort } from "./book-port.ts";
 import { type BookSettings, DEFAULT_LEVELS, parseEvery } from "./book-settings.ts";
 import { StrategyQuotes } from "./strategy-quotes.ts";
+import type { BooksLayer } from "./books-layer.ts";
 
 /** The ladders are looked after at least this often. */
 const LOOK_NS = 100 * NS_PER_MILLISECOND;
@@ -28,9 +29,8 @@ export interface BooksParts {
 }
 
 /** Shows a strategy its order books, and decides when `onBook` is called. */
-export class StrategyBooks {
+export class StrategyBooks implements BooksLayer {
   readonly quotes: StrategyQuotes;
-  /** Undefined if it wants each change. */
   readonly everyNs: Nanos | undefined;
   /** Set if handlers must wait for their turn. Only one call waits, and it gets the books of the time when it runs. */
   inTurn: ((call: () => void) => void) | undefined;
@@ -69,7 +69,6 @@ export class StrategyBooks {
     return undefined;
   }
 
-  /** @throws {TypeError} if it is not one of the strategy's markets */
   book(market: Market): PlainBook {
     if (!this.#markets.includes(market))
       throw new TypeError(`book: the strategy does not follow ${market.symbol}; name it in bars.watch`);
@@ -79,7 +78,6 @@ export class StrategyBooks {
     return { bid: bids[0].price, ask: asks[0].price, mid: this.#mid(market), bids, asks };
   }
 
-  /** Undefined while there is no book. */
   midOf(market: Market): number | undefined {
     return this.#markets.includes(market) && this.#isWhole(market) ? this.#mid(market) : undefined;
   }
@@ -116,7 +114,7 @@ export class StrategyBooks {
     this.#clock = "ticking";
     if (agent.nowNs >= this.#dueNs) this.#call();
     if (!isActive()) return;
-    this.quotes.keep();
+    this.quotes.keepUnstated();
     this.#port.after(Math.min(LOOK_NS, this.#dueNs - agent.nowNs), this.#tick);
   };
 

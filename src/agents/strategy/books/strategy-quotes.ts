@@ -9,15 +9,9 @@ import { type HostedFill, WorkingOrders } from "../working-orders.ts";
 import type { BookPort } from "./book-port.ts";
 import { type Ladder, NO_LADDER, SIDES } from "./ladder.ts";
 import { QuotedMarket, type Quoting, leastQuoteLots } from "./quoted-market.ts";
+import { isQuoteId, quoteIdAfter } from "./quote-ids.ts";
 
-/** Quotes are not saved, so they have a range of ids that no saved order can have. */
-const FIRST_ID = 1_000_000_001;
-const IDS = 1_000_000_000;
 const RETELL_NS = 10 * NS_PER_MINUTE;
-
-export function isQuoteId(orderId: number): boolean {
-  return orderId >= FIRST_ID;
-}
 
 interface QuotesParts extends Pick<Quoting, "agent" | "port" | "stopsAtDesk"> {
   /** The strategy's other orders. */
@@ -46,7 +40,6 @@ export class StrategyQuotes implements Quoting {
     this.stopsAtDesk = parts.stopsAtDesk;
   }
 
-  /** @throws {TypeError} if the market is the hedge of another */
   state(market: Market, ladder: Ladder): void {
     const rule = this.agent.host.port.hedges.rules().find(({ hedge }) => hedge === market);
     if (rule !== undefined && ladder !== NO_LADDER)
@@ -77,6 +70,11 @@ export class StrategyQuotes implements Quoting {
     if (!this.#withdrawIfBlind()) for (const quoted of this.#markets.values()) quoted.keep();
   }
 
+  /** The clock's look, while all books are there. */
+  keepUnstated(): void {
+    for (const quoted of this.#markets.values()) if (!quoted.isJustStated) quoted.keep();
+  }
+
   /** Takes any report when it arrives, which may be before the strategy hears of it. */
   onArrival(report: HostedFill | OrderEvent): void {
     const quoted = this.#markets.get(report.market);
@@ -96,7 +94,7 @@ export class StrategyQuotes implements Quoting {
   }
 
   nextId(): number {
-    return FIRST_ID + (this.#placed++ % IDS);
+    return quoteIdAfter(this.#placed++);
   }
 
   isTaking(market: Market): boolean {
