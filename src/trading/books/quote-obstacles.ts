@@ -16,7 +16,6 @@ export function obstacleToQuotes(
   const { desk } = risk;
   const own = obstacleAt(desk, quote, nowNs());
   if (own !== undefined) return own;
-  if (desk.isReconciling[desk.listing.markets[market].venue]) return "its account is being reconciled";
   for (const { number } of desk.scopes.of(market, agent)) {
     if (desk.isFlattening[number]) return "the desk is closing all positions";
     if (desk.trading[number] === "halted") return HALTED;
