@@ -1,15 +1,15 @@
-import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DAY_MS } from "../src/core/bar-interval.ts";
+import type { NewAccount } from "./desk-processes.ts";
+import { bytesIn, familyOf, LAUNCHER, privateBytes, sumOf, untilTrading, writtenBytes } from "./desk-processes.ts";
 import type { BenchRow } from "./row.ts";
 import { median } from "./row.ts";
 
-const LAUNCHER = join(import.meta.dirname, "../bin/tradeswarm.js");
 const STRATEGY = `export const bars = { interval: "1m" };\nexport default () => ({ onBar(): void {} });\n`;
 /** By then V8 has given back what the start needed. */
 const SETTLE_MS = 60_000;
@@ -29,11 +29,6 @@ const SUBJECTS: readonly Subject[] = [
   { exchange: "binance", holds: ["USDT=1000", "ETH=1"], target: "<= 200 MiB" },
   { exchange: "binance-ccxt", holds: ["USDT=1000"], target: "<= 350 MiB" },
 ];
-
-interface NewAccount {
-  readonly url: string;
-  readonly accounts: readonly { readonly account: string; readonly apiKey: string; readonly secret: string }[];
-}
 
 /**
  * What `live FILE` takes with all its processes, while a strategy gets bars of one symbol and does nothing. The exchange is on
@@ -100,40 +95,4 @@ async function measure({ exchange, holds, target }: Subject, name: string, folde
     command.kill("SIGINT");
     await ended;
   }
-}
-
-function untilTrading(command: ChildProcess): Promise<void> {
-  return new Promise((resolve, reject) => {
-    let said = "";
-    command.stderr?.on("data", (part: Buffer) => {
-      said += part.toString();
-      if (said.includes("trades, epoch")) resolve();
-    });
-    command.once("close", () => reject(new Error(`the desk has ended: ${said}`)));
-  });
-}
-
-function familyOf(pid: number): number[] {
-  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
-  return [pid, ...children.map(Number).flatMap(familyOf)];
-}
-
-/** Pages that no other process maps, swapped ones included. Node's own program is shared, and does not count. */
-function privateBytes(pid: number): number {
-  const text = readFileSync(`/proc/${pid}/smaps_rollup`, "utf8");
-  return 1_024 * sumOf([...text.matchAll(/^(?:Private_Clean|Private_Dirty|Swap): +(\d+)/gm)], ([, kib]) => Number(kib));
-}
-
-/** Pages that the process has caused to be written. The file system's own journal comes on top. */
-function writtenBytes(pid: number): number {
-  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1]);
-}
-
-function bytesIn(folder: string): number {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  return sumOf(files, ({ parentPath, name }) => statSync(join(parentPath, name)).size);
-}
-
-function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
-  return items.reduce((sum, item) => sum + valueOf(item), 0);
 }

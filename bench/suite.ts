@@ -8,6 +8,7 @@ import { benchDeskJournal } from "./desk-journal.ts";
 import { benchExchange } from "./exchange/exchange.ts";
 import { benchFeatures } from "./features.ts";
 import { benchFix } from "./fix/fix.ts";
+import { benchFrameToOrder } from "./frame-to-order/frame-to-order.ts";
 import { benchIdleDesk } from "./idle-desk.ts";
 import { benchIngest } from "./ingest.ts";
 import { benchKernel } from "./kernel.ts";
@@ -51,6 +52,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   "idle-desk": ({ say }) => benchIdleDesk(say),
   exchange: () => benchExchange(),
   "tick-to-order": () => benchTickToOrder(),
+  "frame-to-order": ({ say }) => benchFrameToOrder(say),
   ingest: () => benchIngest(),
   backtest: ({ say }) => benchBacktest(say),
   "same-trades": ({ say }) => benchSameTrades(say),

@@ -22,22 +22,41 @@ const SLICE_EVENTS_AT_START = 16;
 const SLICE_EVENTS_MAX = 1 << 20;
 /** No sleep is longer, because timers of more than 24 days do not exist. */
 const SLEEP_MS_MAX = 1_000;
+/** Two readings of the clock for the same deadline differ by less. */
+const ALARM_SLACK_MS = 0.1;
 const PROGRESS_MS = 250;
 const NS_PER_MS = 1_000_000;
 
-/** A driver's sleep, which a new input can interrupt. */
+/** A driver's sleep, which a new input can interrupt. It may also end early for no reason. */
 export class Waiting {
-  #sleep: AbortController | undefined;
+  #wake: (() => void) | undefined;
+  /** It outlasts an interrupted sleep and serves the next one, since a live desk is woken hundreds of times a second. */
+  #alarm: { readonly dueMs: number; readonly cancel: () => void } | undefined;
 
-  async begin(clock: Clock, ms: number): Promise<void> {
-    const sleep = new AbortController();
-    this.#sleep = sleep;
-    await clock.sleep(ms, sleep.signal);
-    this.#sleep = undefined;
+  begin(clock: Clock, ms: number): Promise<void> {
+    if (clock.alarm === undefined) {
+      const sleep = new AbortController();
+      this.#wake = () => sleep.abort();
+      return clock.sleep(ms, sleep.signal);
+    }
+    const dueMs = clock.nowMs() + ms;
+    if (this.#alarm === undefined || dueMs < this.#alarm.dueMs - ALARM_SLACK_MS) {
+      this.#alarm?.cancel();
+      this.#alarm = { dueMs, cancel: clock.alarm(ms, () => this.close()) };
+    }
+    return new Promise((resolve) => (this.#wake = resolve));
   }
 
   end(): void {
-    this.#sleep?.abort();
+    this.#wake?.();
+    this.#wake = undefined;
+  }
+
+  /** Ends the sleep, and leaves no timer behind. */
+  close(): void {
+    this.#alarm?.cancel();
+    this.#alarm = undefined;
+    this.end();
   }
 }
 
@@ -83,6 +102,7 @@ export async function drive(kernel: Kernel, course: Course, options: RunOptions)
       }
     }
   } finally {
+    waiting.close();
     signal?.removeEventListener("abort", wake);
   }
 }

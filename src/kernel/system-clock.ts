@@ -19,5 +19,10 @@ export const systemClock: Clock = {
       signal?.addEventListener("abort", wake);
     }),
 
+  alarm: (ms, ring) => {
+    const timeout = setTimeout(ring, ms);
+    return () => clearTimeout(timeout);
+  },
+
   yield: () => new Promise((resolve) => setImmediate(resolve)),
 };

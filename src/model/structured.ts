@@ -17,6 +17,8 @@ export const STRUCTURED_BYTES_MAX = (1 << 20) - 4 * StructuredWord.text;
 
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
+const BORROWED = new Int32Array(1_024 * RECORD_WORDS);
+const BORROWED_TEXT = new Uint8Array(BORROWED.buffer, 4 * StructuredWord.text);
 
 /** @returns why a value cannot be sent, in words; undefined where it can */
 export function structuredProblem(value: unknown): string | undefined {
@@ -49,6 +51,18 @@ export function structuredRecords(kind: StructuredKind, value: unknown): Int32Ar
   words[StructuredWord.bytes] = text.length;
   new Uint8Array(words.buffer).set(text, 4 * StructuredWord.text);
   return words;
+}
+
+/** The same records, but valid only until the next call. It spares a small message all of its buffers. */
+export function borrowedRecords(kind: StructuredKind, value: unknown): Int32Array {
+  const text = notJsonProblem(value) === undefined ? exactJson(value) : undefined;
+  if (text === undefined || 3 * text.length > BORROWED_TEXT.length) return structuredRecords(kind, value);
+  const { written } = ENCODER.encodeInto(text, BORROWED_TEXT);
+  const words = recordsFor(written) * RECORD_WORDS;
+  BORROWED_TEXT.fill(0, written, 4 * (words - StructuredWord.text));
+  BORROWED[StructuredWord.kind] = kind;
+  BORROWED[StructuredWord.bytes] = written;
+  return BORROWED.subarray(0, words);
 }
 
 export function isStructured(kind: number): kind is StructuredKind {

@@ -119,7 +119,7 @@ export function parseBinanceMessage(
   if (stream !== undefined && PARTIAL_DEPTH.test(stream)) return { type: "other", stream: stream.slice(0, 40), data };
   const eventMicros = eventTime(data);
   if (eventMicros === null) return { code: "bad-time", reason: "T, E: expected whole ms or us since 1970" };
-  const times = { ...received, eventMicros };
+  const times = { receiveSeconds: received.receiveSeconds, receiveNanos: received.receiveNanos, eventMicros };
   if ("lastUpdateId" in data && "bids" in data) return snapshot(data, times);
   const event = data["e"];
   if (event === "depthUpdate") return depth(data, times);
@@ -178,7 +178,8 @@ function quote(data: Fields, times: FrameTimes): QuoteFrame | LineFault {
   if (!isLevel(bid)) return badField("b, B", "a price and a quantity as text", bid);
   if (!isLevel(ask)) return badField("a, A", "a price and a quantity as text", ask);
   const market = times.eventMicros === undefined ? "spot" : futuresMarket(data, symbol);
-  return { type: "quote", ...times, market, symbol, updateId, bid, ask };
+  const { receiveSeconds, receiveNanos, eventMicros } = times;
+  return { type: "quote", receiveSeconds, receiveNanos, eventMicros, market, symbol, updateId, bid, ask };
 }
 
 /** `st` is 1 for USD-M and 2 for COIN-M; older messages lack it. Both markets send the pair, `ps`. */

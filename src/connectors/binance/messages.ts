@@ -101,18 +101,22 @@ function messageOf(
         ...(!frame.isOnBook && { isOffBook: true }),
         aggressor: frame.buyerIsMaker ? Side.sell : Side.buy,
       };
-    case "quote": {
-      const [bid, ask] = [levelOf(frame.bid), levelOf(frame.ask)];
+    case "quote":
+      // Spelled out, because spreading objects is slow and this is the most frequent message.
       return {
-        ...head,
         kind: "quote",
-        ...numbered(frame.updateId),
-        bidTicks: bid.priceTicks,
-        askTicks: ask.priceTicks,
-        bidLots: bid.lots,
-        askLots: ask.lots,
+        market: head.market,
+        eventNs: head.eventNs,
+        receiveNs: head.receiveNs,
+        checksum: undefined,
+        firstSequence: frame.updateId,
+        previousSequence: 0,
+        sequence: frame.updateId,
+        bidTicks: parseOnGrid(frame.bid[0], tick),
+        askTicks: parseOnGrid(frame.ask[0], tick),
+        bidLots: wholeLots(frame.bid[1], lot),
+        askLots: wholeLots(frame.ask[1], lot),
       };
-    }
   }
 }
 

@@ -6,7 +6,7 @@ import { FULL_COVERAGE } from "../../desk/model/venue-account.ts";
 import type { OutgoingOrder, VenueEvent } from "../../desk/model/venue-port.ts";
 import type { FeedRules } from "../../model/feed-rules.ts";
 import { RecordKind } from "../../model/record.ts";
-import { readStructured, structuredRecords } from "../../model/structured.ts";
+import { borrowedRecords, readStructured } from "../../model/structured.ts";
 import type { LineNote, VenueAdapter, VenueAdapterOptions } from "../../trading/venue-adapter.ts";
 
 /** `top` and `watch` stand for the feed's `followTop` and `watchBook`. */
@@ -32,11 +32,13 @@ const RULES: FeedRules = {
   countsFrames: false,
 };
 
+const UNNUMBERED = { firstSequence: 0, previousSequence: 0, checksum: undefined } as const;
+
 /** Connects a desk to any real exchange, by structured messages through a relay. */
 export function openExchangeVenue({ venue, listing, markets, context }: VenueAdapterOptions): VenueAdapter {
   const actor = markets.find((market) => market.venue === listing.venues[venue])?.venueActor ?? -1;
   const send = (request: LineRequest): void => {
-    const records = structuredRecords(RecordKind.structured, request);
+    const records = borrowedRecords(RecordKind.structured, request);
     const message = context().compose(records.length / RECORD_WORDS);
     context().words.set(records, message * RECORD_WORDS);
     context().send(actor, message);
@@ -60,7 +62,7 @@ export function openExchangeVenue({ venue, listing, markets, context }: VenueAda
       receive: (words, at, sink) => {
         const message = readStructured(words, at) as LineMessage;
         if (message.kind !== "marketData") return false;
-        sink.onMessage({ ...message.event, firstSequence: 0, previousSequence: 0, checksum: undefined });
+        sink.onMessage(Object.assign(message.event, UNNUMBERED));
         return true;
       },
     },

@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { RecordKind } from "../../model/record.ts";
-import { readStructured, structuredRecords } from "../../model/structured.ts";
+import { borrowedRecords, readStructured } from "../../model/structured.ts";
 import type { LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
@@ -228,7 +228,7 @@ export class ExchangeDesk implements DeskVenues {
         },
         tell: (message) => {
           try {
-            hand(actor, structuredRecords(RecordKind.structured, message));
+            hand(actor, borrowedRecords(RecordKind.structured, message));
           } catch (error) {
             onRefused((error as Error).message);
           }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { UserError } from "../../core/errors.ts";
+import { publishedOrderLimits } from "../../desk/execution/published-limits.ts";
 import type { KeptSessions } from "../../desk/journal/kept-sessions.ts";
 import { printable } from "../../core/printable.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
@@ -119,7 +120,7 @@ export class ExchangeLine {
     if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
     this.#limits = new OrderLimits({
       ...this.#parts,
-      read: () => account.orderLimits?.() ?? [],
+      read: () => account.orderLimits?.() ?? publishedOrderLimits(spec.exchange),
       log: (text) => this.#log(text),
     });
     this.#limits.refresh();

@@ -39,6 +39,8 @@ function roleOf(
 /** Parses JSON, and keeps integers beyond 2^53 as text, as USD-M's order ids need. @returns undefined if it is not JSON */
 export function parseAnswer(text: string): unknown {
   try {
+    // A reviver is slow, and every integer of up to 15 digits is safe.
+    if (!/\d{16}/.test(text)) return JSON.parse(text);
     return JSON.parse(text, (_key, value: unknown, context?: { source: string }) =>
       typeof value === "number" && value > Number.MAX_SAFE_INTEGER ? context?.source : value,
     );

@@ -2,6 +2,7 @@ import { DAY_MS } from "../../../core/bar-interval.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import type { RateLimit } from "../../../desk/execution/send-budget.ts";
 import { readRetryAfterMs } from "../../../store/retry-after.ts";
+import type { PlainAnswer } from "./lean-requests.ts";
 
 /** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
 const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8, history: 0.6 } as const;
@@ -115,7 +116,7 @@ export class RequestBudget {
    * @returns the pause that the response demands
    */
   onResponse(
-    { status, headers }: Pick<Response, "status" | "headers">,
+    { status, headers }: Pick<PlainAnswer, "status" | "headers">,
     sentMs: number,
     scope: "orders" | "all" = "all",
   ): number {

@@ -1,7 +1,7 @@
 import { createHmac, createPrivateKey, sign } from "node:crypto";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import { readBoundedBody } from "../../feeds/frame-limits.ts";
+import { LeanRequests, type PlainAnswer, type PlainRequest } from "./lean-requests.ts";
 import type { ExchangeKeys } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
@@ -62,7 +62,7 @@ const replaceFailure = z.object({
 export type Query = Readonly<Record<string, string | number | undefined>>;
 
 export interface RestRequest {
-  readonly method?: "POST" | "PUT" | "DELETE";
+  readonly method?: "GET" | "POST" | "PUT" | "DELETE";
   /** Relative to the market's API, or absolute. */
   readonly path: string;
   readonly query?: Query;
@@ -87,7 +87,9 @@ export class BinanceRest {
   readonly budget: RequestBudget;
   readonly #options: BinanceRestOptions;
   readonly #sign: (payload: string) => string;
-  readonly #closed = new AbortController();
+  readonly #requests = new LeanRequests();
+  /** By the paths of requests, of which there are few. */
+  readonly #addresses = new Map<string, Pick<URL, "origin" | "pathname">>();
 
   constructor(options: BinanceRestOptions) {
     this.#options = options;
@@ -119,8 +121,10 @@ export class BinanceRest {
     const waitMs = this.budget.take(kind, weight);
     if (waitMs > 0) throw new ConnectorError("limited", this.budget.shortage, { retryAfterMs: waitMs });
     const sentMs = this.budget.nowMs;
-    const [response, body] = await this.#fetch(request);
-    const { status, ok } = response;
+    const response = await this.#fetch(request);
+    const body = parseAnswer(response.text);
+    const { status } = response;
+    const ok = status >= 200 && status < 300;
     const { code = 0, msg = "" } = (ok ? undefined : failure.safeParse(body).data) ?? {};
     const retryAfterMs =
       request.hasOwnLimit === true
@@ -152,32 +156,48 @@ export class BinanceRest {
   }
 
   close(): void {
-    this.#closed.abort();
+    this.#requests.close();
   }
 
-  async #fetch({ method, path, query, security = "signed" }: RestRequest): Promise<[Response, unknown]> {
-    const url = new URL(path, `${this.#options.api}/`);
-    const times = security === "signed" && { recvWindow: RECV_WINDOW_MS, timestamp: this.budget.nowMs };
-    for (const [name, value] of Object.entries({ ...query, ...times }))
-      if (value !== undefined) url.searchParams.set(name, String(value));
-    if (security === "signed") url.searchParams.set("signature", this.#sign(url.searchParams.toString()));
+  async #fetch(request: RestRequest): Promise<PlainAnswer> {
+    const signed = this.#signed(request);
     checkMaySend(this.#options.maySend);
     try {
-      const response = await fetch(url, {
-        method: method ?? "GET",
-        headers: security === "none" ? {} : { "X-MBX-APIKEY": this.#options.keys.key },
-        // A redirect would take the key elsewhere, and send the order again.
-        redirect: "error",
-        signal: AbortSignal.any([this.#closed.signal, AbortSignal.timeout(REQUEST_MS_MAX)]),
-      });
-      return [response, parseAnswer(await readBoundedBody(response))];
+      return await this.#requests.send(signed);
     } catch (error) {
       const { message, cause } = error as Error;
       throw new ConnectorError(
         "unknown",
-        `no answer from ${url.origin}: ${cause instanceof Error ? cause.message : message}`,
+        `no answer from ${signed.origin}: ${cause instanceof Error ? cause.message : message}`,
       );
     }
+  }
+
+  #signed({ method = "GET", path, query = {}, security = "signed" }: RestRequest): PlainRequest {
+    const { origin, pathname } = this.#addressOf(path);
+    const fields = new URLSearchParams();
+    for (const name of Object.keys(query)) if (query[name] !== undefined) fields.append(name, String(query[name]));
+    let search = fields.toString();
+    if (security === "signed") {
+      search += `${search && "&"}recvWindow=${RECV_WINDOW_MS}&timestamp=${this.budget.nowMs}`;
+      search += `&signature=${encodeURIComponent(this.#sign(search))}`;
+    }
+    const headers = security === "none" ? {} : { "X-MBX-APIKEY": this.#options.keys.key };
+    return {
+      method,
+      origin,
+      path: search === "" ? pathname : `${pathname}?${search}`,
+      headers,
+      timeoutMs: REQUEST_MS_MAX,
+    };
+  }
+
+  #addressOf(path: string): Pick<URL, "origin" | "pathname"> {
+    const known = this.#addresses.get(path);
+    if (known !== undefined) return known;
+    const { origin, pathname } = new URL(path, `${this.#options.api}/`);
+    this.#addresses.set(path, { origin, pathname });
+    return { origin, pathname };
   }
 }
 
