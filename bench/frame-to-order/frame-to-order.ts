@@ -160,7 +160,7 @@ function start(subject: Subject, { folder, exchange }: Trial, address: string): 
     ...process.env,
     BINANCE_API_KEY: apiKey,
     BINANCE_API_SECRET: secret,
-    NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${new URL("stopwatch.ts", import.meta.url).href}`,
+    NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${new URL("./stopwatch.ts", import.meta.url).href}`,
     STOPWATCH_FILE: join(folder, "stopwatch.csv"),
     STOPWATCH_SIGNAL: `"B":"${SIGNAL_QTY}"`,
   };

@@ -268,8 +268,9 @@ export class ExchangeOrders {
       for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());
       return tell({ kind: "sendFailed", clientOrderId });
     }
-    report("an order was refused", error);
     const { outcome, reason } = error;
+    // That is what a post-only order asks for, and its agent is told.
+    if (reason !== "postOnlyWouldTrade") report("an order was refused", error);
     if (outcome === "limited") return this.refuse(clientOrderId, LIMITED);
     const isOutsideBand =
       order.isAtMarket === true &&
