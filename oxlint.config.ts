@@ -79,6 +79,7 @@ export default defineConfig({
       files: [
         "examples/**/*.ts",
         "bench/backtest/{strategy,sma-cross,touch-quotes,released-dip,trend-trail}.ts",
+        "bench/ladder/by-*.ts",
         "test/histories/hold.ts",
         "*.config.ts",
         "scripts/lint/*-plugin.ts",

@@ -24,6 +24,8 @@ import { benchSwarm } from "./swarm.ts";
 import { benchSweep } from "./sweep.ts";
 import { benchTickToOrder } from "./tick-to-order.ts";
 import { benchVenue } from "./venue.ts";
+import { benchLadder } from "./ladder/beside-hftbacktest.ts";
+import { benchLongBooks } from "./ladder/long-books.ts";
 
 export { formatRows } from "./row.ts";
 
@@ -58,6 +60,8 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   "same-trades": ({ say }) => benchSameTrades(say),
   vectorbt: ({ say }) => benchVectorbt(say),
   hftbacktest: ({ say }) => benchHftbacktest(say),
+  ladder: ({ say, data }) => benchLadder(say, data),
+  "long-books": ({ data }) => benchLongBooks(data),
   commands: ({ say }) => benchCommands(say),
   replay: ({ data }) => benchReplay(data === undefined ? {} : { data }),
 };

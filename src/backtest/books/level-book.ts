@@ -1,102 +1,63 @@
-import type { Lots, Ticks } from "../../core/units.ts";
+import { INT32_MAX, type Lots, type Ticks } from "../../core/units.ts";
+import { BookMemory, LADDER_HEADS, LevelWord } from "../../market/book/book-memory.ts";
+import { NO_KEY, PriceLadder } from "../../market/book/price-ladder.ts";
 import { Side } from "../../model/side.ts";
 
-/** The numbers of a level. The rank is the price of a bid, and the negative price of an ask. */
-const RANK = 0;
-const LOTS = 1;
-const ORDERS = 2;
-const NUMBERS = 3;
+// Local copies: V8 folds constants of its own module into the code, but reads imported ones anew at each use.
+const NONE = NO_KEY;
+const KEY_TOP = INT32_MAX;
+const ORDERS = LevelWord.orders;
+const BUY = Side.buy;
 
-/** The sums of a recorded book's levels. */
+/** The sums of a recorded book's levels. A level has no queue, so its lots are a float64 over the two words for that. */
 export class LevelBook {
   /** While it is hidden, it has no best price, so that nothing can trade in it. */
   isHidden = false;
-  readonly #sides = [new BookSide(1), new BookSide(-1)];
+  readonly #memory = new BookMemory();
+  readonly #ladders = [LADDER_HEADS.bids, LADDER_HEADS.asks].map((head) => new PriceLadder(this.#memory, head));
 
   /** 0 if there is none. */
   bestPriceTicks(side: Side): Ticks {
-    return this.isHidden ? 0 : this.#sides[side].bestTicks;
+    return this.isHidden ? 0 : priceOf(side, this.#ladders[side].bestKey);
   }
 
   /** The next worse price; 0 if there is none. */
   nextPriceTicks(side: Side, priceTicks: Ticks): Ticks {
-    return this.#sides[side].nextTicks(priceTicks);
+    return priceOf(side, this.#ladders[side].nextKey(flipped(side, priceTicks)));
   }
 
   levelLots(side: Side, priceTicks: Ticks): Lots {
-    return this.#sides[side].numberAt(priceTicks, LOTS);
+    return this.#memory.doubles[this.#find(side, priceTicks) >> 1];
   }
 
   levelOrders(side: Side, priceTicks: Ticks): number {
-    return this.#sides[side].numberAt(priceTicks, ORDERS);
+    return this.#memory.words[this.#find(side, priceTicks) | ORDERS];
   }
 
   set(side: Side, priceTicks: Ticks, lots: Lots, orders: number): void {
-    this.#sides[side].set(priceTicks, lots, orders);
+    const ladder = this.#ladders[side];
+    const key = flipped(side, priceTicks);
+    const level = ladder.reach(key);
+    this.#memory.doubles[level >> 1] = lots;
+    this.#memory.words[level | ORDERS] = orders;
+    if (lots === 0) ladder.close(key, level);
   }
 
   clear(): void {
-    this.#sides[Side.buy] = new BookSide(1);
-    this.#sides[Side.sell] = new BookSide(-1);
+    for (const ladder of this.#ladders) while (ladder.bestKey !== NONE) ladder.close(ladder.bestKey, ladder.bestLevel);
+  }
+
+  /** Level 0 reads as an empty one. An order's price may lie beyond those of any recording. */
+  #find(side: Side, priceTicks: Ticks): number {
+    return priceTicks > 0 && priceTicks < KEY_TOP ? this.#ladders[side].find(flipped(side, priceTicks)) : 0;
   }
 }
 
-/** Sorted with the best level last, where most changes are and move the least. */
-class BookSide {
-  bestTicks: Ticks = 0;
-  readonly #sign: number;
-  #levels = new Float64Array(64 * NUMBERS);
-  #count = 0;
+/** Converts between a price and its key in the ladder: better prices have lower keys. */
+function flipped(side: Side, number: number): number {
+  return number ^ (side === BUY ? KEY_TOP : 0);
+}
 
-  constructor(sign: number) {
-    this.#sign = sign;
-  }
-
-  nextTicks(priceTicks: Ticks): Ticks {
-    return this.#priceAt(this.#countWorse(priceTicks) - 1);
-  }
-
-  numberAt(priceTicks: Ticks, number: number): number {
-    const place = this.#countWorse(priceTicks);
-    return place < this.#count && this.#priceAt(place) === priceTicks ? this.#levels[place * NUMBERS + number] : 0;
-  }
-
-  set(priceTicks: Ticks, lots: Lots, orders: number): void {
-    const place = this.#countWorse(priceTicks);
-    const at = place * NUMBERS;
-    const isKnown = place < this.#count && this.#priceAt(place) === priceTicks;
-    if (lots > 0) {
-      if (!isKnown) this.#makeRoom(at);
-      this.#levels[at + RANK] = this.#sign * priceTicks;
-      this.#levels[at + LOTS] = lots;
-      this.#levels[at + ORDERS] = orders;
-    } else if (isKnown) this.#levels.copyWithin(at, at + NUMBERS, this.#count-- * NUMBERS);
-    this.bestTicks = this.#priceAt(this.#count - 1);
-  }
-
-  #makeRoom(at: number): void {
-    const end = this.#count++ * NUMBERS;
-    if (end === this.#levels.length) {
-      const larger = new Float64Array(2 * end);
-      larger.set(this.#levels);
-      this.#levels = larger;
-    }
-    this.#levels.copyWithin(at + NUMBERS, at, end);
-  }
-
-  #priceAt(place: number): Ticks {
-    return place < 0 ? 0 : Math.abs(this.#levels[place * NUMBERS + RANK]);
-  }
-
-  #countWorse(priceTicks: Ticks): number {
-    const rank = this.#sign * priceTicks;
-    let low = 0;
-    let high = this.#count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#levels[middle * NUMBERS + RANK] < rank) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
+function priceOf(side: Side, key: number): Ticks {
+  return key === NONE ? 0 : flipped(side, key);
 }

@@ -23,6 +23,7 @@ export class TickLiquidity implements Liquidity {
   readonly #lastTicks: [Ticks, Ticks] = [0, 0];
   /** By price: lots that the trader took and the recording still shows. */
   readonly #taken = [new Map<Ticks, Lots>(), new Map<Ticks, Lots>()];
+  #hasTaken = false;
 
   constructor(options: TickLiquidityOptions) {
     this.#options = options;
@@ -63,10 +64,15 @@ export class TickLiquidity implements Liquidity {
   }
 
   onLevel({ side, priceTicks, lots }: LevelEvent): void {
+    if (this.#hasTaken) this.#shrinkTaken(side, priceTicks, lots);
+  }
+
+  #shrinkTaken(side: Side, priceTicks: Ticks, lots: Lots): void {
     const taken = this.#taken[other(side)];
     if (taken.size === 0 || lots >= (taken.get(priceTicks) ?? 0)) return;
     if (lots === 0) taken.delete(priceTicks);
     else taken.set(priceTicks, lots);
+    this.#hasTaken = this.#taken.some(({ size }) => size > 0);
   }
 
   available({ side, limitTicks }: Leg, _volumeLots: Lots, wantedLots: Lots): Lots {
@@ -110,6 +116,7 @@ export class TickLiquidity implements Liquidity {
   }
 
   remove(side: Side, priceTicks: Ticks, lots: Lots): void {
+    this.#hasTaken = true;
     this.#taken[side].set(priceTicks, (this.#taken[side].get(priceTicks) ?? 0) + lots);
   }
 

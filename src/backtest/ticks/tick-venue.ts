@@ -22,6 +22,8 @@ export interface TickVenueParts {
   readonly queueFactor: number;
 }
 
+const PRICE_MASK = 1_023;
+
 /** A resting leg's place in the queue. */
 interface Place {
   readonly order: BarOrder;
@@ -40,6 +42,8 @@ export class TickVenue {
   /** Within each side by price, then by time. */
   readonly #places: Place[] = [];
   readonly #queued = new Set<Leg>();
+  /** How many places have a price with these last bits. Most changes of the book are at none of them. */
+  readonly #placesByPrice = new Int32Array(PRICE_MASK + 1);
   /** Whether all orders are limits that wait in their queues, and none has changed since `match`. */
   #isSettled = false;
   /** Of the limits that wait. */
@@ -59,6 +63,13 @@ export class TickVenue {
 
   onTrade(taker: Side | undefined, priceTicks: Ticks, lots: Lots): void {
     const { liquidity, account, orders } = this.#parts;
+    if (priceTicks <= this.#highestBidTicks || priceTicks >= this.#lowestAskTicks) this.#trade(taker, priceTicks, lots);
+    liquidity.onTrade(taker, priceTicks);
+    const ticks = liquidity.shifted(priceTicks);
+    if (account.lots !== 0 && account.lots * (ticks - account.liquidationTicks) <= 0) orders.liquidate(ticks);
+  }
+
+  #trade(taker: Side | undefined, priceTicks: Ticks, lots: Lots): void {
     let filled = 0;
     for (const place of this.#places) {
       const { side } = place.leg;
@@ -71,15 +82,17 @@ export class TickVenue {
       place.unseenLots = Math.max(0, unseenLots - Math.max(0, reachingLots));
       filled += this.#make(place, reachingLots - unseenLots);
     }
-    liquidity.onTrade(taker, priceTicks);
-    const ticks = liquidity.shifted(priceTicks);
-    if (account.lots !== 0 && account.lots * (ticks - account.liquidationTicks) <= 0) orders.liquidate(ticks);
   }
 
   onLevel(event: LevelEvent): void {
-    const { liquidity, queue, tape } = this.#parts;
-    const { side, priceTicks, lots, canceledLots, orderId } = event;
+    const { liquidity } = this.#parts;
     liquidity.onLevel(event);
+    if (this.#placesByPrice[event.priceTicks & PRICE_MASK] > 0 || liquidity.shiftTicks !== 0) this.#moveUp(event);
+  }
+
+  #moveUp(event: LevelEvent): void {
+    const { queue, tape } = this.#parts;
+    const { side, priceTicks, lots, canceledLots, orderId } = event;
     if (queue === undefined || tape === undefined) return;
     for (const place of this.#places) {
       if (place.leg.side !== side || this.#levelOf(place) !== priceTicks) continue;
@@ -101,8 +114,7 @@ export class TickVenue {
 
   /** After a gap, orders are last in their queues. */
   startAfresh(): void {
-    this.#places.length = 0;
-    this.#queued.clear();
+    for (const place of this.#places.splice(0)) this.#leave(place);
     this.#parts.liquidity.forgetTaken();
     this.stir();
   }
@@ -131,7 +143,7 @@ export class TickVenue {
     for (const place of places) {
       this.#cross(place);
       if (isWorking(place.order, place.leg)) places[kept++] = place;
-      else this.#queued.delete(place.leg);
+      else this.#leave(place);
     }
     while (places.length > kept) places.pop();
     orders.sweep();
@@ -164,7 +176,13 @@ export class TickVenue {
       place.aheadLots = queue === undefined ? 0 : tape.book.levelLots(leg.side, this.#levelOf(place));
     if (queueFactor > 1) place.unseenLots = (queueFactor - 1) * Math.max(place.aheadLots, order.leavesLots);
     this.#queued.add(leg);
+    this.#placesByPrice[limitTicks & PRICE_MASK]++;
     this.#places.splice(this.#places.findLastIndex((other) => rankOf(other) >= rankOf(place)) + 1, 0, place);
+  }
+
+  #leave({ leg, limitTicks }: Place): void {
+    this.#queued.delete(leg);
+    this.#placesByPrice[limitTicks & PRICE_MASK]--;
   }
 
   /** Recorded orders at or through a resting price would have traded with it. */
