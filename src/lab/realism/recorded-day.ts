@@ -2,7 +2,7 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { RecordingChunk } from "../../store/columnar/recording-chunk.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
-import { BookTape } from "../../backtest/ticks/book-tape.ts";
+import { BookTape } from "../../backtest/books/book-tape.ts";
 import { DayTape } from "./day-tape.ts";
 
 const SAME_GRID = { times: 1, over: 1 };

@@ -2,8 +2,8 @@ import { UserError } from "../../core/errors.ts";
 import { Side } from "../../model/side.ts";
 import type { RecordingChunk } from "../../store/columnar/recording-chunk.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
-import type { TapeBook } from "../../backtest/ticks/book-tape.ts";
-import { BookTape } from "../../backtest/ticks/book-tape.ts";
+import type { TapeBook } from "../../backtest/books/book-tape.ts";
+import { BookTape } from "../../backtest/books/book-tape.ts";
 import { LEVELS_MAX } from "../../venues/twin/model.ts";
 
 const DEPTH_KINDS = [RowKind.snapshotLevel, RowKind.level, RowKind.windowLevel, RowKind.orderAdd];
