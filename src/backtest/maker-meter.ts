@@ -1,9 +1,9 @@
 import type { Market } from "../agents/market.ts";
 import type { OrderEvent } from "../agents/port.ts";
-import { powerOfTen } from "../core/decimal.ts";
+import { powerOfTen, stepsPerUnit } from "../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../core/units.ts";
 import { mayRest } from "../desk/model/right-of-way.ts";
-import type { MeteredMarket } from "../runs/performance/maker/maker-parts.ts";
+import { type MeteredMarket, valuationOf } from "../runs/performance/maker/maker-parts.ts";
 import { MarketMeter } from "../runs/performance/maker/market-meter.ts";
 import { type BarFill, type BarOrder, signOf } from "./bars/bar-order.ts";
 import type { MarginAccount } from "./bars/margin-account.ts";
@@ -69,10 +69,15 @@ export class MakerMeter {
     this.#meter.setUnhedged(this.#desk.nowNs, isUnhedged);
   }
 
-  marketAt(endNs: Nanos, name: string): MeteredMarket {
-    const { lot, tick, tickLotUnits } = this.#desk.market.instrument;
+  /** @param price at which the profit values the position */
+  marketAt(endNs: Nanos, name: string, price: number): MeteredMarket {
+    const { instrument } = this.#desk.market;
+    const { tick, lot } = instrument;
+    const tickLotUnits = instrument.tickLotUnits * this.#rate;
     const state = this.#meter.stateAt(endNs);
-    return { name, tick: Number(tick.text), lot: Number(lot.text), tickLotUnits: tickLotUnits * this.#rate, state };
+    const priceTicks = Math.round(2 * price * stepsPerUnit(tick)) / 2;
+    const valuationUnits = valuationOf(state, state.sums.lots, priceTicks) * tickLotUnits;
+    return { name, tick: Number(tick.text), lot: Number(lot.text), tickLotUnits, state, valuationUnits };
   }
 
   /** The account's units for one of the market's. */

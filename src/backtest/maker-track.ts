@@ -1,6 +1,6 @@
-import { powerOfTen, stepsPerUnit } from "../core/decimal.ts";
+import { powerOfTen } from "../core/decimal.ts";
 import { sum } from "../core/statistics/descriptive.ts";
-import { makerParts, valuationUnits } from "../runs/performance/maker/maker-parts.ts";
+import { makerParts } from "../runs/performance/maker/maker-parts.ts";
 import { type MakerTrack, readByAgents } from "../runs/performance/maker/maker-result.ts";
 import { netProfit } from "../runs/performance/performance.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
@@ -26,11 +26,9 @@ export function makerTrackOf(sleeves: readonly Sleeve[], { record, originMs, mar
   const [{ decimals }] = meters;
   const scale = powerOfTen(decimals);
   const endNs = Math.max(...sleeves.map(({ desk }) => desk.nowNs));
-  const markets = meters.map((meter, at) => meter.marketAt(endNs, sleeves[at].terms.bars.symbol));
-  const valuations = markets.map((market, at) => {
-    const { lots } = market.state.sums;
-    const ticks = (marks.get(market.name)?.price ?? 0) * stepsPerUnit(sleeves[at].desk.market.instrument.tick);
-    return lots === 0 ? 0 : valuationUnits(market, lots, Math.round(2 * ticks) / 2);
+  const markets = meters.map((meter, at) => {
+    const { symbol } = sleeves[at].terms.bars;
+    return meter.marketAt(endNs, symbol, marks.get(symbol)?.price ?? 0);
   });
   const { funding, borrow, model } = record.costs;
   const dividends = sum([...record.trades, ...record.openTrades].map((trade) => trade.dividends ?? 0));
@@ -41,7 +39,6 @@ export function makerTrackOf(sleeves: readonly Sleeve[], { record, originMs, mar
     profit: netProfit(record) * scale,
     netFees: sum(markets.map(({ state }) => state.sums.feeUnits - state.sums.rebateUnits)),
     funding: 0 - funding * scale,
-    valuation: sum(valuations),
     other: ((record.interest ?? 0) + dividends - borrow - model) * scale,
     rounding: roundedSteps * Number.EPSILON * cashUnits,
   });

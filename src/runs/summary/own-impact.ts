@@ -22,6 +22,6 @@ export function deskImpactUnits(world: World, desk: Desk, agent: number): Units 
   return desk.path.risk.desk.valuation.worthOf(listed.quoteAsset, units) ?? 0;
 }
 
-function twinMarketOf({ driven }: World): number | undefined {
+export function twinMarketOf({ driven }: World): number | undefined {
   return driven.find(({ source }) => source === "twin")?.market;
 }

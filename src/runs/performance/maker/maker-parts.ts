@@ -9,7 +9,6 @@ export const PART_NAMES = [
   "rebates",
   "fees",
   "funding",
-  "valuation",
   "unmeasured",
   "other",
   "unexplained",
@@ -26,6 +25,8 @@ export interface MeteredMarket {
   /** What a tick of one lot is worth, in the account's smallest units. */
   readonly tickLotUnits: number;
   readonly state: MeterState;
+  /** The inventory's last move: from the mid to the price at which the profit values it. */
+  readonly valuationUnits: number;
 }
 
 /** What the account's own books say, in its smallest units. */
@@ -34,14 +35,12 @@ export interface BookedAmounts {
   /** Paid, less rebates. */
   readonly netFees: Units;
   readonly funding: Units;
-  /** What the open positions are worth in the profit, less their worth at the meters' marks. */
-  readonly valuation: number;
   readonly other: Units;
   /** The most by which the profit may have been rounded. */
   readonly rounding: number;
 }
 
-/** Half a unit for each of the six parts that are rounded here. */
+/** Half a unit for each of the six amounts that are rounded here. */
 const OWN_ROUNDING = 3;
 
 /** In whole units. Each part is measured by itself: inventory takes the rounding, and any larger gap is shown as unexplained. */
@@ -53,11 +52,11 @@ export function makerParts(markets: readonly MeteredMarket[], booked: BookedAmou
   const rebates = Math.max(sum(markets.map(({ state }) => state.sums.rebateUnits)), 0 - netFees);
   const measured = {
     spread: unitsOf(({ passiveGain, takingGain }) => passiveGain + takingGain),
-    inventory: unitsOf(({ inventoryGain }) => inventoryGain),
+    inventory:
+      unitsOf(({ inventoryGain }) => inventoryGain) + whole(sum(markets.map(({ valuationUnits }) => valuationUnits))),
     rebates,
     fees: 0 - netFees - rebates,
     funding: whole(booked.funding),
-    valuation: whole(booked.valuation),
     unmeasured: unitsOf(({ unmeasuredGain }) => unmeasuredGain),
     other: whole(booked.other),
   };
@@ -69,9 +68,9 @@ export function makerParts(markets: readonly MeteredMarket[], booked: BookedAmou
     : { ...measured, unexplained: gap };
 }
 
-/** What valuing lots at a price, and not at the mid, adds to the profit. */
-export function valuationUnits({ state, tickLotUnits }: MeteredMarket, lots: number, priceTicks: number): number {
-  return lots * (priceTicks - state.sums.markHalfTicks / 2) * tickLotUnits;
+/** What valuing lots at a price, and not at the mid, adds to the profit, in ticks times lots. */
+export function valuationOf({ sums }: MeterState, lots: number, priceTicks: number): number {
+  return lots === 0 ? 0 : lots * (priceTicks - sums.markHalfTicks / 2);
 }
 
 export function mapParts(valueOf: (name: keyof MakerParts) => number): MakerParts {

@@ -26,6 +26,8 @@ export interface MakerTrack extends MakerReading {
 /** A maker's figures. Money is in the account's currency, and costs are negative. */
 export interface MakerResult extends MakerParts {
   readonly profit: number;
+  /** How much of `inventory` comes from valuing open positions at another price than the mid. */
+  readonly valuation: number;
   /** The same parts in whole units of 10^-decimals, in which they add up exactly. */
   readonly units: MakerParts;
   readonly decimals: number;
@@ -101,9 +103,14 @@ export function joinedReadings(byName: ReadonlyMap<string, MakerReading>): Maker
 }
 
 function inFinerUnits(market: MeteredMarket, scale: number): MeteredMarket {
-  const { state, tickLotUnits } = market;
+  const { state, tickLotUnits, valuationUnits } = market;
   const sums = { ...state.sums, rebateUnits: state.sums.rebateUnits * scale, feeUnits: state.sums.feeUnits * scale };
-  return { ...market, tickLotUnits: tickLotUnits * scale, state: { ...state, sums } };
+  return {
+    ...market,
+    tickLotUnits: tickLotUnits * scale,
+    valuationUnits: valuationUnits * scale,
+    state: { ...state, sums },
+  };
 }
 
 /** Whether anything was sent or held there. */
@@ -116,13 +123,14 @@ export function makerResultOf({ units, decimals, markets }: MakerReading): Maker
   return {
     ...mapParts((part) => units[part] / scale),
     profit: sum(Object.values(units)) / scale,
+    valuation: sum(markets.map(({ valuationUnits }) => valuationUnits)) / scale,
     units,
     decimals,
     markets: markets.filter(isUsed).map((market) => marketResultOf(market, scale)),
   };
 }
 
-function marketResultOf({ name, lot, tickLotUnits, state }: MeteredMarket, scale: number): MakerMarket {
+function marketResultOf({ name, lot, tickLotUnits, valuationUnits, state }: MeteredMarket, scale: number): MakerMarket {
   const { sums, leg } = state;
   const spanNs = Math.max(1, state.endNs - state.startNs);
   const moneyOf = (tickLots: number): number => (tickLots * tickLotUnits) / scale;
@@ -132,7 +140,7 @@ function marketResultOf({ name, lot, tickLotUnits, state }: MeteredMarket, scale
     name,
     isHedge: leg === "hedge",
     spread: moneyOf((sums.passiveGain + sums.takingGain) / 2),
-    inventory: moneyOf(sums.inventoryGain / 2),
+    inventory: ((sums.inventoryGain * tickLotUnits) / 2 + valuationUnits) / scale,
     rebates: sums.rebateUnits / scale,
     fees: (0 - sums.feeUnits) / scale,
     fills: sums.fills,

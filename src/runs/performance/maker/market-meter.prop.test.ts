@@ -8,12 +8,14 @@ import { isMaker, makerResultOf } from "./maker-result.ts";
 import { MarketMeter } from "./market-meter.ts";
 
 const MS = 1e6;
-const NO_BOOKS = { profit: 0, netFees: 0, funding: 0, valuation: 0, other: 0, rounding: 0 };
+const NO_BOOKS = { profit: 0, netFees: 0, funding: 0, other: 0, rounding: 0 };
 const BUY = { lots: 1, priceTicks: 99, isPassive: true, feeUnits: 0 };
 
 /** A tick of a lot is worth two units, so no half tick is rounded. */
 function readingOf(meter: MarketMeter, endMs: number, booked = {}) {
-  const markets = [{ name: "X", tick: 1, lot: 1, tickLotUnits: 2, state: meter.stateAt(endMs * MS) }];
+  const markets = [
+    { name: "X", tick: 1, lot: 1, tickLotUnits: 2, valuationUnits: 0, state: meter.stateAt(endMs * MS) },
+  ];
   return { reads: "events", decimals: 0, units: makerParts(markets, { ...NO_BOOKS, ...booked }), markets } as const;
 }
 

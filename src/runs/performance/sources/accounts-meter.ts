@@ -6,10 +6,11 @@ import { RecordKind } from "../../../model/record.ts";
 import { ReportWord, TradeWord } from "../../../model/report.ts";
 import { Side } from "../../../model/side.ts";
 import type { World } from "../../../world/world.ts";
-import { makerParts, valuationUnits } from "../maker/maker-parts.ts";
+import { makerParts, valuationOf } from "../maker/maker-parts.ts";
 import type { MakerReading } from "../maker/maker-result.ts";
 import { MarketMeter, type MeteredFill } from "../maker/market-meter.ts";
 import { namesOf } from "../../../agents/find-markets.ts";
+import { twinMarketOf } from "../../summary/own-impact.ts";
 
 /** What the run's tracker has counted for the same accounts, in ordinary units. */
 export interface AccountTotals {
@@ -58,23 +59,21 @@ export class AccountsMeter {
     const world = this.#world;
     const scale = powerOfTen(decimals);
     const names = namesOf(world.markets);
-    const markets = world.markets.map((market, at) => ({
-      name: names[at],
-      tick: Number(market.instrument.tick.text),
-      lot: Number(market.instrument.lot.text),
-      tickLotUnits: world.listing(market).listed.tickLotUnits,
-      state: this.#meters[at].stateAt(nowNs),
-    }));
-    const valuations = world.markets.map(({ symbol }, at) =>
-      valuationUnits(markets[at], markets[at].state.sums.lots, lastPriceOf(symbol) / markets[at].tick),
-    );
+    const markets = world.markets.map((market, at) => {
+      const { tickLotUnits } = world.listing(market).listed;
+      const tick = Number(market.instrument.tick.text);
+      const state = this.#meters[at].stateAt(nowNs);
+      const impactUnits = at === twinMarketOf(world) ? impact * scale : 0;
+      const valuationUnits =
+        valuationOf(state, state.sums.lots, lastPriceOf(market.symbol) / tick) * tickLotUnits - impactUnits;
+      return { name: names[at], tick, lot: Number(market.instrument.lot.text), tickLotUnits, state, valuationUnits };
+    });
     const sums = markets.map(({ state }) => state.sums);
     const volumes = sums.map((each, at) => (each.passiveTickLots + each.takingTickLots) * markets[at].tickLotUnits);
     const units = makerParts(markets, {
       profit: profit * scale,
       netFees: charges * scale + sum(sums.map(({ feeUnits, rebateUnits }) => feeUnits - rebateUnits)),
       funding: 0,
-      valuation: sum(valuations) - impact * scale,
       other: 0,
       // The tracker adds each fill to a float that is never larger than the volume.
       rounding: Number.EPSILON * sum(volumes) * sum(sums.map(({ fills }) => fills)),

@@ -12,7 +12,7 @@ import { legsOf } from "../../../desk/risk/pair-risk.ts";
 import { Side } from "../../../model/side.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import { watchFills } from "../../events/desk-fills.ts";
-import { type BookedAmounts, makerParts, type MeteredMarket, valuationUnits } from "../maker/maker-parts.ts";
+import { type BookedAmounts, makerParts, type MeteredMarket, valuationOf } from "../maker/maker-parts.ts";
 import { type MakerReading, readByAgents } from "../maker/maker-result.ts";
 import { MarketMeter, type MeterState } from "../maker/market-meter.ts";
 import { namesOf } from "../../../agents/find-markets.ts";
@@ -78,24 +78,28 @@ export class DeskMeter implements DeskObserver {
     this.#comparePairs();
   }
 
-  /** @param impactUnits the part of the desk's profit that the report leaves out as its own impact on a twin */
-  read(nowNs: Nanos, impactUnits: Units = 0): MakerReading {
+  /** @param impact the part of the desk's profit that the report leaves out as its own impact on a twin */
+  read(nowNs: Nanos, impact?: { readonly market: number | undefined; readonly units: Units }): MakerReading {
     const { listing, valuation } = this.#desk.path.risk.desk;
     this.#catchUp();
     const markets = listing.markets.map(({ listed }, market): MeteredMarket => {
-      const tickLotUnits = valuation.unitsOf(listed.quoteAsset, listed.tickLotUnits);
+      const converted = valuation.unitsOf(listed.quoteAsset, listed.tickLotUnits);
+      const tickLotUnits = Number.isFinite(converted) ? converted : 0;
+      const state = this.#meters[market].stateAt(nowNs);
+      const impactUnits = market === impact?.market ? impact.units : 0;
       return {
         name: this.#names[market],
         tick: Number(listed.instrument.tick.text),
         lot: Number(listed.instrument.lot.text),
-        tickLotUnits: Number.isFinite(tickLotUnits) ? tickLotUnits : 0,
-        state: this.#meters[market].stateAt(nowNs),
+        tickLotUnits,
+        state,
+        valuationUnits: this.#valuation(market, state) * tickLotUnits - impactUnits,
       };
     });
     return {
       reads: this.#reads(),
       decimals: this.#decimals,
-      units: makerParts(markets, this.#booked(markets, impactUnits)),
+      units: makerParts(markets, this.#booked(impact?.units ?? 0)),
       markets,
     };
   }
@@ -163,30 +167,30 @@ export class DeskMeter implements DeskObserver {
     }
   }
 
-  #booked(markets: readonly MeteredMarket[], impactUnits: Units): BookedAmounts {
+  /** Each agent's position counts at its own exit price, or at its cost until there is one. */
+  #valuation(market: number, state: MeterState): number {
+    const { equity, path } = this.#desk;
+    const [bidTicks, askTicks] = equity.exitTicksOf(market);
+    const positions = path.portfolio.subAccounts.map((account) => account.positions[market]);
+    return sum(
+      positions.map(({ lots, averageTicks }) =>
+        valuationOf(state, lots, (lots > 0 ? bidTicks : askTicks) || averageTicks),
+      ),
+    );
+  }
+
+  #booked(impactUnits: Units): BookedAmounts {
     const { equity, path } = this.#desk;
     const worthOf = (amounts: Iterable<readonly [number, bigint]>): Units =>
       sum(Array.from(amounts, ([asset, units]) => this.#worth(asset, Number(units))));
-    const booked = {
-      profit: 0 - impactUnits,
-      netFees: 0,
-      funding: 0,
-      valuation: 0 - impactUnits,
-      other: 0,
-      rounding: 0,
-    };
+    const booked = { profit: 0 - impactUnits, netFees: 0, funding: 0, other: 0, rounding: 0 };
     for (const [agent, account] of path.portfolio.subAccounts.entries()) {
       booked.profit += equity.profitOf(agent);
       booked.netFees += worthOf(account.fees);
       booked.funding += worthOf(account.funding);
       booked.other += worthOf(account.delisted) - equity.expensesOf(agent);
-      for (const [market, position] of account.positions.entries()) {
-        if (!position.hasTraded) continue;
-        const exitTicks = equity.exitTicksOf(market)[position.lots > 0 ? 0 : 1];
-        booked.valuation += valuationUnits(markets[market], position.lots, exitTicks || position.averageTicks);
-        // Each position is converted to the reporting asset by itself.
-        booked.rounding += 0.5;
-      }
+      // Each position is converted to the reporting asset by itself.
+      booked.rounding += account.positions.filter(({ hasTraded }) => hasTraded).length / 2;
     }
     return booked;
   }

@@ -8,7 +8,7 @@ import { quotedExit, exitPrices } from "../../events/desk-fills.ts";
 import { eventsOf } from "../../events/event-stream.ts";
 import type { RunEvent } from "../../events/run-event.ts";
 import type { RunState } from "../../events/run-state.ts";
-import { deskImpactUnits, ownImpactTicks } from "../../summary/own-impact.ts";
+import { deskImpactUnits, ownImpactTicks, twinMarketOf } from "../../summary/own-impact.ts";
 import type { Summary } from "../../summary/summary.ts";
 import { executionCosts } from "../execution-costs.ts";
 import { moneyText } from "../figure-text.ts";
@@ -135,7 +135,10 @@ export class RunTracker {
     const readings = new Map(
       this.#desks.map((desk, at) => {
         const impacts = desk.roster.agents.map((_, agent) => deskImpactUnits(this.#world, desk, agent));
-        return [desk.name, this.#deskMeters[at].read(endNs, sum(impacts))];
+        return [
+          desk.name,
+          this.#deskMeters[at].read(endNs, { market: twinMarketOf(this.#world), units: sum(impacts) }),
+        ];
       }),
     );
     if (this.#accountsMeter !== undefined) {

@@ -12,7 +12,6 @@ const PARTS: Readonly<Record<keyof MakerParts, readonly [name: string, remark: s
   rebates: ["Rebates", "received"],
   fees: ["Fees", "paid"],
   funding: ["Funding", "received, less what was paid"],
-  valuation: ["Valuation", "open positions are not valued at the mid"],
   unmeasured: ["Unmeasured", "trades that the report missed, as in a crash"],
   other: ["Other", "such as interest, borrowing and model calls"],
   unexplained: ["Unexplained", "in the profit, but in none of the above"],
@@ -23,8 +22,14 @@ const TERMINAL_MARKETS_MAX = 4;
 
 export function makerPartRows(maker: MakerResult): FigureRow[] {
   const shown = PART_NAMES.filter((part, at) => at < MAIN_PARTS || maker[part] !== 0);
+  const valuation = numberText(maker.valuation);
+  const ofInventory = valuation === "0.00" ? "" : `; with ${signed(valuation)} from the mid to the exit price`;
   return partRows(
-    shown.map((part) => ({ name: PARTS[part][0], remark: PARTS[part][1], amount: maker[part] })),
+    shown.map((part) => ({
+      name: PARTS[part][0],
+      remark: PARTS[part][1] + (part === "inventory" ? ofInventory : ""),
+      amount: maker[part],
+    })),
     maker.profit,
   );
 }

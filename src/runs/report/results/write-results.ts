@@ -100,7 +100,7 @@ function writeTrades(path: string, trades: readonly DatedTrade[], hasVenues: boo
 
 function writeFills(path: string, fills: readonly TrackFill[], hasVenues: boolean, days: RecordDays): void {
   const rare = rareColumnsOf(fills);
-  const hasLiquidity = fills.some(({ liquidity }) => liquidity !== undefined);
+  const hasLiquidity = fills.some(({ liquidity }) => liquidity === "maker");
   const head = [
     ..."time,agent,instrument,side,qty,price,fee,tag".split(","),
     ...(hasVenues ? ["venue"] : []),
