@@ -10,7 +10,7 @@ import { PERP, SPOT } from "../hedges/pair-rig.ts";
 import { type MakerOptions, MakerRig } from "./maker-rig.ts";
 import { savedMaker, saveMaker } from "../../src/runs/performance/sources/saved-maker.ts";
 
-/** Behind the others' 3,000 and 3,001, so the mid stays 3,000.50. */
+/** Behind the others' 3,000 and 3,001, so the mid stays 3,000.50. An open position is valued 0.50 from it. */
 const LADDER = { bids: [{ price: 2_990, qty: 1 }], asks: [{ price: 3_050, qty: 1 }] };
 
 function reported(options: MakerOptions) {
@@ -63,7 +63,7 @@ test("a short position with a rebate and funding", async () => {
   const { maker, text } = await report();
   expect(maker).toMatchObject({
     spread: 24.75,
-    inventory: -10,
+    inventory: -10.25,
     rebates: 0.1525,
     fees: 0,
     funding: 1,
@@ -81,8 +81,8 @@ test("a hedged maker at two venues, whose fee is taken in the coin", async () =>
   const { maker, text } = await report();
   // The fee leaves 0.999 ether. The rest goes at the fill's price, which takes back its spread.
   expect(maker.markets).toMatchObject([
-    { isHedge: false, spread: 10.5, inventory: 19.9695, passiveFills: 1, position: { last: 0.999 } },
-    { isHedge: true, spread: -0.4995, inventory: -9.99, fees: -2.997, passiveFills: 0, position: { last: -0.999 } },
+    { isHedge: false, spread: 10.5, inventory: 19.47, passiveFills: 1, position: { last: 0.999 } },
+    { isHedge: true, spread: -0.4995, inventory: -10.4895, fees: -2.997, passiveFills: 0, position: { last: -0.999 } },
   ]);
   expect(maker).toMatchObject({ fees: -5.987, valuation: -0.999, unmeasured: 0 });
   expect(maker.markets[SPOT].unhedgedSeconds).toBeCloseTo(0.06, 1);
@@ -94,7 +94,7 @@ test("coins from --holds are inventory and no fill, also across a crash", async 
   const { rig, report } = reported({ venue: SPOT, coins: 5, desk: { holds: { ETH: 2 } } });
   rig.keep(LADDER).price(3_010).run(1).hit("sell", 1).run(2).crash().price(3_030).start().run(4);
   const { maker } = await report();
-  expect(maker).toMatchObject({ spread: 39.5, inventory: 40, fees: -3.05, unmeasured: 0, markets: [{ fills: 1 }] });
+  expect(maker).toMatchObject({ spread: 39.5, inventory: 39.5, fees: -3.05, unmeasured: 0, markets: [{ fills: 1 }] });
 });
 
 test("a fill just before a crash is named as unmeasured, and one while the desk is down has no spread", async () => {
@@ -105,7 +105,7 @@ test("a fill just before a crash is named as unmeasured, and one while the desk 
   const { maker } = await report();
   expect(maker).toMatchObject({
     spread: 0,
-    inventory: 2.1,
+    inventory: 1.75,
     unmeasured: 5.25,
     fees: -2.093,
     markets: [{ fillsWithoutMid: 1 }],

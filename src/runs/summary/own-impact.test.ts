@@ -4,6 +4,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
 import { RunsFolder } from "../../testing/recorded-run.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
+import { makerResultOf } from "../performance/maker/maker-result.ts";
 
 /** Nothing but the agent moves this twin's value. */
 const TWIN = readFileSync(new URL("../../../scenarios/markets/twin.yaml", import.meta.url), "utf8")
@@ -45,6 +46,9 @@ test.each([
   expect(Math.abs(profit / atUntouchedPrice - 1)).toBeLessThan(0.2);
   expect(Number(record.curve.equity.at(-1)) - record.startingCash).toBeCloseTo(profit, 2);
   expect(sum(record.openTrades.map((trade) => trade.profit))).toBeCloseTo(profit, 2);
+  const maker = makerResultOf(record.maker ?? expect.unreachable());
+  expect(maker.spread + maker.inventory + maker.rebates + maker.fees).toBeCloseTo(profit, 2);
+  expect(maker.unexplained).toBe(0);
   for (const { agents, strategies, books } of summary.desks)
     expect([agents[0].profit, strategies[0].profit, books[0].unrealized].map(Number)).toEqual([profit, profit, profit]);
   expect(record.findings?.find(({ check }) => check === "impact")?.sentence).toContain("USDT higher");

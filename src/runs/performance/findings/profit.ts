@@ -35,6 +35,8 @@ export function checkProfit({ record, carry, maker }: Evidence): Outcome {
 
 function causeOfLoss(maker: MakerResult): string {
   const worst = Math.min(...PART_NAMES.map((part) => maker[part]));
+  if (worst === maker.inventory && maker.valuation < worst / 2)
+    return ", most of all because its open position is not valued at the mid";
   if (worst === maker.inventory)
     return ", most of all on its inventory: see the markouts, and quote wider or hold less";
   if (worst === maker.fees) return ", most of all in fees: quote wider, or check your venue's fees";
