@@ -265,3 +265,9 @@ test("a chat hears of a maker's stop, and not of each quote's fill", () => {
   rig.price(2940).run(3);
   expect(told.filter((text) => /ENTRY|EXIT/.test(text))).toEqual([expect.stringContaining("reason: stop")]);
 });
+
+test("nothing is taken out of the book on paper, where no feed shows the desk's orders", () => {
+  const rig = new MakerRig();
+  Object.assign(rig.desk.options, { isPaper: true });
+  expect(rig.keep(BOTH).script.books.at(-1)?.bids[1]).toEqual(at(2999, 50.1));
+});

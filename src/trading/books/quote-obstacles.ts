@@ -30,7 +30,8 @@ export function obstacleToQuotes(
 
   const pair = desk.hedges.of(agent, market);
   if (pair === undefined) return undefined;
-  if (pair.isLate || pair.isUnwinding || nowNs() < pair.entriesFromNs) return "the pair recovers from a failed hedge";
+  const isCooling = nowNs() < pair.entriesFromNs && (heldLots === 0 || side !== closingSide);
+  if (pair.isLate || pair.isUnwinding || isCooling) return "the pair recovers from a failed hedge";
   const ofHedge = obstacleAt(desk, { agent, market: pair.hedge }, nowNs());
   return ofHedge && `its hedge cannot trade: ${ofHedge}`;
 }

@@ -138,6 +138,8 @@ class MakerTrial {
     const wasCutOff = acts.some((act) => "at" in act && act.at === rig.venue && /outage|Answers/.test(act.trouble));
     const slack = wasCutOff ? 30 : 0;
     if (rig.faultsAt.some(({ isFeedLost }) => isFeedLost)) this.#within(2 + slack, gone("quotes go with their data"));
+    else if (this.#played.isHedged && rig.faultsAt[PERP].isStreamDown)
+      this.#within(2 + slack, gone("quotes go with their hedge"));
     else if (this.#shape === "silent") this.#within(12 + slack, gone("quotes that are not renewed go"));
   }
 
@@ -225,6 +227,7 @@ class MakerTrial {
     else if ("hit" in act) rig.hit(act.hit, act.qty);
     else if ("call" in act) rig.plan(this.#callOf(act.call)).run(0.5);
     else if ("trouble" in act) rig.trouble(act.at, act.trouble);
+    else if ("lostStream" in act) rig.stream("down", act.lostStream);
     else if ("waitMs" in act) rig.run(act.waitMs / 1_000);
     else if ("kill" in act) rig.kill(act.kill);
     else if (act.desk === "crash") rig.crash();

@@ -22,6 +22,8 @@ export type MakerAct =
   | { readonly hit: "buy" | "sell"; readonly qty: number }
   | { readonly call: "stop" | "close" | "buy" | "cancelAll" | "cancelOne" | "throw" }
   | { readonly trouble: Trouble; readonly at: number }
+  /** The account's stream is cut, and the market data goes on. */
+  | { readonly lostStream: number }
   | { readonly kill: "halt" | "reduceOnly" | "flatten" }
   | { readonly desk: "crash" | "start" }
   | { readonly waitMs: number };
@@ -70,6 +72,8 @@ function actOf(dice: Dice): MakerAct {
       { moves: [dice.pick([-8, 8])] },
       { moves: [dice.pick([-8, 8])] },
       { kill: dice.pick(["halt", "reduceOnly", "flatten"]) },
+      { lostStream: PERP },
+      { lostStream: dice.pick([SPOT, PERP]) },
       { desk: "crash" },
       { desk: "start" },
     ]);

@@ -1,0 +1,32 @@
+// Files that export `books`, in the made-up market.
+import { expect, test } from "vitest";
+import { Workplace } from "../e2e/command-line.ts";
+
+const place = new Workplace();
+const file = (top: string, handlers: string) =>
+  place.write("m.ts", `${top}\nexport default ({ market }) => ({ ${handlers} });\n`);
+
+test("the ladder's template trades in a simulation, which replays", async () => {
+  await place.run("new", "strategy", "ladder", "--from", "ladder");
+  const { stdout } = await place.run("run", "ladder.ts", "--duration", "2m");
+  expect(stdout).toMatch(/Fills +[1-9]\d+ +100.0% passive/);
+  expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
+});
+
+test.each([
+  ["", "onBook needs order books"],
+  ["export const books = { every: 100 };", 'books.every: expected a length such as "100ms" or "1s", found 100'],
+  ["export const books = { level: 5 };", 'books.level: unknown key; did you mean "levels"?'],
+])("onBook beside `%s` is refused", async (top, text) => {
+  expect((await place.run("run", file(top, "onBook() {}"))).stderr).toContain(text);
+});
+
+test("an older agent may export `books` of its own", async () => {
+  const old = file(
+    "export const books = { BTC: [] };",
+    "onStart() { console.error(Object.keys(books)); }, on_book() {}",
+  );
+  const { code, stderr } = await place.run("run", old, "--duration", "1s");
+  expect(code).toBe(0);
+  expect(stderr).toContain("[ 'BTC' ]");
+});
