@@ -91,10 +91,11 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
 /** What a maker keeps of the usual panels. */
 function accountPanels(record: TrackRecord, clock: ReportClock): Panel[] {
   const years = yearsOf(record);
+  const hasAgents = record.members === undefined && new Set(record.fills.map(({ agent }) => agent)).size > 1;
   return [
     { title: "Monthly returns", remark: "% after costs", html: years && monthsTable(record, years) },
     { title: "Worst drawdowns", html: drawdownsTable(record, clock) },
-    { title: "By agent", remark: "including open trades", html: record.members === undefined && agentsTable(record) },
+    { title: "By agent", remark: "including open trades", html: hasAgents && agentsTable(record) },
   ];
 }
 
