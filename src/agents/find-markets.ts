@@ -1,13 +1,11 @@
 import { spellingsIn } from "../core/symbol-spelling.ts";
-import { marketName, splitMarketName } from "./market-name.ts";
+import { fullName, marketName, splitMarketName } from "./market-name.ts";
 import type { Market } from "./market.ts";
+
+export { fullName };
 
 export function spansVenues(markets: readonly Market[]): boolean {
   return markets.some(({ venue }) => venue !== markets[0].venue);
-}
-
-export function fullName({ symbol, venue }: Market): string {
-  return `${symbol}@${venue.toLowerCase()}`;
 }
 
 /** The `marketName` of each, in their order. */

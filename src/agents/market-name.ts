@@ -5,7 +5,11 @@ type Named = Pick<Market, "symbol" | "venue">;
 /** A market's symbol. Where another venue has the same one, it is written with the venue, as in `BTCUSDT@binance`. */
 export function marketName({ symbol, venue }: Named, among: readonly Named[]): string {
   const isAmbiguous = among.some((other) => other.symbol === symbol && other.venue !== venue);
-  return isAmbiguous ? `${symbol}@${venue.toLowerCase()}` : symbol;
+  return isAmbiguous ? fullName({ symbol, venue }) : symbol;
+}
+
+export function fullName({ symbol, venue }: Named): string {
+  return `${symbol}@${venue.toLowerCase()}`;
 }
 
 /** The venue is in lower case, and undefined for a bare symbol. */

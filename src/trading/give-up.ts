@@ -7,7 +7,7 @@ import { DeskAction, deskOperation } from "../model/desk-control.ts";
 import { PRICE_TICKS_MAX } from "../model/instrument.ts";
 import { Side } from "../model/side.ts";
 import type { Desk } from "./desk.ts";
-import { splitMarketName } from "../agents/market-name.ts";
+import { splitMarketName, fullName } from "../agents/market-name.ts";
 import type { DeskMarket } from "../desk/model/listing.ts";
 
 export interface GiveUpRequest {
@@ -21,7 +21,7 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
   const { listing, rules, exposure, scopes, lastPrices } = path.risk.desk;
   const held = listing.markets.filter(({ number }) => exposure.held(scopes.portfolio.row, number) !== 0);
   const fullNameOf = ({ listed, venue }: DeskMarket): string =>
-    `${listed.instrument.symbol}@${listing.venues[venue].toLowerCase()}`;
+    fullName({ symbol: listed.instrument.symbol, venue: listing.venues[venue] });
   const wanted = splitMarketName(symbol);
   const named = held.filter(
     (each) => each.listed.instrument.symbol === symbol || fullNameOf(each) === `${wanted.symbol}@${wanted.venue}`,

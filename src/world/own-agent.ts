@@ -15,6 +15,7 @@ import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { withRemoteStrategy, type RemoteParts } from "../agents/strategy/remote/remote-life.ts";
 import type { Market } from "../agents/market.ts";
 import { ownDaysOf } from "./instrument-terms.ts";
+import { whyNoBookAt } from "./scenario/exchange-venues.ts";
 
 interface Surroundings {
   readonly scenario: Scenario;
@@ -50,6 +51,7 @@ export function makeOwnAgent(
   };
   const declare: RemoteParts["declare"] = (factory) => {
     const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules, venues });
+    if (declared.settings.books !== undefined) refuseWithoutBooks(origin, declared.markets, scenario);
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };
@@ -87,4 +89,12 @@ export function makeOwnAgent(
     });
   };
   return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, market, venues, capital, leverage };
+}
+
+/** @throws {UserError} */
+function refuseWithoutBooks(file: string, markets: readonly Market[], { venues }: Scenario): void {
+  for (const venue of venues) {
+    const why = markets.some((market) => market.venue === venue.name) ? whyNoBookAt(venue) : undefined;
+    if (why !== undefined) throw new UserError(`${file} exports books, but ${why}`);
+  }
 }

@@ -32,6 +32,8 @@ export interface PairOptions {
   readonly onStart?: Call;
   /** Takes the place of the strategy that makes the given calls. */
   readonly agent?: AgentFactory;
+  /** How many agents the desk has. */
+  readonly count?: number;
   /** More fields of the desk. */
   readonly desk?: object;
   /** Whether the caller starts it. */
@@ -144,7 +146,7 @@ export class PairRig extends UnattendedDesk {
   }
 }
 
-function pairScenario({ limits = {}, cash = [10_000, 10_000], desk: more }: PairOptions): Scenario {
+function pairScenario({ limits = {}, cash = [10_000, 10_000], desk: more, count }: PairOptions): Scenario {
   const names = ["SPOT", "PERP"];
   const venues = ["binance", "binance-usdm"].map((exchange, venue) => {
     const grid = { tick: 1 / TICKS, lot: 1 / LOTS[venue], minNotional: NOTIONAL_MIN[venue] };
@@ -161,7 +163,7 @@ function pairScenario({ limits = {}, cash = [10_000, 10_000], desk: more }: Pair
     limits: Object.entries(limits).map(([limit, value]) => ({ scope: "strategy", of: "s", limit, value })),
     ...more,
   };
-  const agents = [{ name: "s", file: AGENT_FILE, desk: "pair", strategy: "s", venues: names }];
+  const agents = [{ name: "s", file: AGENT_FILE, desk: "pair", strategy: "s", venues: names, count }];
   const fields = { version: 1, name: "s", date: DATE, start: "00:00", venues, desks: [desk], agents };
   return parseScenario(JSON.stringify(fields), "pair.yaml");
 }

@@ -30,3 +30,22 @@ test("an older agent may export `books` of its own", async () => {
   expect(code).toBe(0);
   expect(stderr).toContain("[ 'BTC' ]");
 });
+
+test("a maker at a pool fails the start", async () => {
+  const instruments = [{ symbol: "ETH", base: "WETH", quote: "USDC", tick: 0.01, lot: 0.01, referencePrice: 2500 }];
+  const localChain = { etherPrice: { USDC: 2500 }, pools: { ETH: { uniswap: "v2", liquidity: 2000 } } };
+  const agents = [{ name: "m", file: file("export const books = {};", "onBook() {}"), desk: "alpha" }];
+  const scenario = {
+    version: 1,
+    name: "p",
+    duration: "1m",
+    venues: [{ name: "DEX", instruments, localChain }],
+    agents,
+  };
+  const { code, stderr } = await place.run(
+    "run",
+    place.write("p.yaml", JSON.stringify({ ...scenario, desks: [{ name: "alpha" }] })),
+  );
+  expect(stderr).toContain("m.ts exports books, but DEX has pools");
+  expect(code).not.toBe(0);
+});

@@ -7,6 +7,7 @@ import { RecordKind } from "../../src/model/record.ts";
 import { Side } from "../../src/model/side.ts";
 import { structuredRecords } from "../../src/model/structured.ts";
 import { type Call, LOTS, PERP, type PairOptions, PairRig, SPOT } from "../hedges/pair-rig.ts";
+import type { AgentFactory } from "../../src/agents/port.ts";
 
 /** Of the others, at each of their three prices on a side. Those lie a whole USDT apart, as do bid and ask. */
 export const OTHERS_QTY = 50;
@@ -14,6 +15,8 @@ const GAP_TICKS = 100;
 const FRAME_NS = 100e6;
 
 export interface MakerOptions extends Pick<PairOptions, "limits" | "cash" | "desk" | "agent" | "serve"> {
+  /** A second strategy on the desk. */
+  readonly neighbour?: AgentFactory;
   /** Where it quotes. */
   readonly venue?: number;
   readonly isHedged?: boolean;
@@ -64,7 +67,14 @@ export class MakerRig extends PairRig {
       onFill: (_, { tag, tradeId }) => void (tag === "quote" && script.heard.add(tradeId)),
       onOrder: (_, { status, reason }) => void (/denied|rejected/.test(status) && script.refusals.push(reason)),
     }));
-    super({ ...options, agent: options.agent ?? onBarsOf(strategy, { interval: "5s", books }), waits: true });
+    const { neighbour } = options;
+    const both: AgentFactory = (setup) => (setup.number === 2 && neighbour ? neighbour : strategy)(setup);
+    super({
+      count: neighbour ? 2 : 1,
+      ...options,
+      agent: options.agent ?? onBarsOf(both, { interval: "5s", books }),
+      waits: true,
+    });
     this.script = script;
     this.venue = venue;
     for (const account of this.accounts) account.spreadTicks = GAP_TICKS;

@@ -1,6 +1,6 @@
 // The others bid 3,000 for ether, and ask 3,001.
 import { describe, expect, test } from "vitest";
-import type { PlainBook } from "../../src/api/agents.ts";
+import { type PlainBook, defineAgent } from "../../src/api/agents.ts";
 import { type Call, PERP, SPOT } from "../hedges/pair-rig.ts";
 import { type MakerOptions, MakerRig } from "./maker-rig.ts";
 import { DeskNews } from "../../src/live/alerts/desk-news.ts";
@@ -270,4 +270,13 @@ test("nothing is taken out of the book on paper, where no feed shows the desk's 
   const rig = new MakerRig();
   Object.assign(rig.desk.options, { isPaper: true });
   expect(rig.keep(BOTH).script.books.at(-1)?.bids[1]).toEqual(at(2999, 50.1));
+});
+
+test.each([3000.5, 3001])("an ask at %d makes way for another strategy's market order", (price) => {
+  const neighbour = defineAgent(({ markets }) => ({
+    onStart: (agent) => void agent.setTimer(4e9),
+    onTimer: (agent) => void agent.buy(markets[PERP], { qty: 1 }),
+  }));
+  const rig = new MakerRig({ neighbour }).keep({ asks: [at(price)] }).run(6);
+  expect([rig.holds[PERP], rig.quoted, rig.alerts]).toEqual([1, [`sell 0.1 at ${price}`], []]);
 });

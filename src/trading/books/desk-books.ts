@@ -1,7 +1,7 @@
 import { fullName } from "../../agents/find-markets.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BookPort, BookRequest } from "../../agents/strategy/books/book-port.ts";
-import type { Lots, Ticks } from "../../core/units.ts";
+import { type Lots, NS_PER_SECOND, type Nanos, type Ticks } from "../../core/units.ts";
 import type { RestingStops } from "../../desk/contingent/resting-stops.ts";
 import { QuotePace } from "../../desk/execution/quote-pace.ts";
 import type { RateLimit } from "../../desk/execution/send-budget.ts";
@@ -19,6 +19,10 @@ import { Side } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
 import { OthersBook } from "./others-book.ts";
 import { obstacleToQuotes } from "./quote-obstacles.ts";
+import { mayRest } from "../../desk/model/right-of-way.ts";
+
+/** Long enough for a cancel, and for the next attempt of the order that it has made way for. */
+const AWAY_NS = 2 * NS_PER_SECOND;
 
 /** Runs code in one life of an agent, after all earlier reports. */
 type InLife = (run: () => void) => void;
@@ -39,6 +43,8 @@ export class DeskBooks implements DeskObserver {
   readonly #books = new Map<number, OthersBook>();
   /** By agent. */
   readonly #readers = new Map<number, Reader>();
+  /** By side and market: until when quotes leave the way to another strategy. */
+  readonly #awayUntilNs = [new Map<number, Nanos>(), new Map<number, Nanos>()];
   /** By venue, with the limits that each was made for. */
   readonly #paces = new Map<number, { readonly limits: readonly RateLimit[]; readonly pace: QuotePace }>();
 
@@ -57,8 +63,7 @@ export class DeskBooks implements DeskObserver {
       isTrusted: (market) => this.#books.get(numberOf(market))?.isTrusted === true,
       bestTicks: (market, side) => this.#books.get(numberOf(market))?.bestTicks(Side[side]) ?? 0,
       levels: (market, side, count) => this.#books.get(numberOf(market))?.levels(Side[side], count) ?? [],
-      obstacle: (market, side) =>
-        obstacleToQuotes(this.#desk, this.#stops, { agent, market: numberOf(market), side: Side[side] }),
+      obstacle: (market, side) => this.#obstacle({ agent, market: numberOf(market), side: Side[side] }),
       allowance: (market) => this.#allowance({ agent, market: numberOf(market) }),
       leastLots: (market, priceTicks) => this.#leastLots(numberOf(market), priceTicks),
       after: (delayNs, run) => void timers.after(delayNs, presentLife().bind(undefined, run)),
@@ -86,7 +91,10 @@ export class DeskBooks implements DeskObserver {
   }
 
   onDecided(intent: Intent, outcome: IntentOutcome): void {
-    if (outcome.kind === "denied") return;
+    if (outcome.kind === "denied") {
+      if (outcome.reason === "selfCross" && !mayRest(intent)) this.#makeWayFor(intent);
+      return;
+    }
     this.#paceAt(intent.market).onOrder(this.#ladderOf(intent), this.#desk.nowNs());
     this.#onOrder(outcome.order);
   }
@@ -113,6 +121,24 @@ export class DeskBooks implements DeskObserver {
   onValued(): void {
     for (const book of this.#books.values()) book.own.tidy();
     for (const reader of this.#readers.values()) if (!reader.wantsEachChange) this.#tellSoon(reader);
+  }
+
+  /** A maker is at the best price most of the time, so its neighbours could never trade at the market. They try again. */
+  #makeWayFor({ agent, market, side }: Intent): void {
+    const { strategies, nowNs } = this.#desk;
+    const { execution } = strategies.pathOf(agent);
+    for (const { plan } of execution.orders.working) {
+      if (!isQuote(plan) || plan.agent === agent || plan.market !== market || plan.side === side) continue;
+      this.#awayUntilNs[plan.side].set(market, nowNs() + AWAY_NS);
+      execution.cancel(plan.number);
+    }
+  }
+
+  #obstacle(quote: Pick<Intent, "agent" | "market" | "side">): string | undefined {
+    const isAway = this.#desk.nowNs() < (this.#awayUntilNs[quote.side].get(quote.market) ?? -Infinity);
+    return isAway
+      ? "another strategy of the desk trades at the market"
+      : obstacleToQuotes(this.#desk, this.#stops, quote);
   }
 
   #onOrder(order: OrderRecord): void {
