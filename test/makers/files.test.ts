@@ -1,10 +1,14 @@
 // Files that export `books`, in the made-up market.
 import { expect, test } from "vitest";
 import { Workplace } from "../e2e/command-line.ts";
+import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
+import { makeOnTrial } from "../../src/runs/inputs/bar-desks.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
 
 const place = new Workplace();
+let files = 0;
 const file = (top: string, handlers: string) =>
-  place.write("m.ts", `${top}\nexport default ({ market }) => ({ ${handlers} });\n`);
+  place.write(`m${++files}.ts`, `${top}\nexport default ({ market }) => ({ ${handlers} });\n`);
 
 test("the ladder's template trades in a simulation, which replays", async () => {
   await place.run("new", "strategy", "ladder", "--from", "ladder");
@@ -31,10 +35,10 @@ test("an older agent may export `books` of its own", async () => {
   expect(stderr).toContain("[ 'BTC' ]");
 });
 
-test("a maker at a pool fails the start", async () => {
+test("a maker at a pool fails the start", () => {
   const instruments = [{ symbol: "ETH", base: "WETH", quote: "USDC", tick: 0.01, lot: 0.01, referencePrice: 2500 }];
   const localChain = { etherPrice: { USDC: 2500 }, pools: { ETH: { uniswap: "v2", liquidity: 2000 } } };
-  const agents = [{ name: "m", file: file("export const books = {};", "onBook() {}"), desk: "alpha" }];
+  const agents = [{ name: "m", file: "m.ts", desk: "alpha" }];
   const scenario = {
     version: 1,
     name: "p",
@@ -42,10 +46,7 @@ test("a maker at a pool fails the start", async () => {
     venues: [{ name: "DEX", instruments, localChain }],
     agents,
   };
-  const { code, stderr } = await place.run(
-    "run",
-    place.write("p.yaml", JSON.stringify({ ...scenario, desks: [{ name: "alpha" }] })),
-  );
-  expect(stderr).toContain("m.ts exports books, but DEX has pools");
-  expect(code).not.toBe(0);
+  const parsed = parseScenario(JSON.stringify({ ...scenario, desks: [{ name: "alpha" }] }), "p.yaml");
+  const maker = onBarsOf(() => ({}), { books: {} });
+  expect(() => makeOnTrial(parsed, parsed.agents[0], maker)).toThrow("m.ts exports books, but DEX has pools");
 });

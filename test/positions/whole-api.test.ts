@@ -6,12 +6,14 @@ import { RandomSteps } from "./random-steps.ts";
 import { declaredParts, usedParts } from "./trading-api.ts";
 import { exchangeOf, trial } from "./trial.ts";
 import { pairCaseOf } from "./pairs/random-pairs.ts";
+import { ladderOf } from "./makers/maker-trial.ts";
+import { makerCaseOf } from "./makers/random-makers.ts";
 
 type Calls = readonly Parameters<typeof usedParts>[0][];
 
 /** Why no generator uses a part of the API. The reason also covers all that lies within the part. */
 const UNUSED: Readonly<Record<string, readonly string[]>> = {
-  "It only reads.": ["holding", "position", "history", "trades", "random"],
+  "It only reads.": ["holding", "position", "history", "trades", "book", "random"],
   "It concerns market data.": ["subscribe", "unsubscribe", "requestQuote"],
   "It sends no order.": ["plot", "publish", "listen", "send", "ask", "setTimer", "cancelTimer", "spend"],
   "An agent on a desk cannot commit.": ["commit", "reveal"],
@@ -37,6 +39,9 @@ beforeAll(async () => {
   }
   for (let seed = 0; seed < STEPS; seed++)
     for (const act of pairCaseOf(seed).steps.flatMap(({ acts }) => acts)) if ("calls" in act) note(act.calls);
+  for (const act of makerCaseOf(1).steps.flatMap(({ acts }) => acts))
+    if ("shape" in act && act.shape !== "silent")
+      note([["quote", "ETHUSDT", ladderOf(act.shape, { bid: 9, ask: 10 })]]);
 });
 
 test("the types give methods, fields, nested fields and the words that they take", () => {

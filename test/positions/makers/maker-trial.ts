@@ -28,7 +28,7 @@ export async function tryMakerCase(played: MakerCase): Promise<MakerOutcome> {
   return { played, violation, said: [rig.notices.slice(-8)], quotedSteps, fills: rig.script.heard.size };
 }
 
-function ladderOf({ bids = [], asks = [], toleranceBp = 0 }: Shape, book: Pick<PlainBook, "bid" | "ask">) {
+export function ladderOf({ bids = [], asks = [], toleranceBp = 0 }: Shape, book: Pick<PlainBook, "bid" | "ask">) {
   return {
     bids: bids.map(([cents, qty]) => ({ price: book.bid - cents / 100, qty })),
     asks: asks.map(([cents, qty]) => ({ price: book.ask + cents / 100, qty })),
