@@ -6,6 +6,9 @@ import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
 
+const KNOWN_TEXTS_MAX = 4_096;
+const FINEST_UNITS = new Map<string, bigint>();
+
 /** An exchange's filters in the numbers of one of the desk's markets. */
 export function rulesOf(listing: DeskListing, market: number, filters: InstrumentFilters): MarketRules {
   const { instrument, quoteAsset } = listing.markets[market].listed;
@@ -46,8 +49,14 @@ export function sharedGrid(grid: DecimalGrid, exchangeStep = "0"): DecimalGrid {
   return decimalGrid(formatOnGrid(1, { ...grid, scale, stepUnits }));
 }
 
-function finest(text: string): bigint {
-  return nearestUnits(FINEST_DECIMALS, text);
+/** A grid or a bound in units of 10^-18. Each order is checked against a dozen of them, so they are read once. */
+export function finest(text: string): bigint {
+  const known = FINEST_UNITS.get(text);
+  if (known !== undefined) return known;
+  if (FINEST_UNITS.size >= KNOWN_TEXTS_MAX) FINEST_UNITS.clear();
+  const units = nearestUnits(FINEST_DECIMALS, text);
+  FINEST_UNITS.set(text, units);
+  return units;
 }
 
 function commonDivisor(a: bigint, b: bigint): bigint {

@@ -18,7 +18,7 @@ import type {
   InstrumentFilters,
 } from "../../connectors/connector.ts";
 import { FINEST_DECIMALS, nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
-import { rulesOf, sharedGrid, stepsOf } from "./exchange-rules.ts";
+import { finest, rulesOf, sharedGrid, stepsOf } from "./exchange-rules.ts";
 
 export const TAG_CHARS = 6;
 const FOREIGN = "~";
@@ -271,6 +271,7 @@ export function brokenFilter(
 }
 
 function isWithin(factors: readonly string[], min = "0", max = "0"): boolean {
-  const [value, low, high] = [factors, [min], [max]].map((texts) => nearestUnits(FINEST_DECIMALS, ...texts));
-  return value >= low && (high === 0n || value <= high);
+  const value = nearestUnits(FINEST_DECIMALS, ...factors);
+  const high = finest(max);
+  return value >= finest(min) && (high === 0n || value <= high);
 }

@@ -1,4 +1,4 @@
-import type { DatabaseSync } from "node:sqlite";
+import type { DatabaseSync, StatementSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
@@ -33,6 +33,9 @@ const OF_FORMAT_11 = /^\{"kind":(?:"hedgeKept"|"paymentsKept".*"receivedAt":|"ca
 /** Coins of `holds`. An older reader would leave the house short of them. */
 const OF_FORMAT_12 = /^\{"kind":(?:"holdsKept"|"positionTransferred","cause":"holds")/m;
 
+/** Prepared once, since each order of a strategy waits for one. */
+const FORMAT_QUERIES = new WeakMap<DatabaseSync, StatementSync>();
+
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
  * checkpoint it is part of the chain, so no follower or replica can miss it.
@@ -45,8 +48,9 @@ export function isRestatement(body: string): boolean {
 export function raiseFormatFor(database: DatabaseSync, body: string): void {
   const format = formatFor(body);
   if (format === JOURNAL_FORMAT) return;
-  if (Number(database.prepare("PRAGMA user_version").get()?.["user_version"]) < format)
-    database.exec(`PRAGMA user_version = ${format}`);
+  const query = FORMAT_QUERIES.get(database) ?? database.prepare("PRAGMA user_version");
+  FORMAT_QUERIES.set(database, query);
+  if (Number(query.get()?.["user_version"]) < format) database.exec(`PRAGMA user_version = ${format}`);
 }
 
 function formatFor(body: string): number {

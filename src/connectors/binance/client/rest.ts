@@ -1,4 +1,4 @@
-import { createHmac, createPrivateKey, sign } from "node:crypto";
+import { createHmac, createPrivateKey, createSecretKey, sign } from "node:crypto";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import { LeanRequests, type PlainAnswer, type PlainRequest } from "./lean-requests.ts";
@@ -218,7 +218,10 @@ function reasonOf(code: number, message: string): string | undefined {
 
 /** Signs by HMAC, or by RSA or Ed25519 if the secret is a private key. @throws {UserError} for a damaged key */
 export function signerOf(secret: string): (payload: string) => string {
-  if (!secret.includes("-----BEGIN")) return (payload) => createHmac("sha256", secret).update(payload).digest("hex");
+  if (!secret.includes("-----BEGIN")) {
+    const key = createSecretKey(secret, "utf8");
+    return (payload) => createHmac("sha256", key).update(payload).digest("hex");
+  }
   try {
     const key = createPrivateKey(secret.replaceAll(String.raw`\n`, "\n"));
     return (payload) =>
