@@ -92,6 +92,7 @@ export function describeBacktest(
       ...fundingFindings(backtest),
       ...notices.filter(({ check }) => check !== "exits"),
       ...instrumentFindings(traded, settings, barMs),
+      ...smallOrderFindings(backtest),
       ...benchmarkFindings(backtest),
     ],
     limitsBroken:
@@ -181,6 +182,14 @@ function bookRows({ stage: { bookPeriod, events, settings } }: Backtest): [strin
     ["Order limits", limits.join(". ")],
     ["Coins at the start", coins.length === 0 ? "None" : `${coins.join(", ")}, at the first mid and without a fee`],
   ];
+}
+
+/** A maker's top-ups and hedges are often smaller than an exchange allows. */
+function smallOrderFindings({ stage, traded }: Backtest): Finding[] {
+  const unbounded = traded.filter(({ kind, minNotional }) => kind === "coin" && minNotional === undefined);
+  if (!declaresBooks(stage.options.agent) || unbounded.length === 0) return [];
+  const sentence = `A recording does not tell the exchange's smallest order, so any size could trade in ${namesText(unbounded.map(({ bars }) => bars.symbol))}: give --min-notional and --lot.`;
+  return [{ check: "smallest order", severity: "note", sentence }];
 }
 
 function venueLiquidations({ venues, counts }: Backtest): Finding[] {

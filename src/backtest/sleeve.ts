@@ -24,7 +24,7 @@ import { Ticker } from "./ticker.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import type { BacktestVenue } from "./venues/backtest-venues.ts";
 import { isNamedForContracts } from "./venues/venue-names.ts";
-import { bookOf, declaresBooks, lendsNoCoins } from "./books/staged-books.ts";
+import { bookOf, declaresBooks, isSpotBook, lendsNoCoins } from "./books/staged-books.ts";
 import { Side } from "../model/side.ts";
 
 /** The first order fills at a later price than the first, so the cash that is advised leaves room. */
@@ -132,7 +132,8 @@ function openSleeve(
   const funding = fundingOf(options.funding, symbol);
   // Only a spot exchange keeps a small position from being closed.
   const lendsNothing = venue.name === undefined ? funding === undefined && settings.leverage <= 1 : venue.isSpot;
-  const isSpot = terms.kind === "coin" && lendsNothing && settings.rules["instrument-kinds"];
+  const isContractBook = stage.bookPeriod !== undefined && !isSpotBook(stage, market);
+  const isSpot = terms.kind === "coin" && lendsNothing && !isContractBook && settings.rules["instrument-kinds"];
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
   const rules = { ...fillRulesOf(terms, instrument, venue.settings, options.feeScale), sales };
   const ticker = new Ticker(market, originMs);

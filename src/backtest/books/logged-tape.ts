@@ -6,8 +6,22 @@ import * as log from "./tape-log.ts";
 
 // Local copies: V8 folds constants of its own module into the code, but reads imported ones anew at each use.
 const { EVENT_WORDS, PAGE_WORDS } = log;
-const EventWord = { ...log.EventWord };
-const Head = { ...log.Head };
+const {
+  head: HEAD,
+  number: NUMBER,
+  priceTicks: PRICE_TICKS,
+  changeLots: CHANGE_LOTS,
+  levelOrders: LEVEL_ORDERS,
+  orderId: ORDER_ID,
+} = log.EventWord;
+const {
+  side: SIDE,
+  trade: TRADE,
+  endOfFrame: END_OF_FRAME,
+  isWhole: IS_WHOLE,
+  newRecording: NEW_RECORDING,
+  isRevealed: IS_REVEALED,
+} = log.Head;
 
 /** Plays a log as a `BookTape` would play the recording. */
 export class LoggedTape {
@@ -37,18 +51,18 @@ export class LoggedTape {
         this.#log.read(this.#pages++, this.#page);
         at = 0;
       }
-      const head = words[at + EventWord.head];
-      const side = (head & Head.side) as Side;
-      if (head < Head.trade) this.#playLevel(side, at, listener);
-      else if (head >= Head.endOfFrame) {
+      const head = words[at + HEAD];
+      const side = (head & SIDE) as Side;
+      if (head < TRADE) this.#playLevel(side, at, listener);
+      else if (head >= END_OF_FRAME) {
         this.#at = at + EVENT_WORDS;
-        this.nextNs = doubles[(at + EventWord.number) >> 1];
-        this.isWhole = head >= Head.isWhole;
+        this.nextNs = doubles[(at + NUMBER) >> 1];
+        this.isWhole = head >= IS_WHOLE;
         return;
-      } else if (head === Head.newRecording) {
+      } else if (head === NEW_RECORDING) {
         this.book.clear();
         this.newestOrderId = -1;
-      } else listener?.onTrade(side, words[at + EventWord.priceTicks], words[at + EventWord.changeLots]);
+      } else listener?.onTrade(side, words[at + PRICE_TICKS], words[at + CHANGE_LOTS]);
     }
   }
 
@@ -56,12 +70,12 @@ export class LoggedTape {
     const { words, doubles } = this.#page;
     const event = this.#event;
     event.side = side;
-    event.priceTicks = words[at + EventWord.priceTicks];
-    event.lots = doubles[(at + EventWord.number) >> 1];
-    event.orders = words[at + EventWord.levelOrders];
-    event.canceledLots = words[at + EventWord.changeLots];
-    event.orderId = words[at + EventWord.orderId];
-    event.isRevealed = (words[at + EventWord.head] & Head.isRevealed) !== 0;
+    event.priceTicks = words[at + PRICE_TICKS];
+    event.lots = doubles[(at + NUMBER) >> 1];
+    event.orders = words[at + LEVEL_ORDERS];
+    event.canceledLots = words[at + CHANGE_LOTS];
+    event.orderId = words[at + ORDER_ID];
+    event.isRevealed = (words[at + HEAD] & IS_REVEALED) !== 0;
     this.book.set(side, event.priceTicks, event.lots, event.orders);
     this.newestOrderId = Math.max(this.newestOrderId, event.orderId);
     listener?.onLevel(event);

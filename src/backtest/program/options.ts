@@ -28,6 +28,7 @@ import type { ByVenue } from "../venues/venue-options.ts";
 import type { BookSettings } from "../../agents/strategy/books/book-settings.ts";
 import { AN_ORDER_RATE, parseOrderRate } from "../ticks/order-rate.ts";
 import { withRawImported } from "../../data/raw-markets.ts";
+import { withUsualFees } from "../books/usual-fees.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -267,7 +268,7 @@ async function load(
   const usual = inputs.usualLayer && { layer: inputs.usualLayer };
   const given = typeof market === "string" ? { layer: market } : market;
   const marketModel = (given ?? usual) && { ...DEFAULT_MODEL, ...usual, ...given };
-  return { file, swarm, sources, settings: { ...settings, marketModel }, inputs };
+  return { file, swarm, sources, settings: { ...withUsualFees(settings, inputs, fee), marketModel }, inputs };
 }
 
 function strategyProblem(strategy: unknown): string | undefined {

@@ -34,6 +34,7 @@ import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepToPaper, stepToStress } from "./steps-after.ts";
 import { harderMarketsText } from "../../backtest/checks/harder-markets.ts";
+import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -74,7 +75,7 @@ export async function backtestCommand(
   try {
     const code = codeFiles(file);
     const inputs = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
-    const settings = { ...given, marketModel: marketModelOf(options, inputs) };
+    const settings = { ...withUsualFees(given, inputs, options.fee), marketModel: marketModelOf(options, inputs) };
     bar.clear();
     const notices = new DataNotices(terminal, options);
     notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings, swarm)]);

@@ -24,6 +24,7 @@ import { codeFiles } from "../../backtest/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { fileOfList } from "../../runs/inputs/swarm-list.ts";
 import { memberLines } from "../../runs/report/results/member-panels.ts";
+import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
@@ -76,7 +77,7 @@ export async function sweepCommand(
   const inputs = await withConsole("stderr", () =>
     loadInputs(withBook, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
-  const settings = { ...given, marketModel: marketModelOf(options, inputs) };
+  const settings = { ...withUsualFees(given, inputs, options.fee), marketModel: marketModelOf(options, inputs) };
   const notices = new DataNotices(terminal, options);
   notices.beforeRun(inputs, inputs.warnings);
   const plan = { ...options, space, trials: options.trials ?? 100 };

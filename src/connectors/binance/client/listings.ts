@@ -4,16 +4,12 @@ import type { ExchangeOrderRequest, InstrumentFilters } from "../../connector.ts
 import type { symbolAnswer } from "./answers.ts";
 import { amountField, exchangeInfoAnswer } from "./answers.ts";
 import type { BinanceRest } from "./rest.ts";
+import { USUAL_FEES } from "../usual-fees.ts";
 
 export type BinanceMarket = "spot" | "usdm";
 
 export const NO_SUCH_SYMBOL = -1121;
 const SYMBOLS_AT_ONCE = 100;
-/** The rates of an account without discounts. */
-const USUAL_FEES = {
-  spot: { makerFee: "0.001", takerFee: "0.001" },
-  usdm: { makerFee: "0.0002", takerFee: "0.0005" },
-} as const;
 /** How far beyond its trigger a stop may trade, where it must have a limit. */
 const STOP_SLIPPAGE = 0.05;
 
