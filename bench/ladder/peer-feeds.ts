@@ -1,5 +1,6 @@
 // A book as ladder.py reads it, in six doubles a row: the venue's time, the recorder's, 1 for a trade, side, ticks and lots.
-import { BookTape, type TapeListener } from "../../src/backtest/books/book-tape.ts";
+import { StreamedTape } from "../../src/backtest/books/streamed-tape.ts";
+import type { TapeListener } from "../../src/backtest/books/book-tape.ts";
 import { chunksOf, type RecordedBook } from "../../src/backtest/books/recorded-book.ts";
 import type { Side } from "../../src/model/side.ts";
 import { RowFlag, RowKind } from "../../src/store/columnar/recording-chunk.ts";
@@ -45,7 +46,7 @@ export function playedFeed({ parts: [part] }: RecordedBook, shiftNs: number): Fl
     onTrade: (taker, ticks, lots) => void feed.push(nowNs, nowNs, 1, taker, ticks, lots),
     onLevel: ({ side, priceTicks, lots }) => void feed.push(nowNs, nowNs, 0, side, priceTicks, lots),
   };
-  const tape = new BookTape(part, { ticksPerTick: SAME_GRID, lotsPerLot: SAME_GRID }, listener);
+  const tape = new StreamedTape(part, { ticksPerTick: SAME_GRID, lotsPerLot: SAME_GRID }, listener);
   while (tape.nextNs < Infinity) {
     nowNs = shiftNs + tape.nextNs;
     tape.playFrame();

@@ -31,8 +31,15 @@ import { marketOfTerms } from "./instruments/bar-market.ts";
 import { accountDaysOf } from "./instruments/account-days.ts";
 import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
 import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
-import type { Period, RecordedBook } from "./books/recorded-book.ts";
-import { bookOf, bookPeriodOf, checkBooksServed, firstMidTicks, openEvents } from "./books/staged-books.ts";
+import type { Period } from "./books/recorded-book.ts";
+import {
+  type BookData,
+  bookOf,
+  bookPeriodOf,
+  checkBooksServed,
+  firstMidTicks,
+  openEvents,
+} from "./books/staged-books.ts";
 import type { TickEvents } from "./ticks/tick-events.ts";
 import { priceOf } from "../agents/strategy/plain-numbers.ts";
 import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
@@ -53,7 +60,7 @@ import {
 import { isMeantBy, venueNamesOf } from "./venues/venue-names.ts";
 import { checkVenueOptions } from "./venues/venue-options.ts";
 
-export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSigns {
+export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSigns, BookData {
   readonly agent: AgentFactory<never>;
   /** Makes one of our own agents for all instruments, in place of `agent`. It runs without a guard. */
   readonly cast?: ((casting: Casting) => BacktestAgent) | undefined;
@@ -67,10 +74,6 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSign
   readonly verdicts?: Verdicts | undefined;
   /** When the agent starts, if that is before the first row. */
   readonly startMs?: number | undefined;
-  /** The order book behind the trades. It sets tick and lot. */
-  readonly book?: RecordedBook | undefined;
-  /** Those behind `others`, in their order. */
-  readonly otherBooks?: readonly (RecordedBook | undefined)[] | undefined;
   /** By symbol, in place of the settings. */
   readonly grids?: ReadonlyMap<string, Pick<GivenSettings, "tick" | "lot" | "minNotional">>;
   /** What the readers have found in the data. */
@@ -198,7 +201,7 @@ export function stageOf(options: BacktestOptions): Stage {
     fromMs,
     toMs,
   };
-  const ofBooks = { options, readable, bookPeriod, ...times };
+  const ofBooks = { options, settings, readable, bookPeriod, ...times };
   const [lead] = markets.keys();
   const price =
     bookPeriod === undefined

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { BookTape, type TapeListener } from "../../src/backtest/books/book-tape.ts";
+import { StreamedTape } from "../../src/backtest/books/streamed-tape.ts";
+import type { TapeListener } from "../../src/backtest/books/book-tape.ts";
 import { LoggedTape } from "../../src/backtest/books/logged-tape.ts";
 import { bookBehind, bookFilesAt } from "../../src/backtest/books/open-books.ts";
 import { PageFile } from "../../src/backtest/books/page-file.ts";
@@ -43,7 +44,7 @@ function randomRows(count: number) {
   return made;
 }
 
-function levelsOf({ book }: BookTape | LoggedTape) {
+function levelsOf({ book }: StreamedTape | LoggedTape) {
   const levels: number[][] = [];
   for (const side of [Side.buy, Side.sell])
     for (let price = book.bestPriceTicks(side); price > 0; price = book.nextPriceTicks(side, price))
@@ -52,11 +53,11 @@ function levelsOf({ book }: BookTape | LoggedTape) {
 }
 
 /** All that a backtest can see of a tape, up to a time. */
-function seenOf(open: (listener: TapeListener) => BookTape | LoggedTape, endNs: number) {
+function seenOf(open: (listener: TapeListener) => StreamedTape | LoggedTape, endNs: number) {
   const seen: string[] = [];
   const listener: TapeListener = {
     onTrade: (...trade) => void seen.push(`${trade.join()} in ${levelsOf(tape)}`),
-    onLevel: (event) => void seen.push(Object.values(event).join()),
+    onLevel: (event) => void seen.push(Object.values({ ...event, kind: 0, changeLots: 0 }).join()),
   };
   const tape = open(listener);
   while (tape.nextNs < endNs) {
@@ -74,7 +75,7 @@ test("a log of small chunks plays as the whole recording does, however far other
   const [whole] = bookOfRows(rows, { tick: "1", lot: "1" }).parts;
   const log = new TapeLog(streamed, [GRIDS]);
   for (const endNs of [10e9, Infinity, 150e9]) {
-    const expected = seenOf((listener) => new BookTape(whole, GRIDS, listener), endNs);
+    const expected = seenOf((listener) => new StreamedTape(whole, GRIDS, listener), endNs);
     const seen = seenOf(() => new LoggedTape(log), endNs);
     expect(seen.length).toBe(expected.length);
     expect(seen.find((line, at) => line !== expected[at])).toBeUndefined();

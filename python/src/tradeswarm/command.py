@@ -18,6 +18,7 @@ Duration = str | timedelta
 _RATES = ("fee", "maker-fee", "slippage", "volume-share", "maintenance", "borrow", "cash-rate", "permanent", "hold-out")
 _BY_VENUE = (
     "latency",
+    "order-rate",
     "cash",
     "fee",
     "maker-fee",

@@ -139,7 +139,7 @@ export class WorkingOrders {
 
   list(): WorkingOrder[] {
     if (this.byId.size === 0) return [];
-    return Array.from(this.byId.values(), ({ id, market, order, filledLots, leavesLots }) => ({
+    return [...this.byId.values()].map(({ id, market, order, filledLots, leavesLots }) => ({
       id,
       market,
       side: order.side,

@@ -1,4 +1,4 @@
-import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import { INT32_MAX } from "../../core/units.ts";
 import { FastBook } from "../../market/fast-book.ts";
 import { DeltaWord } from "../../model/book-delta.ts";
@@ -7,11 +7,10 @@ import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { sideOf } from "../../model/order-flags.ts";
 import { RecordKind } from "../../model/record.ts";
 import type { Side } from "../../model/side.ts";
+import type { RecordingChunk } from "../../store/columnar/recording-chunk.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
 import type { RecordedFlowOptions } from "../../venues/simulated/recorded-flow.ts";
 import { RecordedFlow } from "../../venues/simulated/recorded-flow.ts";
-import type { RecordedPart } from "./recorded-book.ts";
-import { RowWindow } from "./row-window.ts";
 
 const MAKER = 2;
 const TAKER = 3;
@@ -24,6 +23,9 @@ export interface LevelEvent {
   lots: Lots;
   orders: number;
   canceledLots: Lots;
+  /** The kind of delta, and the lots that it adds or removes. A log keeps neither. */
+  kind: number;
+  changeLots: Lots;
   /** Rises with an order's time of arrival. */
   orderId: number;
   /** The level has come into view, so its orders are of unknown age. */
@@ -36,7 +38,8 @@ export interface TapeListener {
   onLevel(event: Readonly<LevelEvent>): void;
 }
 
-export type TapeGrids = Pick<RecordedFlowOptions, "ticksPerTick" | "lotsPerLot">;
+/** The levels of a recorded book. Valid between frames, and while a listener hears of a trade. */
+export type TapeBook = Pick<FastBook, "bestPriceTicks" | "nextPriceTicks" | "levelLots" | "levelOrders">;
 
 export function emptyEvent(): LevelEvent {
   return {
@@ -45,9 +48,15 @@ export function emptyEvent(): LevelEvent {
     lots: 0,
     orders: 0,
     canceledLots: 0,
+    kind: 0,
+    changeLots: 0,
     orderId: 0,
     isRevealed: false,
   };
+}
+
+function canceledLotsOf({ kind, changeLots }: LevelEvent): Lots {
+  return kind === RecordKind.orderReduced || kind === RecordKind.orderRemoved ? changeLots : 0;
 }
 
 /** Plays a recording into a book of its own, and tells trades from cancels. */
@@ -63,70 +72,47 @@ export class BookTape {
     bandMillionths: 0,
     referencePriceTicks: 0,
   });
-  readonly #part: RecordedPart;
-  readonly #listener: TapeListener;
-  readonly #window: RowWindow;
+  listener: TapeListener | undefined;
+  /** The next one to play. */
+  row = 0;
+  readonly #rows: RecordingChunk;
   readonly #flow: RecordedFlow;
   readonly #event = emptyEvent();
-  /** The next one to play, within the window. */
-  #row = 0;
-  /** The first that has rows left. */
-  #spanAt = 0;
 
-  constructor(part: RecordedPart, grids: TapeGrids, listener: TapeListener) {
-    this.#part = part;
-    this.#listener = listener;
-    this.#window = new RowWindow(part);
-    this.#window.slide(0);
-    const { rows } = this.#window;
-    this.#flow = new RecordedFlow({ ...grids, rows, instrument: 0, maker: MAKER, taker: TAKER, speed: 1 });
-    this.#readAhead();
-  }
-
-  /** When the next frame is due, from the book's start; Infinity after the last. */
-  get nextNs(): Nanos {
-    return this.#part.offsetNs + this.#window.timesNs[this.#row];
-  }
-
-  /** Whether the book is the venue's until the next frame. */
-  get isWhole(): boolean {
-    const { spans } = this.#part;
-    const lastRow = this.#window.rows.firstRow + this.#row - 1;
-    const nextRow = this.nextNs === Infinity ? lastRow : lastRow + 1;
-    while (this.#spanAt < spans.length && spans[this.#spanAt].lastRow < nextRow) this.#spanAt++;
-    return this.#spanAt < spans.length && spans[this.#spanAt].firstRow <= lastRow;
+  constructor(options: Pick<RecordedFlowOptions, "rows" | "ticksPerTick" | "lotsPerLot">) {
+    this.#rows = options.rows;
+    this.#flow = new RecordedFlow({ ...options, instrument: 0, maker: MAKER, taker: TAKER, speed: 1 });
   }
 
   /** Plays one message of the venue, after which the book is consistent. */
   playFrame(): void {
-    const { rows } = this.#window;
-    let flags: number;
-    do {
-      const kind = rows.kind[this.#row];
-      flags = rows.flags[this.#row];
-      this.#event.isRevealed =
-        kind === RowKind.snapshotLevel ||
-        kind === RowKind.windowLevel ||
-        (kind === RowKind.orderAdd && (flags & RowFlag.snapshot) !== 0);
-      this.#flow.playNext(this.book, this.#execute);
-      this.#row++;
-      this.#readAhead();
-    } while ((flags & RowFlag.lastOfFrame) === 0 && this.#row < rows.rows);
+    while (!this.playRow() && this.row < this.#rows.rows);
   }
 
-  #readAhead(): void {
-    while (this.#window.isShortAt(this.#row)) {
-      const dropped = this.#flow.forgetPlayed();
-      this.#window.slide(dropped);
-      this.#row -= dropped;
-    }
+  /** @returns whether it was the last of its frame */
+  playRow(): boolean {
+    const kind = this.#rows.kind[this.row];
+    const flags = this.#rows.flags[this.row];
+    this.#event.isRevealed =
+      kind === RowKind.snapshotLevel ||
+      kind === RowKind.windowLevel ||
+      (kind === RowKind.orderAdd && (flags & RowFlag.snapshot) !== 0);
+    this.#flow.playNext(this.book, this.#execute);
+    this.row++;
+    return (flags & RowFlag.lastOfFrame) !== 0;
+  }
+
+  /** @returns how many rows the caller must now drop from the start */
+  forgetPlayed(): number {
+    const rows = this.#flow.forgetPlayed();
+    this.row -= rows;
+    return rows;
   }
 
   readonly #execute = (command: Int32Array, doubles: Float64Array): void => {
-    const { book } = this;
-    const listener = this.#listener;
+    const { book, listener } = this;
     if (command[CommandWord.owner] === TAKER)
-      listener.onTrade(
+      listener?.onTrade(
         sideOf(command[CommandWord.flags]),
         command[CommandWord.priceTicks],
         command[CommandWord.qtyLots],
@@ -142,10 +128,11 @@ export class BookTape {
       event.priceTicks = words[at + DeltaWord.priceTicks];
       event.lots = deltas.doubles[(at + DeltaWord.levelLots) >> 1];
       event.orders = words[at + DeltaWord.levelOrders];
-      const isCancel = words[at] === RecordKind.orderReduced || words[at] === RecordKind.orderRemoved;
-      event.canceledLots = isCancel ? words[at + DeltaWord.changeLots] : 0;
+      event.kind = words[at];
+      event.changeLots = words[at + DeltaWord.changeLots];
+      event.canceledLots = canceledLotsOf(event);
       event.orderId = words[at + DeltaWord.venueOrderId];
-      listener.onLevel(event);
+      listener?.onLevel(event);
     }
   };
 }

@@ -12,15 +12,36 @@ import { isSpotExchange } from "../../data/recorded-venues.ts";
 import { Side } from "../../model/side.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { LayerPlan } from "../layers/market-layers.ts";
-import type { BacktestOptions, Stage } from "../stage.ts";
+import type { BacktestSettings, GivenSettings } from "../settings.ts";
 import { TickEvents } from "../ticks/tick-events.ts";
-import { isContract } from "../venues/backtest-venues.ts";
+import { isContract, type VenueSigns } from "../venues/backtest-venues.ts";
 import { isNamedForContracts } from "../venues/venue-names.ts";
 import { PlayedBook } from "./played-book.ts";
 import { type Period, type RecordedBook, wholePeriodsOf } from "./recorded-book.ts";
 
-type BookData = Pick<BacktestOptions, "bars" | "others" | "book" | "otherBooks">;
-type BookStage = Pick<Stage, "options" | "readable" | "originMs" | "startMs" | "bookPeriod">;
+export interface BookData {
+  readonly bars: Bars;
+  readonly others?: readonly Bars[] | undefined;
+  /** The order book behind the trades. It sets tick and lot. */
+  readonly book?: RecordedBook | undefined;
+  /** Those behind `others`, in their order. */
+  readonly otherBooks?: readonly (RecordedBook | undefined)[] | undefined;
+}
+
+interface BookOptions extends BookData, VenueSigns, Pick<GivenSettings, "holds"> {
+  readonly agent: AgentFactory<never>;
+  readonly name?: string | undefined;
+}
+
+/** See `Stage`. */
+interface BookStage {
+  readonly options: BookOptions;
+  readonly settings: BacktestSettings;
+  readonly readable: ReadonlyMap<Market, MarketTerms>;
+  readonly originMs: number;
+  readonly startMs: number;
+  readonly bookPeriod: Period | undefined;
+}
 
 export function declaresBooks(agent: AgentFactory<never>): boolean {
   return barSettingsOf(agent)?.books !== undefined;
@@ -31,15 +52,12 @@ export function bookOf({ bars, others = [], book, otherBooks }: BookData, series
 }
 
 /** The name by which options mean a market's venue. */
-export function venueNameOf(data: BookData, series: Bars): string | undefined {
+function venueNameOf(data: BookData, series: Bars): string | undefined {
   return series.venue ?? bookOf(data, series)?.venue;
 }
 
 /** @throws {UserError} if the strategy or `--holds` needs order books that the data or the layer lacks */
-export function checkBooksServed(
-  options: BookData & Pick<BacktestOptions, "agent" | "name" | "holds">,
-  plan: Pick<LayerPlan, "layer" | "hasTicks">,
-): void {
+export function checkBooksServed(options: BookOptions, plan: Pick<LayerPlan, "layer" | "hasTicks">): void {
   const { agent, name = "the strategy", holds, bars, book } = options;
   if (!declaresBooks(agent) && holds === undefined) return;
   const who = declaresBooks(agent) ? `${name} exports books, and` : "--holds";
@@ -54,7 +72,7 @@ export function checkBooksServed(
  * From the first whole book to the last, if the books lead the run. An agent without `books` on one file runs from its first
  * trade to its last, as it does on bars, so that the layers can be compared.
  */
-export function bookPeriodOf(options: BacktestOptions, traded: readonly Bars[], plan: LayerPlan): Period | undefined {
+export function bookPeriodOf(options: BookOptions, traded: readonly Bars[], plan: LayerPlan): Period | undefined {
   const { book, otherBooks = [], agent, holds } = options;
   if (book === undefined || !plan.hasTicks) return undefined;
   if (!declaresBooks(agent) && holds === undefined && otherBooks.length === 0 && book.parts.length === 1)
@@ -116,7 +134,7 @@ export function isSpotBook(stage: BookStage, market: Market): boolean {
 }
 
 /** Whether its exchange lends nothing, and the user has asked for no loan by `--leverage` or `--borrow`. */
-export function lendsNoCoins(stage: Stage, market: Market): boolean {
+export function lendsNoCoins(stage: BookStage, market: Market): boolean {
   const { leverage, borrow } = stage.settings;
   const { bars } = termsAt(stage, market);
   const isAtExchange = isSpotExchange(bookOf(stage.options, bars)?.venue ?? "");

@@ -4,7 +4,8 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import type { Side } from "../../model/side.ts";
 import { gridRatio } from "../../venues/simulated/grid-ratio.ts";
-import { BookTape, type LevelEvent, type TapeGrids, type TapeListener } from "./book-tape.ts";
+import type { LevelEvent, TapeListener } from "./book-tape.ts";
+import { StreamedTape, type TapeGrids } from "./streamed-tape.ts";
 import { PageFile } from "./page-file.ts";
 import type { RecordedBook, RecordedPart } from "./recorded-book.ts";
 
@@ -76,7 +77,7 @@ export class TapeLog implements TapeListener {
   #at = 0;
   #pagesRead = 0;
   #partAt = 0;
-  #tape: BookTape;
+  #tape: StreamedTape;
 
   /** @param grids by part */
   constructor({ parts, isPlayedOnce }: RecordedBook, grids: readonly TapeGrids[]) {
@@ -84,7 +85,7 @@ export class TapeLog implements TapeListener {
     this.#grids = grids;
     this.#file = isPlayedOnce === true ? undefined : new PageFile();
     this.#unread.push(this.#page);
-    this.#tape = new BookTape(parts[0], grids[0], this);
+    this.#tape = new StreamedTape(parts[0], grids[0], this);
     this.#endFrame();
   }
 
@@ -121,7 +122,7 @@ export class TapeLog implements TapeListener {
     const isFollowed = this.#tape.nextNs === Infinity && this.#partAt + 1 < this.#parts.length;
     if (isFollowed) {
       this.#partAt++;
-      this.#tape = new BookTape(this.#parts[this.#partAt], this.#grids[this.#partAt], this);
+      this.#tape = new StreamedTape(this.#parts[this.#partAt], this.#grids[this.#partAt], this);
     }
     this.#endFrame();
     if (isFollowed) this.#addEvent(Head.newRecording);

@@ -1,7 +1,6 @@
 import { formatDuration } from "../../core/duration.ts";
 import type { QueueModelName } from "../ticks/queue-models.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
-import type { ByVenue } from "../venues/venue-options.ts";
 
 /** From the simplest market on. Each includes those before it, as far as the data allows. */
 export const MARKET_LAYERS = ["bars", "ticks", "queue", "impact", "reactive"] as const;
@@ -13,8 +12,8 @@ export interface MarketModel {
   readonly latencyMs: number;
   /** In place of that, by venue. */
   readonly latencyMsAt?: Readonly<Record<string, number>> | undefined;
-  /** Such as "300/10s" or "none", in place of the exchange's published limits. */
-  readonly orderRate?: ByVenue<string> | undefined;
+  /** Such as "300/10s" or "none", in place of the exchange's published limits. By venue, `*` stands for the others. */
+  readonly orderRate?: string | Readonly<Record<string, string>> | undefined;
   /** The rule `book-gaps`. */
   readonly stopsAtGaps?: boolean | undefined;
   /** For a check: a new order waits behind this multiple of the lots that its level shows. */

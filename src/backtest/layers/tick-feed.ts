@@ -155,7 +155,8 @@ export class TickFeed {
     const { shiftTicks } = this.#liquidity;
     if (mode === "snapshots" || subscription.shiftTicks !== shiftTicks) {
       subscription.shiftTicks = shiftTicks;
-      const [bids, asks] = [Side.buy, Side.sell].map((side) => this.#bestLevels(side, levels || Infinity));
+      const bids = this.#bestLevels(Side.buy, levels || Infinity);
+      const asks = this.#bestLevels(Side.sell, levels || Infinity);
       agent.handlers.onSnapshot?.(agent, { market, bids, asks, lastSequence: ++subscription.sent });
     } else {
       for (const key of changed) {

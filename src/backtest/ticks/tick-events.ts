@@ -2,8 +2,7 @@ import type { Market } from "../../agents/market.ts";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { PlayedBook } from "../books/played-book.ts";
-import type { TickHost } from "../layers/tick-host.ts";
-import type { TickLoop } from "../layers/tick-loop.ts";
+import type { Ticker } from "../ticker.ts";
 import type { OrderRate } from "./order-rate.ts";
 import type { TickLane } from "./tick-lane.ts";
 
@@ -15,16 +14,30 @@ export interface Joint {
   settle(): void;
 }
 
+/** See `TickLoop`. */
+interface MarketLoop {
+  readonly ticker: Ticker;
+  readonly ticks: TickLane;
+  moveTo(nowNs: Nanos): void;
+  takeArrivals(): boolean;
+}
+
+/** See `TickHost`. */
+interface Host {
+  readonly nextNs: Nanos;
+  wake(): void;
+}
+
 /** Runs the frames of all books, and the agents' timers and commands, in the order of their times. */
 export class TickEvents {
   /** Those that are only watched too. */
   readonly books: ReadonlyMap<Market, PlayedBook>;
   /** By venue. */
   readonly rates = new Map<string, OrderRate>();
-  readonly loops: TickLoop[] = [];
+  readonly loops: MarketLoop[] = [];
   joint: Joint | undefined;
   readonly #books: readonly PlayedBook[];
-  readonly #hosts: TickHost[] = [];
+  readonly #hosts: Host[] = [];
   readonly #lanes = new Map<Market, TickLane>();
   readonly #originMs: number;
   #hasBegun = false;
@@ -35,7 +48,7 @@ export class TickEvents {
     this.#originMs = originMs;
   }
 
-  add(loop: TickLoop, host: TickHost): void {
+  add(loop: MarketLoop, host: Host): void {
     this.loops.push(loop);
     this.#lanes.set(loop.ticker.market, loop.ticks);
     if (!this.#hosts.includes(host)) this.#hosts.push(host);
