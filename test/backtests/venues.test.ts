@@ -170,7 +170,7 @@ test.each<[string, Partial<LabOptions>]>([
   ["either one sum or a part", { cash: { "*": 1000, binance: 1000 } }],
   ["binance is a spot venue", { leverage: { binance: 2 } }],
   ["nothing tells the venue", { data: [flat[0], candles([1, 1])] }],
-  ["trades or an order book at okx", { data: [flat[0], `okx=${trades}`] }],
+  ["found trades at okx", { data: [flat[0], `okx=${trades}`] }],
   ["the rate USDTEUR is missing", { data: [flat[0], `kraken=${candles([1, 1], "ETHEUR")}`] }],
   ["members.short.exchange", { strategy: swarm("absent.yaml"), data: flat[0], parameters: {} }],
   ["would need transfers", { strategy: swarm("moving.yaml", "rebalance: 1d"), parameters: {} }],

@@ -12,7 +12,7 @@ import { readDefinition } from "../../src/connectors/databento/dbn/definition.ts
 import { type DbnRecord, RecordType } from "../../src/connectors/databento/dbn/record.ts";
 import { readRecords, withDbnFiles } from "../../src/connectors/databento/import/dbn-files.ts";
 import { RecordedFlow } from "../../src/venues/simulated/recorded-flow.ts";
-import { BookTape } from "../../src/backtest/ticks/book-tape.ts";
+import { BookTape } from "../../src/backtest/books/book-tape.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { folderOf, recordingOf } from "./folder.ts";
 

@@ -5,6 +5,9 @@ import type { BacktestCall, BacktestResult } from "../../src/backtest/program/ba
 import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { type MadeUpBook, rowsOf, snapshot, START_MS, writeRows } from "./made-up-books.ts";
+import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { DEFAULT_MODEL } from "../../src/backtest/layers/market-layers.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
 
 const place = new Workplace();
 const SPOT = { venue: "binance-spot" };
@@ -56,6 +59,14 @@ describe("one book", () => {
     const watch: Act = (agent, [market]) => void seen.push(agent.book(market).bids[0].qty);
     await run(maker(watch), recording(["1 level bid 998 7", "2 level bid 998 3"]), { books: {} });
     expect([...new Set(seen)]).toEqual([10, 7, 3]);
+  });
+
+  test("a quote moves up in its queue, and taken lots return only with their level", async () => {
+    const queue = recording(["20 level bid 998 3", "30 level bid 998 9", "40 trade sell 998 4"]);
+    expect(fillsOf(await run(maker(bid(2, 998)), queue))).toEqual(["40 buy 1@998"]);
+    const take: Act = (agent, [market]) => void (agent.nowNs < 300e6 && agent.buy(market, { qty: 10 }));
+    const levels = recording(["150 level ask 1002 0", "160 level ask 1002 10"]);
+    expect(fillsOf(await run(maker(take), levels))).toEqual(["10 buy 10@1002", "110 buy 10@1004", "210 buy 10@1002"]);
   });
 
   test("fees are the exchange's usual ones unless they are given", async () => {
@@ -128,6 +139,13 @@ describe("gaps", () => {
     expect(findingOf(result, "gaps in the book")).toContain("BTCUSDT has 1 gap");
   });
 
+  test("a run that was stored before the rule still fills across one", async () => {
+    const data = [recording([OPENING, ...snapshot(9_000, 900)])];
+    const inputs = await loadInputs({ agent: plain(rest), data, reading: {}, readsBook: true });
+    const marketModel = { ...DEFAULT_MODEL, layer: "queue", stopsAtGaps: undefined } as const;
+    expect(runBacktest({ ...inputs, marketModel }).fills).toHaveLength(1);
+  });
+
   test("a maker is not called in one, and a stop fires at the next book", async () => {
     const mids: number[] = [];
     const enter: Act = (agent, [market]) => void agent.buy(market, { qty: 1, exits: { stopPrice: 950 } });
@@ -141,6 +159,7 @@ describe("gaps", () => {
 
   test("a period and a finer tick on a later day are followed", async () => {
     const data = [days[0], recording(["20 trade sell 9999 1"], { atMs: DAY_MS, tick: "0.1", mid: 10_000 })];
+    expect(fillsOf(await run(maker(bid(1, 999.9)), data))).toEqual([`${DAY_MS + 20} buy 1@999.9`]);
     const result = await run(maker(bid(1, 999.9)), data, { from: "2024-01-03" });
     expect([result.equity[0].timeMs, fillsOf(result)]).toEqual([START_MS + DAY_MS, [`${DAY_MS + 20} buy 1@999.9`]]);
   });

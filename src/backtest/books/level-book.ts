@@ -7,7 +7,7 @@ import { Side } from "../../model/side.ts";
 const NONE = NO_KEY;
 const KEY_TOP = INT32_MAX;
 const ORDERS = LevelWord.orders;
-const BUY = Side.buy;
+const SELL = Side.sell;
 
 /** The sums of a recorded book's levels. A level has no queue, so its lots are a float64 over the two words for that. */
 export class LevelBook {
@@ -53,9 +53,9 @@ export class LevelBook {
   }
 }
 
-/** Converts between a price and its key in the ladder: better prices have lower keys. */
+/** Converts between a price and its key in the ladder: better prices have lower keys. The processor could not predict a branch here. */
 function flipped(side: Side, number: number): number {
-  return number ^ (side === BUY ? KEY_TOP : 0);
+  return number ^ ((side - SELL) & KEY_TOP);
 }
 
 function priceOf(side: Side, key: number): Ticks {

@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
-import { emptyEvent, type TapeListener } from "./book-tape.ts";
+import { emptyEvent, type LevelEvent, type TapeListener } from "./book-tape.ts";
 import { LevelBook } from "./level-book.ts";
 import * as log from "./tape-log.ts";
 
@@ -23,6 +23,12 @@ const {
   isRevealed: IS_REVEALED,
 } = log.Head;
 
+/** By the last bits of a price: above 0 if a listener wants to hear of the levels there. Most changes concern nobody. */
+export type PriceFilter = Int32Array;
+export const FILTER_MASK = 1_023;
+export const ALL_PRICES: PriceFilter = new Int32Array(FILTER_MASK + 1).fill(1);
+const MASK = FILTER_MASK;
+
 /** Plays a log as a `BookTape` would play the recording. */
 export class LoggedTape {
   /** Valid between frames, and while a listener hears of a trade. */
@@ -44,7 +50,8 @@ export class LoggedTape {
   }
 
   /** Plays one message of the venue, after which the book is consistent. */
-  playFrame(listener: TapeListener | undefined): void {
+  playFrame(listener: TapeListener | undefined, wanted: PriceFilter = ALL_PRICES): void {
+    const { book } = this;
     const { words, doubles } = this.#page;
     for (let at = this.#at; ; at += EVENT_WORDS) {
       if (at === PAGE_WORDS) {
@@ -53,20 +60,25 @@ export class LoggedTape {
       }
       const head = words[at + HEAD];
       const side = (head & SIDE) as Side;
-      if (head < TRADE) this.#playLevel(side, at, listener);
-      else if (head >= END_OF_FRAME) {
+      if (head < TRADE) {
+        const priceTicks = words[at + PRICE_TICKS];
+        const orderId = words[at + ORDER_ID];
+        book.set(side, priceTicks, doubles[(at + NUMBER) >> 1], words[at + LEVEL_ORDERS]);
+        if (orderId > this.newestOrderId) this.newestOrderId = orderId;
+        if (wanted[priceTicks & MASK] > 0) listener?.onLevel(this.#eventAt(at, side));
+      } else if (head >= END_OF_FRAME) {
         this.#at = at + EVENT_WORDS;
         this.nextNs = doubles[(at + NUMBER) >> 1];
         this.isWhole = head >= IS_WHOLE;
         return;
       } else if (head === NEW_RECORDING) {
-        this.book.clear();
+        book.clear();
         this.newestOrderId = -1;
       } else listener?.onTrade(side, words[at + PRICE_TICKS], words[at + CHANGE_LOTS]);
     }
   }
 
-  #playLevel(side: Side, at: number, listener: TapeListener | undefined): void {
+  #eventAt(at: number, side: Side): LevelEvent {
     const { words, doubles } = this.#page;
     const event = this.#event;
     event.side = side;
@@ -76,8 +88,6 @@ export class LoggedTape {
     event.canceledLots = words[at + CHANGE_LOTS];
     event.orderId = words[at + ORDER_ID];
     event.isRevealed = (words[at + HEAD] & IS_REVEALED) !== 0;
-    this.book.set(side, event.priceTicks, event.lots, event.orders);
-    this.newestOrderId = Math.max(this.newestOrderId, event.orderId);
-    listener?.onLevel(event);
+    return event;
   }
 }

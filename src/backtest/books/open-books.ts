@@ -63,8 +63,11 @@ export function bookBehind(
   // `--symbol` may have given the only one another name.
   const all = bySymbol.size === 1 ? atVenue : bySymbol.get(pairKey(bareSymbolOf(series)));
   if (all === undefined) return undefined;
-  const startUnixNs = BigInt(all[0].header.startUnixNs);
-  const parts = all.map((file) => {
+  // Each file has its own snapshot, so those that end before the period need not be played.
+  const firstAt = all.findIndex(({ lastMs, survey }) => lastMs - survey.delayNs / 1e6 >= (fromMs ?? -Infinity));
+  const needed = all.slice(firstAt);
+  const startUnixNs = BigInt(needed[0].header.startUnixNs);
+  const parts = needed.map((file) => {
     const { tick, lot } = file.header.instrument;
     const offsetNs = Number(BigInt(file.header.startUnixNs) - startUnixNs) + lagOf(file, files);
     return { ...file.survey, source: file.source, offsetNs, tick, lot };

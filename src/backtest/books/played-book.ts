@@ -3,12 +3,13 @@ import type { Instrument } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import type { TapeListener } from "./book-tape.ts";
 import type { LevelBook } from "./level-book.ts";
-import { LoggedTape } from "./logged-tape.ts";
+import { LoggedTape, type PriceFilter } from "./logged-tape.ts";
 import type { RecordedBook } from "./recorded-book.ts";
 import { logOf } from "./tape-log.ts";
 
 /** The orders that rest in a book, and the feed that shows it. */
 export interface BookTrader extends TapeListener {
+  readonly wantedPrices: PriceFilter;
   beforeFrame(): void;
   /** @returns whether its agent has news */
   afterFrame(): boolean;
@@ -38,7 +39,8 @@ export class PlayedBook {
   isTrusted = false;
   /** Undefined if it is only watched. */
   trader: BookTrader | undefined;
-  readonly followers: BookFollower[] = [];
+  readonly #followers: BookFollower[] = [];
+  #isEachChangeWanted = false;
   readonly #startNs: Nanos;
   readonly #stopsAt: Playing["stopsAt"];
   #hasBegun = false;
@@ -57,12 +59,17 @@ export class PlayedBook {
     return this.levels.isHidden;
   }
 
+  follow(follower: BookFollower): void {
+    this.#followers.push(follower);
+    this.#isEachChangeWanted ||= follower.wantsEachChange;
+  }
+
   /** @returns whether an agent has news */
   playFrame(): boolean {
     const { tape, levels } = this;
     const trader = levels.isHidden ? undefined : this.trader;
     trader?.beforeFrame();
-    tape.playFrame(trader);
+    tape.playFrame(trader, trader?.wantedPrices);
     this.nextNs = this.#startNs + tape.nextNs;
     let hasNews = trader?.afterFrame() === true;
 
@@ -74,12 +81,10 @@ export class PlayedBook {
     }
     const wasTrusted = this.isTrusted;
     this.isTrusted = tape.isWhole && levels.bestPriceTicks(Side.buy) > 0 && levels.bestPriceTicks(Side.sell) > 0;
-    for (const follower of this.followers) {
-      if (wasTrusted === this.isTrusted && !follower.wantsEachChange) continue;
-      follower.onChange();
-      hasNews = true;
-    }
-    return hasNews || wasTrusted !== this.isTrusted;
+    if (wasTrusted === this.isTrusted && !this.#isEachChangeWanted) return hasNews;
+    for (const follower of this.#followers)
+      if (wasTrusted !== this.isTrusted || follower.wantsEachChange) follower.onChange();
+    return true;
   }
 
   #lacksData(): boolean {

@@ -36,7 +36,7 @@ export class RecordedBookPort implements BookPort {
 
   follow({ markets, wantsEachChange }: BookRequest, tell: () => void): void {
     const onChange = (): void => void (this.#tell = tell);
-    for (const market of markets) this.#bookOf(market).followers.push({ wantsEachChange, onChange });
+    for (const market of markets) this.#bookOf(market).follow({ wantsEachChange, onChange });
   }
 
   isTrusted(market: Market): boolean {

@@ -12,6 +12,7 @@ import type { OrderRate } from "./order-rate.ts";
 import type { QueueModel } from "./queue-models.ts";
 import { TickLiquidity } from "./tick-liquidity.ts";
 import { TickVenue } from "./tick-venue.ts";
+import { ALL_PRICES, type PriceFilter } from "../books/logged-tape.ts";
 
 interface LaneParts extends Pick<TickLane, "lane" | "book" | "latencyNs" | "rate"> {
   readonly queue: QueueModel | undefined;
@@ -67,6 +68,11 @@ export class TickLane implements BookTrader {
   /** When the next command arrives, or the feed is due. */
   get nextNs(): Nanos {
     return Math.min(this.#inFlight.length > 0 ? this.#inFlight[0].dueNs : Infinity, this.feed.nextNs);
+  }
+
+  get wantedPrices(): PriceFilter {
+    const { liquidity } = this;
+    return this.feed.wantsEachFrame || liquidity.shiftTicks !== 0 ? ALL_PRICES : liquidity.ownPrices;
   }
 
   send(command: BarCommand, leavesNs: Nanos): void {

@@ -6,6 +6,7 @@ import type { Liquidity, Offer } from "../bars/liquidity.ts";
 import type { OwnImpact } from "../bars/own-impact.ts";
 import type { LevelEvent } from "../books/book-tape.ts";
 import type { LevelBook } from "../books/level-book.ts";
+import { FILTER_MASK, type PriceFilter } from "../books/logged-tape.ts";
 
 export interface TickLiquidityOptions {
   /** Without a book, the last buy is the ask and the last sale the bid. */
@@ -19,11 +20,12 @@ export interface TickLiquidityOptions {
 export class TickLiquidity implements Liquidity {
   /** How far the trader's earlier orders have moved all recorded prices. */
   shiftTicks: Ticks = 0;
+  /** Those at which the trader waits, or has taken lots. */
+  readonly ownPrices: PriceFilter = new Int32Array(FILTER_MASK + 1);
   readonly #options: TickLiquidityOptions;
   readonly #lastTicks: [Ticks, Ticks] = [0, 0];
   /** By price: lots that the trader took and the recording still shows. */
   readonly #taken = [new Map<Ticks, Lots>(), new Map<Ticks, Lots>()];
-  #hasTaken = false;
 
   constructor(options: TickLiquidityOptions) {
     this.#options = options;
@@ -54,7 +56,14 @@ export class TickLiquidity implements Liquidity {
   }
 
   forgetTaken(): void {
-    for (const taken of this.#taken) taken.clear();
+    for (const taken of this.#taken) {
+      for (const priceTicks of taken.keys()) this.countPrice(priceTicks, -1);
+      taken.clear();
+    }
+  }
+
+  countPrice(priceTicks: Ticks, change: 1 | -1): void {
+    this.ownPrices[priceTicks & FILTER_MASK] += change;
   }
 
   onTrade(side: Side | undefined, priceTicks: Ticks): void {
@@ -64,15 +73,11 @@ export class TickLiquidity implements Liquidity {
   }
 
   onLevel({ side, priceTicks, lots }: LevelEvent): void {
-    if (this.#hasTaken) this.#shrinkTaken(side, priceTicks, lots);
-  }
-
-  #shrinkTaken(side: Side, priceTicks: Ticks, lots: Lots): void {
     const taken = this.#taken[other(side)];
     if (taken.size === 0 || lots >= (taken.get(priceTicks) ?? 0)) return;
     if (lots === 0) taken.delete(priceTicks);
     else taken.set(priceTicks, lots);
-    this.#hasTaken = this.#taken.some(({ size }) => size > 0);
+    if (lots === 0) this.countPrice(priceTicks, -1);
   }
 
   available({ side, limitTicks }: Leg, _volumeLots: Lots, wantedLots: Lots): Lots {
@@ -116,7 +121,8 @@ export class TickLiquidity implements Liquidity {
   }
 
   remove(side: Side, priceTicks: Ticks, lots: Lots): void {
-    this.#hasTaken = true;
+    if (lots === 0) return;
+    if (!this.#taken[side].has(priceTicks)) this.countPrice(priceTicks, 1);
     this.#taken[side].set(priceTicks, (this.#taken[side].get(priceTicks) ?? 0) + lots);
   }
 

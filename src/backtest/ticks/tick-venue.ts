@@ -22,8 +22,6 @@ export interface TickVenueParts {
   readonly queueFactor: number;
 }
 
-const PRICE_MASK = 1_023;
-
 /** A resting leg's place in the queue. */
 interface Place {
   readonly order: BarOrder;
@@ -42,8 +40,6 @@ export class TickVenue {
   /** Within each side by price, then by time. */
   readonly #places: Place[] = [];
   readonly #queued = new Set<Leg>();
-  /** How many places have a price with these last bits. Most changes of the book are at none of them. */
-  readonly #placesByPrice = new Int32Array(PRICE_MASK + 1);
   /** Whether all orders are limits that wait in their queues, and none has changed since `match`. */
   #isSettled = false;
   /** Of the limits that wait. */
@@ -85,14 +81,9 @@ export class TickVenue {
   }
 
   onLevel(event: LevelEvent): void {
-    const { liquidity } = this.#parts;
-    liquidity.onLevel(event);
-    if (this.#placesByPrice[event.priceTicks & PRICE_MASK] > 0 || liquidity.shiftTicks !== 0) this.#moveUp(event);
-  }
-
-  #moveUp(event: LevelEvent): void {
-    const { queue, tape } = this.#parts;
+    const { liquidity, queue, tape } = this.#parts;
     const { side, priceTicks, lots, canceledLots, orderId } = event;
+    liquidity.onLevel(event);
     if (queue === undefined || tape === undefined) return;
     for (const place of this.#places) {
       if (place.leg.side !== side || this.#levelOf(place) !== priceTicks) continue;
@@ -176,13 +167,13 @@ export class TickVenue {
       place.aheadLots = queue === undefined ? 0 : tape.book.levelLots(leg.side, this.#levelOf(place));
     if (queueFactor > 1) place.unseenLots = (queueFactor - 1) * Math.max(place.aheadLots, order.leavesLots);
     this.#queued.add(leg);
-    this.#placesByPrice[limitTicks & PRICE_MASK]++;
+    this.#parts.liquidity.countPrice(limitTicks, 1);
     this.#places.splice(this.#places.findLastIndex((other) => rankOf(other) >= rankOf(place)) + 1, 0, place);
   }
 
   #leave({ leg, limitTicks }: Place): void {
     this.#queued.delete(leg);
-    this.#placesByPrice[limitTicks & PRICE_MASK]--;
+    this.#parts.liquidity.countPrice(limitTicks, -1);
   }
 
   /** Recorded orders at or through a resting price would have traded with it. */
