@@ -30,7 +30,7 @@ export interface OpenBacktest {
   readonly originMs: number;
   /** The account's. */
   readonly currency: string;
-  /** The sum over several venues. At one, each instrument's desk knows the whole account. */
+  /** The sum over several venues, or at the mids of books. Otherwise each instrument's desk knows the whole account. */
   readonly ofVenues?: { readonly cash: number; readonly equity: () => number } | undefined;
   /** When the next rows open; Infinity at the end. */
   readonly nextMs: () => number;
@@ -43,10 +43,10 @@ export function openBacktest(options: BacktestOptions): OpenBacktest {
   if (swarmOf(options.agent) !== undefined)
     throw new UserError("a swarm cannot be stepped bar by bar: take one member");
   const stage = stageOf(speltAsBars(options));
-  if (stage.bookPeriod !== undefined) throw new UserError("a backtest on order books cannot be stepped bar by bar");
   const { mail, originMs } = stage;
   const started = start(stage, options);
-  const { sleeves, portfolio } = started;
+  const { sleeves, onBooks } = started;
+  const portfolio = onBooks ?? started.portfolio;
   const answer = answerer(options.answers ?? []);
   const shared = {
     desks: sleeves.map(({ desk }) => desk),
@@ -56,9 +56,11 @@ export function openBacktest(options: BacktestOptions): OpenBacktest {
   };
   if (portfolio !== undefined) {
     const step = (): void => complete(portfolio.step(), answer);
-    const nextMs = (): number => (portfolio.nextMs >= stage.toMs ? Infinity : portfolio.nextMs);
+    // Books take a last step, at the end itself.
+    const toMs = onBooks === undefined ? stage.toMs : Infinity;
+    const nextMs = (): number => (portfolio.nextMs >= toMs ? Infinity : portfolio.nextMs);
     const sum = { cash: stage.settings.cash, equity: (): number => portfolio.account.equity };
-    const ofVenues = stage.venues.length > 1 ? sum : undefined;
+    const ofVenues = stage.venues.length > 1 || onBooks !== undefined ? sum : undefined;
     return { ...shared, ofVenues, cursors: portfolio.holdings.map(({ cursor }) => cursor), nextMs, step };
   }
   const [

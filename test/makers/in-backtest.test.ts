@@ -132,6 +132,7 @@ describe("gaps", () => {
       "of lost frames",
       recording([OPENING, "50 level bid 998 9", "900 trade sell 900 5", "901 gap", ...snapshot(999, 900)]),
     ],
+    ["after a lone snapshot", recording([OPENING, ...snapshot(9_000, 900)])],
     ["of silence", recording([OPENING, "50 level bid 998 9", ...snapshot(9_000, 900)])],
   ])("nothing fills across one %s", async ([, data]) => {
     const result = await runPlain(rest, data);

@@ -22,6 +22,8 @@ const MARKS_PER_PROGRESS = 64;
 export class BookPortfolio implements Joint {
   readonly holdings: readonly Holding[];
   readonly account: VenueAccounts;
+  /** The next trade, close of a bar or valuation; Infinity at the end. */
+  nextMs: number;
   readonly #stage: Stage;
   readonly #events: TickEvents;
   /** By holding. */
@@ -41,6 +43,7 @@ export class BookPortfolio implements Joint {
     this.#stage = stage;
     this.#events = events;
     this.#endMs = Math.min(stage.toMs, bookPeriod.toMs);
+    this.nextMs = stage.startMs;
     this.#nowMs = stage.startMs;
     this.#markMs = stage.startMs;
     this.holdings = sleeves.map((sleeve) => new Holding(sleeve, stage.startMs));
@@ -65,11 +68,16 @@ export class BookPortfolio implements Joint {
   }
 
   *play(): Asking<void> {
-    const { mail, originMs } = this.#stage;
-    while (this.#playUntilMail()) {
-      for (const { loop } of this.holdings) loop.advanceTo(this.#nowMs);
-      yield* mail.deliver((this.#nowMs - originMs) * 1e6 + 1);
+    while (this.nextMs < Infinity) {
+      this.#playUntilMail();
+      yield* this.#deliverMail();
     }
+  }
+
+  /** Plays up to `nextMs`, and then one trade of each market that has one at that time. */
+  *step(): Asking<void> {
+    this.#playNext();
+    yield* this.#deliverMail();
   }
 
   settle(): void {
@@ -83,31 +91,47 @@ export class BookPortfolio implements Joint {
     this.#share();
   }
 
-  /** The hot loop, which is slower inside a generator. @returns false at the end */
-  #playUntilMail(): boolean {
-    const { holdings } = this;
-    do {
-      let nowMs = Math.min(this.#markMs, this.#endMs);
-      for (const { cursor, loop } of holdings) nowMs = Math.min(nowMs, cursor.openMs, loop.barEndMs);
-      this.#events.runUntil(nowMs);
-      this.#nowMs = nowMs;
-      for (const loop of this.#events.loops) loop.moveTo((nowMs - this.#stage.originMs) * 1e6);
-      const isMarked = nowMs === this.#markMs || nowMs === this.#endMs || this.#isOver;
-      if (isMarked) this.#mark();
-      if (this.#isOver) return false;
-      for (const { loop, completesBars, sleeve } of holdings) {
-        loop.closeIfDue(nowMs);
-        if (completesBars) sleeve.host.closeTogether();
+  *#deliverMail(): Asking<void> {
+    const { mail, originMs } = this.#stage;
+    if (mail.isEmpty || this.nextMs === Infinity) return;
+    for (const { loop } of this.holdings) loop.advanceTo(this.#nowMs);
+    yield* mail.deliver((this.#nowMs - originMs) * 1e6 + 1);
+  }
+
+  /** The hot loop, which is slower inside a generator. */
+  #playUntilMail(): void {
+    do this.#playNext();
+    while (this.nextMs < Infinity && this.#stage.mail.isEmpty);
+  }
+
+  #playNext(): void {
+    const nowMs = this.nextMs;
+    const isMarked = nowMs === this.#markMs;
+    this.nextMs = Infinity;
+    if (nowMs > this.#nowMs || isMarked) this.#advanceTo(nowMs);
+    if (this.#isOver || nowMs === this.#endMs) return;
+    if (isMarked) this.#markMs = Math.min(this.#nextMarkMs(), this.#endMs);
+    this.nextMs = this.#markMs;
+    for (const { cursor, loop } of this.holdings) {
+      if (cursor.openMs === nowMs) {
+        loop.open(cursor);
+        loop.finish(cursor);
+        cursor.next();
       }
-      if (nowMs === this.#endMs) return false;
-      for (const { cursor, loop } of holdings)
-        for (; cursor.openMs === nowMs; cursor.next()) {
-          loop.open(cursor);
-          loop.finish(cursor);
-        }
-      if (isMarked) this.#markMs = this.#nextMarkMs();
-    } while (this.#stage.mail.isEmpty);
-    return true;
+      this.nextMs = Math.min(this.nextMs, cursor.openMs, loop.barEndMs);
+    }
+  }
+
+  #advanceTo(nowMs: number): void {
+    this.#events.runUntil(nowMs);
+    this.#nowMs = nowMs;
+    for (const loop of this.#events.loops) loop.moveTo((nowMs - this.#stage.originMs) * 1e6);
+    if (nowMs === this.#markMs || this.#isOver) this.#mark();
+    if (this.#isOver) return;
+    for (const { loop, completesBars, sleeve } of this.holdings) {
+      loop.closeIfDue(nowMs);
+      if (completesBars) sleeve.host.closeTogether();
+    }
   }
 
   #nextMarkMs(): number {

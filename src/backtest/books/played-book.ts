@@ -73,7 +73,7 @@ export class PlayedBook {
     this.nextNs = this.#startNs + tape.nextNs;
     let hasNews = trader?.afterFrame() === true;
 
-    this.#hasBegun ||= tape.isWhole;
+    this.#hasBegun ||= tape.isWhole || levels.bestPriceTicks(Side.buy) > 0;
     if (this.#lacksData() !== levels.isHidden) {
       levels.isHidden = !levels.isHidden;
       this.trader?.onGap();

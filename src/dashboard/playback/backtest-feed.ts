@@ -87,7 +87,13 @@ export class BacktestFeed {
         1e6,
       markets: desks.map(({ market }) => {
         const { symbol, quote, tick, lot } = market.instrument;
-        return { venue: ofVenues === undefined ? DESK : market.venue, symbol, quote, tick: tick.text, lot: lot.text };
+        return {
+          venue: ofVenues === undefined || market.venue === "bars" ? DESK : market.venue,
+          symbol,
+          quote,
+          tick: tick.text,
+          lot: lot.text,
+        };
       }),
       parameters: {},
     };
