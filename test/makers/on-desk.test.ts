@@ -280,3 +280,16 @@ test.each([3000.5, 3001])("an ask at %d makes way for another strategy's market 
   const rig = new MakerRig({ neighbour }).keep({ asks: [at(price)] }).run(6);
   expect([rig.holds[PERP], rig.quoted, rig.alerts]).toEqual([1, [`sell 0.1 at ${price}`], []]);
 });
+
+test("a hedge in the wrong direction is refused before it sells the given coins", () => {
+  const rig = new MakerRig({ ...WITH_COINS, venue: PERP, isHedged: true }).run(2);
+  expect(failures(rig)).toContain("check the order of the venues");
+  expect(rig.holds).toEqual([5, 0]);
+});
+
+test.each<[string, Call]>([
+  ["setExits has set nothing", (agent, _, perp) => agent.setExits(perp, { stopLoss: "1%" })],
+  ["more than 1% beyond", (agent, _, perp) => agent.quote(perp, { bids: [at(3300)] })],
+])("a likely mistake is named: %s", (text, call) => {
+  expect(new MakerRig().call(call).notices.join()).toContain(text);
+});

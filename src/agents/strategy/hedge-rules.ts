@@ -32,9 +32,14 @@ export function setHedge(host: Host, rule: HedgeRule): boolean {
   );
   if (problem !== undefined) throw new TypeError(`hedge: ${problem}`);
   if (known?.hedge === rule.hedge && areEqual(known.terms, rule.terms)) return true;
+  const isNewOnSpot = known?.hedge !== rule.hedge && host.canShort?.(rule.hedge) === false;
+  if (isNewOnSpot && host.hedges.isExposed(rule.hedge) && !host.hedges.isExposed(rule.lead))
+    throw new TypeError(
+      `hedge: if ${pairText(rule)}, the coins held there are sold at once: check the order of the venues, in which spot usually comes first`,
+    );
   if (known?.hedge !== rule.hedge && !endHedge(host, rule.lead)) return false;
   host.hedges.set(rule);
-  if (known?.hedge !== rule.hedge && host.canShort?.(rule.hedge) === false)
+  if (isNewOnSpot)
     host.notice(
       `${pairText(rule)}, which counts as spot and cannot be short, so only a short position can be hedged: for a purchase, check the order and the names of the venues`,
     );

@@ -104,11 +104,15 @@ export class SessionBacktest {
   async run(): Promise<AgentBacktest[]> {
     const results: AgentBacktest[] = [];
     const { onCandles } = this;
+    for (const agent of [...this.#agents.keys(), ...this.#remote.keys()])
+      if (this.#isOnBooks(agent))
+        results.push({
+          agent,
+          skipped: "it reads order books: to compare its fills, run record beside its next session",
+        });
     for (const [agent, { path, trace }] of this.#agents) {
-      if (onCandles.has(agent)) continue;
+      if (onCandles.has(agent) || this.#isOnBooks(agent)) continue;
       try {
-        if (this.#isOnBooks(agent))
-          throw new UserError("it reads order books: record them beside the session, and backtest it on that");
         if (this.#memberOf(agent)?.strategy !== undefined)
           throw new UserError("it is a strategy that also reads a feed, a timer, a service or random numbers");
         results.push({ agent, ...this.#backtest(trace, await loadFreshAgent(path)) });

@@ -7,7 +7,7 @@ import type { Fill, NewOrder, OrderEvent } from "../../port.ts";
 import { isOfTheMoment } from "../delays.ts";
 import type { WorkingOrders } from "../working-orders.ts";
 import type { BookPort } from "./book-port.ts";
-import { NO_LADDER, SIDES, afterLoss, bounded, stepsToLadder, totalLots } from "./ladder.ts";
+import { NO_LADDER, SIDES, afterLoss, aheadBy, bounded, stepsToLadder, totalLots } from "./ladder.ts";
 import type { BySide, Ladder, LadderScene, NewQuote, QuoteOrder, Rung } from "./ladder.ts";
 
 /** A ladder that is not stated again for so long is withdrawn. */
@@ -19,6 +19,9 @@ const CAP_NS = 5 * NS_PER_SECOND;
 
 /** An order that a limit has cut gives up its place after so long, to be tried at its whole size. */
 const CUT_NS = 30 * NS_PER_SECOND;
+
+/** A price that is this far beyond the other side is more likely a mistake than a race. */
+const MISTAKEN_SHARE = 0.01;
 
 interface KeptOrder extends QuoteOrder {
   /** Infinity unless it was cut. */
@@ -57,6 +60,7 @@ export class QuotedMarket implements LadderScene {
   /** As stated, less what has filled or ended since. */
   #wanted = NO_LADDER;
   #statedNs: Nanos = 0;
+  #hasHadCoins = false;
   readonly #restraints: BySide<Restraint> = { buy: noRestraint(), sell: noRestraint() };
   /** Fills that the strategy has yet to hear of, oldest first. They count against any ladder that it states meanwhile. */
   readonly #untold: NewQuote[] = [];
@@ -174,9 +178,12 @@ export class QuotedMarket implements LadderScene {
     }
     const { cappedUntilNs, capLots } = this.#restraints[side];
     const allowedLots = agent.nowNs < cappedUntilNs ? capLots : Infinity;
-    if (side === "buy") return bounded(side, rungs, port.bestTicks(this.#market, "sell") - 1, allowedLots);
+    const facingTicks = port.bestTicks(this.#market, side === "buy" ? "sell" : "buy");
+    if (aheadBy(side, rungs[0].priceTicks, facingTicks) > MISTAKEN_SHARE * facingTicks)
+      this.#tell(side, "a price was more than 1% beyond the other side of the book, and has stepped back");
+    if (side === "buy") return bounded(side, rungs, facingTicks - 1, allowedLots);
     const lotsMax = Math.min(allowedLots, this.#sellableLots(totalLots(rungs)));
-    return bounded(side, rungs, port.bestTicks(this.#market, "buy") + 1, lotsMax);
+    return bounded(side, rungs, facingTicks + 1, lotsMax);
   }
 
   /** On spot, only one order can have a coin, and a stop-loss that rests at the exchange comes first. */
@@ -186,10 +193,10 @@ export class QuotedMarket implements LadderScene {
     const market = this.#market;
     if (port.canShort?.(market) !== false) return Infinity;
     const heldLots = agent.position(market);
-    if (heldLots <= 0) {
-      this.#tell("sell", "the strategy has no coins to sell until a bid fills; --holds gives it some to start with");
-      return 0;
-    }
+    this.#hasHadCoins ||= heldLots > 0;
+    if (!this.#hasHadCoins)
+      this.#tell("sell", "the strategy has no coins to sell until a bid fills; --holds gives a new one some");
+    if (heldLots <= 0) return 0;
     const { stopLots } = port.holding(market);
     if (stopLots === 0 || stopsAtDesk || port.hedges.rules().some(({ lead }) => lead === market)) return heldLots;
     if (wantedLots > heldLots - stopLots)

@@ -10,6 +10,7 @@ import type { BookPort } from "./book-port.ts";
 import { type Ladder, NO_LADDER, SIDES } from "./ladder.ts";
 import { QuotedMarket, type Quoting, leastQuoteLots } from "./quoted-market.ts";
 import { isQuoteId, quoteIdAfter } from "./quote-ids.ts";
+import { qtyOf } from "../plain-numbers.ts";
 
 const RETELL_NS = 10 * NS_PER_MINUTE;
 
@@ -31,6 +32,7 @@ export class StrategyQuotes implements Quoting {
   /** What the running handler has stated. It counts once the handler has returned. */
   readonly #stated = new Map<Market, Ladder>();
   readonly #toldNs = new Map<string, Nanos>();
+  readonly #withTooSmall = new Set<Market>();
   #placed = 0;
 
   constructor(parts: QuotesParts) {
@@ -51,7 +53,11 @@ export class StrategyQuotes implements Quoting {
   }
 
   onTooSmall(market: Market): void {
-    this.tell(market, "a level is left out, because it is below the exchange's smallest order");
+    // The smallest order moves with the price, and each new figure would make a new message.
+    if (this.#withTooSmall.has(market)) return;
+    this.#withTooSmall.add(market);
+    const leastQty = qtyOf(market, leastQuoteLots(this, market, this.port.bestTicks(market, "buy")));
+    this.tell(market, `a level is left out, because its qty is below the exchange's smallest order of ${leastQty}`);
   }
 
   /** A handler has ended well. @param hasOrders whether it has changed other orders, to which quotes may have to give way */
