@@ -124,7 +124,7 @@ async function measure(subject: Subject, trial: Trial): Promise<BenchRow[]> {
       performance.now(),
       sumOf(processes, cpuMs),
       sumOf(processes, writtenBytes),
-      bytesIn(folder),
+      "source" in subject ? bytesIn(join(folder, "desk/results")) : 0,
     ];
     const before = usage();
     const reactionsMs = await play();
@@ -144,7 +144,7 @@ async function measure(subject: Subject, trial: Trial): Promise<BenchRow[]> {
       row("CPU time of the main thread", medianMs(1), "ms"),
       row("steady load", (100 * busyMs) / tookMs, "% of a core"),
       ...("source" in subject
-        ? [row("disk writes", written / tookMs, "kB/s"), row("growth of its folder", kept / tookMs, "kB/s")]
+        ? [row("disk writes", written / tookMs, "kB/s"), row("growth of the results", kept / tookMs, "kB/s")]
         : []),
     ];
   } finally {
@@ -170,7 +170,7 @@ function start(subject: Subject, { folder, exchange }: Trial, address: string): 
   const name = subject.name.replace(/.*\./, "");
   writeFileSync(join(folder, `${name}.ts`), subject.source);
   const options = `--exchange binance-usdm --address ${address} --symbol BTCUSDT --cash 20000 --confirm=${name}`;
-  return run(LAUNCHER, "live", `${name}.ts`, "--no-dashboard", ...options.split(" "));
+  return run(LAUNCHER, "live", `${name}.ts`, "--desk", "desk", "--no-dashboard", ...options.split(" "));
 }
 
 async function playRound(front: Front, subject: Subject): Promise<void> {
