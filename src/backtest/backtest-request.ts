@@ -32,6 +32,8 @@ export interface BacktestRequest<Source extends DataSource>
   readonly data: readonly Source[];
   /** Whether the data needs venues even if no option names one. */
   readonly wantsVenues?: boolean;
+  /** For a command without a strategy, such as `train`, to which prices are all that matters. */
+  readonly takesInverse?: boolean;
   readonly rates?: readonly Source[] | undefined;
   /** A symbol of the data, or else data of its own. */
   readonly benchmark?: Source | undefined;
@@ -97,13 +99,13 @@ export async function settleRequest<Source extends DataSource>(
 
 /** By venue, the files of funding rates join the data, and each path has a tag. */
 async function taggedSources<Source extends DataSource>(
-  { data, funding = [], columns }: BacktestRequest<Source>,
+  { data, funding = [], columns, takesInverse }: BacktestRequest<Source>,
   wantsVenues: boolean,
 ): Promise<Pick<DataSources<Source>, "data" | "funding"> & { readonly venues?: readonly VenueTag[] }> {
   const candles = data.flatMap((source) => (typeof source === "string" ? splitVenuePath(source) : []));
   const givenRates = [funding].flat().map((text) => ({ ...splitVenuePath(text), isFunding: true }));
   const rates = givenRates.filter((each) => each === givenRates.findLast(({ venue }) => venue === each.venue));
-  const recorded = candles.map((each) => recordingsAt(each));
+  const recorded = candles.map((each) => recordingsAt(each, takesInverse === true));
   const exchanges = new Set(recorded.flat().map(({ venue }) => venue));
   const namesVenue =
     wantsVenues || exchanges.size > 1 || [...candles, ...rates].some(({ venue }) => venue !== undefined);
@@ -118,14 +120,14 @@ async function taggedSources<Source extends DataSource>(
 }
 
 /** The imported recordings there, by venue. Of a folder with those of several venues, a named venue takes its own. */
-function recordingsAt({ path: given, venue: named }: PathAtVenue): PathAtVenue[] {
+function recordingsAt({ path: given, venue: named }: PathAtVenue, takesInverse: boolean): PathAtVenue[] {
   const all = datasetsAt(given).map((dataset) => ({ ...dataset, venue: exchangeOf(dataset.header.instrument) }));
   const isMixed = all.some(({ venue }) => venue !== all[0].venue);
   const own = isMixed && named !== undefined ? all.filter(({ venue }) => venue === named) : all;
   if (isMixed && own.length === 0)
     throw new UserError(`--data: ${given} has recordings of several venues, and none of ${named}`);
   for (const { path, venue, header } of own)
-    if (isInverse(header.instrument))
+    if (!takesInverse && isInverse(header.instrument))
       throw new UserError(
         `--data: ${path} holds ${header.instrument.symbol} of ${venue}, an inverse contract, which is settled in the coin and cannot be valued: use a linear one, such as BTCUSDT of binance-usdm`,
       );

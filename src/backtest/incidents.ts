@@ -43,6 +43,13 @@ const KINDS = {
     what: "not hedged in time and so unwound, because the hedge lacked a book or cash, or would have slipped too far",
     advice: "give agent.hedge a larger slippage or a longer within",
   },
+  belowMinimum: {
+    check: "small orders",
+    severity: "warning",
+    noun: "order",
+    what: "filled although worth less than 5, which Binance mostly refuses",
+    advice: "give the market's own minimum, as in --min-notional 5",
+  },
   spotShort: {
     check: "short sales",
     severity: "warning",

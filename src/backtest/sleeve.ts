@@ -26,9 +26,12 @@ import type { BacktestVenue } from "./venues/backtest-venues.ts";
 import { isNamedForContracts } from "./venues/venue-names.ts";
 import { bookOf, declaresBooks, isSpotBook, lendsNoCoins } from "./books/staged-books.ts";
 import { Side } from "../model/side.ts";
+import type { BarFill } from "./bars/bar-order.ts";
 
 /** The first order fills at a later price than the first, so the cash that is advised leaves room. */
 const CASH_HEADROOM = 1.25;
+/** In most of its markets. A recording does not tell it. */
+const BINANCE_NOTIONAL_MIN = 5;
 
 /** One instrument of a backtest, with its agent. */
 export interface Sleeve extends OpenMarket {
@@ -136,6 +139,11 @@ function openSleeve(
   const isSpot = terms.kind === "coin" && lendsNothing && !isContractBook && settings.rules["instrument-kinds"];
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
   const rules = { ...fillRulesOf(terms, instrument, venue.settings, options.feeScale), sales };
+  const isAtBinance = book?.venue.startsWith("binance") === true && /^USD[TC]$/.test(terms.currency);
+  const usualLeastTickLots =
+    isAtBinance && terms.minNotional === undefined
+      ? (BINANCE_NOTIONAL_MIN * powerOfTen(instrument.quoteDecimals)) / instrument.tickLotUnits
+      : -Infinity;
   const ticker = new Ticker(market, originMs);
   const desk: BarDesk = new BarDesk({
     ticker,
@@ -145,6 +153,7 @@ function openSleeve(
     onFill: (fill) => {
       books.fill(loop.closingMs ?? ticker.nowMs, fill);
       if (lacksCoins && account.lots < 0 && fill.side === Side.sell) desk.note("spotShort");
+      if (isFirstOfSmallOrder(fill, usualLeastTickLots)) desk.note("belowMinimum");
       loop.isRuined ||= fill.exit === "liquidation";
     },
     note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? ticker.nowMs),
@@ -218,6 +227,10 @@ function openSleeve(
   // A portfolio puts its own in place of this.
   host.onClosing = ([{ closeMs }]) => tradeAloneAtClose(sleeve, closeMs, recorder);
   return sleeve;
+}
+
+function isFirstOfSmallOrder({ order, qtyLots, priceTicks }: BarFill, leastTickLots: number): boolean {
+  return order?.filledLots === qtyLots && (qtyLots + order.leavesLots) * priceTicks < leastTickLots;
 }
 
 /** Trades the orders for a close on an account with one instrument, and marks that close anew. */

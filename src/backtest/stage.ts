@@ -189,6 +189,11 @@ export function stageOf(options: BacktestOptions): Stage {
     throw new UserError(
       `--data: several instruments, a benchmark, splits and rates need candles, found trades of ${trades.symbol}: make candles with tradeswarm data resample${series.length > 1 ? ", or add --market queue for order books" : ""}`,
     );
+  const adjusted = traded.find(({ actions, membership }) => actions.length > 0 || membership !== undefined);
+  if (bookPeriod !== undefined && adjusted !== undefined)
+    throw new UserError(
+      `--data: the splits, dividends, rolls or inUniverse of ${adjusted.bars.symbol} need candles, found an order book: test the time between two of them`,
+    );
   const wantsFineMoney = declared !== undefined || chosen !== undefined;
   const markets = new Map(traded.map((terms) => [marketOfTerms(terms, settings, wantsFineMoney), terms]));
   const readable = new Map(markets);

@@ -32,6 +32,7 @@ export async function importRawData(
     throw new UserError(`--runs: ${(error as Error).message}`);
   }
   const { warnings } = await importRecording({ inputPath, moreInputPaths, outputPath });
-  for (const warning of warnings) process.stderr.write(`warning: --data: ${warning}\n`);
+  const place = paths.length === 1 ? inputPath : `${inputPath} and ${moreInputPaths.length} more`;
+  for (const warning of warnings) process.stderr.write(`warning: --data ${place}: ${warning}\n`);
   return outputPath;
 }

@@ -234,6 +234,15 @@ describe("several symbols", () => {
     expect(fillsOf(await run(maker(follow), data, { bars: { watch: ["ETHUSDT"] } }))).toEqual(["500 buy 1@999"]);
   });
 
+  test("say so if the best of a sweep never traded", async () => {
+    const strategy = defineAgent<{ price: number }>(({ markets, parameters }) => ({
+      onBook: (agent) => bid(1, parameters.price)(agent, markets),
+    }));
+    const { findings } = await sweep({ strategy, books: {}, data, fee: 0.01, vary: { price: [999, 900] } });
+    const worst = findings.filter(({ severity }) => severity === "critical").map(({ sentence }) => sentence);
+    expect(worst).toEqual([expect.stringMatching(/price=900, had no fill.*is price=999/)]);
+  });
+
   test("can be swept", async () => {
     const strategy = defineAgent<{ qty: number }>(({ markets, parameters }) => ({
       onBook: (agent) => bid(parameters.qty)(agent, markets),
@@ -252,6 +261,12 @@ describe("on spot", () => {
     const look: Act = (agent, [market]) => void start.push(agent.cash, agent.equity, agent.holding(market).qty);
     const result = await run(maker(ask, look), data, { holds: { btc: 3 }, fee: 0.01, makerFee: 0 });
     expect([start, fillsOf(result), profitOf(result)]).toEqual([[CASH - 3_000, CASH, 3], ["500 sell 3@1001"], 3]);
+  });
+
+  test("an order below Binance's usual minimum gets a warning", async () => {
+    const cheap = recording(["500 trade sell 999 4"], { ...SPOT, tick: "0.001" });
+    expect(findingOf(await run(maker(bid(4, 0.999)), cheap), "small orders")).toContain("--min-notional");
+    expect(findingOf(await run(maker(bid(6, 0.999)), cheap), "small orders")).toBeUndefined();
   });
 
   test("a short sale takes a loan, or else a warning", async () => {

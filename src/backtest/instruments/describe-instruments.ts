@@ -29,7 +29,7 @@ const DIVIDEND_SPAN_MS = 1.5 * 365 * DAY_MS;
 
 export function summaryOf(terms: MarketTerms, settings: BacktestSettings): InstrumentSummary {
   const { bars, kind, currency, tick, lot, multiplier = "1", minNotional, hasSessions, calendar, stated } = terms;
-  const { rate, perUnit, perOrder, minimum } = feesOf(terms, settings);
+  const { rate, makerRate, perUnit, perOrder, minimum } = feesOf(terms, settings);
   const { initial, maintenance = "half of it" } = stated.margin ?? {};
   const fees = [
     rate && rateText(rate),
@@ -45,6 +45,7 @@ export function summaryOf(terms: MarketTerms, settings: BacktestSettings): Instr
     (kind === "future" || multiplier !== "1") && `multiplier ${multiplier}`,
     initial !== undefined && `margin ${initial} (maintenance ${maintenance})`,
     `fee ${fees.filter(Boolean).join(" + ") || 0}${minimum > 0 ? ` (at least ${minimum})` : ""}`,
+    bars.kind === "trades" && makerRate !== rate && `maker fee ${rateText(makerRate)}`,
   ];
   return {
     symbol: bars.symbol,

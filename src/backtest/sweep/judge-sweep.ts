@@ -11,6 +11,7 @@ import { derivedColumnFindings } from "../luck/backtest-luck.ts";
 import { luckFinding } from "../luck/luck.ts";
 import { SCORE_NAMES, type Sweep } from "./run-sweep.ts";
 import { parametersText, sizeOf } from "./space.ts";
+import { isOfMaker } from "../checks/harder-markets.ts";
 
 export interface JudgedSweep extends Sweep {
   /** Of the best variant, with the findings about the search. */
@@ -45,6 +46,11 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
   };
 }
 
+/** Nobody has years of order books. */
+export function unseenDataAdvice({ plan }: Pick<Sweep, "plan">): string {
+  return plan.inputs.book === undefined ? "add --walk-forward 365:90" : "backtest the best on another recording";
+}
+
 function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Sweep): Generator<Finding> {
   const name = SCORE_NAMES[plan.objective];
   if (objective !== plan.objective) {
@@ -61,6 +67,11 @@ function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Swee
 function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {
   const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
   if (luck !== undefined) yield* [luckFinding(luck), ...derivedColumnFindings(best.ownColumns)];
+  const trading = variants.find(({ runs }) => runs[0].fills > 0);
+  if (best.fills.length === 0 && trading !== undefined) {
+    const sentence = `The first variant, ${parametersText(variants[0].parameters)}, had no fill, and none that traded did better. The best of those is ${parametersText(trading.parameters)}.`;
+    yield { check: "profit", severity: "critical", sentence };
+  }
   const cold = variants.filter(({ runs }) => runs[0].lacksHistory);
   if (cold.length > 0) {
     const named = `${cold[0] === variants[0] ? "the best, " : ""}${parametersText(cold[0].parameters)}`;
@@ -88,7 +99,7 @@ function* searchFindings({ plan, variants, failures, walkForward, start, best, l
     yield {
       check: "walk-forward",
       severity: "note",
-      sentence: "The best variant was chosen on the data that scores it: add --walk-forward 365:90.",
+      sentence: `The best variant was chosen on the data that scores it: ${unseenDataAdvice({ plan })}.`,
     };
   } else {
     const { inSampleSharpe, sharpe } = walkForward;
@@ -119,6 +130,6 @@ function* searchFindings({ plan, variants, failures, walkForward, start, best, l
   yield {
     check: "reruns",
     severity: "not checked",
-    sentence: "Look-ahead, warm-up and delay were not checked: run backtest on the best variant.",
+    sentence: `Look-ahead, ${isOfMaker(best) ? "latency and queue" : "warm-up and delay"} were not checked: run backtest on the best variant.`,
   };
 }

@@ -61,6 +61,7 @@ export interface LateStart {
 export interface RunSummary {
   readonly performance: Performance;
   readonly trial: Trial;
+  readonly fills: number;
   /** At the start and at the end of each day. */
   readonly equity: Float64Array;
   readonly cashGrowth?: Float64Array | undefined;
@@ -160,6 +161,7 @@ export async function runTask(
   const summary = {
     performance: performanceOf(record),
     trial: trialOf(record),
+    fills: record.fills.length,
     lateStart: record.warmUp && { fromMs: record.startMs, from: record.warmUp.from },
     cashGrowth: record.daily.cashGrowth && Float64Array.from(record.daily.cashGrowth),
     lacksHistory: rulesOf(shared)["fair-start"]

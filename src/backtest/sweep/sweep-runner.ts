@@ -35,6 +35,7 @@ export interface SweepPlan extends Workers {
 export interface SweepRun extends RunTask {
   readonly performance: Performance;
   readonly trial: Trial;
+  readonly fills: number;
   readonly lacksHistory: boolean;
   readonly lateStart: LateStart | undefined;
   readonly isCached: boolean;
@@ -204,11 +205,12 @@ export class SweepRunner {
     const answer = known ?? (await lane.run(task));
     if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
     if (known === undefined) this.#cache?.write(task, answer);
-    const { performance, trial, equity, cashGrowth, lateStart, lacksHistory = false } = answer;
+    const { performance, trial, fills, equity, cashGrowth, lateStart, lacksHistory = false } = answer;
     return {
       ...task,
       performance,
       trial,
+      fills,
       lacksHistory,
       lateStart,
       isCached: known !== undefined,

@@ -1,8 +1,8 @@
 import { numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
 import type { Performance } from "../../runs/performance/performance.ts";
-import { quantile } from "../../core/statistics/descriptive.ts";
+import { mean, quantile } from "../../core/statistics/descriptive.ts";
 import { csvRow } from "../../runs/report/results/csv-file.ts";
-import type { JudgedSweep } from "./judge-sweep.ts";
+import { type JudgedSweep, unseenDataAdvice } from "./judge-sweep.ts";
 import type { Sweep } from "./run-sweep.ts";
 import { parametersText } from "./space.ts";
 
@@ -54,7 +54,7 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
       "Walk-forward Sharpe",
       numberText(walkForward?.sharpe ?? null),
       walkForward === undefined
-        ? "add --walk-forward 365:90"
+        ? unseenDataAdvice(sweep)
         : `${numberText(walkForward.inSampleSharpe)} in training; return ${gain(walkForward.totalReturn)}`,
     ],
   ];
@@ -66,7 +66,11 @@ export function rankingRows(
   rowsMax: number,
 ): string[][] {
   const ofTrades = results.maker === undefined ? (["trades", "winRate"] as const) : [];
-  const names = [...new Set([objective, "sharpe", "totalReturn", "maxDrawdown", ...ofTrades] as const)];
+  const isMaker = results.maker !== undefined;
+  const hasSharpe = !isMaker || variants.some(({ performance }) => performance.sharpe !== null);
+  const names = [
+    ...new Set([objective, hasSharpe ? "sharpe" : objective, "totalReturn", "maxDrawdown", ...ofTrades] as const),
+  ];
   const titles = names.map((name) => FIGURES[name].title);
   const figures = (performance: Performance, spread: number | null): string[] =>
     names.map(
@@ -84,12 +88,13 @@ export function rankingRows(
   }
   const rows = variants
     .slice(0, rowsMax)
-    .map(({ parameters, performance, spread }, rank) => [
+    .map(({ parameters, performance, spread, runs }, rank) => [
       String(rank + 1),
       ...space.axes.map(({ name }) => String(parameters[name])),
       ...figures(performance, spread),
+      ...(isMaker ? [numberText(mean(runs.map(({ fills }) => fills)), 0)] : []),
     ]);
-  return [["#", ...space.axes.map(({ name }) => name), ...titles], ...rows];
+  return [["#", ...space.axes.map(({ name }) => name), ...titles, ...(isMaker ? ["fills"] : [])], ...rows];
 }
 
 /** Every run of the ranked variants, then the failed runs. */

@@ -47,7 +47,7 @@ export function addBacktestFlags(command: Command): Command {
     .option("--cash <amount>", "starting balance; binance=6000 is one venue's part (default: 10000)", byVenue(positive))
     .option(
       "--fee <rate>",
-      "fee on each fill, such as 0.05% or 5bp; binance=5bp at one venue (default: 0.1%)",
+      "fee on each fill, such as 0.05% or 5bp; binance=5bp at one venue (default: 0.1%; with books at binance-usdm 5bp, and 2bp for makers)",
       byVenue(rate(0, 10)),
     )
     .option(
@@ -200,6 +200,7 @@ export async function requestOfFlags(
     delayBars: flags.delay,
     timeoutMs: flags.timeout,
     wantsVenues: namesExchanges(agent),
+    takesInverse: agent === "",
   });
   if (agent === "" && sources.reading.venues !== undefined)
     throw new UserError(

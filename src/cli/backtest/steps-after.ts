@@ -9,9 +9,10 @@ import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import { paperVenueArgs } from "./paper-venues.ts";
 import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
-import type { BacktestSettings } from "../../backtest/settings.ts";
+import { type BacktestSettings, settingsAt } from "../../backtest/settings.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
 import { isKnownExchange } from "../../data/venue-files.ts";
+import { rateText } from "../../backtest/instruments/describe-instruments.ts";
 
 /** The options of `backtest` that `stress` does not have. */
 const BACKTEST_ONLY = /^--(?:dashboard|port|compare|luck|check|no-check|no-cache)(?:=|$)/;
@@ -53,6 +54,8 @@ export function stepToPaper(
     ...options,
     cash: options.cash === undefined ? undefined : settings.cash,
     venueArgs,
+    feeArgs:
+      inputs.book !== undefined && (options.fee ?? options.makerFee) !== undefined ? feeArgs(record, settings) : [],
     exchange: inputs.book !== undefined && isKnownExchange(inputs.book.venue) ? inputs.book.venue : undefined,
     interval: options.interval ?? ofData,
     instruments:
@@ -67,4 +70,14 @@ export function stepToPaper(
   };
   const hasNextStep = record.venues === undefined || (venueArgs !== undefined && carried.suitsExchange);
   return hasNextStep ? stepAfterBacktest(named, symbols, carried) : undefined;
+}
+
+/** A maker's result turns on its fees, and `paper` needs both. */
+function feeArgs({ venues = [] }: BacktestRecord, settings: BacktestSettings): string[] {
+  const names = venues.length === 0 ? [undefined] : venues.map(({ name }) => name);
+  return names.flatMap((name) => {
+    const { fee, makerFee = fee } = settingsAt(settings, name);
+    const prefix = names.length > 1 ? `${name}=` : "";
+    return ["--fee", prefix + rateText(fee), "--maker-fee", prefix + rateText(makerFee)];
+  });
 }

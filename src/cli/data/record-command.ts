@@ -15,6 +15,7 @@ import type { InstrumentFilters } from "../../connectors/connector.ts";
 import { readBoundedBody } from "../../connectors/feeds/frame-limits.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
+import { shellWord } from "../shell/shell-word.ts";
 
 export interface RecordCommandOptions {
   readonly out: string;
@@ -96,6 +97,8 @@ export async function recordCommand(
     terminal.out(
       recorded.map(({ symbol, frames, files }) => [`${symbol}: ${frames} frames`, ...files].join("\n  ")).join("\n"),
     );
+  if (recorded.every(({ frames }) => frames > 0) && options.json !== true)
+    terminal.log(`Next: give tradeswarm backtest your strategy's file and --data ${shellWord(out)}`);
   if (signal.aborted) return ExitCode.interrupted;
   return recorded.every(({ frames }) => frames > 0) ? ExitCode.ok : ExitCode.failed;
 }

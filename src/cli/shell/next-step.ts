@@ -61,6 +61,7 @@ interface Backtested extends CarriedFlags {
   readonly venueArgs?: readonly string[] | undefined;
   /** Where its order book was recorded. */
   readonly exchange?: string | undefined;
+  readonly feeArgs?: readonly string[];
   readonly holds?: Holds | undefined;
   readonly hasShorts: boolean;
   /** Whether all are coins, with no terms that an exchange would refuse. */
@@ -97,7 +98,7 @@ export function stepAfterBacktest(files: readonly string[], symbols: readonly st
   const holds = Object.entries(flags.holds ?? {}).flatMap(([asset, qty]) => ["--holds", `${asset}=${qty}`]);
   if (flags.venueArgs !== undefined) {
     const rest = [...carriedArgs(flags), ...extraArgs(flags), ...repeated("--limit", flags.limit ?? [])];
-    return nextStep(["paper", ...subject, ...flags.venueArgs, ...holds, ...rest]);
+    return nextStep(["paper", ...subject, ...flags.venueArgs, ...holds, ...(flags.feeArgs ?? []), ...rest]);
   }
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
     return nextStep(["run", ...subject, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
@@ -115,5 +116,13 @@ export function stepAfterBacktest(files: readonly string[], symbols: readonly st
     ...repeated("--limit", limit),
     ...(limit.length + holds.length > 0 && cash !== undefined ? ["--cash", String(cash)] : []),
   ];
-  return nextStep(["paper", ...subject, ...where, ...carriedArgs(flags), ...extraArgs(flags), ...limits]);
+  return nextStep([
+    "paper",
+    ...subject,
+    ...where,
+    ...(flags.feeArgs ?? []),
+    ...carriedArgs(flags),
+    ...extraArgs(flags),
+    ...limits,
+  ]);
 }
