@@ -16,7 +16,7 @@ import type { ManifestFile } from "../../runs/manifest.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { withYoungObjects } from "../shell/collector-flags.ts";
+import { keepYoungGenerationSmall, withYoungObjects } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
@@ -77,6 +77,8 @@ export async function backtestCommand(
     const inputs = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
     const settings = { ...withUsualFees(given, inputs, options.fee), marketModel: marketModelOf(options, inputs) };
     bar.clear();
+    // V8 may otherwise double it during a long recording, although no more is in use.
+    if (inputs.book !== undefined) keepYoungGenerationSmall();
     const notices = new DataNotices(terminal, options);
     notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings, swarm)]);
     const paysForLayers = options.compare === true && unrecordedModelOf(file) !== undefined;

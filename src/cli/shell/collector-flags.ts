@@ -37,7 +37,7 @@ export async function withYoungObjects<Result>(work: () => Promise<Result>): Pro
 }
 
 /**
- * For a run by the clock. V8 would let the young generation grow to 64 MB, and stop the run for 15 ms to collect it.
+ * For a run by the clock, or a long one. V8 would let the young generation grow to 64 MB, and stop the run for 15 ms to collect it.
  * At the size that it has after start-up, that takes 2 to 6 ms.
  */
 export function keepYoungGenerationSmall(): void {
