@@ -91,6 +91,10 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
     when: "A close of a [portfolio](../strategies/portfolios.md): a list with the bar of each market that has one, in the order of their symbols.",
     fields: {} as never,
   },
+  onBook: {
+    when: "For a [strategy that exports `books`](../strategies/makers.md#the-book): at each change of its books, or at its interval.",
+    fields: {},
+  },
   onQuote: {
     event: "quote",
     when: "After `requestQuote`, and for subscribers to `quotes`: when a number of it has changed, or at intervals.",
