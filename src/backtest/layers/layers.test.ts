@@ -132,8 +132,10 @@ describe("queue", () => {
     ]);
   });
 
-  test("after a gap an order is last in its queue", () => {
-    expect(fills(["gap", "clear &", "snapshotLevel bid 99 30", "trade sell 99 31"], [BID])).toEqual(["1@99"]);
+  test("a gap ends an order, which in older runs was last in its queue after it", () => {
+    const lines = ["gap", "clear &", "snapshotLevel bid 99 30", "trade sell 99 31"];
+    expect(fills(lines, [BID])).toEqual([]);
+    expect(fills(lines, [BID], { stopsAtGaps: false })).toEqual(["1@99"]);
   });
 
   test("own orders share a trade, the best price first", () => {
