@@ -76,7 +76,7 @@ function bodyOf(
   const form = isHeld ? "" : `\n\nThe JSON Schema of your final answer: ${JSON.stringify(answerSchema)}`;
   return {
     model: model.name,
-    max_tokens: model.outputTokensMax,
+    [connection.lengthField]: model.outputTokensMax,
     temperature: model.temperature,
     reasoning_effort: model.effort,
     messages: [{ role: "system", content: system + form }, ...messages.flatMap(messagesOf)],

@@ -21,6 +21,9 @@ const NEVER_SENT: ReadonlySet<unknown> = new Set([
   "ENETUNREACH",
   "UND_ERR_CONNECT_TIMEOUT",
 ]);
+/** A refusal of the name `max_tokens`. After a refusal of its value, a server might ignore the other name and have no limit. */
+const OTHER_LENGTH_FIELD =
+  /max_completion_tokens|(?:unsupported|unknown|unrecognized) \w+\W+max_tokens|max_tokens\W+is (?:not supported|deprecated)/i;
 
 const CLIENTS = {
   messages: () => import("./anthropic.ts"),
@@ -58,19 +61,30 @@ export async function modelService(question: unknown, runSignal: AbortSignal): P
     : { ...answer, failure: { ...answer.failure, message: answer.failure.message.slice(0, MESSAGE_CHARS_MAX) } };
 }
 
-/** Asks once more, in another way, after a refusal that names one. Refused requests are not billed. */
+/** Asks again, in another way, after each refusal that names one. Refused requests are not billed. */
 async function ask(request: ModelRequest, endpoint: Endpoint, signal: AbortSignal): Promise<ModelAnswer> {
   const { model } = request;
   const place = `${model.provider} ${endpoint.baseUrl} ${model.name}`;
   const server = serverOf(model, endpoint.baseUrl);
   const usual = { ...server, ...endpoint, isStrict: model.strict ?? server.isStrict, ...concessions.get(place) };
-  const send = async (to: Connection): Promise<ModelAnswer> => (await CLIENTS[to.protocol]()).ask(request, to, signal);
-  const first = await send(usual);
-  const concession = "failure" in first ? concessionTo(first.failure.message, request, usual) : undefined;
-  if (concession === undefined) return first;
-  const second = await send({ ...usual, ...concession });
-  if ("reply" in second) concessions.set(place, { ...concessions.get(place), ...concession });
-  return second;
+  let made: Partial<Dialect> = {};
+  for (;;) {
+    const connection: Connection = { ...usual, ...made };
+    const client = await CLIENTS[connection.protocol]();
+    const answer = await client.ask(request, connection, signal);
+    if ("reply" in answer) {
+      concessions.set(place, { ...concessions.get(place), ...made });
+      return answer;
+    }
+    const concession = concessionTo(answer.failure.message, request, connection);
+    // Each setting changes at most once, so the loop ends.
+    if (concession === undefined || changesAgain(concession, made)) return answer;
+    made = { ...made, ...concession };
+  }
+}
+
+function changesAgain(concession: Partial<Dialect>, made: Partial<Dialect>): boolean {
+  return Object.keys(concession).some((setting) => setting in made);
 }
 
 function concessionTo(
@@ -78,7 +92,7 @@ function concessionTo(
   { messages }: ModelRequest,
   connection: Connection,
 ): Partial<Dialect> | undefined {
-  const { protocol, baseUrl, isStrict, hasToolChoice, answerFormat } = connection;
+  const { protocol, baseUrl, isStrict, hasToolChoice, answerFormat, lengthField } = connection;
   // A conversation cannot change its protocol midway.
   const mayMove = messages.length === 1 && baseUrl !== PROVIDERS.openai.url;
   if (mayMove && protocol === "responses" && /\(HTTP (?:404|405|501)/.test(refusal)) return { protocol: "chat" };
@@ -86,6 +100,7 @@ function concessionTo(
   if (isStrict && /grammar|too complex|\bstrict\b|too many optional/i.test(refusal)) return { isStrict: false };
   if (protocol !== "chat") return undefined;
   if (mayMove && refusal.includes("/responses")) return { protocol: "responses" };
+  if (lengthField === "max_tokens" && OTHER_LENGTH_FIELD.test(refusal)) return { lengthField: "max_completion_tokens" };
   if (hasToolChoice && refusal.includes("tool_choice")) return { hasToolChoice: false };
   return answerFormat === "json_schema" && refusal.includes("response_format")
     ? { answerFormat: "json_object" }

@@ -8,6 +8,8 @@ export interface Dialect {
   /** Whether it takes `tool_choice: none`. */
   readonly hasToolChoice: boolean;
   readonly answerFormat: "json_schema" | "json_object";
+  /** What a chat server calls the limit on a reply's length. */
+  readonly lengthField: "max_tokens" | "max_completion_tokens";
 }
 
 export interface Provider extends Dialect {
@@ -22,6 +24,7 @@ const usual = {
   isStrict: true,
   hasToolChoice: true,
   answerFormat: "json_schema",
+  lengthField: "max_tokens",
   needsKey: true,
 } as const;
 const loose = { ...usual, isStrict: false };

@@ -9,7 +9,7 @@ import type { ModelSettings } from "../../src/agents/ai/settings.ts";
 import { AnswerCache } from "../../src/llm/answer-cache.ts";
 import { modelService } from "../../src/llm/model-service.ts";
 import { probeModel } from "../../src/llm/probe.ts";
-import { apiError } from "./model-server.ts";
+import { apiError, modelServer } from "./model-server.ts";
 import { nodesOf } from "./provider-rules.ts";
 import type { ProviderName, Said } from "./strict-server.ts";
 import { strictServer } from "./strict-server.ts";
@@ -100,6 +100,29 @@ test("after a grammar that is too large the tools are no longer strict", async (
   for (const { properties, required } of nodesOf(received[0].body).filter((node) => "required" in node))
     expect(Object.keys(properties as object).slice(0, (required as string[]).length)).toEqual(required);
   expect(received[2].body).toHaveProperty("tool_choice.type", "none");
+});
+
+test("a server that needs two concessions gets both, and refuses each form only once", async () => {
+  const { url, received } = await modelServer(({ body }) => {
+    const text = JSON.stringify(body);
+    if (text.includes('"max_tokens"')) return apiError(400, "Use 'max_completion_tokens' instead of 'max_tokens'");
+    if (text.includes("json_schema")) return apiError(400, "This response_format is unavailable");
+    return { body: { choices: [{ message: { content: "{}" } }] } };
+  });
+  const request = question({ provider: "compatible", name: "deployment", baseUrl: url });
+  expect(await modelService(request, signal)).toHaveProperty("reply");
+  expect(await modelService(request, signal)).toHaveProperty("reply");
+  expect(received).toHaveLength(4);
+  expect(received[3].body).toHaveProperty("max_completion_tokens", 100);
+});
+
+test("a server that refuses both protocols is asked once in each", async () => {
+  const { url, received } = await modelServer((request) =>
+    request.url === "/responses" ? apiError(404) : apiError(400, "Use /responses"),
+  );
+  const request = question({ provider: "compatible", name: "neither", baseUrl: url });
+  expect(await modelService(request, signal)).toHaveProperty("failure");
+  expect(received).toHaveLength(2);
 });
 
 test("broken arguments do not go back to a server that parses them", async () => {
