@@ -47,12 +47,16 @@ export { PeerScreen } from "../agents/swarm/distrust/peer-screen.ts";
 export type { PendingSwap } from "../agents/pending-swap.ts";
 export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
 export type { BarSettings } from "../agents/strategy/bar-settings.ts";
+export type { KnownText } from "../agents/strategy/own-column.ts";
 export type {
   ColumnOptions,
   ColumnSeries,
   Indicator,
   IndicatorOptions,
   Indicators,
+  LastTextsOptions,
+  Texts,
+  TextsOptions,
   SeriesOptions,
   SeriesPoint,
 } from "../agents/strategy/indicators/series-types.ts";

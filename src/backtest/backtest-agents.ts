@@ -11,7 +11,7 @@ import { BACKTEST_ISOLATION } from "../runs/watchdog/watchdog.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { BacktestSettings } from "./settings.ts";
 import type { UsedModel } from "../agents/models/with-models.ts";
-import type { ColumnRequest } from "../agents/strategy/own-column.ts";
+import type { ColumnRequest, TextsRequest } from "../agents/strategy/own-column.ts";
 import { sameAtEachVenue } from "../agents/find-markets.ts";
 
 export interface BacktestAgent {
@@ -20,6 +20,7 @@ export interface BacktestAgent {
   readonly markets: readonly Market[];
   readonly universe: Universe | undefined;
   readonly columns?: readonly ColumnRequest[];
+  readonly texts?: readonly TextsRequest[];
   readonly models?: readonly UsedModel[];
 }
 
@@ -109,6 +110,7 @@ function agentOf(casting: Casting, leads: readonly Market[], at: number, stopped
     universe,
     models,
     columns: declared.columns,
+    texts: declared.texts.map(({ request }) => request),
     handlers: universe === undefined ? handlers : withStrategy(declared, universe),
   };
 }

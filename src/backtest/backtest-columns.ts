@@ -1,6 +1,13 @@
 import type { AsOfColumn, Staleness } from "../agents/own-data/as-of-column.ts";
 import { unknownColumn } from "../agents/own-data/column-names.ts";
-import type { ColumnRequest, KnownValue, OpenColumn, OwnColumn } from "../agents/strategy/own-column.ts";
+import type {
+  ColumnRequest,
+  KnownValue,
+  OpenColumn,
+  OpenTexts,
+  OwnColumn,
+  OwnTexts,
+} from "../agents/strategy/own-column.ts";
 import { memberColumnOf } from "../agents/strategy/member-columns.ts";
 import { UserError } from "../core/errors.ts";
 import { namesText } from "../core/names-text.ts";
@@ -10,21 +17,27 @@ import { intervalText, timeText } from "../data/bar-time.ts";
 import type { Bars, BarSource } from "../data/bar-types.ts";
 import { isSpareColumn, isVendorColumn } from "../data/own/further-table.ts";
 import { furtherNames } from "../data/own/further-values.ts";
-import { columnNames, extraNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
+import { columnNames, extraNames, extraTables, loadColumns, marketColumn } from "../data/own/market-columns.ts";
 import { ownFinding } from "./extra-data.ts";
 import { withBareSymbol } from "./venues/venue-names.ts";
+import { holdsText } from "../data/own/table-texts.ts";
+import { BacktestTexts } from "./backtest-texts.ts";
 
 export interface ColumnOptions {
   /** The user's own data as a session has recorded it, in place of the files'. */
   readonly openColumn?: OpenColumn | undefined;
+  readonly openTexts?: OpenTexts | undefined;
   /** Moves a column's values to the days that they have in another history. */
   readonly moveColumn?: ((column: OwnColumn, symbol: string) => OwnColumn) | undefined;
+  readonly moveTexts?: ((texts: OwnTexts, symbol: string) => OwnTexts) | undefined;
   /** In a swarm: opens what another member plots. */
   readonly plottedColumn?: ((request: ColumnRequest) => AsOfColumn) | undefined;
 }
 
 /** The user's own data in one backtest: it opens the columns, and reports on those that were stale, empty or unused. */
 export class BacktestColumns {
+  readonly texts = new BacktestTexts();
+  readonly #textOptions: Pick<ColumnOptions, "openTexts" | "moveTexts">;
   readonly #sources: readonly BarSource[];
   readonly #bySymbol: ReadonlyMap<string, BarSource>;
   readonly #names: readonly string[];
@@ -34,7 +47,9 @@ export class BacktestColumns {
   readonly #moveColumn: ColumnOptions["moveColumn"];
   readonly #plottedColumn: ColumnOptions["plottedColumn"];
 
-  constructor(series: readonly Bars[], startMs: number, { openColumn, moveColumn, plottedColumn }: ColumnOptions = {}) {
+  constructor(series: readonly Bars[], startMs: number, options: ColumnOptions = {}) {
+    const { openColumn, moveColumn, plottedColumn } = options;
+    this.#textOptions = options;
     this.#plottedColumn = plottedColumn;
     this.#recorded = openColumn;
     this.#moveColumn = moveColumn;
@@ -73,6 +88,8 @@ export class BacktestColumns {
   readonly open: OpenColumn = (request) => {
     if (this.#recorded !== undefined) return this.#recorded(request);
     const { name, market, staleAfterMs } = request;
+    if (request.mayHoldText === true && this.#holdsText(name))
+      return { at: () => undefined, texts: this.openTexts(request) };
     const symbol = this.#nameOf(market);
     const id = JSON.stringify([name, symbol, staleAfterMs]);
     const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#startMs);
@@ -80,6 +97,27 @@ export class BacktestColumns {
     // A member plots on the other history itself.
     return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol) ?? column);
   };
+
+  /** @throws {UserError} */
+  readonly openTexts: OpenTexts = (request) => {
+    const { openTexts, moveTexts } = this.#textOptions;
+    if (openTexts !== undefined) return openTexts(request);
+    const { name, market } = request;
+    const symbol = this.#nameOf(market);
+    const source = this.#bySymbol.get(symbol);
+    if (source === undefined || !this.#names.includes(name))
+      throw new UserError(unknownColumn(name, this.#names).message);
+    if (!extraNames([source]).includes(name))
+      throw new UserError(
+        `the column "${name}" is beside the candles, where only numbers are read: give its file with --extra-data too`,
+      );
+    const texts = this.texts.open(source, name);
+    return moveTexts?.(texts, symbol) ?? texts;
+  };
+
+  #holdsText(name: string): boolean {
+    return holdsText(extraTables(this.#sources), name);
+  }
 
   #nameOf({ symbol, venue }: ColumnRequest["market"]): string {
     const fullName = `${symbol}@${venue}`;
@@ -98,6 +136,7 @@ export class BacktestColumns {
   *findings(): Generator<Finding> {
     const used = this.#byName();
     for (const [name, columns] of used) yield* columnFindings(name, columns, this.isOfMember(name));
+    yield* this.texts.findings();
 
     const further = [...new Set(this.#sources.flatMap((source) => furtherNames(source.further)))];
     const usedFurther = further.filter((name) => used.has(name));
@@ -110,13 +149,25 @@ export class BacktestColumns {
       );
 
     const extra = extraNames(this.#sources);
+    const read = new Set([...used.keys(), ...this.texts.names]);
     const unused = this.#names.filter(
-      (name) => !used.has(name) && (extra.includes(name) || !isSpareColumn(name, tables)),
+      (name) => !read.has(name) && (extra.includes(name) || !isSpareColumn(name, tables)),
     );
     if (unused.length === 0) return;
-    const isExtraIdle = extra.length > 0 && extra.every((name) => !used.has(name));
-    const advice = used.size === 0 ? ` A strategy reads one with indicators.column(${JSON.stringify(unused[0])}).` : "";
+    const isExtraIdle = extra.length > 0 && extra.every((name) => !read.has(name));
+    const advice = read.size === 0 ? this.#adviceOn(unused) : "";
     yield ownFinding(isExtraIdle ? "warning" : "note", `Columns that were not used: ${namesText(unused)}.${advice}`);
+  }
+
+  #adviceOn(unused: readonly string[]): string {
+    const ofNumbers = unused.find((name) => !this.#holdsText(name));
+    const ofText = unused.find((name) => this.#holdsText(name));
+    let advice = "";
+    if (ofNumbers !== undefined)
+      advice += ` A strategy reads one with indicators.column(${JSON.stringify(ofNumbers)}).`;
+    if (ofText !== undefined)
+      advice += ` A strategy reads text with indicators.texts(${JSON.stringify(ofText)}), and an AI trader if its parameter columns names it.`;
+    return advice;
   }
 
   #byName(): Map<string, WatchedColumn[]> {

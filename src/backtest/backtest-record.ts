@@ -37,4 +37,6 @@ export interface BacktestRecord extends TrackRecord {
   readonly isWarmed?: boolean;
   /** The columns of the user's own making that it has read. */
   readonly ownColumns?: readonly string[];
+  /** The columns that were read as text. */
+  readonly ownTexts?: readonly string[];
 }

@@ -147,6 +147,7 @@ export class BarPort implements StrategyPort {
   isMember: StrategyPort["isMember"];
   canShort?: (market: Market) => boolean;
   openColumn: StrategyPort["openColumn"];
+  openTexts: StrategyPort["openTexts"];
   onWarm: StrategyPort["onWarm"];
   barsAhead: StrategyPort["barsAhead"];
   quietBars: StrategyPort["quietBars"];

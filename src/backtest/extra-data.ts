@@ -65,6 +65,11 @@ export function makingText(names: readonly string[]): string {
   return `Look-ahead could not be checked in the making of ${namesText(names)}: no value was shown before it counted, but make sure that none was computed from later data.`;
 }
 
+/** What no check can tell about texts. */
+export function stampingText(names: readonly string[]): string {
+  return `Look-ahead could not be checked in the times of ${namesText(names)}: no text was shown before it counted, but make sure that none was written or edited later. --extra-delay shows how much depends on those times.`;
+}
+
 /** For a run that has read these columns, and has no look-ahead check of its own. */
 export function uncheckedColumns(names: readonly string[] = []): Finding[] {
   return names.length === 0 ? [] : [{ check: "look-ahead", severity: "not checked", sentence: makingText(names) }];

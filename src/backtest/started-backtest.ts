@@ -29,12 +29,14 @@ export interface Started {
 /** Opens the accounts, and gives the agents their past. @throws {UserError} */
 export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
+  for (const request of stage.agents.flatMap(({ texts = [] }) => texts)) stage.columns.openTexts(request);
   const sleeves = openSleeves(stage);
   const { keepsCurve = true, metersMaker = keepsCurve } = stage.options;
   if (metersMaker && sleeves.every(({ books }) => books.isOnBook)) attachMeters(sleeves);
   const rowsAhead = new Map(sleeves.map((sleeve) => [sleeve.desk.market, rowsAheadOf(sleeve, stage)]));
   for (const { host } of sleeves) {
     host.port.openColumn = openColumn ?? stage.columns.open;
+    host.port.openTexts = stage.columns.openTexts;
     host.port.barsAhead = (market) => rowsAhead.get(market);
   }
   const onBooks = stage.bookPeriod && new BookPortfolio(sleeves, stage);
@@ -102,6 +104,7 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
     counts,
     instruments,
     ownColumns: stage.columns.madeByUser,
+    ...(stage.columns.texts.names.length > 0 && { ownTexts: stage.columns.texts.names }),
     hasTicks: plan.hasTicks,
     ...(stage.events && { orderRates: Array.from(stage.events.rates.values(), ({ summary }) => summary) }),
     isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,

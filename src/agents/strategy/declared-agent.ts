@@ -18,6 +18,7 @@ import type { Rules } from "../../core/rules.ts";
 import { sameAtEachVenue } from "../find-markets.ts";
 import { preferring } from "../guard/market-of.ts";
 import { atVenues, chooseMarkets, type MarketChoice, type MarketReach } from "./market-choice.ts";
+import type { DeclaredTexts } from "./indicators/declared-texts.ts";
 
 /** Joins an agent and the `bars` that its file exports. An export of that name that is no object means something else. */
 export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, bars: unknown): Factory {
@@ -67,6 +68,7 @@ export class DeclaredAgent {
   readonly intervalMs: number | undefined;
   readonly models: UsedModel[] = [];
   readonly forecasters: Forecaster[] = [];
+  readonly texts: DeclaredTexts[] = [];
   readonly #indicators: DeclaredIndicator[] = [];
   readonly #watched: readonly Market[];
   readonly #reach: { readonly markets: readonly Market[]; readonly rules: Pick<Rules, "series"> };
@@ -96,7 +98,8 @@ export class DeclaredAgent {
     Object.freeze(this.#indicators);
     const isPortfolio = this.handlers.onBars !== undefined;
     this.settings = settings ?? {};
-    this.isStrategy = isPortfolio || settings !== undefined || this.#indicators.length + this.forecasters.length > 0;
+    const declarations = this.#indicators.length + this.texts.length + this.forecasters.length;
+    this.isStrategy = isPortfolio || settings !== undefined || declarations > 0;
     this.isOnBars = this.isStrategy || (this.handlers.onBar !== undefined && rules["strategy-layer"]);
     if (this.isStrategy && !rules["strategy-layer"])
       throw this.#error(
@@ -159,13 +162,14 @@ export class DeclaredAgent {
     }
     this.#indicators.length = 0;
     this.models.length = 0;
+    this.texts.length = 0;
     const handlers = this.#make(create, ofCopy);
     if (handlers.onBars !== undefined) throw failure;
     return handlers;
   }
 
   #make(create: AgentFactory, setup: AgentSetup): AgentHandlers {
-    const indicators = indicatorsInto(this.#indicators, { market: setup.market, ...this.#reach });
+    const indicators = indicatorsInto(this.#indicators, { market: setup.market, texts: this.texts, ...this.#reach });
     return createAgent(create, { ...setup, indicators, [USED_MODELS]: this.models } as AgentSetup, this.#names);
   }
 

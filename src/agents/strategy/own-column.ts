@@ -14,6 +14,8 @@ export interface OwnColumn {
    * It never throws, and later rows never change its answer for a close.
    */
   at(closeMs: number): KnownValue | undefined;
+  /** Set once a column that was opened with `mayHoldText` has turned out to hold text. It then has no values. */
+  readonly texts?: OwnTexts | undefined;
 }
 
 /** What a strategy asks for with `indicators.column`. */
@@ -22,7 +24,31 @@ export interface ColumnRequest {
   readonly market: Market;
   /** The age at which the host warns. By default it follows from the gaps between the rows. */
   readonly staleAfterMs: number | undefined;
+  /** Set by a reader that takes numbers or text, whichever the file has. */
+  readonly mayHoldText?: boolean;
 }
 
 /** @throws {TypeError} if no source has the column; the message names the nearest one */
 export type OpenColumn = (request: ColumnRequest) => OwnColumn;
+
+/** The most texts that one call gives. A desk keeps at least so many. */
+export const TEXTS_A_CALL_MAX = 1_000;
+
+/** One text of your own data. */
+export interface KnownText {
+  readonly text: string;
+  /** The time from when it became known until this close. */
+  readonly ageMs: number;
+}
+
+/** One column of text, for one market. */
+export interface OwnTexts {
+  /** The newest texts that were known at a close and younger than `withinMs`, oldest first. */
+  last(closeMs: number, count: number, withinMs: number): KnownText[];
+}
+
+/** What a strategy asks for with `indicators.texts`. */
+export type TextsRequest = Pick<ColumnRequest, "name" | "market">;
+
+/** @throws if no source has the column */
+export type OpenTexts = (request: TextsRequest) => OwnTexts;

@@ -7,7 +7,7 @@ import { FileCutter } from "./cut-files.ts";
 import type { CheckSubject } from "./subject.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import { namesText } from "../../core/names-text.ts";
-import { makingText } from "../extra-data.ts";
+import { makingText, stampingText } from "../extra-data.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
@@ -83,6 +83,8 @@ function gapsOf({ record, unseen, hasAnswers, outsideTests = [] }: CheckSubject,
       `Look-ahead could not be ruled out in ${namesText([...cutter.files])}: the strategy joins the rows itself, and may use one before it was known, such as a day's figure during that day. Use --extra-data.`,
     );
   if (untested.length > 0) gaps.push(makingText(untested));
+  const { ownTexts = [] } = record;
+  if (ownTexts.length > 0) gaps.push(stampingText(ownTexts));
   return gaps;
 }
 

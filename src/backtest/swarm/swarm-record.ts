@@ -73,6 +73,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ...(shortMargins.length > 0 && { shortMargins }),
     instruments: [...instruments.values()].sort(bySymbol),
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
+    ownTexts: [...new Set(all.flatMap((member) => member.record.ownTexts ?? []))],
     hasTicks: first.hasTicks,
     isWarmed: records.some(({ isWarmed }) => isWarmed === true),
     barMs: Math.min(...records.map(({ barMs }) => barMs)),

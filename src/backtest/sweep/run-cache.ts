@@ -13,7 +13,7 @@ import { importedPackages } from "./imported-packages.ts";
 import { ownCodeHash } from "./code-hash.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
-import { columnsHash } from "../../data/own/market-columns.ts";
+import { columnsHash, textsHash } from "../../data/own/market-columns.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 
 type FileInputs = SweepInputs & { readonly agentPath: string };
@@ -50,6 +50,7 @@ export class RunCache {
       fundingHash(inputs.funding),
       inputs.funding?.parts,
       columnsHash(series.map(({ source }) => source)),
+      textsHash(series.map(({ source }) => source)),
     ];
     const agentHash = this.#agentFiles.map(({ sha256 }) => sha256).join();
     const code = [inputs.name, agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];

@@ -8,12 +8,15 @@ export type Cell = string | number;
 export type AddRow = (cells: readonly Cell[], line: number) => void;
 export type OpenTable = (head: TableHead) => AddRow;
 
+/** The cell of a list or an object. */
+export const NESTED = "a nested value";
+
 export function cellOf(value: unknown): Cell {
   if (typeof value === "number") return value;
   if (typeof value === "string") return value.trim();
   if (typeof value === "bigint" || typeof value === "boolean") return Number(value);
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
-  return value === undefined || value === null ? "" : "a nested value";
+  return value === undefined || value === null ? "" : NESTED;
 }
 
 /** FRED writes a dot for no value, and pandas may write `<NA>`. */

@@ -72,7 +72,16 @@ export function columnsHash(sources: readonly BarSource[]): string {
   return hash.digest("hex");
 }
 
-function extraTables(sources: readonly BarSource[]): OwnTable[] {
+/** Changes with every text. It is apart from `columnsHash`, which stored searches hold. */
+export function textsHash(sources: readonly BarSource[]): string {
+  const hash = createHash("sha256");
+  for (const { columns } of extraTables(sources))
+    for (const [name, { written = [] }] of columns)
+      for (const cell of written) hash.update(JSON.stringify([name, cell]));
+  return hash.digest("hex");
+}
+
+export function extraTables(sources: readonly BarSource[]): OwnTable[] {
   return [...new Set(sources.flatMap(({ extra = [] }) => extra))];
 }
 

@@ -5,7 +5,7 @@ import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
 import { timeText } from "../bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
-import { type AddRow, type Cell, isEmptyCell, lineText, noNumberText, numberOf } from "./cells.ts";
+import { type AddRow, type Cell, isEmptyCell, lineText, NESTED, noNumberText, numberOf } from "./cells.ts";
 import { type ColumnRoles, rolesOf, isKnownAt } from "./column-roles.ts";
 import { knownTimes } from "./known-times.ts";
 import { readStamps, type Stamps } from "./stamps.ts";
@@ -13,6 +13,17 @@ import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
 
 const ROWS_MAX = 5_000_000;
 const CELLS_MAX = 100_000_000;
+/** A text such as 007 looks like a number. A column keeps the spelling of so many, and of one more for each other text. */
+const SPELT_NUMBERS = 1_000;
+
+interface GrowingColumn {
+  readonly at: number;
+  readonly values: number[];
+  readonly written: Map<number, string>;
+  texts: number;
+  fault?: string;
+  textFault?: string;
+}
 
 export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder" | "decimalMark"> {
   /** Added to the time from which each row counts. */
@@ -44,7 +55,7 @@ export class OwnTableBuilder {
   readonly #times: Cell[] = [];
   readonly #knownAt: Cell[] = [];
   readonly #markets = new Map<string, { symbol: string; rows: number[] }>();
-  #columns: { readonly at: number; readonly values: number[]; texts: number; fault?: string }[] = [];
+  #columns: GrowingColumn[] = [];
   #roles: ColumnRoles | undefined;
 
   constructor(head: TableHead) {
@@ -77,8 +88,16 @@ export class OwnTableBuilder {
       if (value === undefined) column.fault ??= this.#problem(row, noNumberText(names[column.at], cells[column.at]));
       column.texts += Number(value === undefined);
       column.values.push(value ?? NaN);
+      const hasRoom = column.written.size < SPELT_NUMBERS + 2 * column.texts;
+      if (hasRoom && !Number.isNaN(value)) this.#keepText(column, row, cells[column.at]);
     }
   };
+
+  #keepText(column: GrowingColumn, row: number, cell: Cell): void {
+    if (cell === NESTED)
+      column.textFault ??= this.#problem(row, `${this.#head.names[column.at]}: expected text, found ${NESTED}`);
+    column.written.set(row, String(cell));
+  }
 
   /** @throws {UserError} where a time cannot be read */
   finish({ timeZone, dateOrder, delayMs = 0, hasTimesOfDay = false }: OwnTableOptions): OwnTable {
@@ -102,10 +121,11 @@ export class OwnTableBuilder {
       known.rule += ` The column ${head.names[roles.knownAt]} was taken for known_at.`;
 
     const columns = new Map<string, TableColumn>();
-    for (const { at, values, texts, fault } of this.#columns) {
+    for (const { at, values, texts, written, fault, textFault } of this.#columns) {
       const name = head.names[at];
       const twice = printable(`${head.place}: has two columns named ${name}`);
-      columns.set(name, { values: Float64Array.from(values), texts, fault: columns.has(name) ? twice : fault });
+      const faults = columns.has(name) ? { fault: twice, textFault: twice } : { fault, textFault };
+      columns.set(name, { values: Float64Array.from(values), texts, written, ...faults });
     }
     const table = { place: head.place, ...known, timeMs: times.startMs, markets: this.#markets, columns };
     for (const { rows } of this.#markets.values()) this.#noteConflicts(table, rows);
@@ -122,7 +142,7 @@ export class OwnTableBuilder {
     const taken = new Set([roles.time, roles.clock, roles.knownAt, roles.symbol]);
     this.#columns = [...names.keys()]
       .filter((at) => !taken.has(at) && names[at] !== "")
-      .map((at) => ({ at, values: [], texts: 0 }));
+      .map((at) => ({ at, values: [], written: new Map(), texts: 0 }));
     this.#roles = roles;
     return roles;
   }

@@ -32,6 +32,10 @@ export interface TableColumn {
   readonly values: Float64Array;
   /** How many cells hold text. */
   readonly texts?: number;
+  /** By row: the cells as they are written. A long column of numbers keeps only its first ones. */
+  readonly written?: ReadonlyMap<number, string>;
+  /** Why it cannot be read as text. */
+  textFault?: string | undefined;
   /** The first thing that is wrong with the column, and its line. It matters only if the column is used. */
   fault: string | undefined;
 }

@@ -35,7 +35,16 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     const last = lastLineOfRow(lines, at, separator);
     if (last === lines.length && isFollowed) return;
     if (last === lines.length) throw new UserError(`${place}: line ${at + 1}: a quotation mark is not closed`);
-    addRow(splitFields(lines.slice(at, last + 1).join(" "), dialect), at + 1);
+    addRow(
+      splitFields(
+        lines
+          .slice(at, last + 1)
+          .join("\n")
+          .replaceAll("\r\n", "\n"),
+        dialect,
+      ),
+      at + 1,
+    );
     at = last;
   }
 }

@@ -16,7 +16,15 @@ import type { DeclaredIndicator, Declaration } from "./declared-indicator.ts";
 import { INDICATORS, type IndicatorKind, type IndicatorName } from "./indicator-table.ts";
 import { BAR_SOURCES, type BarSource, ignoresPrice, priceInput, seriesInput } from "./sources.ts";
 import { ColumnIndicator, SampledSeries } from "./sampled-series.ts";
-import type { ColumnOptions, IndicatorOptions, Indicators, SeriesFunction, SeriesOptions } from "./series-types.ts";
+import type {
+  ColumnOptions,
+  IndicatorOptions,
+  Indicators,
+  SeriesFunction,
+  SeriesOptions,
+  Texts,
+  TextsOptions,
+} from "./series-types.ts";
 import { FormulaIndicator } from "./formula-indicator.ts";
 import { INTERVAL, absentMarketText } from "../bar-settings.ts";
 import { SeriesView } from "./series-view.ts";
@@ -26,6 +34,7 @@ import { type Rules, TODAYS_RULES } from "../../../core/rules.ts";
 
 export type { Indicator, IndicatorOptions, Indicators } from "./series-types.ts";
 import { finderAtEachVenue, namesOf } from "../../find-markets.ts";
+import { DeclaredTexts } from "./declared-texts.ts";
 
 const LENGTH_MAX = 10_000;
 const WITH_DEVIATION: readonly IndicatorName[] = ["stdDev", "zScore", "volatility", "bollinger"];
@@ -48,16 +57,21 @@ const SOURCE: Shape = (source) => {
 const ON_BARS = { market: () => undefined, interval: INTERVAL };
 const SERIES_OPTIONS = fields<SeriesOptions>(ON_BARS);
 const COLUMN_OPTIONS = fields<ColumnOptions>({ ...ON_BARS, staleAfter: INTERVAL });
+const TEXTS_OPTIONS = fields<TextsOptions>({ market: ON_BARS.market });
 const OPTIONS = fields<IndicatorOptions>({
   ...ON_BARS,
   source: optional(SOURCE),
   sample: optional(valueThat("true or false", (sample) => typeof sample === "boolean")),
 });
 
+type SeriesCall = Exclude<keyof Indicators, "texts">;
+
 /** `markets` are all that can be read. */
 interface Surroundings extends Pick<AgentSetup, "market" | "markets"> {
   /** Today's if left out. */
   readonly rules?: Pick<Rules, "series"> | undefined;
+  /** Takes the columns of text. Left out for the features of a model. */
+  readonly texts?: DeclaredTexts[];
 }
 
 /** `setup.indicators`. It adds to a list, which is frozen once the agent has been made. */
@@ -65,9 +79,10 @@ export function indicatorsInto(declared: DeclaredIndicator[], setup: Surrounding
   const declarer = new Declarer(declared, setup);
   const calls = [...Object.keys(INDICATORS), "series", "column", "fundingRate"].map((name) => [
     name,
-    (...given: unknown[]) => declarer.declare(name as keyof Indicators, given).view,
+    (...given: unknown[]) => declarer.declare(name as SeriesCall, given).view,
   ]);
-  return Object.fromEntries(calls) as Indicators;
+  const texts: Indicators["texts"] = (name, options) => declarer.declareTexts(name, options);
+  return { ...Object.fromEntries(calls), texts } as Indicators;
 }
 
 class Declarer {
@@ -79,14 +94,31 @@ class Declarer {
     this.#setup = setup;
   }
 
-  declare(name: keyof Indicators, given: unknown[]): DeclaredIndicator {
+  declareTexts(name: string, options: TextsOptions = {}): Texts {
+    const place = "indicators.texts";
+    const { texts } = this.#setup;
+    this.#checkIsOpen(place);
+    if (texts === undefined)
+      throw new TypeError(`${place}: a model's features cannot read text; give them a score as a column of numbers`);
+    check(`${place}: name`, NAME, name);
+    check(`${place}: options`, TEXTS_OPTIONS, options);
+    const declared = new DeclaredTexts({ name, market: this.#declaration(place, name, options).market });
+    texts.push(declared);
+    return declared.view;
+  }
+
+  declare(name: SeriesCall, given: unknown[]): DeclaredIndicator {
     const place = `indicators.${name}`;
-    if (Object.isFrozen(this.#declared))
-      throw new TypeError(`${place}: declare it when the agent is made, not in a handler`);
+    this.#checkIsOpen(place);
     if (name === "series") return this.#add(this.#function(place, given));
     if (name === "column") return this.#add(this.#column(place, given));
     if (name === "fundingRate") return this.#add(this.#fundingRate(place, given));
     return this.#add(this.#formula(place, name, given));
+  }
+
+  #checkIsOpen(place: string): void {
+    if (Object.isFrozen(this.#declared))
+      throw new TypeError(`${place}: declare it when the agent is made, not in a handler`);
   }
 
   #add(indicator: DeclaredIndicator): DeclaredIndicator {

@@ -2,6 +2,7 @@ import type { Bar } from "../../bar.ts";
 import type { BarSource } from "./sources.ts";
 import type { INDICATORS, IndicatorKind, IndicatorName } from "./indicator-table.ts";
 import type { Market } from "../../market.ts";
+import type { KnownText } from "../own-column.ts";
 
 type Value = { value: number };
 
@@ -27,6 +28,22 @@ export type ColumnSeries = Indicator & {
   /** The time from when its value became known until this close. NaN before the first value. */
   readonly ageMs: number;
 };
+
+/** A column of text in your own data, such as headlines. */
+export interface Texts {
+  /** Up to `count` of the newest texts that were known at the last close, oldest first. `count` is at most 1,000. */
+  last(count: number, options?: LastTextsOptions): KnownText[];
+}
+
+export interface LastTextsOptions {
+  /** Only texts that are younger than this, such as "1d". */
+  readonly within?: string;
+}
+
+export interface TextsOptions {
+  /** By default the setup's `market`. */
+  readonly market?: Market | string;
+}
 
 export interface SeriesOptions {
   /** By default that of the `source`, or else the setup's `market`. */
@@ -66,6 +83,8 @@ export type Indicators = {
   readonly series: (name: string, compute: SeriesFunction, options?: SeriesOptions) => Indicator;
   /** A further column of the candles or of `--extra-data`, as it was known at each close. */
   readonly column: (name: string, options?: ColumnOptions) => ColumnSeries;
+  /** A column of text in `--extra-data`. Each row is an event, which shows from the time at which it was known. */
+  readonly texts: (name: string, options?: TextsOptions) => Texts;
   /** The last funding rate paid before each close. */
   readonly fundingRate: (options?: SeriesOptions) => Indicator;
 };
