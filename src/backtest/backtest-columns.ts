@@ -28,7 +28,7 @@ export interface ColumnOptions {
   readonly openColumn?: OpenColumn | undefined;
   readonly openTexts?: OpenTexts | undefined;
   /** Moves a column's values to the days that they have in another history. */
-  readonly moveColumn?: ((column: OwnColumn, symbol: string) => OwnColumn) | undefined;
+  readonly moveColumn?: ((column: OwnColumn, symbol: string, name: string) => OwnColumn) | undefined;
   readonly moveTexts?: ((texts: OwnTexts, symbol: string) => OwnTexts) | undefined;
   /** In a swarm: opens what another member plots. */
   readonly plottedColumn?: ((request: ColumnRequest) => AsOfColumn) | undefined;
@@ -60,11 +60,15 @@ export class BacktestColumns {
     this.#startMs = startMs;
   }
 
+  /** The files' columns of numbers that were read. */
+  get read(): string[] {
+    return [...this.#byName().keys()].filter((name) => !this.isOfMember(name));
+  }
+
   /** The columns that were read, less those that a vendor has written beside the prices. */
   get madeByUser(): string[] {
     const extra = extraNames(this.#sources);
-    const ofFiles = [...this.#byName().keys()].filter((name) => !this.isOfMember(name));
-    return ofFiles.filter((name) => extra.includes(name) || !isVendorColumn(name));
+    return this.read.filter((name) => extra.includes(name) || !isVendorColumn(name));
   }
 
   /** Whether the name stands for a plot of a swarm's member. A file's column of that name comes first. */
@@ -95,7 +99,7 @@ export class BacktestColumns {
     const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#startMs);
     this.#opened.set(id, column);
     // A member plots on the other history itself.
-    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol) ?? column);
+    return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol, name) ?? column);
   };
 
   /** @throws {UserError} */

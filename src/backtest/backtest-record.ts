@@ -37,6 +37,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly isWarmed?: boolean;
   /** The columns of the user's own making that it has read. */
   readonly ownColumns?: readonly string[];
+  /** All columns of numbers that it has read, also a vendor's. */
+  readonly readColumns?: readonly string[];
   /** The columns that were read as text. */
   readonly ownTexts?: readonly string[];
 }

@@ -103,6 +103,7 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
     ...(maker && { maker }),
     counts,
     instruments,
+    readColumns: stage.columns.read,
     ownColumns: stage.columns.madeByUser,
     ...(stage.columns.texts.names.length > 0 && { ownTexts: stage.columns.texts.names }),
     hasTicks: plan.hasTicks,

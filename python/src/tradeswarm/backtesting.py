@@ -2,6 +2,7 @@
 
 import json
 import os
+import tempfile
 import uuid
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
@@ -46,7 +47,8 @@ def backtest(
             as in `{"Dip.oversold": 30}`.
         weights: each member's share of the cash, relative to the others. It is 1 by default.
         series: a function from one symbol's candles to new columns, which the strategy reads with
-            `self.indicators.column(name)`. It is tested for look-ahead on cut frames.
+            `self.indicators.column(name)`. It is tested for look-ahead on cut frames, and called again for each
+            history of `luck`.
         start: the first day or time. Earlier rows warm the strategy up.
         end: the end of the period, which is not included.
         runs: the folder of the recorded runs. Frames and classes are stored there too, so that a run can be replayed.
@@ -177,7 +179,13 @@ def _run(
         # These commands make no reruns, so `check` was for the function alone.
         stored.pop("check", None)
 
-    summary = run_command([command, *files], {**stored, "look_ahead_test": tests, "no_notes": True})
+    words = [command, *files]
+    flags = {**stored, "look_ahead_test": tests, "no_notes": True}
+    if supply is not None and stored.get("luck") is not None:
+        with tempfile.TemporaryDirectory() as scratch:
+            history = Path(scratch, "history")
+            return run_command(words, {**flags, "series_file": history}, lambda: supply.copies.answer(history))
+    summary = run_command(words, flags)
     if supply is not None and is_training:
         learned = [name for name in supply.columns if name in summary["ownColumns"]]
         record_columns(Path(options["out"]), series, supply.sample, learned)

@@ -6,7 +6,8 @@ import subprocess
 import sys
 import tempfile
 from collections import deque
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import date, timedelta
 from decimal import Decimal
 from typing import Any
@@ -32,24 +33,26 @@ _BY_VENUE = (
 _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 _PROGRESS = re.compile(r"  [ \d]{3} %  ")
 _ERROR_LINES_MAX = 200
+_QUESTION = "tradeswarm asks for series\n"
 
 
-def run_command(words: Sequence[str], options: Mapping[str, object]) -> Any:
-    """Return what the command prints as JSON."""
+def run_command(words: Sequence[str], options: Mapping[str, object], answer: Callable[[], str] | None = None) -> Any:
+    """Return what the command prints as JSON. `answer` gives a line for each of its questions."""
     flags = [flag for name, value in options.items() for flag in _flags(name.replace("_", "-"), value)]
     command = [*engine_command(), *words, "--json", *flags]
     # A pickled class needs this very Python.
     env = {**engine_environment(), "TRADESWARM_PYTHON": sys.executable, "TRADESWARM_LOG": "text", "NO_COLOR": "1"}
     # Jupyter sets FORCE_COLOR, and Node warns if it meets both.
     env.pop("FORCE_COLOR", None)
+    stdin = subprocess.DEVNULL if answer is None else subprocess.PIPE
     with (
         tempfile.TemporaryFile() as result,
         subprocess.Popen(
-            command, stdin=subprocess.DEVNULL, stdout=result, stderr=subprocess.PIPE, env=env, encoding="utf-8"
+            command, stdin=stdin, stdout=result, stderr=subprocess.PIPE, env=env, encoding="utf-8"
         ) as engine,
     ):
         try:
-            ending = _pass_on(engine.stderr or ())
+            ending = _pass_on(_messages(engine, answer))
         except BaseException:
             engine.kill()
             raise
@@ -75,6 +78,21 @@ def option_values(value: object) -> list[str]:
 def duration_text(duration: timedelta) -> str:
     ms = round(duration.total_seconds() * 1000)
     return next(f"{ms // size}{unit}" for unit, size in _UNITS_MS.items() if ms % size == 0)
+
+
+def _messages(engine: "subprocess.Popen[str]", answer: Callable[[], str] | None) -> Iterator[str]:
+    """The lines of the engine's stderr, without its questions. A question may follow a strategy's unfinished line."""
+    for line in engine.stderr or ():
+        if answer is None or engine.stdin is None or not line.endswith(_QUESTION):
+            yield line
+            continue
+        yield line.removesuffix(_QUESTION)
+        # An engine that has ended meanwhile says why in its next lines.
+        with suppress(BrokenPipeError):
+            print(answer(), file=engine.stdin, flush=True)
+    if engine.stdin is not None:
+        with suppress(BrokenPipeError):
+            engine.stdin.close()
 
 
 def _pass_on(lines: Iterable[str]) -> str:

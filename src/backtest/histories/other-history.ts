@@ -8,6 +8,7 @@ import type { BacktestOptions } from "../stage.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
 import { sharedSessions } from "../../data/market-calendar.ts";
 import { Coins, flippedMoves } from "./coin-flips.ts";
+import { type ComputedColumns, replacingColumns } from "./computed-columns.ts";
 import { movedColumn } from "./day-draw.ts";
 import type { Moves } from "./moves.ts";
 import { fittingTick, pricedBars } from "./priced-bars.ts";
@@ -24,6 +25,8 @@ interface Draw {
   readonly number: number;
   /** Rows that open earlier stay real, for the warm-up. */
   readonly fromMs: number;
+  /** For `flipped`, in place of the real columns of these names. */
+  readonly columns?: ComputedColumns;
 }
 
 /** Says how to make a history, as JSON. A worker makes it from the real candles that it has. */
@@ -63,7 +66,10 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
   if (kind === "flipped") {
     const coins = new Coins(streamFor("coins"), rowMs);
     const flipped = all.map((each) => priced(flippedMoves(each, fromMs, coins)));
-    return historyOf(flipped, { funding });
+    return historyOf(flipped, {
+      funding,
+      ...(recipe.columns && { moveColumn: replacingColumns(recipe.columns, all) }),
+    });
   }
 
   const days = new RedrawnDays(all, { fromMs, rowMs }, streamFor("days"));

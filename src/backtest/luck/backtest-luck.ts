@@ -3,22 +3,40 @@ import { numberText, percentText, signed } from "../../runs/performance/figure-t
 import { performanceOf } from "../../runs/performance/performance.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
+import { trialOf } from "../../runs/performance/trials.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
-import { Lanes, type Workers } from "../sweep/lanes.ts";
-import { endOfData, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
+import type { HistoryRecipe } from "../histories/other-history.ts";
+import { inParallel, type Lane, Lanes, type Workers } from "../sweep/lanes.ts";
+import { endOfData, openInputs, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
 import { type Achieved, LUCK, type Luck, luckFinding, type LuckOutcome, mostlyHolds, testLuck } from "./luck.ts";
+import { withPremises } from "./premises.ts";
 
-/** Runs a backtest's strategy on histories without an edge, and adds the verdict to its record. @throws {UserError} */
+/**
+ * Runs a backtest's strategy on histories without an edge, and adds the verdict to its record.
+ * @param runs the folder that records the variants tried
+ * @throws {UserError}
+ */
 export async function withLuck<Checked extends CheckedBacktest>(
   checked: Checked,
   histories: number,
   workers: Workers,
+  runs: string | undefined,
 ): Promise<Checked> {
   const { record } = checked;
   const { seed } = workers.inputs.settings;
   await using lanes = new Lanes(workers);
-  const luck = await testLuck({
+  const { series } = workers;
+  const real = openInputs(workers.inputs);
+  let done = 0;
+  const runOn = async (recipe: HistoryRecipe, lane: Lane): Promise<LuckOutcome> => {
+    const run = async (history: HistoryRecipe): Promise<LuckOutcome> =>
+      outcomeOf(await lane.run({ parameters: {}, seed, history }));
+    const outcome = await (series?.runOn(real, recipe, run) ?? run(recipe));
+    workers.onProgress?.(++done, histories);
+    return outcome;
+  };
+  const counted = await testLuck({
     subject: "strategy",
     scoreName: "Sharpe ratio",
     real: achievedIn({ performance: performanceOf(record) }),
@@ -27,12 +45,12 @@ export async function withLuck<Checked extends CheckedBacktest>(
     barMs: record.barMs,
     histories,
     seed,
-    runAll: (recipes) => {
-      const tasks = recipes.map((history) => ({ parameters: {}, seed, history }));
-      return lanes.runAll(tasks, outcomeOf);
-    },
+    runAll: (recipes) => inParallel(lanes.all, recipes, runOn),
   });
-  const findings = [luckFinding(luck), ...derivedColumnFindings(record.ownColumns), ...(record.findings ?? [])];
+  const trials =
+    runs === undefined ? undefined : { log: { runs, data: workers.inputs.sha256 }, repeated: [trialOf(record)] };
+  const luck = withPremises(counted, { record, real, series, trials });
+  const findings = [...luckFindings(luck, record.ownColumns), ...(record.findings ?? [])];
   const tables = [...(record.tables ?? []), ...luckTables(luck)];
   return { ...checked, luck, record: { ...record, findings, tables } };
 }
@@ -52,7 +70,19 @@ export function luckTables({ real, outcomes, method, scoreName }: Luck): ReportT
   return [{ title: "Without an edge", remark: method, head, rows }];
 }
 
-/** Nothing tells a series that was computed from prices from one that was not. */
+/** The verdict, and what the test has found out about the data. */
+export function luckFindings(luck: Luck, ownColumns: readonly string[] = []): Finding[] {
+  const causes = new Set(luck.doubts?.map(({ cause }) => cause));
+  const kept = causes.has("column") ? [] : ownColumns.filter((name) => luck.recomputed?.includes(name) !== true);
+  const findings = [luckFinding(luck), ...derivedColumnFindings(kept)];
+  if (luck.spreads === undefined) return findings;
+  const widestFirst = Object.entries(luck.spreads).toSorted((a, b) => b[1] - a[1]);
+  const spreads = widestFirst.map(([symbol, spread]) => `${percentText(spread)} for ${symbol}`);
+  const sentence = `The candles suggest a spread of about ${namesText(spreads)}: --slippage should be half of it or more.`;
+  return [...findings, { check: "spread", severity: causes.has("spread") ? "warning" : "note", sentence }];
+}
+
+/** Not every series that was computed from prices can be recognised. */
 export function derivedColumnFindings(names: readonly string[] = [], check = LUCK): Finding[] {
   if (names.length === 0) return [];
   const sentence = `The other histories keep the real values of ${namesText(names)}. A series that was computed from prices does not fit their prices: compute it in the strategy instead.`;

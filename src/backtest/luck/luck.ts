@@ -24,6 +24,13 @@ export interface Achieved {
 
 export type LuckOutcome = Achieved | { readonly failure: string };
 
+/** A premise of the luck test that does not hold for a run. */
+export interface Doubt {
+  readonly cause: "column" | "spread" | "income" | "variants";
+  /** The reason and the remedy. */
+  readonly sentence: string;
+}
+
 export interface Luck {
   readonly verdict: "beats luck" | "may be luck" | "no profit" | "cannot tell";
   readonly sentence: string;
@@ -39,6 +46,12 @@ export interface Luck {
   /** By the number of the history. */
   readonly outcomes: readonly LuckOutcome[];
   readonly method: string;
+  /** The failed premises behind a "cannot tell". */
+  readonly doubts?: readonly Doubt[] | undefined;
+  /** The estimated spread of each traded symbol whose closes bounce, as a fraction of the price. */
+  readonly spreads?: Readonly<Record<string, number>> | undefined;
+  /** The columns that Python's `series=` has computed anew for each history. */
+  readonly recomputed?: readonly string[] | undefined;
 }
 
 export interface LuckTest {

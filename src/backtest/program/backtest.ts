@@ -67,7 +67,7 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
     isCostConfirmed: options.confirmCost,
     keepsConsole: true,
   });
-  const checked = luck === undefined ? real : await withLuck(real, luck, workersFor({ file, inputs, settings }));
+  const checked = luck === undefined ? real : await withLuck(real, luck, workersFor({ file, inputs, settings }), runs);
   const stored =
     runs === undefined || file === undefined
       ? undefined

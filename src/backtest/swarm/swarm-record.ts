@@ -72,6 +72,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ...(venues.length > 0 && { venues }),
     ...(shortMargins.length > 0 && { shortMargins }),
     instruments: [...instruments.values()].sort(bySymbol),
+    readColumns: [...new Set(all.flatMap((member) => member.record.readColumns ?? []))],
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
     ownTexts: [...new Set(all.flatMap((member) => member.record.ownTexts ?? []))],
     hasTicks: first.hasTicks,

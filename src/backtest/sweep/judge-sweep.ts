@@ -7,8 +7,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { countTrials } from "../../runs/performance/trials.ts";
 import { withOutsideTests } from "../checks/look-ahead.ts";
 import type { OutsideTest } from "../checks/outside-tests.ts";
-import { derivedColumnFindings } from "../luck/backtest-luck.ts";
-import { luckFinding } from "../luck/luck.ts";
+import { luckFindings } from "../luck/backtest-luck.ts";
 import { SCORE_NAMES, type Sweep } from "./run-sweep.ts";
 import { parametersText, sizeOf } from "./space.ts";
 import { isOfMaker } from "../checks/harder-markets.ts";
@@ -66,7 +65,7 @@ function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Swee
 
 function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {
   const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
-  if (luck !== undefined) yield* [luckFinding(luck), ...derivedColumnFindings(best.ownColumns)];
+  if (luck !== undefined) yield* luckFindings(luck, best.ownColumns);
   const trading = variants.find(({ runs }) => runs[0].fills > 0);
   if (best.fills.length === 0 && trading !== undefined) {
     const sentence = `The first variant, ${parametersText(variants[0].parameters)}, had no fill, and none that traded did better. The best of those is ${parametersText(trading.parameters)}.`;

@@ -1,3 +1,4 @@
+import type { SeriesSupply } from "../luck/series-supply.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
 
@@ -10,6 +11,8 @@ export interface Workers {
   readonly workers: number;
   /** Replaces the threads, and gets `workers` tasks at a time. */
   readonly remote?: Lane | undefined;
+  /** For the luck test of a run with Python's `series=`. */
+  readonly series?: SeriesSupply | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;
 }

@@ -6,6 +6,7 @@ import type { BacktestSettings } from "../settings.ts";
 import { DAY_MS } from "../../data/bar-time.ts";
 import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
 import { type Achieved, type Luck, type LuckOutcome, mostlyHolds, testLuck } from "../luck/luck.ts";
+import { withPremises } from "../luck/premises.ts";
 import { inParallel, type Lane, Lanes } from "./lanes.ts";
 import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
@@ -91,7 +92,7 @@ async function recordsOf(
 }
 
 /** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
-function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
+async function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
   const { plan, objective, start, best } = sweep;
   const real = openInputs(plan.inputs);
   const total = histories * sweep.runs;
@@ -104,9 +105,12 @@ function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promis
     const walked = plan.walkForward && (await recordsOf(plan, runner, otherHistory(real, history)));
     return achievedBy(runner.ranked[0], walked?.walkForward);
   };
+  const { series } = plan;
+  const runOn = (recipe: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> =>
+    series?.runOn(real, recipe, (history) => searchOn(history, own)) ?? searchOn(recipe, own);
   // A thread that stays with one history makes it, and its indicators, only once.
   const teams = [...Map.groupBy(lanes, (_, at) => at % histories).values()];
-  return testLuck({
+  const counted = await testLuck({
     subject: sweep.walkForward === undefined ? "search" : "walk-forward",
     scoreName: sweep.walkForward === undefined ? `best ${SCORE_NAMES[objective]}` : "out-of-sample Sharpe ratio",
     real: achievedBy(sweep.variants[0], sweep.walkForward),
@@ -115,8 +119,11 @@ function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promis
     barMs: best.barMs,
     histories,
     seed: plan.inputs.settings.seed,
-    runAll: (recipes) => inParallel(teams, recipes, searchOn),
+    runAll: (recipes) => inParallel(teams, recipes, runOn),
   });
+  const log = { runs: plan.runs, data: plan.inputs.sha256 };
+  const repeated = sweep.variants.map(({ runs }) => runs[0].trial);
+  return withPremises(counted, { record: best, real, series, trials: { log, repeated } });
 }
 
 /** A walk-forward is judged by what it has traded out of sample. */

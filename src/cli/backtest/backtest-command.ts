@@ -121,7 +121,7 @@ export async function backtestCommand(
       const { withLuck } = await import("../../backtest/luck/backtest-luck.ts");
       const { withWorkers } = await import("./with-workers.ts");
       const job = { sources, inputs, settings, bar };
-      checked = await withWorkers(job, options, (workers) => withLuck(checked, luck, workers));
+      checked = await withWorkers(job, options, (workers) => withLuck(checked, luck, workers, options.runs));
     }
     const command = commandLine(args);
     const { directory, results } = storeBacktest(checked, {

@@ -7,7 +7,14 @@ export const CONFIRM_COST = "--confirm-cost";
 /** @param subject what is run again */
 export function addLuckFlags(command: Command, subject: string): Command {
   const text = `rerun ${subject} on this many randomised histories, to see how often luck does as well`;
-  return command.option("--luck <count>", text, historyCount).addOption(confirmCostOption());
+  const seriesFile = new Option(
+    "--series-file <file>",
+    "internal: where the Python package expects each history of --luck",
+  );
+  return command
+    .option("--luck <count>", text, historyCount)
+    .addOption(seriesFile.hideHelp())
+    .addOption(confirmCostOption());
 }
 
 export function confirmCostOption(): Option {

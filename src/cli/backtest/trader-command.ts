@@ -65,7 +65,7 @@ export async function traderCommand(
 
   const { runs, stop } = await traders.finish();
   if (luck !== undefined && stop === undefined)
-    runs[0] = await traders.lend((workers) => withLuck(runs[0], luck, workers));
+    runs[0] = await traders.lend((workers) => withLuck(runs[0], luck, workers, options.runs));
   const store = (at: number, tables: readonly ReportTable[]): ReturnType<typeof storeTrader> & { summary: object } => {
     const storing = { runs: options.runs, started, command: commandLine(args), sources, inputs, settings };
     if (code !== undefined) {

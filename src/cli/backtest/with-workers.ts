@@ -12,6 +12,7 @@ export interface WorkerFlags {
   readonly workers?: number | undefined;
   readonly queueUrl?: string | undefined;
   readonly cache?: boolean | undefined;
+  readonly seriesFile?: string | undefined;
   readonly quiet?: boolean | undefined;
 }
 
@@ -41,7 +42,12 @@ export async function withWorkers<Result>(
             (await import("../../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),
             { ...flags, bar, signal },
           );
+    using python =
+      flags.seriesFile === undefined
+        ? undefined
+        : (await import("./python-series.ts")).openPythonSeries(flags.seriesFile, signal);
     return await work({
+      series: python?.supply,
       inputs: sweepInputsOf(sources.agent, inputs, settings),
       remote: fleet && { run: (task) => fleet.run({ kind: "sweep", ...task }) },
       workers: fleet?.lanes ?? Math.min(flags.workers ?? Infinity, availableParallelism()),

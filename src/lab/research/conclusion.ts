@@ -7,6 +7,7 @@ import { type Achieved, type Luck, luckFinding, testLuck } from "../../backtest/
 import { eligibleTrials, obstacleOf } from "./candidate.ts";
 import { type TrialRun, yearlyEdge } from "./edge.ts";
 import { dependenciesIn, isHindsightCheck, uncheckedHindsight } from "./hindsight.ts";
+import { withPremises } from "../../backtest/luck/premises.ts";
 import { LUCK_HISTORIES } from "./luck-histories.ts";
 import type { ResearchTrial, Verdict } from "./search-files.ts";
 import type { JudgedSearch } from "./search-types.ts";
@@ -105,11 +106,11 @@ async function completeFigures(search: JudgedSearch, trial: ResearchTrial): Prom
 }
 
 /** Runs the candidate on copies of the hold-out that have no edge. Each outcome is on disk before the next run. */
-function luckOf(search: JudgedSearch, code: string, real: TrialRun): Promise<Luck> {
+async function luckOf(search: JudgedSearch, code: string, real: TrialRun): Promise<Luck> {
   const { state, plan } = search;
   assert(state.opened?.luck !== undefined, "the number of copies is fixed before the hold-out is read");
   const { histories, outcomes } = state.opened.luck;
-  return testLuck({
+  const counted = await testLuck({
     subject: "strategy",
     scoreName: "edge",
     comparesReturns: true,
@@ -128,6 +129,7 @@ function luckOf(search: JudgedSearch, code: string, real: TrialRun): Promise<Luc
       return outcomes;
     },
   });
+  return withPremises(counted, { record: real.record, real: { ...plan.settings, ...plan.data } });
 }
 
 function achievedIn(run: TrialRun): Achieved {

@@ -51,6 +51,11 @@ const LUCK = z.object({
   pValue: figure,
   real: ACHIEVED,
   outcomes: LUCK_OUTCOMES.readonly(),
+  doubts: z
+    .array(z.object({ cause: z.enum(["column", "spread", "income", "variants"]), sentence: z.string() }))
+    .readonly()
+    .optional(),
+  spreads: z.record(z.string(), z.number()).optional(),
   scoreName: z.string(),
   method: z.string(),
 });

@@ -37,20 +37,34 @@ export function trialOf(record: TrackRecord): Trial {
   };
 }
 
-/**
- * Adds trials to the log of a data set in the runs folder, and returns all that were ever tried on it.
- * Overfitting is measured among those with the same period as the first of `added`.
- * @param log its `data` identifies the data set, for example by its SHA-256
- */
-export function countTrials(log: { readonly runs: string; readonly data: string }, added: readonly Trial[]): Trials {
-  const folder = join(log.runs, ".trials");
-  const name = hash("sha256", log.data).slice(0, 16);
+export interface TrialLog {
+  readonly runs: string;
+  /** Identifies the data set, for example by its SHA-256. */
+  readonly data: string;
+}
+
+/** The trials of a data set in the runs folder. One may be there twice. */
+export function storedTrials(log: TrialLog): Trial[] {
+  const { folder, name } = placeOf(log);
   // Nobody can append to an object in a store, so there each command adds a file of its own.
   const url = storeUrlOf(folder);
   const cwd = url === undefined ? folder : mirrorPath(url);
-  const stored = globSync(`${name}*.ndjson`, { cwd })
+  return globSync(`${name}*.ndjson`, { cwd })
     .sort()
     .flatMap((file) => boundedFile(join(cwd, file), BytesMax.state).toString().split("\n").flatMap(parseTrial));
+}
+
+function placeOf({ runs, data }: TrialLog): { folder: string; name: string } {
+  return { folder: join(runs, ".trials"), name: hash("sha256", data).slice(0, 16) };
+}
+
+/**
+ * Adds trials to the log of a data set in the runs folder, and returns all that were ever tried on it.
+ * Overfitting is measured among those with the same period as the first of `added`.
+ */
+export function countTrials(log: TrialLog, added: readonly Trial[]): Trials {
+  const { folder, name } = placeOf(log);
+  const stored = storedTrials(log);
   const known = new Set(stored.map(({ id }) => id));
   mkdirSync(folder, { recursive: true });
   // The line break comes first, so that a line cut short by a kill cannot spoil the next.

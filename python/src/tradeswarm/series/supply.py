@@ -14,6 +14,7 @@ from ..command import option_values
 from ..storage import store
 from .candles import Candles, read_candles
 from .columns import Columns, SeriesFunction, columns_of
+from .copies import Copies
 from .look_ahead import Outcome, check_function
 
 
@@ -25,6 +26,7 @@ class Supply:
     outcomes: list[Outcome]
     sample: pd.DataFrame
     """The frame of the first symbol."""
+    copies: Copies
 
 
 def supply_series(function: SeriesFunction, options: Mapping[str, Any], data: object, folder: Path) -> Supply:
@@ -51,7 +53,7 @@ def supply_series(function: SeriesFunction, options: Mapping[str, Any], data: ob
         # A delay for all files is not meant for this one.
         "extra_delay": [*option_values(options.get("extra_delay")), f"{path}=0"],
     }
-    return Supply(added, names, outcomes, computed[0][0].frame)
+    return Supply(added, names, outcomes, computed[0][0].frame, Copies(function, computed))
 
 
 def _compute(function: SeriesFunction, candles: Candles) -> Columns:
