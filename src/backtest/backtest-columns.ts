@@ -115,7 +115,7 @@ export class BacktestColumns {
       throw new UserError(
         `the column "${name}" is beside the candles, where only numbers are read: give its file with --extra-data too`,
       );
-    const texts = this.texts.open(source, name);
+    const texts = this.texts.open(source, request);
     return moveTexts?.(texts, symbol) ?? texts;
   };
 

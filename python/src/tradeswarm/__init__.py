@@ -7,6 +7,7 @@ from .strategy.base import Strategy
 from .strategy.books import Book, Books, Level
 from .strategy.indicator import Indicator
 from .strategy.models import Model
+from .strategy.texts import KnownText, Texts
 from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent, Target, Trade
 
 if TYPE_CHECKING:
@@ -41,6 +42,7 @@ __all__ = [
     "Fill",
     "Holding",
     "Indicator",
+    "KnownText",
     "Level",
     "Market",
     "Model",
@@ -48,6 +50,7 @@ __all__ = [
     "OrderEvent",
     "Strategy",
     "Target",
+    "Texts",
     "Trade",
     "engine_command",
 ]

@@ -48,7 +48,7 @@ export interface OwnTexts {
 }
 
 /** What a strategy asks for with `indicators.texts`. */
-export type TextsRequest = Pick<ColumnRequest, "name" | "market">;
+export type TextsRequest = Pick<ColumnRequest, "name" | "market" | "staleAfterMs">;
 
 /** @throws if no source has the column */
 export type OpenTexts = (request: TextsRequest) => OwnTexts;

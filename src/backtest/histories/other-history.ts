@@ -16,6 +16,7 @@ import { longestRowMs, RealSeries } from "./real-series.ts";
 import { RedrawnDays } from "./redrawn-days.ts";
 import { type Strike, struckMoves } from "./strike.ts";
 import { restoreBasis } from "./real-basis.ts";
+import { movedTexts } from "../backtest-texts.ts";
 
 interface Draw {
   /** `flipped` has no edge: coins decide each candle's direction. `redrawn` is made of blocks of real days. */
@@ -33,7 +34,7 @@ interface Draw {
 export type HistoryRecipe = Draw | ({ readonly kind: "struck" } & Strike);
 
 /** The options of a backtest that make up its history. */
-export type History = Pick<BacktestOptions, "bars" | "others" | "funding" | "moveColumn">;
+export type History = Pick<BacktestOptions, "bars" | "others" | "funding" | "moveColumn" | "moveTexts">;
 
 /** What happens to all that is not a price, in the words of the reports. */
 export const HISTORY_RULES = {
@@ -80,13 +81,15 @@ export function otherHistory(real: History & GivenSettings, recipe: HistoryRecip
     return { real: each, bars, tick: termsOf(bars, settings).tick, realTimeOf };
   });
   restoreBasis(redrawn, fromMs);
-  const moveColumn: History["moveColumn"] = (column, symbol) => {
+  const realTimesOf = (symbol: string): ((closeMs: number) => number) => {
     const found = redrawn.find(({ bars }) => bars.symbol === symbol);
     assert(found !== undefined, "a column belongs to one of the instruments");
-    return movedColumn(column, found.realTimeOf);
+    return found.realTimeOf;
   };
+  const moveColumn: History["moveColumn"] = (column, symbol) => movedColumn(column, realTimesOf(symbol));
+  const moveTexts: History["moveTexts"] = (texts, symbol) => movedTexts(texts, realTimesOf(symbol));
   const series = redrawn.map(({ bars }) => bars);
-  return historyOf(series, { funding: funding && days.draw.fundingOf(funding), moveColumn });
+  return historyOf(series, { funding: funding && days.draw.fundingOf(funding), moveColumn, moveTexts });
 }
 
 export function realSeriesOf(real: History & GivenSettings): RealSeries[] {

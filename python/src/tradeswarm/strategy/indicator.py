@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypedDict
 from .pipe import fields
 from .series import Column, Indicator, Lines, Sent, number
 from .stretch import BAR_WIDTH, Row
+from .texts import Texts
 from .values import Bar, Market
 
 if TYPE_CHECKING:
@@ -31,6 +32,11 @@ class IndicatorOptions(SeriesOptions, total=False):
 
 
 class ColumnOptions(SeriesOptions, total=False):
+    stale_after: str
+
+
+class TextsOptions(TypedDict, total=False):
+    market: Market | str
     stale_after: str
 
 
@@ -61,11 +67,24 @@ class Declarations:
         """A further column of the candles or of `extra_data`, as it was known at each close."""
         return Column(self, self._declare("column", [name], options)._at)
 
+    def texts(self, name: str, **options: Unpack[TextsOptions]) -> Texts:
+        """A column of text in `extra_data`. Each row is an event, which shows from the time at which it was known."""
+        at = sum(each["name"] == "texts" for each in self._declared)
+        self._record("texts", [name], options, traceback.extract_stack(limit=2)[0])
+        return Texts(self._call, at)
+
     def funding_rate(self, **options: Unpack[SeriesOptions]) -> Indicator:
         """The last funding rate paid before each close."""
         return self._declare("fundingRate", [], options)
 
     def _declare(self, name: str, given: Sequence[float | str], options: Mapping[str, object]) -> Indicator:
+        self._record(name, given, options, traceback.extract_stack(limit=3)[0])
+        self._sent.append(Sent(["value"]))
+        return Indicator(self, len(self._sent) - 1)
+
+    def _record(
+        self, name: str, given: Sequence[float | str], options: Mapping[str, object], caller: traceback.FrameSummary
+    ) -> None:
         if self._has_started:
             raise RuntimeError("declare indicators in __init__, not in a handler")
         if any(isinstance(each, Indicator) for each in given):
@@ -77,11 +96,8 @@ class Declarations:
             sent["source"] = source._name
         elif isinstance(source, float | Lines):
             raise TypeError("source: expected a series, found a number; calculate with indicators.series")
-        caller = traceback.extract_stack(limit=3)[0]
         place = f"{caller.filename}, line {caller.lineno}"
         self._declared.append({"name": name, "given": given, "options": fields(**sent), "place": place})
-        self._sent.append(Sent(["value"]))
-        return Indicator(self, len(self._declared) - 1)
 
     def _start(self, lines: list[list[str]]) -> None:
         self._has_started = True

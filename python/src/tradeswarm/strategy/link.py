@@ -123,7 +123,7 @@ class Link:
         return reply
 
     def call(self, name: str, *given: object) -> Any:
-        if name != "series" or not self.indicators._is_computing:
+        if name not in ("series", "texts") or not self.indicators._is_computing:
             self.check_turn()
         self._check_thread()
         for each in given:

@@ -57,7 +57,7 @@ const SOURCE: Shape = (source) => {
 const ON_BARS = { market: () => undefined, interval: INTERVAL };
 const SERIES_OPTIONS = fields<SeriesOptions>(ON_BARS);
 const COLUMN_OPTIONS = fields<ColumnOptions>({ ...ON_BARS, staleAfter: INTERVAL });
-const TEXTS_OPTIONS = fields<TextsOptions>({ market: ON_BARS.market });
+const TEXTS_OPTIONS = fields<TextsOptions>({ market: ON_BARS.market, staleAfter: INTERVAL });
 const OPTIONS = fields<IndicatorOptions>({
   ...ON_BARS,
   source: optional(SOURCE),
@@ -102,7 +102,8 @@ class Declarer {
       throw new TypeError(`${place}: a model's features cannot read text; give them a score as a column of numbers`);
     check(`${place}: name`, NAME, name);
     check(`${place}: options`, TEXTS_OPTIONS, options);
-    const declared = new DeclaredTexts({ name, market: this.#declaration(place, name, options).market });
+    const { market } = this.#declaration(place, name, options);
+    const declared = new DeclaredTexts({ name, market, staleAfterMs: parseInterval(options.staleAfter ?? "") });
     texts.push(declared);
     return declared.view;
   }

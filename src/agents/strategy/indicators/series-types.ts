@@ -43,6 +43,8 @@ export interface LastTextsOptions {
 export interface TextsOptions {
   /** By default the setup's `market`. */
   readonly market?: Market | string;
+  /** Warns once no text has come for so long, such as "12h". By default silence is no fault. */
+  readonly staleAfter?: string;
 }
 
 export interface SeriesOptions {

@@ -21,6 +21,8 @@ export class RemoteSeries {
   /** @param given the call's arguments, without the function of a `series` @returns its lines */
   declare(name: string, given: readonly unknown[]): string[] {
     if (!Object.hasOwn(this.#indicators, name)) throw new TypeError("expected an indicator");
+    if (name === "texts")
+      throw new TypeError("indicators.texts: a search reads only numbers, since a text may tell its date");
     const at = this.all.length;
     const terms: unknown[] = given.map((term) =>
       isObject(term) && Array.isArray(term["source"])

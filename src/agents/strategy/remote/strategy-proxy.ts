@@ -15,6 +15,7 @@ import { INNER } from "../../guard/checked-strategy.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import { RunningStrategy } from "../running-strategy.ts";
 import { bookRow, stateLadder } from "./remote-books.ts";
+import type { Texts } from "../indicators/series-types.ts";
 
 const NEXT: RemoteRequest = { kind: "next" };
 
@@ -50,14 +51,17 @@ export class StrategyProxy {
       this.#begin?.({ kind: "series", instance: this.#instance, at, bar: barRow(bar, this.#places) });
       return this.#computed;
     });
+    const texts: Texts[] = [];
     this.#calls = {
       ...remoteCalls(markets, this.#places),
       ...modelCalls(models),
+      texts: (_, at: number, count, options) => texts[at].last(count, options),
       series: (_, name, question, term) => this.#series.ask(name, question, term).map((value) => finite(value)),
     };
     for (const { name, given, options, place } of made.indicators) {
       try {
-        this.#series.declare(name, [...given, options]);
+        if (name === "texts") texts.push(indicators.texts(given[0] as string, options));
+        else this.#series.declare(name, [...given, options]);
       } catch (error) {
         throw new UserError(`${place}: ${messageOf(error)}`);
       }

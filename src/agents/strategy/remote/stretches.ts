@@ -19,7 +19,7 @@ import type { RemoteSeries } from "./remote-series.ts";
 const BARS_MAX = 256;
 
 /** Series whose values only the strategy or the host can give. */
-const UNKNOWN_AHEAD: ReadonlySet<string> = new Set(["series", "column"]);
+const UNKNOWN_AHEAD: ReadonlySet<string> = new Set(["series", "column", "texts"]);
 
 export interface StretchParts {
   readonly settings: BarSettings;
