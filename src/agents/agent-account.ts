@@ -61,6 +61,8 @@ export interface AgentAccount {
   spend(expense: Expense): void;
   /** A numeric parameter of a group on the same desk. */
   parameter(group: string, name: string): number;
+  /** Why a lease on such a parameter would not work, with the remedy. The desk tells its operator too. */
+  leaseObstacle?(group: string, name: string): string | undefined;
   /** Sets such a parameter for a time. The desk restores it afterwards, whatever becomes of the agent. */
   lease(lease: Lease): void;
   /** Adds to the run's record of decisions. */

@@ -1,4 +1,5 @@
 import type { Market } from "./market.ts";
+import type { ParameterWatch } from "./parameters/parameter-watch.ts";
 import type { AgentHandlers } from "./port.ts";
 import type { ColumnRequest } from "./strategy/own-column.ts";
 
@@ -16,7 +17,11 @@ export interface Guard {
 export interface MadeAgent {
   readonly name: string;
   /** Its group in the scenario, with the parameters that all members read. */
-  readonly group?: { readonly name: string; readonly parameters: Record<string, unknown> };
+  readonly group?: {
+    readonly name: string;
+    readonly parameters: Record<string, unknown>;
+    readonly watch?: ParameterWatch | undefined;
+  };
   readonly handlers: AgentHandlers;
   /** Only users' agents have one. */
   readonly guard?: Guard | undefined;

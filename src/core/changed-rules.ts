@@ -267,6 +267,10 @@ export const CHANGED_RULES = {
   "paced-by-closes": kept(3, "on paper and live, an AI trader whose intervals are whole bars decides at their closes", {
     earlier: "the trader's parameter `wake.atCloses: false`",
   }),
+  "effective-leases": kept(
+    3,
+    "a lease is denied if the strategy would not notice it, and its end does not undo a fork's change",
+  ),
   "exchange-feeds": kept(
     3,
     "on paper and live, agents get Binance's every quote and levels at intervals, and fail if a feed cannot be served",

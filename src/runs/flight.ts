@@ -9,7 +9,7 @@ import type { Services } from "../kernel/outside.ts";
 import { Outside } from "../kernel/outside.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
 import type { Change } from "../world/change.ts";
-import { applyChange } from "../world/change.ts";
+import { repeatChange } from "../world/change.ts";
 import type { World, WorldOptions } from "../world/world.ts";
 import type { Manifest } from "./manifest.ts";
 import type { PaidAnswers } from "./paid-answers.ts";
@@ -104,7 +104,7 @@ async function flyWith(outside: Outside | undefined, world: World, options: Flig
       const end = await leg(change.events);
       if (end !== "events") return end;
     }
-    applyChange(world, change);
+    repeatChange(world, change);
     options.onChange?.(change);
   }
   return leg(eventsMax);

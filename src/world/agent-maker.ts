@@ -19,6 +19,7 @@ import type { GuardOptions } from "../agents/guard/agent-guard.ts";
 import { makeReadOnly } from "../agents/guard/read-only.ts";
 import { AI_TRADER } from "./scenario/ai-trader-schema.ts";
 import { historyOf } from "./scenario/history-of.ts";
+import { ParameterWatch } from "../agents/parameters/parameter-watch.ts";
 import { atVenues } from "../agents/strategy/market-choice.ts";
 
 /** A group of a scenario, whose agents were made and are not in a run yet. */
@@ -26,8 +27,10 @@ export interface MadeGroup {
   /** The kind of the population, or the file. */
   readonly kind: string;
   readonly market: Market;
-  /** Read by the agents at each use, so that a change takes effect at once. */
+  /** Shared by all its agents. */
   readonly parameters: Record<string, unknown>;
+  /** Knows whether a change would reach the user's agents. Built-in kinds state that themselves. */
+  readonly watch?: ParameterWatch | undefined;
   readonly agents: readonly MadeAgent[];
 }
 
@@ -89,6 +92,8 @@ export class AgentMaker {
     // A change during the run must reach neither the scenario, which the manifest keeps, nor another group.
     const parameters = structuredClone(spec.parameters);
     const guarding = this.#guardingOf(spec);
+    const needsWatch = guarding !== undefined && Object.keys(parameters).length > 0;
+    const watch = needsWatch ? new ParameterWatch(parameters, create) : undefined;
     const isOwn = ({ symbol }: Market): boolean => own?.markets?.includes(symbol) ?? true;
     // An agent may sort its list.
     const ownMarkets = guarding === undefined ? markets : markets.filter(isOwn);
@@ -104,7 +109,7 @@ export class AgentMaker {
         endNs: this.#scenario.duration,
         fundamental: this.#fundamentals.get(market.symbol),
       };
-      const group = { name: spec.name, parameters };
+      const group = { name: spec.name, parameters, watch };
       if (own !== undefined && guarding !== undefined)
         return {
           group,
@@ -112,13 +117,14 @@ export class AgentMaker {
             scenario: this.#scenario,
             spec: own,
             guarding,
+            watch,
             onLookAhead: this.#options.onLookAhead,
           }),
         };
       const makeAnew = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: true });
       return { name, group, handlers: makeAnew(), makeAnew, readsFills: kind === AI_TRADER };
     });
-    return { kind, market, parameters, agents };
+    return { kind, market, parameters, watch, agents };
   }
 
   /** Only users' agents are guarded: the compiler has checked the population. */

@@ -16,22 +16,48 @@ export interface Change {
 
 /**
  * Gives a group's parameter another value from the present event on. Agents of one's own take any value.
- * @throws {UserError} when there is no such parameter, or it cannot have that value
+ * @throws {UserError} when there is no such parameter, it cannot have that value, or the agents would not notice
  */
-export function applyChange({ groups }: Pick<World, "groups">, { path, value }: Change): void {
-  const refuse = (message: string): UserError =>
-    new UserError("the change cannot be made", { problems: [{ path, message }] });
+export function applyChange(world: Pick<World, "groups">, change: Change): void {
+  const { group, parameter } = targetOf(world, change.path);
+  const obstacle = obstacleToChange(group, parameter);
+  if (obstacle !== undefined) throw refusal(change.path, obstacle);
+  repeatChange(world, change);
+}
+
+/** Makes a change that was accepted before. An earlier release may have accepted one that does nothing. */
+export function repeatChange(world: Pick<World, "groups">, { path, value }: Change): void {
+  const { group, parameter } = targetOf(world, path);
+  const fields: Readonly<Record<string, z.ZodType | undefined>> = populationKind(group.kind)?.parameters.shape ?? {};
+  const result = z.safeParse(fields[parameter] ?? z.unknown(), value, { error: expectation });
+  if (!result.success) throw refusal(path, `${result.error.issues[0].message}, found ${JSON.stringify(value)}`);
+  group.parameters[parameter] = result.data;
+}
+
+/** Why a change would not reach the group's agents; undefined if it would. */
+export function obstacleToChange(group: Group, parameter: string): string | undefined {
+  const kind = populationKind(group.kind);
+  if (kind === undefined) return group.watch?.obstacleTo("lasting", parameter);
+  const fixed = [...kind.readOnce, ...(kind.alsoReadOnce?.(group.parameters) ?? [])];
+  if (!fixed.includes(parameter)) return undefined;
+  return "agents of this kind read it once, at the start: a change would do nothing. Set it in the scenario, and run that";
+}
+
+/** Whether the user's agents have yet to read a changed value. */
+export function isUnread(world: Pick<World, "groups">, { path }: Change): boolean {
+  const { group, parameter } = targetOf(world, path);
+  return group.watch?.isUnread(parameter) === true;
+}
+
+function targetOf({ groups }: Pick<World, "groups">, path: string): { group: Group; parameter: string } {
   // A group's name may hold points itself.
   const group = groups.find(({ name }) => parameterNames(name, groups).includes(path));
-  if (group === undefined) throw refuse(unknownParameter(groups, path));
-  const parameter = path.slice(group.name.length + 1);
-  const kind = populationKind(group.kind);
-  if (kind?.readOnce.includes(parameter) === true)
-    throw refuse("agents of this kind read it once, at the start: a change would do nothing");
-  const fields: Readonly<Record<string, z.ZodType | undefined>> = kind?.parameters.shape ?? {};
-  const result = z.safeParse(fields[parameter] ?? z.unknown(), value, { error: expectation });
-  if (!result.success) throw refuse(`${result.error.issues[0].message}, found ${JSON.stringify(value)}`);
-  group.parameters[parameter] = result.data;
+  if (group === undefined) throw refusal(path, unknownParameter(groups, path));
+  return { group, parameter: path.slice(group.name.length + 1) };
+}
+
+function refusal(path: string, message: string): UserError {
+  return new UserError("the change cannot be made", { problems: [{ path, message }] });
 }
 
 function parameterNames(groupName: string, groups: readonly Group[]): string[] {
@@ -41,6 +67,9 @@ function parameterNames(groupName: string, groups: readonly Group[]): string[] {
 
 function unknownParameter(groups: readonly Group[], path: string): string {
   const possible = groups.flatMap(({ name }) => parameterNames(name, groups));
+  if (possible.length === 0) return "the scenario sets no parameter; list this one under its group's `parameters`";
+  const whole = possible.find((each) => path.startsWith(`${each}.`));
+  if (whole !== undefined) return `a part of a parameter cannot change alone; set all of ${whole}, as JSON`;
   const suggestion = nearest(path, possible);
   const hint = suggestion === undefined ? `expected one of ${possible.join(", ")}` : `did you mean ${suggestion}?`;
   return `there is no parameter that can change during a run; ${hint}`;

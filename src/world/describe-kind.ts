@@ -10,6 +10,8 @@ export interface PopulationKind {
   readonly parameters: z.ZodObject;
   /** Parameters that an agent reads when it is made and never again: to change one during a run would do nothing. */
   readonly readOnce: readonly string[];
+  /** Parameters that are read once only with certain values of the others. */
+  readonly alsoReadOnce?: ((parameters: Readonly<Record<string, unknown>>) => readonly string[]) | undefined;
   /** Whether it takes its prices from the book, and so could be misled by a lone quote. */
   readonly followsQuotes?: boolean | undefined;
   readonly create: (setup: AgentSetup, run: RunFacts) => AgentHandlers;
@@ -25,6 +27,7 @@ export function describeKind<Parameters extends object>(options: {
   readonly fields: { readonly [Key in keyof Parameters]: z.ZodType };
   readonly defaults: Parameters;
   readonly readOnce?: readonly (keyof Parameters & string)[];
+  readonly alsoReadOnce?: PopulationKind["alsoReadOnce"];
   readonly followsQuotes?: boolean;
   readonly create: AgentFactory<Parameters>;
 }): PopulationKind {
@@ -36,6 +39,7 @@ export function describeKind<Parameters extends object>(options: {
     kind: options.kind,
     parameters: z.strictObject(Object.fromEntries(entries) as z.ZodRawShape),
     readOnce: options.readOnce ?? [],
+    alsoReadOnce: options.alsoReadOnce,
     followsQuotes: options.followsQuotes,
     // The schema has checked the scenario, so the parameters are the factory's own.
     create: (setup) => options.create(setup as unknown as AgentSetup<Parameters>),

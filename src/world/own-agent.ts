@@ -1,6 +1,8 @@
 import { withBars } from "../agents/bars-from-trades.ts";
 import { type GuardOptions, AgentGuard } from "../agents/guard/agent-guard.ts";
 import type { MadeAgent } from "../agents/made-agent.ts";
+import type { ParameterWatch } from "../agents/parameters/parameter-watch.ts";
+import { WatchingGuard } from "../agents/parameters/watching-guard.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
 import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
 import { withStrategy } from "../agents/strategy/with-strategy.ts";
@@ -21,6 +23,7 @@ interface Surroundings {
   readonly scenario: Scenario;
   readonly spec: Scenario["agents"][number];
   readonly guarding: GuardOptions;
+  readonly watch: ParameterWatch | undefined;
   readonly onLookAhead: ((agent: string) => void) | undefined;
 }
 
@@ -28,12 +31,12 @@ interface Surroundings {
 export function makeOwnAgent(
   create: AgentFactory,
   setup: AgentSetup,
-  { scenario, spec, guarding, onLookAhead }: Surroundings,
+  { scenario, spec, guarding, watch, onLookAhead }: Surroundings,
 ): MadeAgent {
   const { name, market } = setup;
   const { file: origin, barInterval: intervalNs, capital, leverage, venues } = spec;
   const rules = rulesOfAgent(spec);
-  const guard = new AgentGuard(name, guarding);
+  const guard = watch === undefined ? new AgentGuard(name, guarding) : new WatchingGuard(name, guarding, watch);
   let onBars: MadeAgent["onBars"];
   let columns: MadeAgent["columns"];
   const path = setup.fundamental;

@@ -81,6 +81,8 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
     },
     defaults: defaultNoiseParameters,
     followsQuotes: true,
+    // The time of a single order is drawn at the start.
+    alsoReadOnce: ({ ordersPerDay }) => (ordersPerDay === 1 ? ["day", "leadIn"] : []),
     create: noise,
   }),
   describeKind({
@@ -210,12 +212,25 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
     },
     defaults: defaultPacemakerParameters,
     followsQuotes: false,
+    readOnce: ["offset"],
     create: pacemaker,
   }),
   {
     kind: AI_TRADER,
     parameters: aiTraderParameters,
-    readOnce: ["model", "symbols", "timeframes", "indicators", "tools", "signals", "news", "lessons", "leases"],
+    readOnce: [
+      "model",
+      "symbols",
+      "timeframes",
+      "indicators",
+      "indicatorsFrom",
+      "columns",
+      "tools",
+      "signals",
+      "news",
+      "lessons",
+      "leases",
+    ],
     create: (setup, run) => aiTrader(setup as unknown as AgentSetup<TraderSettings>, run),
   },
 ];

@@ -59,6 +59,7 @@ import { liveBooksOf } from "./scenario/exchange-venues.ts";
 import type { PeerRouter } from "../agents/swarm/peers/peer-router.ts";
 import { createPeerRouter, peerActorsOf } from "./peers.ts";
 import { ChainActor } from "../venues/pools/chain-actor.ts";
+import type { ParameterWatch } from "../agents/parameters/parameter-watch.ts";
 import { createChain } from "./create-chain.ts";
 
 /** Agents of one group, for the summary. */
@@ -67,8 +68,10 @@ export interface Group {
   readonly kind: string;
   readonly market: Market;
   readonly accounts: readonly number[];
-  /** Read by the group's agents at each use, so that a change takes effect at once. */
+  /** Shared by the group's agents. `applyChange` changes one. */
   readonly parameters: Record<string, unknown>;
+  /** Knows whether a change would reach the user's agents. Built-in kinds state that themselves. */
+  readonly watch?: ParameterWatch | undefined;
 }
 
 export interface WorldOptions {
@@ -247,7 +250,7 @@ export class World {
     return desk;
   }
 
-  #addGroup(spec: GroupSpec, { kind, market, parameters, agents }: MadeGroup): Group {
+  #addGroup(spec: GroupSpec, { kind, market, parameters, watch, agents }: MadeGroup): Group {
     const accounts: number[] = [];
     for (const made of agents) {
       const { name, handlers } = made;
@@ -269,7 +272,7 @@ export class World {
         venueActor.venue.chargeByTime(account, { instrument: market.index, unitsPerHour });
       }
     }
-    return { name: spec.name, kind, market, accounts, parameters };
+    return { name: spec.name, kind, market, accounts, parameters, watch };
   }
 
   /** Lets the agents of a group overhear those of another, as `leaksTo` specifies. */

@@ -178,6 +178,7 @@ export function strategyFacts({ account, periods, notation, settings }: TradingS
         max,
         step_max: stepMax,
         whole,
+        ...(account.leaseObstacle?.(group, parameter) !== undefined && { can_be_set: false }),
       })),
   }));
 }

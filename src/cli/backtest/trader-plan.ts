@@ -145,10 +145,16 @@ export function entrantOf(read: ReadTrader, { inputs, settings, flags }: Arena):
     ...(longOnly.length > 0 && {
       "Short sales": `refused in ${longOnly.join(", ")}, as at the scenario's spot exchange; one with perpetuals, such as binance-usdm, allows them`,
     }),
+    ...(own.leases.length > 0 && { Warning: leaseWarning(own) }),
     "Fitted to the data": changes.join(", ") || "nothing",
     "Left out": read.leftOut.join("; "),
   });
   return { trader, label, expected, rows };
+}
+
+function leaseWarning({ leases }: TraderSettings): string {
+  const names = leases.map(({ group, parameter }) => `${group}.${parameter}`).join(", ");
+  return `leases do not work on candles, so this result says nothing about the tuning of ${names}. Test that with tradeswarm run, or let the strategy ask an adviser`;
 }
 
 /** A trader that names no columns sees those of `--extra-data`. @throws {UserError} if they are too many */

@@ -7,7 +7,7 @@ import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import type { JournalOutline, Replayed } from "../../runs/replay-run.ts";
 import type { Change } from "../../world/change.ts";
 import { answeredQuestion } from "../../kernel/external-input.ts";
-import { applyChange } from "../../world/change.ts";
+import { applyChange, isUnread } from "../../world/change.ts";
 import type { World } from "../../world/world.ts";
 import { flyRecorded } from "../simulate/recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
@@ -53,8 +53,10 @@ export async function forkRun(parts: {
     inputs: outline.inputs.filter((input) => (answeredQuestion(input) ?? 0) <= replayed.world.kernel.questions.count),
   });
   const { summary, wallMs } = flight;
+  const unread = changes.filter((change) => isUnread(flight.world, change)).map(({ path }) => path);
+  for (const path of unread) terminal.log(`warning: ${path} was never read after the change, which so had no effect`);
   if (options.json === true)
-    terminal.outJson({ ...summary, wallMs, run: flight.run, forkedFrom: manifest.forkedFrom, changes });
+    terminal.outJson({ ...summary, wallMs, run: flight.run, forkedFrom: manifest.forkedFrom, changes, unread });
   else {
     const what = changes.map(({ path, value }) => `${path} = ${JSON.stringify(value)}`).join(", ") || "nothing changed";
     const origin = `forked from   ${run} after ${grouped(String(events))} events: ${what}`;

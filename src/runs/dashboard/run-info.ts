@@ -1,4 +1,5 @@
 import { NS_PER_SECOND } from "../../core/units.ts";
+import { obstacleToChange } from "../../world/change.ts";
 import { instrumentsOf } from "../../world/markets.ts";
 import { populationKind } from "../../world/population-kinds.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
@@ -44,7 +45,9 @@ function changeableParameters(group: Group): [path: string, value: string][] {
   const kind = populationKind(group.kind);
   const fields: Readonly<Record<string, z.ZodType | undefined>> = kind?.parameters.shape ?? {};
   return Object.entries(group.parameters)
-    .filter(([name, value]) => ["number", "boolean"].includes(typeof value) && kind?.readOnce.includes(name) !== true)
+    .filter(
+      ([name, value]) => ["number", "boolean"].includes(typeof value) && obstacleToChange(group, name) === undefined,
+    )
     .map(([name, value]) => {
       const duration = Number.isSafeInteger(value) && Number(value) >= 0 ? formatDuration(Number(value)) : "";
       return [`${group.name}.${name}`, fields[name]?.safeParse(duration).success === true ? duration : String(value)];

@@ -9,6 +9,7 @@ import { importAgentFile, newCopy } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
 import { FileWatch } from "../watchdog/file-watch.ts";
+import { standingFor } from "../../agents/parameters/use-in-source.ts";
 import { onBarsOf, settingsOfExports } from "../../agents/strategy/declared-agent.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { withModels } from "../../agents/models/with-models.ts";
@@ -82,8 +83,9 @@ export async function loadAgent(
       .map((module) => boundedFile(module, BytesMax.text).toString())
       .join("\n");
   const factory = watch.factory(create as AgentFactory);
+  const wrapped = plans === undefined ? factory : withModels(factory, plans);
   return {
-    create: onBarsOf(plans === undefined ? factory : withModels(factory, plans), settingsOfExports(loaded, source)),
+    create: onBarsOf(standingFor(create as AgentFactory, wrapped), settingsOfExports(loaded, source)),
     services: Object.fromEntries(watched),
   };
 }

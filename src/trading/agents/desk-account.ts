@@ -261,6 +261,10 @@ export class DeskAccount implements AgentAccount {
     return this.#desk.groups.parameter(group, name);
   }
 
+  leaseObstacle(group: string, name: string): string | undefined {
+    return this.#desk.groups.leaseObstacle(group, name);
+  }
+
   lease(lease: Lease): void {
     this.#desk.groups.lease(lease);
   }

@@ -74,7 +74,7 @@ export class DeskAgents {
     this.#dependencies = dependencies;
     this.members = dependencies.options.roster.agents.map(() => undefined);
     dependencies.path.met = (rule) => dependencies.record.met(rule);
-    this.#groups = new AgentGroups(dependencies.timers);
+    this.#groups = new AgentGroups(dependencies);
     const { topics } = dependencies.options;
     this.notes = new DeskNotes({ ...dependencies, topics, members: this.members, guards: this.#guards });
     const reports = new AgentReports(this.members, dependencies);

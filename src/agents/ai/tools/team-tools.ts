@@ -66,6 +66,9 @@ function leaseOf({ account, agent, leasedNs, notation, settings }: TradingSessio
   if (!names.includes(name)) invalid("unknownParameter", `Parameters that you may set: ${names.join(", ") || "none"}.`);
   const { group, parameter, min, max, stepMax, whole, intervalMin, expiresAfter } =
     settings.leases[names.indexOf(name)];
+  const obstacle = account.leaseObstacle?.(group, parameter);
+  if (obstacle !== undefined)
+    deny("leaseWithoutEffect", `Nothing was set. Leave out ${name}. For the strategy's author: ${obstacle}.`);
   if (value < min || value > max || (whole && !Number.isInteger(value)))
     deny("leaseBounds", `${name}: expected a ${whole ? "whole " : ""}number from ${min} to ${max}, found ${value}.`);
   const present = account.parameter(group, parameter);
