@@ -2,8 +2,6 @@ import { spellingsIn } from "../core/symbol-spelling.ts";
 import { fullName, marketName, splitMarketName } from "./market-name.ts";
 import type { Market } from "./market.ts";
 
-export { fullName };
-
 export function spansVenues(markets: readonly Market[]): boolean {
   return markets.some(({ venue }) => venue !== markets[0].venue);
 }

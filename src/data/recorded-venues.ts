@@ -41,6 +41,7 @@ export function isInverse(recorded: Recorded): boolean {
   return INVERSE.get(exchangeOf(recorded))?.test(recorded.symbol.toUpperCase()) === true;
 }
 
-export function isSpotExchange(exchange: string): boolean {
+/** A recording may name any venue, so an unknown one does not count. */
+export function isKnownSpotExchange(exchange: string): boolean {
   return isKnownExchange(exchange) && !/-(?:usdm|perp)$/.test(exchange);
 }

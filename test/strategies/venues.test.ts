@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { Bar } from "../../src/agents/bar.ts";
 import { defineAgent } from "../../src/agents/define-agent.ts";
-import { fullName } from "../../src/agents/find-markets.ts";
+import { fullName } from "../../src/agents/market-name.ts";
 import { messageOf } from "../../src/agents/guard/isolation.ts";
 import type { Market } from "../../src/agents/market.ts";
 import { madeUpMarket } from "../../src/agents/models/made-up-data.ts";

@@ -10,6 +10,8 @@ export interface HedgeRule extends ByLeg<Market> {
 /** One agent's rules at its host. A change holds at once. */
 export interface HedgePort {
   rules(): readonly HedgeRule[];
+  /** The rule that has this market as its hedge. */
+  ruleHedgingIn(market: Market): HedgeRule | undefined;
   /** Whether the agent has a position there, or an order that may open one. */
   isExposed(market: Market): boolean;
   set(rule: HedgeRule): void;

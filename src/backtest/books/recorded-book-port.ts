@@ -1,4 +1,4 @@
-import { fullName } from "../../agents/find-markets.ts";
+import { fullName } from "../../agents/market-name.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BookPort, BookRequest } from "../../agents/strategy/books/book-port.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";

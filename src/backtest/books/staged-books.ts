@@ -8,7 +8,7 @@ import { namesText } from "../../core/names-text.ts";
 import { rulesOfMarketModel } from "../../core/stored-rules.ts";
 import type { Ticks } from "../../core/units.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { isSpotExchange } from "../../data/recorded-venues.ts";
+import { isKnownSpotExchange } from "../../data/recorded-venues.ts";
 import { Side } from "../../model/side.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { LayerPlan } from "../layers/market-layers.ts";
@@ -137,7 +137,7 @@ export function isSpotBook(stage: BookStage, market: Market): boolean {
 export function lendsNoCoins(stage: BookStage, market: Market): boolean {
   const { leverage, borrow } = stage.settings;
   const { bars } = termsAt(stage, market);
-  const isAtExchange = isSpotExchange(bookOf(stage.options, bars)?.venue ?? "");
+  const isAtExchange = isKnownSpotExchange(bookOf(stage.options, bars)?.venue ?? "");
   return isAtExchange && isSpotBook(stage, market) && leverage <= 1 && borrow === 0;
 }
 

@@ -22,6 +22,10 @@ export class BarHedgePort implements HedgePort {
     return this.#rules;
   }
 
+  ruleHedgingIn(market: Market): HedgeRule | undefined {
+    return this.#rules.find(({ hedge }) => hedge === market);
+  }
+
   isExposed(market: Market): boolean {
     return this.#legOf(market).heldLots !== 0;
   }

@@ -51,6 +51,11 @@ export class AgentHedges {
     const { markets } = options;
     return {
       rules: () => this.#pairs.filter((pair) => pair.agent === agent).map((pair) => this.#ruleOf(pair)),
+      ruleHedgingIn: (market) => {
+        const number = markets.indexOf(market);
+        const pair = path.risk.desk.hedges.of(agent, number);
+        return pair?.hedge === number ? this.#ruleOf(pair) : undefined;
+      },
       isExposed: (market) =>
         [path, strategies.pathOf(agent)].some(
           ({ risk }) => risk.desk.exposure.worstOfBoth(agent, markets.indexOf(market)) > 0,

@@ -1,4 +1,4 @@
-import { fullName } from "../../agents/find-markets.ts";
+import { fullName } from "../../agents/market-name.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BookPort, BookRequest } from "../../agents/strategy/books/book-port.ts";
 import { type Lots, NS_PER_SECOND, type Nanos, type Ticks } from "../../core/units.ts";
@@ -6,7 +6,6 @@ import type { RestingStops } from "../../desk/contingent/resting-stops.ts";
 import { QuotePace } from "../../desk/execution/quote-pace.ts";
 import type { RateLimit } from "../../desk/execution/send-budget.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import { leastSaleLots } from "../../desk/model/dust.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
@@ -14,6 +13,7 @@ import { isQuote } from "../../desk/model/order-label.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { Holder } from "../../desk/order-path/closing-orders.ts";
+import { leastPlainLots } from "../../desk/order-path/opposite-holders.ts";
 import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
@@ -218,8 +218,7 @@ export class DeskBooks implements DeskObserver {
     const { desk } = this.#desk.path.risk;
     const rules = desk.rules[market];
     if (rules?.exemptsReduceOnly !== true) return leastLotsAt(desk, market, priceTicks);
-    const { stepLots, lotsMin, notionalUnitsMin } = rules;
     const unitsOfLot = priceTicks * desk.listing.markets[market].listed.tickLotUnits;
-    return leastSaleLots({ stepLots, lotsMin, notionalUnitsMin, exemptsReduceOnly: false }, unitsOfLot);
+    return leastPlainLots(rules, unitsOfLot);
   }
 }

@@ -1,6 +1,6 @@
 import { NS_PER_MILLISECOND, NS_PER_SECOND, type Nanos } from "../../../core/units.ts";
 import type { SideName } from "../../../model/side.ts";
-import { fullName } from "../../find-markets.ts";
+import { fullName } from "../../market-name.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import { priceOf, qtyOf } from "../plain-numbers.ts";

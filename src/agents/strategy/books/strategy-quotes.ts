@@ -1,5 +1,5 @@
 import { NS_PER_MINUTE, type Nanos } from "../../../core/units.ts";
-import { fullName } from "../../find-markets.ts";
+import { fullName } from "../../market-name.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import type { OrderEvent } from "../../port.ts";
@@ -43,7 +43,7 @@ export class StrategyQuotes implements Quoting {
   }
 
   state(market: Market, ladder: Ladder): void {
-    const rule = this.agent.host.port.hedges.rules().find(({ hedge }) => hedge === market);
+    const rule = this.agent.host.port.hedges.ruleHedgingIn(market);
     if (rule !== undefined && ladder !== NO_LADDER)
       throw new TypeError(`quote: ${pairText(rule)}, so only the former can be quoted`);
     for (const side of SIDES)

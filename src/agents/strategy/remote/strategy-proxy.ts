@@ -10,7 +10,8 @@ import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { Stretches } from "./stretches.ts";
-import { fullName, spansVenues } from "../../find-markets.ts";
+import { spansVenues } from "../../find-markets.ts";
+import { fullName } from "../../market-name.ts";
 import { INNER } from "../../guard/checked-strategy.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import { RunningStrategy } from "../running-strategy.ts";
