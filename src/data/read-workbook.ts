@@ -1,6 +1,7 @@
 import { UserError } from "../core/errors.ts";
 import type { TextSource } from "../store/import/line-reader.ts";
 import { memorySource } from "./memory-source.ts";
+import { isTextName } from "./own/column-roles.ts";
 
 /** The sheets of an Excel workbook that are not empty, each as CSV with a line for each row. */
 export async function sheetsOf(path: string, { writesMidnight = false } = {}): Promise<TextSource[]> {
@@ -12,7 +13,7 @@ export async function sheetsOf(path: string, { writesMidnight = false } = {}): P
     .filter(({ data }) => data.length > 0)
     .map(({ sheet, data }) => {
       const text = withMergedDates(data)
-        .map((row) => row.map((cell) => fieldOf(cell, writesMidnight)).join(","))
+        .map((row, at) => row.map((cell) => fieldOf(at === 0 ? nameOf(cell) : cell, writesMidnight)).join(","))
         .join("\n");
       return memorySource(Buffer.from(text), { name: sheet, place: `${path}: ${sheet}` });
     });
@@ -20,13 +21,19 @@ export async function sheetsOf(path: string, { writesMidnight = false } = {}): P
 
 /** pandas merges the cells of a date over the rows of its symbols. */
 function withMergedDates(rows: unknown[][]): unknown[][] {
+  // A headline without a time must not get an earlier one's.
+  if (isTextName(String(rows[0][1]))) return rows;
   for (let i = 1; i < rows.length; i++)
     if (rows[i - 1][0] instanceof Date && typeof rows[i][1] === "string") rows[i][0] ??= rows[i - 1][0];
   return rows;
 }
 
+function nameOf(cell: unknown): unknown {
+  return typeof cell === "string" ? cell.replaceAll('"', " ") : cell;
+}
+
 function fieldOf(cell: unknown, writesMidnight: boolean): string {
-  if (typeof cell === "string") return `"${cell.replaceAll(/["\r\n]/g, " ")}"`;
+  if (typeof cell === "string") return `"${cell.replaceAll(/[\r\n]/g, " ").replaceAll('"', '""')}"`;
   if (typeof cell === "number" || typeof cell === "boolean") return String(cell);
   if (!(cell instanceof Date) || Number.isNaN(cell.getTime())) return "";
   // A cell counts days in a double, which can miss a whole second by a little. It has no zone.

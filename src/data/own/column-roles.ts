@@ -28,6 +28,11 @@ export function isKnownAt(name: string): boolean {
   return /^known(?:at(?:utc|[mun]?s)?|ms)$/.test(columnKey(name));
 }
 
+/** Whether a column is named as those of news are. */
+export function isTextName(name: string): boolean {
+  return /^(?:headline|title|text|news|tweet|post|message|summary|body|content)s?$/.test(columnKey(name));
+}
+
 export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): ColumnRoles {
   const keys = names.map((name) => columnKey(name));
   const stated = names.findIndex((name) => isKnownAt(name));
@@ -47,6 +52,7 @@ export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): Co
     holdsTime(0) ? 0 : -1,
     keys.indexOf("year"),
     knownAt,
+    keys.findIndex((key, at) => key.endsWith("published") && (firstRow.length === 0 || holdsTime(at))),
   ];
   const time = candidates.find((at) => at >= 0) ?? -1;
   const timeKey = keys[time] ?? "";

@@ -35,10 +35,13 @@ export function readObjectCells(data: unknown, place: string, open: OpenTable): 
 /** Python writes NaN and Infinity, which JSON lacks. @returns undefined for anything else that is no JSON */
 function parsed(text: string): unknown {
   try {
+    if (!/NaN|Infinity/.test(text)) return JSON.parse(text);
+    // Strings are matched too, so that these words stay as they are within a headline.
     return JSON.parse(
       text.replaceAll(
-        /([:,[] ?|^ +)(NaN|-?Infinity)(?=[,}\]\r\n])/gm,
-        (_, before: string, word: string) => before + (word === "NaN" ? "null" : "1e999"),
+        /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|([:,[] ?|^ +)(NaN|-?Infinity)(?=[,}\]\r\n])/gm,
+        (found, before: string | undefined, word: string) =>
+          before === undefined ? found : before + (word === "NaN" ? "null" : "1e999"),
       ),
     );
   } catch {

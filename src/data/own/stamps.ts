@@ -13,6 +13,9 @@ const MONTHS_IN = { month: 1, quarter: 3, year: 12 } as const;
 /** A few rows with a time of day, such as today's, must not make all the dates before them count a day early. */
 const OTHER_TIMES_SHARE = 0.25;
 
+/** As news feeds write it: `Mon, 04 Mar 2024 13:30:00 GMT`. */
+const FEED_TIME = /^[A-Z][a-z]{2}, (\d\d?) ([A-Z][a-z]{2}) (\d{4}) (\d\d:\d\d:\d\d) (?:GMT|UTC?|([-+]\d\d):?(\d\d))$/;
+
 /** What a cell names: an instant, or a period. */
 export type Span = "instant" | "day" | keyof typeof MONTHS_IN;
 
@@ -45,7 +48,7 @@ interface Stamp {
 }
 
 export function isStampLike(text: string): boolean {
-  return looksLikeTime(text) || (text.length > 4 && periodOf(text) !== undefined);
+  return looksLikeTime(text) || FEED_TIME.test(text) || (text.length > 4 && periodOf(text) !== undefined);
 }
 
 /** @throws {UserError} with the line of a cell that is no time */
@@ -119,7 +122,7 @@ function endOf(wallMs: number, span: Span): number {
 /** @returns a sentence where the cell is no time */
 function stampOf(cell: Cell, { dialect }: TableHead, order: BarOptions["dateOrder"]): Stamp | string | undefined {
   if (isEmptyCell(cell)) return undefined;
-  const text = String(cell);
+  const text = withoutFeedFormat(String(cell));
   const period = periodOf(text);
   if (period !== undefined) return period;
   const time = readTime(order === "mdy" ? text.replace(/^(\d\d?)\.(\d\d?)\./, "$1/$2/") : text, dialect, order);
@@ -128,6 +131,16 @@ function stampOf(cell: Cell, { dialect }: TableHead, order: BarOptions["dateOrde
   const hasClock = /:|[ T]\d{6}$|[AP]M$|^\d{5}(?:[.,]\d+)?$/.test(text);
   const span = time.isWall && !hasClock ? "day" : "instant";
   return { ms: time.ms, isWall: time.isWall, span, offsetMs: writtenOffsetMs(text) };
+}
+
+/** A feed's time in ISO 8601, and any other text as it is. */
+function withoutFeedFormat(text: string): string {
+  const match = FEED_TIME.exec(text);
+  if (match === null) return text;
+  const [, day, monthName, year, clock] = match;
+  const month = String(MONTHS.indexOf(monthName.toLowerCase()) + 1);
+  const zone = match.at(5) === undefined ? "Z" : `${match[5]}:${match[6]}`;
+  return `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}T${clock}${zone}`;
 }
 
 /** `2024-03`, `202403`, `2024M03`, `03/2024`, `Mar 2024`, `2024Q1` or `2024`. */

@@ -4,12 +4,13 @@ import { detectDialect, FIELDS_MAX, splitFields } from "../../store/import/delim
 import { HEAD_LINES_MAX, type TextSource, transcoder } from "../../store/import/line-reader.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import type { OpenTable } from "./cells.ts";
-import { rolesOf } from "./column-roles.ts";
+import { isTextName, rolesOf } from "./column-roles.ts";
 import { readJsonCells } from "./object-cells.ts";
 import { isStampLike } from "./stamps.ts";
 
 const SEPARATORS = ["\t", ";", "|", ",", " "];
 const NO_DATA = /^(?:[\s,;|]*$|#(?!N\/A|[,;\t|]))/;
+const HASHTAG = /^#\S/;
 
 /** A text without a header that names a time. In a workbook or a zip, it is named and passed over. */
 export class NoTable extends UserError {}
@@ -29,11 +30,17 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     throw new UserError(`${place}: has ${FIELDS_MAX} columns or more: save it as Parquet`);
   const dialect = { separator, decimalMark: decimalMarkOf(lines, separator) };
   const addRow = open({ place, names, dialect, unit: "line" });
+  const { time } = rolesOf(names, []);
+  const hasTime = (line: string): boolean => isStampLike(splitFields(line, dialect)[Math.max(0, time)] ?? "");
+  const beginsWithText = isTextName(names[0]);
   for (let at = headerAt + 1; at < lines.length; at++) {
+    const isBlankOrComment =
+      NO_DATA.test(lines[at]) && !(beginsWithText && HASHTAG.test(lines[at]) && hasTime(lines[at]));
     // Files that were joined repeat their header.
-    if (NO_DATA.test(lines[at]) || lines[at].trim() === lines[headerAt].trim()) continue;
+    if (isBlankOrComment || lines[at].trim() === lines[headerAt].trim()) continue;
     const last = lastLineOfRow(lines, at, separator);
-    if (last === lines.length && isFollowed) return;
+    // A row that is still being written has no rows after it.
+    if (last === lines.length && isFollowed && !lines.slice(at + 1).some((line) => hasTime(line))) return;
     if (last === lines.length) throw new UserError(`${place}: line ${at + 1}: a quotation mark is not closed`);
     addRow(
       splitFields(
@@ -79,7 +86,7 @@ function findHeader(lines: readonly string[], place: string): { headerAt: number
     for (const separator of SEPARATORS) {
       const names = splitFields(lines[headerAt], { separator });
       if (names.length < 2 || (separator === " " && /[\t;|,]/.test(lines[headerAt]))) continue;
-      const firstRow = splitFields(lines[filled[rank + 1]] ?? "", { separator });
+      const firstRow = rank + 1 < filled.length ? fieldsOfRow(lines, filled[rank + 1], separator) : [];
       const { time } = rolesOf(names, firstRow);
       if (time < 0 || isStampLike(names[time])) continue;
       // Below a header, a row with a damaged time must not pass for another header.
@@ -91,6 +98,10 @@ function findHeader(lines: readonly string[], place: string): { headerAt: number
   if (named !== undefined) return named;
   const found = excerpt((lines[filled[0]] ?? "").trim());
   throw new NoTable(`${place}: expected a header with a time and a value, such as "date,mood", found ${found}`);
+}
+
+function fieldsOfRow(lines: readonly string[], first: number, separator: string): string[] {
+  return splitFields(lines.slice(first, lastLineOfRow(lines, first, separator) + 1).join("\n"), { separator });
 }
 
 function decimalMarkOf(lines: readonly string[], separator: string): "." | "," | undefined {
