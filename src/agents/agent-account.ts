@@ -52,7 +52,7 @@ export interface AgentAccount {
    */
   judge(basis: IntentBasis, act: () => void): RiskVerdict | undefined;
   /** Sets the stop or the take-profit of the whole position, and keeps the other. @returns false if that is impossible */
-  setExits(market: Market, exits: Pick<Exits, "stopTicks" | "profitTicks">): boolean;
+  setExits(market: Market, exits: Pick<Exits, "stopTicks" | "profitTicks" | "trailShare">): boolean;
   /** Has the desk close the position like a triggered stop. */
   close(market: Market): void;
   /** The agent's expenses of the present day, over restarts. */

@@ -226,6 +226,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
       "indicatorsFrom",
       "columns",
       "tools",
+      "toolSet",
       "signals",
       "news",
       "lessons",

@@ -32,7 +32,7 @@ async function trade(
     low: prices.map((price) => price - 0.25),
   };
   const inputs = await loadInputs({ agent: () => ({}), data: [{ AAA: bars, BBB: bars }], reading: {} });
-  const { settings } = fitTrader(aiTraderParameters.parse({}), tradedSeries(inputs), DAY_MS);
+  const { settings } = fitTrader(aiTraderParameters.parse({ toolSet: 2 }), tradedSeries(inputs), DAY_MS);
   const [results, seen]: Facts[][] = [[], []];
   const answer = ({ messages }: ModelRequest): Promise<ModelAnswer> => {
     const last = messages[messages.length - 1];
@@ -96,6 +96,31 @@ test("a new stop shows at once and holds, and fees and the model are paid from t
   expect(results[2]).toMatchObject({ positions: [{ exits: [{ stop_price: "95.00" }] }] });
   expect(seen[1]).toMatchObject({ account: { desk_equity: "9998.98", free: "8998.98", own_drawdown: "1.02" } });
   expect(record.daily.equity.at(-1)).toBeCloseTo(10_000 - 100 - 1.9 - 0.01 * (seen.length + 2), 6);
+});
+
+test("a trailing stop follows a rise, and a narrow collar does not hold it up in a gap", async () => {
+  const { record } = await trade(
+    [
+      [order("BBB", 10, { stop_price: "50" })],
+      [["set_stop_loss", { symbol: "BBB", stop_price: "60", trail_bps: 500 }]],
+    ],
+    { limits: { collarMax: "1%" } },
+    (day) => (day < 39 ? 100 : 120 - 10 * Math.floor(day / 42)),
+  );
+  expect(record.fills.map(({ side, price }) => `${side} ${Math.round(price)}`)).toEqual(["buy 100", "sell 110"]);
+});
+
+test("the model chooses an indicator's length", async () => {
+  const ask = (names: string[], length?: number): Call => [
+    "calculate_indicators",
+    { symbol: "AAA", bar: "1d", names, length },
+  ];
+  const script = [ask(["rsi", "atr", "ema"]), ask(["rsi", "atr", "ema"], 14), ask(["ema"], 200), ask(["macd"], 5)];
+  const { results } = await trade([script], {}, (day) => 100 + day + 3 * (day % 3));
+  const [usual, own, tooLong, macd] = results;
+  expect(own).toMatchObject({ rsi_14: usual["rsi_14"], atr_14: usual["atr_14"] });
+  expect(Number(own["ema_14"]) - Number(usual["ema_20"])).toBeCloseTo(3, 0);
+  expect([tooLong["ema_200"], macd["rule"]]).toEqual([null, "badArguments"]);
 });
 
 test("an order that a gap cuts at the opening is done when the rest has filled", async () => {

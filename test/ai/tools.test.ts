@@ -167,6 +167,30 @@ test("a moved stop ends with its position, and leaves the next one alone", async
   expect(await flyTrader({ model, seconds: 29, mids: { 25: 99_800 } })).toMatchObject({ lots: 10 });
 });
 
+test.each([
+  ["buy", 1],
+  ["sell", -1],
+])("the stop of a %s trails, and cannot be taken back", async (side, sign) => {
+  const stop = (gain: number, more?: object): Call => [
+    "set_stop_loss",
+    { symbol, stop_price: `${1000 + sign * gain}`, ...more },
+  ];
+  const entry: Call = ["place_market_order", { ...BUY, side, stop_price: `${1000 - sign * 5}` }];
+  const { results, lots } = await flyTrader({
+    seconds: 29,
+    parameters: { toolSet: 2 },
+    mids: { 15: 100_000 + sign * 1000, 25: 100_000 + sign * 700 },
+    model: inTurn(calls(entry, stop(-5, { trail_bps: 20 })), calls(stop(1, { trail_bps: 900 }))),
+  });
+  expect(Number(results[1]["new_price"])).toBeCloseTo(1000 - sign * 2, 0);
+  expect([results[2]["rule"], lots]).toEqual(["stopWidened", 0]);
+});
+
+test("a trader without toolSet has the tools under which its answers were stored", async () => {
+  const { requests } = await flyTrader({});
+  expect(JSON.stringify(requests[0].tools)).not.toMatch(/"trail_bps"|"length"/);
+});
+
 test("a lease is bounded, limited in step and rate, and expires", async () => {
   const widths: unknown[] = [];
   const colleague: AgentFactory = (setup) => {

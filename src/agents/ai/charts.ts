@@ -10,10 +10,12 @@ import type { Market } from "../market.ts";
 import type { Adjustment } from "../strategy/adjustment.ts";
 import { indicatorsInto } from "../strategy/indicators/declare-indicators.ts";
 import type { DeclaredIndicator } from "../strategy/indicators/declared-indicator.ts";
+import { type IndicatorKind, INDICATORS } from "../strategy/indicators/indicator-table.ts";
 import { lotsOf, priceOf, ticksOf } from "../strategy/plain-numbers.ts";
 import { PAST_BARS_MAX } from "../strategy/strategy-port.ts";
 import { Universe } from "../strategy/universe.ts";
 import { bps, rounded } from "./notation.ts";
+import { invalid } from "./refusal.ts";
 import type { IndicatorName, RunFacts, TraderSettings } from "./settings.ts";
 import type { SessionCore } from "./session-core.ts";
 
@@ -196,7 +198,7 @@ export class Charts {
   }
 
   indicatorFacts(market: Market, everyNs: Nanos, names: readonly IndicatorName[]): Facts {
-    const { notation, settings } = this.#session;
+    const { settings } = this.#session;
     if (settings.indicatorsFrom === "mid") return this.#midFacts(market, everyNs, names);
     const declared = this.#timeframes.get(everyNs)?.indicators.get(market) ?? [];
     const facts: Record<string, unknown> = {};
@@ -206,13 +208,30 @@ export class Charts {
       const { view, needs } = declared[settings.indicators.indexOf(name)];
       const value = Number(Reflect.get(view, line));
       if (!view.isReady) needed = Math.max(needed, needs);
-      facts[label] =
-        Number.isNaN(value) || name === "rsi"
-          ? rounded(value)
-          : notation.distance(market, value * stepsPerUnit(market.instrument.tick));
+      facts[label] = this.#shown(market, name, value);
     }
     if (needed === 0) return facts;
     return { ...facts, ready_in_s: ((needed - this.bars(market, everyNs, needed).length) * msOf(everyNs)) / 1000 };
+  }
+
+  /** Indicators of the model's own length, computed from the bars that are kept. @throws {Refusal} */
+  factsOfLength(market: Market, everyNs: Nanos, names: readonly IndicatorName[], length: number): Facts {
+    const bars = this.bars(market, everyNs, BARS_KEPT);
+    const facts: Record<string, unknown> = {};
+    for (const name of names) {
+      const [, kindName, line] = LINES[name];
+      const { create, defaults }: IndicatorKind = INDICATORS[kindName];
+      if (!("length" in defaults)) invalid("badArguments", `${name} takes no length. Ask for it in another call.`);
+      const formula = create(...Object.values({ ...defaults, length }));
+      const last = bars.map((bar) => formula(bar.close, bar)).at(-1) ?? NaN;
+      facts[`${name}_${length}`] = this.#shown(market, name, typeof last === "number" ? last : last[line]);
+    }
+    return { ...facts, bars_known: bars.length };
+  }
+
+  #shown(market: Market, name: IndicatorName, value: number): unknown {
+    if (Number.isNaN(value) || name === "rsi") return rounded(value);
+    return this.#session.notation.distance(market, value * stepsPerUnit(market.instrument.tick));
   }
 
   #midFacts(market: Market, everyNs: Nanos, names: readonly IndicatorName[]): Facts {

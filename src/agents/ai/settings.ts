@@ -19,6 +19,7 @@ export interface TraderSettings {
   readonly indicatorsFrom?: "trades" | "mid" | undefined;
   /** Of the user's own data. */
   readonly columns?: readonly string[] | undefined;
+  readonly toolSet?: number | undefined;
   readonly riskPer?: "position" | "order" | undefined;
   readonly tools: readonly string[];
   /** Withholds the tools that act. Only `tradeswarm mcp` sets it. */

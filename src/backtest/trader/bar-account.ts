@@ -189,9 +189,9 @@ export class BarAccount implements AgentAccount {
     return verdict;
   }
 
-  setExits(market: Market, { stopTicks, profitTicks }: Exits): boolean {
+  setExits(market: Market, { stopTicks, profitTicks, trailShare }: Exits): boolean {
     const exits = { ...(stopTicks !== undefined && { stopTicks }), ...(profitTicks !== undefined && { profitTicks }) };
-    return this.#host.agent.setExits(market, exits);
+    return this.#host.agent.setExits(market, trailShare === undefined ? exits : { ...exits, trailShare });
   }
 
   close(market: Market): void {

@@ -40,6 +40,7 @@ population:
       entry: Buy pullbacks in an uptrend. Always set a stop. Never sell short.
       timeframes: [4h, 1d]
       horizon: 4h
+      toolSet: 2 # with trailing stops, and indicators of any length
       wake: { intervalMin: 4h, intervalMax: 4h }
       onFailure: { closeAfter: 12h }
       budget: { usdPerDay: 2 }
@@ -50,6 +51,8 @@ desks:
     limits:
       - { scope: portfolio, limit: stopRequired, value: true }
       - { scope: portfolio, limit: tradeRiskMax, value: 100 }
+      # A market order's risk counts from this far beyond the mid. Exits obey it too, so widen it for a thin market.
+      - { scope: portfolio, limit: collarMax, value: 1% }
       # The portfolio's losses would include those of your other coins.
       - { scope: strategy, of: trader, limit: dailyLossMax, value: 300 }
 `;

@@ -218,14 +218,16 @@ export class DeskAccount implements AgentAccount {
     return this.#desk.intents.judge(basis, act);
   }
 
-  setExits(market: Market, { stopTicks, profitTicks }: Exits): boolean {
+  setExits(market: Market, { stopTicks, profitTicks, trailShare }: Exits): boolean {
     const exits = { ...(stopTicks !== undefined && { stopTicks }), ...(profitTicks !== undefined && { profitTicks }) };
     const prices = Object.values(exits);
     assert(
       prices.length > 0 && prices.every(isPrice),
       "setExits: expected stopTicks or profitTicks, in whole ticks above 0",
     );
-    return this.holding(market).lots !== 0 && this.updateExits(market, { exits });
+    assert(trailShare === undefined || (trailShare > 0 && trailShare < 1), "setExits: a trail is a share of the price");
+    const change = trailShare === undefined ? exits : { ...exits, trailShare };
+    return this.holding(market).lots !== 0 && this.updateExits(market, { exits: change });
   }
 
   /** @returns false if there are no lots whose exits could change */

@@ -129,6 +129,12 @@ export const aiTraderParameters = z.strictObject({
     .max(TOOL_NAMES.length)
     .default([])
     .describe("Tools that the model gets; all if empty"),
+  toolSet: z
+    .int()
+    .min(1)
+    .max(2)
+    .optional()
+    .describe("2 lets the model trail a stop and choose an indicator's length; 1 if left out"),
   signals: z
     .array(z.string().max(200))
     .max(20)

@@ -11,6 +11,13 @@ import type { TradingSession } from "../trading-session.ts";
 import type { Tool } from "./tool.ts";
 import { defineTool } from "./tool.ts";
 
+const length = z
+  .int()
+  .min(2)
+  .max(200)
+  .optional()
+  .describe("In bars, up to 200, in place of the usual length. Not for MACD.");
+
 /** Tools that read the market and the account. All their data is the desk's own, or the trader's. */
 export function readingTools(session: TradingSession): readonly Tool[] {
   const { charts, notation, settings } = session;
@@ -62,13 +69,18 @@ export function readingTools(session: TradingSession): readonly Tool[] {
       name: "calculate_indicators",
       description:
         "Indicators over closed bars. A value is null until its window is full; ready_in_s estimates the wait.",
-      input: { symbol, names: z.array(oneOf(settings.indicators)), bar: oneOf(bars) },
+      input: { symbol, names: z.array(oneOf(settings.indicators)), bar: oneOf(bars), length },
+      withheld: settings.toolSet === 2 && settings.indicatorsFrom !== "mid" ? undefined : "length",
       run: (input) => {
         const everyNs = settings.timeframes[bars.indexOf(input.bar)];
         const market = notation.market(input.symbol);
         const last = charts.bars(market, everyNs, 1).at(0);
+        const values =
+          input.length === undefined
+            ? charts.indicatorFacts(market, everyNs, input.names)
+            : charts.factsOfLength(market, everyNs, input.names, input.length);
         return {
-          ...charts.indicatorFacts(market, everyNs, input.names),
+          ...values,
           last_bar_closed: last === undefined ? null : notation.date(last.closeMs),
         };
       },

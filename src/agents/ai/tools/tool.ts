@@ -44,10 +44,13 @@ export function defineTool<Shape extends z.ZodRawShape>(tool: {
   readonly description: string;
   readonly acts?: true;
   readonly input: Shape;
+  /** An optional field that this trader is not offered. Paid answers are kept under the tools' exact text. */
+  readonly withheld?: (keyof Shape & string) | undefined;
   readonly run: (input: z.output<z.ZodObject<Shape>>, turn: Turn) => Facts | PendingResult;
 }): Tool {
   const { name, description, acts = false, run } = tool;
-  const schema = z.strictObject(tool.input);
+  const fields = Object.fromEntries(Object.entries(tool.input).filter(([field]) => field !== tool.withheld)) as Shape;
+  const schema = z.strictObject(fields);
   const described = jsonSchemaOf(schema);
   return {
     name,
@@ -59,7 +62,7 @@ export function defineTool<Shape extends z.ZodRawShape>(tool: {
       if (parsed.success) return run(parsed.data, turn);
       return invalid(
         "badArguments",
-        `${issuesText(parsed.error)}. Fields: ${Object.keys(tool.input).join(", ") || "none"}.`,
+        `${issuesText(parsed.error)}. Fields: ${Object.keys(fields).join(", ") || "none"}.`,
       );
     },
   };
