@@ -1,7 +1,8 @@
 import type { Market } from "./market.ts";
 import type { ParameterWatch } from "./parameters/parameter-watch.ts";
 import type { AgentHandlers } from "./port.ts";
-import type { ColumnRequest } from "./strategy/own-column.ts";
+import type { ColumnRequest, TextsRequest } from "./strategy/own-column.ts";
+import type { AdvicePort } from "./advice/advice-port.ts";
 
 /** What a desk needs of an `AgentGuard`. */
 export interface Guard {
@@ -31,6 +32,7 @@ export interface MadeAgent {
   readonly onBars?: "plain" | "strategy" | undefined;
   /** The user's own data that it reads. A strategy in another process declares that only later. */
   readonly columns?: readonly ColumnRequest[] | undefined;
+  readonly texts?: readonly TextsRequest[] | undefined;
   /** The market of a user's agent, until it has said which it trades. */
   readonly market?: Market;
   /** Where it trades, if its group says so. */
@@ -38,6 +40,8 @@ export interface MadeAgent {
   /** Its starting cash, if that is not all of the desk's, and the most that its targets may hold for each 1 of equity. */
   readonly capital?: number | undefined;
   readonly leverage?: number | undefined;
+  /** For its advisers, if it has any. */
+  readonly advice?: Partial<Pick<AdvicePort, "settings" | "history">>;
   /** Makes it once more, as if it had never lived. */
   readonly makeAnew: () => AgentHandlers;
 }

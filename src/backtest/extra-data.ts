@@ -71,8 +71,11 @@ export function stampingText(names: readonly string[]): string {
 }
 
 /** For a run that has read these columns, and has no look-ahead check of its own. */
-export function uncheckedColumns(names: readonly string[] = []): Finding[] {
-  return names.length === 0 ? [] : [{ check: "look-ahead", severity: "not checked", sentence: makingText(names) }];
+export function uncheckedColumns(names: readonly string[] = [], ofText: readonly string[] = []): Finding[] {
+  const gaps: string[] = [];
+  if (names.length > 0) gaps.push(makingText(names));
+  if (ofText.length > 0) gaps.push(stampingText(ofText));
+  return gaps.length === 0 ? [] : [{ check: "look-ahead", severity: "not checked", sentence: gaps.join(" ") }];
 }
 
 function tableFindings({ place, rule, markets }: OwnTable, series: readonly BarFacts[]): Finding[] {

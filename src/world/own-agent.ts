@@ -18,6 +18,7 @@ import { withRemoteStrategy, type RemoteParts } from "../agents/strategy/remote/
 import type { Market } from "../agents/market.ts";
 import { ownDaysOf } from "./instrument-terms.ts";
 import { whyNoBookAt } from "./scenario/exchange-venues.ts";
+import { historyOf } from "./scenario/history-of.ts";
 
 interface Surroundings {
   readonly scenario: Scenario;
@@ -38,6 +39,7 @@ export function makeOwnAgent(
   const rules = rulesOfAgent(spec);
   const guard = watch === undefined ? new AgentGuard(name, guarding) : new WatchingGuard(name, guarding, watch);
   let onBars: MadeAgent["onBars"];
+  let texts: MadeAgent["texts"];
   let columns: MadeAgent["columns"];
   const path = setup.fundamental;
   const reach = (timeNs: Nanos): Nanos => {
@@ -54,6 +56,8 @@ export function makeOwnAgent(
   };
   const declare: RemoteParts["declare"] = (factory) => {
     const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules, venues });
+    if (spec.advice !== undefined && declared.settings.advisers === undefined)
+      throw new UserError(`${spec.name}: \`advice\` is for a strategy with advisers, and ${origin} has none`);
     if (declared.settings.books !== undefined) refuseWithoutBooks(origin, declared.markets, scenario);
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
@@ -75,6 +79,7 @@ export function makeOwnAgent(
     if (declared.isOnBars && spec.desk !== undefined && Number.isInteger(intervalMs)) {
       onBars = declared.isStrategy ? "strategy" : "plain";
       columns = declared.columns;
+      texts = declared.texts.map(({ request }) => request);
       return withStrategy(declared, declared.universe(intervalMs, traitsOf));
     }
     if (declared.isStrategy)
@@ -91,7 +96,10 @@ export function makeOwnAgent(
       ...(rules["strategy-layer"] ? { ...clock, days: daysOf(market) } : { dateMs: 0, startNs: scenario.start }),
     });
   };
-  return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, market, venues, capital, leverage };
+  const history = historyOf(scenario);
+  // A strategy writes its own facts, so no disguise covers them.
+  const advice = { ...(spec.advice && { settings: spec.advice }), history: history && { ...history, disguise: undefined } };
+  return { name, advice, handlers: makeAnew(), makeAnew, guard, onBars, columns, texts, market, venues, capital, leverage };
 }
 
 /** @throws {UserError} */

@@ -113,6 +113,7 @@ class DecisionLoop {
     const { account } = this.session;
     if (this.#turn !== undefined || !account.isOpen) return;
     this.#ladder.tick();
+    this.news.collect();
     // News never takes two turns in a row, so it can neither starve the other decisions nor be starved by them.
     this.#wasNews = !this.#wasNews && this.#ladder.allowsEntries && this.news.isDue && this.wake.allows(["news"]);
     if (this.#wasNews) return this.#decide(["news"], "outsideText");
@@ -183,7 +184,10 @@ class DecisionLoop {
       this.session.scores.scoreLater(turn, end);
     }
     this.#finish(turn.decision, end);
-    this.#reviewIfDue();
+    // On candles nothing looks again before the next close, so news would take the place of this bar's decision.
+    if (turn.restriction === "outsideText" && this.session.candles !== undefined)
+      this.session.scheduler.after(NS_PER_MILLISECOND, () => this.#tick());
+    else this.#reviewIfDue();
   }
 
   #finish(decision: string, end: Conclusion | ModelFailure): void {

@@ -43,9 +43,14 @@ export class NewsReader {
     return [...this.#texts];
   }
 
+  /** Takes what has come in the trader's columns of text. */
+  collect(): void {
+    for (const text of this.#session.columns.takeTexts(TEXTS_MAX)) this.add(text);
+  }
+
   add(content: unknown): void {
     const text = typeof content === "string" ? content : exactJson(content);
-    if (this.#texts.push(text.slice(0, TEXT_CHARS_MAX)) > TEXTS_MAX) this.#texts.shift();
+    if (this.#texts.push(text.slice(0, TEXT_CHARS_MAX).toWellFormed()) > TEXTS_MAX) this.#texts.shift();
   }
 
   read(decision: string, done: (end: { readonly reading: Facts } | ModelFailure) => void): void {

@@ -1,7 +1,7 @@
 import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
 import type { KnownText, OwnTexts } from "../strategy/own-column.ts";
 
-export function knownMsOf({ arrivalMs, dueMs }: TextRow): number {
+function knownMsOf({ arrivalMs, dueMs }: TextRow): number {
   return arrivalMs ?? dueMs;
 }
 
@@ -41,6 +41,11 @@ export class AsOfTexts implements OwnTexts {
     const earliestMs = added.reduce((least, row) => Math.min(least, knownMsOf(row)), Infinity);
     const later = this.#rows.splice(this.countAt(earliestMs - 1));
     for (const row of later.concat(added).sort(byKnownTime)) this.#rows.push(row);
+  }
+
+  /** @returns the rows that it has dropped */
+  forgetOldest(count: number): TextRow[] {
+    return this.#rows.splice(0, count);
   }
 
   last(closeMs: number, count: number, withinMs: number): KnownText[] {

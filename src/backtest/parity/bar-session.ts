@@ -17,8 +17,7 @@ import { runBacktest } from "../run-backtest.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { barOrderOf, compareOnBars, type BarComparison, type BarOrder, type SessionFacts } from "./compare-on-bars.ts";
 import { type SessionTerms, sessionTermsOf, spansVenues } from "./venue-terms.ts";
-import type { OpenColumn } from "../../agents/strategy/own-column.ts";
-import { SessionColumns } from "./session-columns.ts";
+import { type Openers, SessionColumns } from "./session-columns.ts";
 import { fundingOfBars } from "../funding-by-symbol.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
@@ -261,7 +260,7 @@ export class BarSession {
             ...backtest(
               group.map(([, watched]) => watched),
               agent,
-              this.#columns.openerFor(agents),
+              this.#columns.openersFor(agents),
             ),
           });
       } catch (error) {
@@ -285,7 +284,7 @@ function noteWarmth(watched: Watched): void {
   else if (watched.wasWarm) watched.coldMs.push(closeMs);
 }
 
-function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
+function backtest(group: readonly Watched[], agent: AgentFactory, openers: Openers): BarComparison {
   const [{ spec, terms, nameOf, intervalMs, cash, closes, isCopy }] = group;
   const bySymbol = Map.groupBy(
     group.flatMap(({ candles }) => [...candles]),
@@ -313,7 +312,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     agent,
     bars,
     others,
-    openColumn,
+    ...openers,
     cash,
     intervalMs,
     name: spec.name,

@@ -1,13 +1,21 @@
 import { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
-import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import type { OpenColumn, OpenTexts } from "../../agents/strategy/own-column.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { seriesId } from "../../trading/own-data/series-memory.ts";
 import { datedValues } from "../../trading/own-data/series-rows.ts";
+import { AsOfTexts } from "../../agents/own-data/as-of-texts.ts";
+import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
+
+export interface Openers {
+  readonly openColumn: OpenColumn;
+  readonly openTexts: OpenTexts;
+}
 
 /** The user's own data as it arrived over all epochs of a session, with the rows that the desk has since forgotten. */
 export class SessionColumns {
   readonly #columns = new Map<string, AsOfColumn>();
+  readonly #texts = new Map<string, TextRow[]>();
 
   /** Call it for each epoch in order, before the desk starts. */
   watch({ memory }: Desk): void {
@@ -17,12 +25,20 @@ export class SessionColumns {
   }
 
   /** For a backtest of these agents. */
-  openerFor(agents: readonly string[]): OpenColumn {
-    return ({ name, market: { symbol } }) =>
+  openersFor(agents: readonly string[]): Openers {
+    const openColumn: OpenColumn = ({ name, market: { symbol } }) =>
       agents.flatMap((agent) => this.#columns.get(seriesId({ agent, name, symbol })) ?? []).at(0) ?? new AsOfColumn();
+    const openTexts: OpenTexts = ({ name, market: { symbol } }) =>
+      new AsOfTexts(agents.flatMap((agent) => this.#texts.get(seriesId({ agent, name, symbol })) ?? []));
+    return { openColumn, openTexts };
   }
 
   #take(entry: DeskEntry): void {
+    if (entry.kind === "ownTextsKept") {
+      const rows = this.#texts.get(seriesId(entry)) ?? [];
+      rows.push(...entry.rows);
+      this.#texts.set(seriesId(entry), rows);
+    }
     if (entry.kind !== "ownDataKept") return;
     const column = this.#columns.get(seriesId(entry)) ?? new AsOfColumn();
     column.add(datedValues(entry.rows));

@@ -100,3 +100,9 @@ export function expectedDecisions({ wake }: TraderSettings, series: readonly Bar
   const bars = Math.max(...series.map(({ count, intervalMs }) => (count * intervalMs) / barMs));
   return [wake.intervalMax, wake.intervalMin].map((ns) => Math.ceil(bars / Math.ceil(ns / 1e6 / barMs)));
 }
+
+/** How many decisions a column of text adds, if it has news at every bar. */
+export function newsDecisionsMax({ news }: TraderSettings, series: readonly BarFacts[], barMs: number): number {
+  const spanMs = Math.max(...series.map(({ count, intervalMs }) => count * intervalMs));
+  return Math.ceil(spanMs / Math.max(barMs, news.interval / 1e6));
+}

@@ -29,7 +29,7 @@ export function reportedRecord(
     findings: [
       ...modelFindings(run),
       ...findingsOf(run, baselines),
-      ...uncheckedColumns(record.ownColumns),
+      ...uncheckedColumns(record.ownColumns, record.ownTexts),
       ...(record.findings ?? []),
     ],
     assumptions: [...(more.assumptions ?? []), ...(record.assumptions ?? [])],
@@ -101,6 +101,7 @@ export function reportedSwarm(run: TraderRun, assumptions: NonNullable<BacktestR
           modelRow(`${totals.agent}, ${modelName(totals)}`, totals, totals.isPriceUnknown === true),
         ),
       },
+      ...(record.tables ?? []),
     ],
   };
 }

@@ -14,6 +14,7 @@ import {
   expectedDecisions,
   expectedUsage,
   fitTrader,
+  newsDecisionsMax,
   tradedSeries,
   traderBarMs,
 } from "../../backtest/trader/fit-trader.ts";
@@ -23,18 +24,17 @@ import { moneyText, numberText } from "../../runs/performance/figure-text.ts";
 import { modelCaveats } from "../../runs/performance/findings/models.ts";
 import { isYamlOrJson, pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
-import { numericExtraNames } from "../../data/own/market-columns.ts";
+import { extraTables, numericExtraNames } from "../../data/own/market-columns.ts";
 import { COLUMNS_MAX, type TraderSettings } from "../../agents/ai/settings.ts";
+import { holdsText } from "../../data/own/table-texts.ts";
+import { UNPRICED_TOKENS_MAX, USD_MAX } from "../../backtest/capped-model.ts";
+import type { AdviceFlags } from "./advice-flags.ts";
 
-const USD_MAX = 10;
-const UNPRICED_TOKENS_MAX = 5_000_000;
 
-export interface TraderFlags extends BacktestFlags {
+export interface TraderFlags extends AdviceFlags, BacktestFlags {
   readonly trader?: string;
   readonly against?: readonly string[];
   readonly anonymise?: boolean;
-  readonly maxCost?: number;
-  readonly maxTokens?: number;
 }
 
 export interface Entrant {
@@ -56,6 +56,8 @@ export interface TraderPlan {
   readonly settings: BacktestSettings;
   /** A swarm is one entrant, whatever its number of traders. */
   readonly entrants: readonly Entrant[];
+  /** Whether the advisers of a swarm's other members have a model. */
+  readonly paysAdvisers?: boolean;
   readonly usdMax: number;
   readonly tokensMax: number;
 }
@@ -63,6 +65,8 @@ export interface TraderPlan {
 /** Reads and checks everything before anything is paid. @throws {UserError} */
 export async function planTraders(file: string, flags: TraderFlags): Promise<TraderPlan> {
   const { sources, settings: given } = await requestOfFlags(file, flags);
+  if ((flags.model ?? flags.modelOption ?? flags.modelBudget) !== undefined)
+    throw new UserError("--model and its options are for advisers: an AI trader takes --set model.name=… and --set budget.usdPerDay=…");
   const read = readTraders(file, flags, given.parameters);
   const [first] = read;
   const inputs = await loadCandles(sources);
@@ -116,7 +120,9 @@ export function entrantOf(read: ReadTrader, { inputs, settings, flags }: Arena):
     throw new UserError(
       `--max-cost: the price of ${own.model.name} is unknown; set model.usdPerMillionTokens, or use --max-tokens`,
     );
-  const decisions = expectedDecisions(fitted, series, intervalMs);
+  const ofText = (fitted.columns ?? []).filter((column) => holdsText(extraTables([inputs.bars.source]), column));
+  const [fewest, most] = expectedDecisions(fitted, series, intervalMs);
+  const decisions = [fewest, most + (ofText.length > 0 ? newsDecisionsMax(fitted, series, intervalMs) : 0)];
   const expected = {
     decisions,
     usd: microUsd === undefined ? null : decisions.map((count) => (count * microUsd) / 1e6),
@@ -140,6 +146,9 @@ export function entrantOf(read: ReadTrader, { inputs, settings, flags }: Arena):
     "Expected cost": costText(trader, expected),
     ...(fitted.columns && {
       "Own data": `${fitted.columns.join(", ") || "none"}${isAnonymised ? "; its values are not disguised, and columns of times are withheld" : ""}`,
+    }),
+    ...(ofText.length > 0 && {
+      News: `new text in ${ofText.join(", ")} adds a reading at its bar, and a decision that may only reduce risk`,
     }),
     Account: account.join(", "),
     ...(longOnly.length > 0 && {

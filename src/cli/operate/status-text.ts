@@ -171,8 +171,9 @@ function countsText(counts: Readonly<Record<string, number>>): string {
 }
 
 function ownDataRows({ ownData = [] }: DeskStatus): string[][] {
-  const rows = ownData.map(({ name, symbol, value, ageMs, isStale, fault }): [string, string] => {
-    const known = ageMs === null ? "no value yet" : `${value}, ${ageText(ageMs)} old`;
+  const rows = ownData.map(({ name, symbol, value, ageMs, isText = false, isStale, fault }): [string, string] => {
+    const nothing = isText ? "no text yet" : "no value yet";
+    const known = ageMs === null ? nothing : `${value ?? "newest text"}, ${ageText(ageMs)} old`;
     return [
       printable(`${name} of ${symbol}`),
       `${known}${isStale ? ", STALE" : ""}${fault === null ? "" : ", UNREADABLE"}`,

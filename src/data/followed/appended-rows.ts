@@ -40,7 +40,10 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     if (added === undefined || !overlaps(values, added.values)) return undefined;
     // A new fault needs its true line.
     if (fault === undefined && added.fault !== undefined) return undefined;
-    columns.set(name, { ...column, values: joined(values, added.values) });
+    if (column.textFault === undefined && added.textFault !== undefined) return undefined;
+    const texts = joinedTexts(column, added, first);
+    if (texts === undefined) return undefined;
+    columns.set(name, { ...column, ...texts, values: joined(values, added.values) });
   }
 
   const markets = new Map(table.markets);
@@ -59,4 +62,24 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     timeMs: joined(table.timeMs, tail.timeMs),
     knownMs: joined(table.knownMs, tail.knownMs),
   };
+}
+
+/** @param first the row at which the tail begins @returns undefined if the two differ in a text, as when one spans lines */
+function joinedTexts(
+  column: TableColumn,
+  tail: TableColumn,
+  first: number,
+): Pick<TableColumn, "texts" | "written"> | undefined {
+  let texts = column.texts ?? 0;
+  if (texts === 0 && tail.texts === 0) return {};
+  const written = new Map(column.written);
+  for (const [row, text] of tail.written ?? []) {
+    const isText = Number.isNaN(tail.values[row]);
+    const isKnownRow = first + row < column.values.length;
+    if (isKnownRow && isText && written.get(first + row) !== text) return undefined;
+    if (isKnownRow) continue;
+    written.set(first + row, text);
+    texts += Number(isText);
+  }
+  return { texts, written };
 }

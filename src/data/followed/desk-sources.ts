@@ -2,9 +2,9 @@ import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import { columnsOnDesk } from "../../runs/inputs/bar-desks.ts";
+import { columnsOnDesk, type ReadColumn } from "../../runs/inputs/bar-desks.ts";
 import { type LoadedFiles, loadFiles } from "../../runs/inputs/load-files.ts";
-import { type HistoryQuestion, ownDataService, type SeriesName } from "../../trading/own-data/own-data-service.ts";
+import { type HistoryQuestion, ownDataService } from "../../trading/own-data/own-data-service.ts";
 import { originMsOf } from "../../world/scenario/origin-of.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { delayMsOf } from "../own/extra-files.ts";
@@ -70,15 +70,22 @@ async function filesOf(desk: DeskSpec, scenarioFile: string): Promise<SeriesFile
   return sourcesOf(desk, scenarioFile).map((source) => new module.SeriesFile(source));
 }
 
-function refuseFaults(files: readonly SeriesFile[], columns: readonly SeriesName[]): void {
+function refuseFaults(files: readonly SeriesFile[], columns: readonly ReadColumn[]): void {
   const faults = new Set([
     ...files.flatMap(({ problem }) => problem ?? []),
-    ...columns.flatMap((column) => findSeries(files, column).fault ?? []),
+    ...columns.flatMap((column) => faultOf(files, column) ?? []),
   ]);
   const lines = Array.from(faults, (fault) =>
     fault.replace(/--extra-data$/, "$&, or in a scenario as the desk's extraData"),
   );
   if (lines.length > 0) throw new UserError(lines.join("\n"));
   if (files.length > 0 && columns.length === 0)
-    process.stderr.write("warning: no strategy reads the extra data: declare a series with indicators.column\n");
+    process.stderr.write(
+      "warning: no strategy reads the extra data: declare a series with indicators.column, or text with indicators.texts\n",
+    );
+}
+
+function faultOf(files: readonly SeriesFile[], column: ReadColumn): string | null {
+  const { fault, holdsText = false } = findSeries(files, column);
+  return holdsText && column.mayHoldText === true ? findSeries(files, { ...column, isText: true }).fault : fault;
 }

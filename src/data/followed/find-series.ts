@@ -5,9 +5,36 @@ import type { SeriesRow } from "../../desk/model/entries/own-data-entry.ts";
 import type { SeriesName, SeriesReport } from "../../trading/own-data/own-data-service.ts";
 import type { OwnTable } from "../own/table-types.ts";
 import type { SeriesFile } from "./series-file.ts";
+import { distinctTexts } from "../../agents/own-data/as-of-texts.ts";
+import { cutTextsNote, holdsText, textsIn } from "../own/table-texts.ts";
 
 /** A series' rows from a time on, or what is wrong with it. A file that it does not come from may be broken. */
 export function findSeries(files: readonly SeriesFile[], series: SeriesName, fromTimeMs = -Infinity): SeriesReport {
+  if (series.isText === true) return findTexts(files, series);
+  const report = findNumbers(files, series, fromTimeMs);
+  const tables = files.flatMap((file) => file.tables);
+  return report.fault !== null && holdsText(tables, series.name) ? { ...report, holdsText: true } : report;
+}
+
+/** While one file of a column is broken, the texts of the others still come. */
+function findTexts(files: readonly SeriesFile[], { name, symbol, horizonMs = -Infinity }: SeriesName): SeriesReport {
+  const holders = files.filter(({ tables }) => tables.some(({ columns }) => columns.has(name)));
+  // A column that no file has is missing in the same words as one of numbers.
+  if (holders.length === 0) return findNumbers(files, { name, symbol }, Infinity);
+  const tables = holders.flatMap((file) => file.tables).filter(({ columns }) => columns.has(name));
+  const { rows, cut, fault } = textsIn(tables, { name, symbols: [symbol], afterMs: horizonMs });
+  if (fault !== undefined) return failed(fault);
+
+  const notes = [
+    ...holders.flatMap((file) => file.notes),
+    ...tables.flatMap((table) => otherMarketsText(table, symbol)),
+  ];
+  if (cut.length > 0) notes.push(cutTextsNote(name, distinctTexts(cut).length));
+  const problem = holders.find((file) => file.problem !== undefined)?.problem;
+  return { rows: [], texts: rows, fault: problem ?? null, notes };
+}
+
+function findNumbers(files: readonly SeriesFile[], series: SeriesName, fromTimeMs: number): SeriesReport {
   const { name, symbol } = series;
   const tables = files.flatMap((file) => file.tables.map((table) => ({ file, table, rows: rowsOf(table, series) })));
   const named = tables.filter(({ table }) => table.columns.has(name));

@@ -1,5 +1,5 @@
 import type { SeriesRow } from "../../desk/model/entries/own-data-entry.ts";
-import { ROWS_A_PAGE } from "../../trading/own-data/own-data-service.ts";
+import { ROWS_A_PAGE, TEXTS_A_PAGE } from "../../trading/own-data/own-data-service.ts";
 import type {
   HistoryAnswer,
   HistoryQuestion,
@@ -11,6 +11,7 @@ import type {
 import { newestTimeAt, rowsFor } from "../../trading/own-data/series-rows.ts";
 import { failed, findSeries } from "./find-series.ts";
 import type { SeriesFile } from "./series-file.ts";
+import { textHistory, TextSubscription } from "./text-answers.ts";
 
 /** A desk keeps the rows of a followed file that do not count yet, since the file may drop them. */
 export const WAITING_ROWS_MAX = 200_000;
@@ -31,6 +32,7 @@ export class SeriesAnswers {
   readonly #files: readonly SeriesFile[];
   readonly #endMs: number | undefined;
   readonly #subscriptions = new Map<string, Subscription>();
+  readonly #ofTexts = new Map<string, TextSubscription>();
   /** Histories with pages left, which must not shift when a file changes. */
   readonly #histories = new Map<string, SeriesReport>();
   readonly #unsent: NewsAnswer[number][] = [];
@@ -44,35 +46,49 @@ export class SeriesAnswers {
   history({ offset, ...question }: HistoryQuestion): HistoryAnswer {
     const key = JSON.stringify(question);
     let report = this.#histories.get(key);
+    if (question.isText === true) report ??= textHistory(this.#files, question, this.#endMs);
     if (report === undefined) {
       const found = this.#find(question, question.window.nowMs);
       report = { ...found, rows: rowsFor(found.rows, question.window) };
     }
-    const hasMore = offset + ROWS_A_PAGE < report.rows.length;
+    const { rows, texts } = report;
+    const end = offset + (texts === undefined ? ROWS_A_PAGE : TEXTS_A_PAGE);
+    const hasMore = end < (texts ?? rows).length;
     if (hasMore) this.#histories.set(key, report);
     else this.#histories.delete(key);
-    return { ...report, rows: report.rows.slice(offset, offset + ROWS_A_PAGE), hasMore };
+    return { ...report, rows: rows.slice(offset, end), ...(texts && { texts: texts.slice(offset, end) }), hasMore };
   }
 
   news({ added, nowMs }: NewsQuestion): NewsAnswer {
-    for (const { id, name, symbol } of added)
-      this.#subscriptions.set(id, { name, symbol, sent: new Map(), newestMs: -Infinity, version: -1, words: "" });
+    for (const { id, ...wanted } of added) this.#subscribe(id, wanted);
     if (this.#unsent.length === 0) this.#gather(nowMs);
     let count = 0;
     for (let rows = 0; rows < ROWS_A_PAGE && count < Math.min(REPORTS_A_PAGE, this.#unsent.length); count++)
-      rows += this.#unsent[count].rows.length;
+      rows += sizeOf(this.#unsent[count]);
     return this.#unsent.splice(0, count);
+  }
+
+  #subscribe(id: string, wanted: SeriesName): void {
+    if (wanted.isText === true) {
+      // The column may have been followed as numbers until its first row came.
+      this.#subscriptions.delete(id);
+      this.#ofTexts.set(id, new TextSubscription(this.#files, wanted));
+    } else {
+      this.#subscriptions.set(id, { ...wanted, sent: new Map(), newestMs: -Infinity, version: -1, words: "" });
+    }
   }
 
   #gather(nowMs: number): void {
     const version = this.#files.reduce((sum, file) => sum + file.version, 0);
+    for (const [id, subscription] of this.#ofTexts)
+      for (const report of subscription.takeNews(version, nowMs)) this.#unsent.push({ id, ...report });
     for (const [id, subscription] of this.#subscriptions) {
       if (subscription.version === version) continue;
-      const { rows: all, fault, notes } = this.#find(subscription, nowMs, subscription.newestMs);
+      const { rows: all, ...said } = this.#find(subscription, nowMs, subscription.newestMs);
       const rows = takeChanges(subscription, all, nowMs);
-      const words = JSON.stringify([fault, notes]);
-      if (words !== subscription.words) this.#unsent.push({ id, fault, notes, rows: rows.splice(0, ROWS_A_PAGE) });
-      while (rows.length > 0) this.#unsent.push({ id, fault, notes: [], rows: rows.splice(0, ROWS_A_PAGE) });
+      const words = JSON.stringify(said);
+      if (words !== subscription.words) this.#unsent.push({ id, ...said, rows: rows.splice(0, ROWS_A_PAGE) });
+      while (rows.length > 0) this.#unsent.push({ id, ...said, notes: [], rows: rows.splice(0, ROWS_A_PAGE) });
       subscription.version = version;
       subscription.words = words;
     }
@@ -86,6 +102,11 @@ export class SeriesAnswers {
     if (waiting <= WAITING_ROWS_MAX) return found;
     return failed(`${series.name}: expected at most ${WAITING_ROWS_MAX} rows that do not count yet, found ${waiting}`);
   }
+}
+
+/** In rows of numbers. */
+function sizeOf({ rows, texts = [] }: SeriesReport): number {
+  return rows.length + texts.length * (ROWS_A_PAGE / TEXTS_A_PAGE);
 }
 
 /**

@@ -19,7 +19,7 @@ import { memberColumnOf } from "../../agents/strategy/member-columns.ts";
 
 /** Code that has none of this cannot be on bars, and is not loaded a second time. */
 const MAY_USE_BARS = /bar|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
-const MAY_USE_COLUMNS = /\b(?:column|policyAgent)\b/;
+const MAY_USE_COLUMNS = /\b(?:column|texts|policyAgent)\b/;
 
 /**
  * Gives each agent on bars that names no desk one of its own. Only its handlers can tell, so a copy of its module is
@@ -49,8 +49,13 @@ async function isOnBars(scenario: Scenario, index: number, path: string): Promis
   return create !== undefined && makeOnTrial(scenario, spec, create).onBars !== undefined;
 }
 
+export interface ReadColumn extends SeriesName {
+  /** Whether its reader takes numbers or text, whichever the file has. */
+  readonly mayHoldText?: boolean;
+}
+
 /** The columns of own data that a desk's strategies read. They are made on trial, if their code or models name any. */
-export async function columnsOnDesk(scenario: Scenario, desk: string, file: string): Promise<SeriesName[]> {
+export async function columnsOnDesk(scenario: Scenario, desk: string, file: string): Promise<ReadColumn[]> {
   const columns = traderColumns(scenario, desk);
   const groups = scenario.agents.filter((group) => group.desk === desk);
   for (const [path, ofFile] of Map.groupBy(groups, (group) => resolve(dirname(file), group.file))) {
@@ -59,9 +64,11 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
     try {
       // A strategy in Python then declares itself at once, as in a backtest.
       const atOnce = onBarsOf<AgentFactory>((setup) => create(setup), barSettingsOf(create));
-      for (const spec of ofFile)
-        for (const { name, market } of makeOnTrial(withAnyGrids(scenario), spec, atOnce).columns ?? [])
-          columns.push({ name, symbol: market.symbol });
+      for (const spec of ofFile) {
+        const made = makeOnTrial(withAnyGrids(scenario), spec, atOnce);
+        for (const { name, market } of made.columns ?? []) columns.push({ name, symbol: market.symbol });
+        for (const { name, market } of made.texts ?? []) columns.push({ name, symbol: market.symbol, isText: true });
+      }
     } catch (error) {
       // The desk makes them with their real instruments, and reports what is wrong.
       if (!(error instanceof UserError)) throw error;
@@ -75,14 +82,15 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
   );
 }
 
-function traderColumns(scenario: Scenario, desk: string): SeriesName[] {
+function traderColumns(scenario: Scenario, desk: string): ReadColumn[] {
   return scenario.population
     .filter((group) => group.desk === desk)
     .flatMap((group) => {
-      const { columns = [], symbols = [] } = traderSettingsOf(group) ?? {};
+      const { columns = [], symbols = [], model } = traderSettingsOf(group) ?? {};
+      const mayHoldText = model?.provider !== "mcp";
       const venue = scenario.venues.find(({ name }) => name === group.venue) ?? scenario.venues[0];
       const traded = symbols.length > 0 ? symbols : [group.symbol ?? venue.instruments[0].symbol];
-      return traded.flatMap((symbol) => columns.map((name) => ({ name, symbol })));
+      return traded.flatMap((symbol) => columns.map((name) => ({ name, symbol, mayHoldText })));
     });
 }
 

@@ -2,7 +2,7 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 12;
+export const JOURNAL_FORMAT_MAX = 13;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -32,6 +32,8 @@ const OF_FORMAT_10 = /^\{"kind":"capitalKept"/m;
 const OF_FORMAT_11 = /^\{"kind":(?:"hedgeKept"|"paymentsKept".*"receivedAt":|"capitalKept".*"place":)/m;
 /** Coins of `holds`. An older reader would leave the house short of them. */
 const OF_FORMAT_12 = /^\{"kind":(?:"holdsKept"|"positionTransferred","cause":"holds")/m;
+/** Texts of the user's own data. */
+const OF_FORMAT_13 = /^\{"kind":"ownTextsKept"/m;
 
 /** Prepared once, since each order of a strategy waits for one. */
 const FORMAT_QUERIES = new WeakMap<DatabaseSync, StatementSync>();
@@ -54,6 +56,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_13.test(body)) return 13;
   if (OF_FORMAT_12.test(body)) return 12;
   if (OF_FORMAT_11.test(body)) return 11;
   if (OF_FORMAT_10.test(body)) return 10;

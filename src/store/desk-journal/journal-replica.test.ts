@@ -76,6 +76,7 @@ test("a restatement replaces what came before, and is withheld from a host that 
 test.each([
   ['{"kind":"sessionKept"}', 5],
   ['{"kind":"ownDataKept"}', 8],
+  ['{"kind":"ownTextsKept"}', 13],
   ['{"kind":"capitalKept","members":[{"name":"place"}]}', 10],
   ['{"kind":"capitalKept","members":[{"place":"X"}]}', 11],
   ['{"kind":"paymentsKept","receivedAt":[[],[]]}', 11],

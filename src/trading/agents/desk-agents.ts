@@ -116,6 +116,7 @@ export class DeskAgents {
       this.onBars.memory,
       this.onBars.holds,
       this.onBars.ownData.memory,
+      this.onBars.ownData.textMemory,
       ...(swarm === undefined ? [NO_SWARM] : [swarm.capital, swarm.columns]),
     ];
     if (this.#supervisor === undefined) dependencies.observers.add({ onAlarm: (alarm) => this.#onAlarm(alarm) });

@@ -33,7 +33,7 @@ import { cashFlowOf, lackingCashFor, startingCashFor, shortfallTexts } from "./o
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
-import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import type { OpenColumn, OpenTexts } from "../../agents/strategy/own-column.ts";
 import type { DeskOwnData } from "../own-data/desk-own-data.ts";
 import type { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { MemberSeat } from "../swarm/member-seat.ts";
@@ -66,6 +66,7 @@ export interface PortParts {
   readonly hedges: HedgePort;
   readonly books: BookPort;
   readonly holds: DeskHolds;
+  readonly openAdvice: StrategyPort["openAdvice"];
   readonly restate: StrategyStore["restate"];
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
@@ -82,6 +83,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly copies: Copies | undefined;
   readonly hedges: HedgePort;
   readonly books: BookPort;
+  readonly openAdvice: StrategyPort["openAdvice"];
   /** Of a strategy's orders that the desk has taken and not reported as ended. */
   readonly ids = new Set<number>();
   /** Whether the strategy has yet to take up its saved orders. It places those again that the desk no longer has by then. */
@@ -105,6 +107,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.copies = parts.copies.seenBy(agent);
     this.hedges = parts.hedges;
     this.books = parts.books;
+    this.openAdvice = parts.openAdvice;
     this.ownLeverage = made.leverage ?? 1;
     const hasMargins = parts.desk.options.listing.markets.some(({ terms }) => terms?.initial !== undefined);
     this.leverage = hasMargins ? Infinity : this.ownLeverage;
@@ -191,6 +194,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   readonly openColumn: OpenColumn = (request) =>
     this.#parts.swarm?.columns.open(this.#agent, request) ?? this.#parts.ownData.open(this.#made.name, request);
+
+  readonly openTexts: OpenTexts = (request) => this.#parts.ownData.openTexts(this.#made.name, request);
 
   follow(request: BarRequest, listener: BarListener): void {
     const { desk, ownData, bars, account, inLife } = this.#parts;

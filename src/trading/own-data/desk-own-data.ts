@@ -1,5 +1,5 @@
 import { unknownColumn } from "../../agents/own-data/column-names.ts";
-import type { ColumnRequest, OwnColumn } from "../../agents/strategy/own-column.ts";
+import type { ColumnRequest, OwnColumn, OwnTexts, TextsRequest } from "../../agents/strategy/own-column.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { OwnDataEntry, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
@@ -9,6 +9,8 @@ import { ownDataService } from "./own-data-service.ts";
 import type { HistoryAnswer, HistoryQuestion, NewsAnswer, NewsQuestion, SeriesReport } from "./own-data-service.ts";
 import { seriesId, SeriesMemory } from "./series-memory.ts";
 import { type SeriesStanding, SeriesWatch, standingOf } from "./series-watch.ts";
+import { DeskTexts } from "./desk-texts.ts";
+import { TextMemory } from "./text-memory.ts";
 
 const RETRY_NS = NS_PER_SECOND;
 /** How long a strategy with a position waits for the history of a column that is new to it. */
@@ -38,11 +40,12 @@ interface Loading {
 /** Brings the user's own data to a desk's strategies: the history before their warm-up, and then the news. */
 export class DeskOwnData {
   readonly memory = new SeriesMemory();
+  readonly textMemory = new TextMemory();
   readonly #desk: DeskAgentsDependencies;
   readonly #questions: DeskQuestions;
   readonly #nowMs: () => number;
   readonly #watch: SeriesWatch;
-  /** All by `seriesId`. */
+  /** All by the id of the series. */
   readonly #ofMembers = new Map<string, DeskSeries>();
   readonly #series = new Map<string, DeskSeries>();
   readonly #followed = new Map<string, { readonly series: DeskSeries; readonly reader: SeriesReader }>();
@@ -61,7 +64,23 @@ export class DeskOwnData {
 
   /** It never refuses, since the strategy may have a position to close. A command checks the names before a first start. */
   open(agent: string, request: ColumnRequest): OwnColumn {
-    return this.#openIn(this.#series, agent, request);
+    const series = this.#openIn(this.#series, agent, request);
+    series.mayHoldText = request.mayHoldText === true;
+    if (series.mayHoldText && this.textMemory.of(series.kept.key).isSettled) this.#readAsText(series);
+    return series;
+  }
+
+  /** Like `open`. */
+  openTexts(agent: string, request: TextsRequest): OwnTexts {
+    return this.#readAsText(this.#openIn(this.#series, agent, { ...request, isText: true }));
+  }
+
+  #readAsText(series: DeskSeries): DeskTexts {
+    series.texts ??= new DeskTexts(this.textMemory.of(series.kept.key), (entry) => {
+      this.#desk.write(entry);
+      this.textMemory.follow(entry);
+    });
+    return series.texts;
   }
 
   /** A series that the caller feeds with what a member of a swarm plots. */
@@ -69,11 +88,13 @@ export class DeskOwnData {
     return this.#openIn(this.#ofMembers, agent, request);
   }
 
-  #openIn(all: Map<string, DeskSeries>, agent: string, { name, market, staleAfterMs }: ColumnRequest): DeskSeries {
+  #openIn(all: Map<string, DeskSeries>, agent: string, request: ColumnRequest & { isText?: true }): DeskSeries {
+    const { name, market, staleAfterMs, isText } = request;
     if (this.#series.size + this.#ofMembers.size === 0) this.#desk.observers.add({ onValued: () => this.#look() });
     const key = { agent, name, symbol: market.symbol };
-    const series = all.get(seriesId(key)) ?? new DeskSeries(this.memory.of(key), (entry) => this.#write(entry));
-    all.set(seriesId(key), series);
+    const id = isText === true ? `texts ${seriesId(key)}` : seriesId(key);
+    const series = all.get(id) ?? new DeskSeries(id, this.memory.of(key), (entry) => this.#write(entry));
+    all.set(id, series);
     if (staleAfterMs !== undefined) series.staleAfterMs = Math.min(staleAfterMs, series.staleAfterMs ?? Infinity);
     return series;
   }
@@ -99,15 +120,17 @@ export class DeskOwnData {
     if (this.#loading.get(agent) !== loading) return;
     const series = loading.series.find((each) => each.lacksHistory(window));
     if (series === undefined || this.#desk.options.ownData === undefined) return this.#start(loading);
-    const { name, symbol } = series.kept.key;
-    this.#ask({ kind: "history", name, symbol, window, offset }, (answer, fault) => {
+    this.#ask({ kind: "history", ...series.wanted, window, offset }, (answer, fault) => {
       if (this.#loading.get(agent) !== loading) return;
       const page = (answer ?? { rows: [], notes: [], fault, hasMore: false }) as HistoryAnswer;
+      if (turnsOutText(series, page)) {
+        this.#readAsText(series);
+        return this.#loadNext(loading, 0);
+      }
       this.#hear(series, page);
       if (page.fault !== null) return this.#retry(() => this.#loadNext(loading, 0));
-      series.addHistory(page.rows);
-      if (!page.hasMore) series.settle(window);
-      this.#loadNext(loading, page.hasMore ? offset + page.rows.length : 0);
+      addHistory(series, page, window);
+      this.#loadNext(loading, page.hasMore ? offset + (page.texts ?? page.rows).length : 0);
     });
   }
 
@@ -116,7 +139,7 @@ export class DeskOwnData {
     const isAsking = this.#followed.size > 0;
     this.#loading.delete(agent);
     for (const series of all) {
-      const id = seriesId(series.kept.key);
+      const { id } = series;
       if (ownData === undefined) series.onRead(unknownColumn(series.kept.key.name, []).message, window.nowMs);
       else series.settle(window);
       series.judgedFromMs = Math.min(series.judgedFromMs, window.nowMs + FIRST_READ_MS);
@@ -128,19 +151,26 @@ export class DeskOwnData {
   }
 
   #askForNews(): void {
-    const added = this.#unannounced
-      .splice(0, ADDED_A_QUESTION)
-      .map(({ kept: { key } }) => ({ id: seriesId(key), name: key.name, symbol: key.symbol }));
+    const added = this.#unannounced.splice(0, ADDED_A_QUESTION).map(({ id, wanted }) => Object.assign({ id }, wanted));
     this.#ask({ kind: "news", nowMs: this.#nowMs(), added }, (answer, fault) => {
       if (fault !== null) return this.#onReaderLost(fault);
       for (const report of answer as NewsAnswer) {
         const followed = this.#followed.get(report.id);
-        if (followed === undefined) continue;
-        this.#hear(followed.series, report);
-        followed.series.addNews(report.rows, followed.reader.seenMs(), followed.reader.window);
+        if (followed !== undefined) this.#onNews(followed.series, followed.reader, report);
       }
       this.#askForNews();
     });
+  }
+
+  #onNews(series: DeskSeries, reader: SeriesReader, report: SeriesReport): void {
+    if (turnsOutText(series, report)) {
+      this.#readAsText(series).settle(undefined);
+      this.#unannounced.push(series);
+      return;
+    }
+    this.#hear(series, report);
+    if (series.texts === undefined) series.addNews(report.rows, reader.seenMs(), reader.window);
+    else series.texts.addNews(report.texts ?? [], reader.seenMs(), reader.window);
   }
 
   /** The next question goes to a new reader, which knows of no series. */
@@ -192,5 +222,20 @@ export class DeskOwnData {
   #write(entry: OwnDataEntry): void {
     this.#desk.write(entry);
     this.memory.follow(entry);
+  }
+}
+
+/** A file without rows does not tell what a column holds. Once a column has had a number, text in it is a fault. */
+function turnsOutText({ mayHoldText, texts, kept }: DeskSeries, { holdsText }: SeriesReport): boolean {
+  return holdsText === true && mayHoldText && texts === undefined && kept.rows.length === 0;
+}
+
+function addHistory(series: DeskSeries, page: HistoryAnswer, window: SeriesWindow): void {
+  if (series.texts === undefined) {
+    series.addHistory(page.rows);
+    if (!page.hasMore) series.settle(window);
+  } else {
+    series.texts.addHistory(page.texts ?? []);
+    if (!page.hasMore) series.texts.settle(page.horizonMs);
   }
 }

@@ -3,13 +3,21 @@ import { assert } from "../../core/assert.ts";
 import type { OwnDataEntry, SeriesRow, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 import type { KeptSeries } from "./series-memory.ts";
 import { newsAmong } from "./series-rows.ts";
+import type { DeskTexts } from "./desk-texts.ts";
+import type { SeriesName } from "./own-data-service.ts";
 
 /** A series is thinned when it has doubled, and grown by this many rows. */
 const SPARE_ROWS = 500;
 
 /** One column that an agent on a desk reads for one market. It decides from when each row counts. */
 export class DeskSeries implements OwnColumn {
+  /** Names it in questions for news. */
+  readonly id: string;
   readonly kept: KeptSeries;
+  /** Set if the column is read as text. It then has no values. */
+  texts: DeskTexts | undefined;
+  /** Whether its reader takes text too, should the file turn out to hold that. */
+  mayHoldText = false;
   staleAfterMs: number | undefined;
   /** Why its file cannot be read, and since when. */
   fault: { readonly text: string; readonly sinceMs: number } | undefined;
@@ -19,9 +27,16 @@ export class DeskSeries implements OwnColumn {
   #thinnedRows = 0;
 
   /** @param write journals an entry, and applies it to `kept` */
-  constructor(kept: KeptSeries, write: (entry: OwnDataEntry) => void) {
+  constructor(id: string, kept: KeptSeries, write: (entry: OwnDataEntry) => void) {
+    this.id = id;
     this.kept = kept;
     this.#write = write;
+  }
+
+  /** What the files are asked for. */
+  get wanted(): SeriesName {
+    const { name, symbol } = this.kept.key;
+    return this.texts?.wanted ?? { name, symbol };
   }
 
   at(closeMs: number): KnownValue | undefined {
@@ -34,6 +49,7 @@ export class DeskSeries implements OwnColumn {
   }
 
   lacksHistory({ fromMs }: SeriesWindow): boolean {
+    if (this.texts !== undefined) return !this.texts.isSettled;
     return fromMs < this.kept.settledFromMs;
   }
 
@@ -52,7 +68,9 @@ export class DeskSeries implements OwnColumn {
 
   /** Call it before the strategy reads any close of the window. */
   settle(window: SeriesWindow): void {
-    if (this.lacksHistory(window)) this.#change({ rows: [], settledFromMs: window.fromMs });
+    // Texts whose history has not come must not pass for news when it does.
+    if (this.texts !== undefined) this.texts.settle(window.nowMs);
+    else if (this.lacksHistory(window)) this.#change({ rows: [], settledFromMs: window.fromMs });
   }
 
   /** @param seenMs the latest close that the strategy can have read */

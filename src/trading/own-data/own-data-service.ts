@@ -1,4 +1,5 @@
 import type { SeriesRow, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
+import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
 
 /** The service that reads a desk's files of own data. Its answers are recorded, so a replay needs no file. */
 export function ownDataService(desk: string): string {
@@ -7,10 +8,15 @@ export function ownDataService(desk: string): string {
 
 /** So many rows go into one answer, or one entry of the journal. */
 export const ROWS_A_PAGE = 5_000;
+export const TEXTS_A_PAGE = 100;
 
 export interface SeriesName {
   readonly name: string;
   readonly symbol: string;
+  /** Set if the column is read as text. */
+  readonly isText?: true;
+  /** Texts that were due by this time are not wanted. */
+  readonly horizonMs?: number;
 }
 
 /** For the rows that a warm-up needs, and those that are not due yet. */
@@ -31,6 +37,10 @@ export interface NewsQuestion {
 /** A series as its file has it: rows count by the file's rule. */
 export interface SeriesReport {
   readonly rows: readonly SeriesRow[];
+  /** In place of the rows, if it is read as text. */
+  readonly texts?: readonly TextRow[];
+  /** Set if numbers were asked for, and the column holds text. */
+  readonly holdsText?: true;
   /** Why it cannot be read. */
   readonly fault: string | null;
   /** Sentences for the user, such as the rule. */
@@ -39,6 +49,8 @@ export interface SeriesReport {
 
 export interface HistoryAnswer extends SeriesReport {
   readonly hasMore: boolean;
+  /** When the newest text was due that the history leaves out. */
+  readonly horizonMs?: number;
 }
 
 export type NewsAnswer = readonly (SeriesReport & { readonly id: string })[];

@@ -12,9 +12,10 @@ const REPLACING_MS = 2_000;
 
 /** One series of a desk's own data, as `status` shows it. */
 export interface SeriesStanding extends SeriesKey {
-  /** Both are null until a row counts. */
+  /** Both are null until a row counts, and a column of text has only an age. */
   readonly value: number | null;
   readonly ageMs: number | null;
+  readonly isText?: true;
   readonly isStale: boolean;
   /** Why its file cannot be read. */
   readonly fault: string | null;
@@ -22,6 +23,12 @@ export interface SeriesStanding extends SeriesKey {
 
 export function standingOf(series: DeskSeries, nowMs: number): SeriesStanding {
   const { kept, fault, staleAfterMs, judgedFromMs } = series;
+  const lastingFault = fault !== undefined && nowMs - fault.sinceMs >= REPLACING_MS ? fault.text : null;
+  if (series.texts !== undefined) {
+    const ageMs = series.texts.last(nowMs, 1, Infinity).at(0)?.ageMs ?? null;
+    const isStale = (ageMs ?? Infinity) > (staleAfterMs ?? Infinity) && nowMs >= judgedFromMs;
+    return { ...kept.key, value: null, ageMs, isText: true, isStale, fault: lastingFault };
+  }
   const known = series.at(nowMs);
   const isOverdue = known === undefined ? fault === undefined : kept.column.staleAt(nowMs, staleAfterMs) !== undefined;
   return {
@@ -29,7 +36,7 @@ export function standingOf(series: DeskSeries, nowMs: number): SeriesStanding {
     value: known?.value ?? null,
     ageMs: known === undefined ? null : nowMs - known.sinceMs,
     isStale: isOverdue && nowMs >= judgedFromMs,
-    fault: fault !== undefined && nowMs - fault.sinceMs >= REPLACING_MS ? fault.text : null,
+    fault: lastingFault,
   };
 }
 

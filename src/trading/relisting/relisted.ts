@@ -120,6 +120,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "holdsKept":
     case "intentsKept":
     case "ownDataKept":
+    case "ownTextsKept":
     case "parentsCounted":
     case "plotsKept":
     case "recoveriesKept":

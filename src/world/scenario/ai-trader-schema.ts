@@ -116,7 +116,7 @@ export const aiTraderParameters = z.strictObject({
     .array(z.string().min(1))
     .max(COLUMNS_MAX)
     .optional()
-    .describe("Columns of your own data that each snapshot shows, with their age"),
+    .describe("Columns of your own data that each snapshot shows, with their age; one of text is read as news"),
   riskPer: z.enum(["position", "order"]).optional().describe("What tradeRiskMax binds; the position if left out"),
   answerReader: z
     .int()

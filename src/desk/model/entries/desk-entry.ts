@@ -17,6 +17,7 @@ import type { OwnDataEntry } from "./own-data-entry.ts";
 import type { UnknownPastEntry } from "./unknown-past-entry.ts";
 import type { CapitalEntry, PlotsEntry } from "./swarm-entry.ts";
 import type { HedgeEntry } from "./hedge-entry.ts";
+import type { OwnTextsEntry } from "./own-texts-entry.ts";
 
 /**
  * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
@@ -34,6 +35,7 @@ export type DeskEntry =
   | IngestEntry
   | KillEntry
   | OwnDataEntry
+  | OwnTextsEntry
   | ParentEntry
   | PortfolioEntry
   | RiskEntry
