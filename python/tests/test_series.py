@@ -37,6 +37,38 @@ def look_ahead(result: Any) -> str:
     return f"{finding.severity}: {finding.sentence}"
 
 
+def test_luck_computes_the_series_anew_for_each_history(capfd: pytest.CaptureFixture[str]) -> None:
+    days = walk(120, freq="D")
+    both = {"A": days, "B": walk(120, seed=2, freq="D")}
+    body = """
+    def __init__(self, share=0.4):
+        self.x = {market.symbol: self.indicators.column("x", market=market) for market in self.markets}
+    def on_bars(self, bars):
+        self.target({bar.market.symbol: 0.4 * (%s > bar.close) for bar in bars}, tolerance=0.1)"""
+    by_column = in_cell(body % "self.x[bar.market.symbol].value")
+    options = {"series": lambda frame: {"x": frame["open"]}, "luck": 3, **QUICK}
+    expected = backtest(in_cell(body % "bar.open"), both, **options).summary["luck"]["outcomes"]
+    for result in (backtest(by_column, both, **options), sweep(by_column, both, vary={"share": [1, 2]}, **options)):
+        assert result.summary["luck"]["outcomes"] == expected
+        assert result.summary["luck"]["recomputed"] == ["x"]
+        assert not result.findings["sentence"].str.contains("real values|real price").any()
+    assert capfd.readouterr() == ("", "")
+
+
+def test_luck_names_a_function_that_fails_on_a_history_or_reads_a_real_average() -> None:
+    days = causal(walk(300, freq="D")).rename(columns={"x": "mean"})
+    days["unused"] = days["mean"]
+    calls = iter([1, 0])
+
+    def halfway(frame: pd.DataFrame) -> dict[str, Any]:
+        return {"x": (frame["mean"] + frame["close"]) * (0.5 / next(calls, 1))}
+
+    luck = backtest(FOLLOW, days, series=halfway, luck=2, **QUICK).summary["luck"]
+    assert luck["failed"] == 1
+    assert "series: ZeroDivisionError" in luck["sentence"]
+    assert "The column mean follows the real price" in luck["sentence"]
+
+
 def test_a_causal_function_passes_and_the_same_column_made_beforehand_does_not(
     capfd: pytest.CaptureFixture[str],
 ) -> None:

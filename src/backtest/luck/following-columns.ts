@@ -12,8 +12,6 @@ import { withBareSymbol } from "../venues/venue-names.ts";
 const MARKETS_MAX = 8;
 const STEPS_MAX = 2_000;
 const STEPS_MIN = 5;
-/** With fewer changes, a column's reaction to prices may not show. */
-const STEPS_FOR_REACTION = 60;
 /** A return enters an average at once, and leaves it up to a year of days later. */
 const LAGS_MAX = 370;
 const TERMS_MAX = 6;
@@ -23,8 +21,10 @@ const SIGNIFICANCE = 4.5;
 const EXPLAINED_MIN = 0.62;
 const FLAG_VALUES_MAX = 3;
 const LEVEL_CORRELATION = 0.85;
-const PRICE_LIKE_FACTOR = 2;
+const PRICE_LIKE_FACTOR = 4;
 const PRICE_LIKE_CORRELATION = 0.5;
+const CHASING_ALWAYS = 0.9;
+const CHASING_MOSTLY = 0.7;
 const AVERAGE_LENGTHS = [1, 4, 16, 64, 256];
 
 /** The candles at whose close a column had a new value. */
@@ -92,9 +92,25 @@ function follows({ openMs, values }: Steps, priceAt: LogPrice): boolean {
     ...AVERAGE_LENGTHS.map((length) => Math.abs(correlation(ranks, ranksOf(averaged(prices, length))))),
   );
   if (reacts && tracking >= LEVEL_CORRELATION) return true;
-  const near = values.filter((value, at) => value > 0 && Math.abs(ln(value) - prices[at]) < ln(PRICE_LIKE_FACTOR));
-  const isPriceLike = near.length > values.length / 2 && tracking >= PRICE_LIKE_CORRELATION;
-  return isPriceLike && (reacts || values.length < STEPS_FOR_REACTION);
+  const logs = values.map((value) => (value > 0 ? ln(value) : NaN));
+  // A score around zero would pass for the logarithm of any price near 1, so that reading needs close tracking.
+  const readings = tracking >= LEVEL_CORRELATION ? [logs, values] : [logs];
+  const levels = readings.find((each) => isNear(each, prices));
+  if (levels === undefined) return false;
+  const chasing = chasingShare(levels, prices);
+  return chasing >= CHASING_ALWAYS || (tracking >= PRICE_LIKE_CORRELATION && (reacts || chasing >= CHASING_MOSTLY));
+}
+
+/** Both are logarithms. */
+function isNear(levels: readonly number[], prices: readonly number[]): boolean {
+  const near = levels.filter((level, at) => Math.abs(level - prices[at]) < ln(PRICE_LIKE_FACTOR));
+  return near.length > levels.length / 2;
+}
+
+/** The share of a level's changes that go toward the price. It is about a half for an unrelated one. */
+function chasingShare(levels: readonly number[], prices: readonly number[]): number {
+  const changes = changesOf(levels);
+  return changes.filter((change, at) => change * (prices[at + 1] - levels[at]) > 0).length / changes.length;
 }
 
 /** The share of the changes' variance that simultaneous and earlier returns explain, by ranks. 0 if none is significant. */

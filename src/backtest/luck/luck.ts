@@ -46,7 +46,7 @@ export interface Luck {
   /** By the number of the history. */
   readonly outcomes: readonly LuckOutcome[];
   readonly method: string;
-  /** The failed premises behind a "cannot tell". */
+  /** The test's premises that fail for this run. */
   readonly doubts?: readonly Doubt[] | undefined;
   /** The estimated spread of each traded symbol whose closes bounce, as a fraction of the price. */
   readonly spreads?: Readonly<Record<string, number>> | undefined;

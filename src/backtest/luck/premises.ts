@@ -55,10 +55,13 @@ export function withPremises(luck: Luck, { record, real, series, trials }: Premi
     trials && variantsDoubt(record, trials.log, trials.repeated),
   ].filter((doubt) => doubt !== undefined);
   if (doubts.length === 0) return described;
+  // A bounce only flatters the real run, so a run that fails in spite of it keeps its verdict.
+  const stillFails = luck.verdict === "may be luck" && doubts.every(({ cause }) => cause === "spread");
+  const verdict = stillFails ? luck.verdict : "cannot tell";
   const opening =
-    luck.verdict === "cannot tell" ? luck.sentence : `${luck.sentence.split(", ")[0]}, but the test cannot tell.`;
+    luck.verdict === verdict ? luck.sentence : `${luck.sentence.split(", ")[0]}, but the test cannot tell.`;
   const sentence = [opening, ...doubts.map((doubt) => doubt.sentence)].join(" ");
-  return { ...described, verdict: "cannot tell", sentence, doubts };
+  return { ...described, verdict, sentence, doubts };
 }
 
 function columnDoubt(names: readonly string[], all: readonly RealSeries[]): Doubt | undefined {
@@ -145,7 +148,8 @@ function variantsDoubt({ startMs, endMs }: TrackRecord, log: TrialLog, repeated:
     const [fromMs, toMs] = period.split("/").map(Number);
     return fromMs < endMs && toMs > startMs;
   });
-  const others = new Set(overlapping.map(({ id }) => id)).difference(new Set(repeated.map(({ id }) => id))).size;
+  const repeatedIds = new Set(repeated.map(({ id }) => id));
+  const others = new Set(overlapping.map(({ id }) => id).filter((id) => !repeatedIds.has(id))).size;
   // A sweep may repeat earlier variants from a later start, which the log cannot recognise.
   const allowed = repeated.length > 1 ? repeated.length : 0;
   if (others <= allowed) return undefined;

@@ -4,8 +4,7 @@ import { mean } from "../../core/statistics/descriptive.ts";
 import type { RealSeries } from "../histories/real-series.ts";
 
 /** In standard errors. */
-const BOUNCE_SIGNIFICANCE = 2.5;
-const REVERSION_SIGNIFICANCE = 2;
+const SIGNIFICANCE = 2;
 /** A bounce is over after one candle. True reversion goes on in so many more. */
 const LATER_LAGS = 3;
 /** Openings are trades of their own if at least this share of them differs from the last close. */
@@ -43,9 +42,9 @@ function returnsOf(series: RealSeries, fromMs: number): Timed {
 /** Each market's half spread, squared. It is 0 unless it is significant in that market or in all together. */
 function bouncesOf(markets: readonly Timed[]): number[] {
   const reversals = markets.map(({ openMs, values }) => ({ openMs, values: promptReversals(values) }));
-  const isCommon = significanceOf(Float64Array.from(sumsByTime(reversals).values())) >= BOUNCE_SIGNIFICANCE;
+  const isCommon = significanceOf(Float64Array.from(sumsByTime(reversals).values())) >= SIGNIFICANCE;
   return reversals.map(({ values }) =>
-    isCommon || significanceOf(values) >= BOUNCE_SIGNIFICANCE ? Math.max(0, meanOf(values)) : 0,
+    isCommon || significanceOf(values) >= SIGNIFICANCE ? Math.max(0, meanOf(values)) : 0,
   );
 }
 
@@ -57,7 +56,7 @@ function promptReversals(returns: Float64Array): Float64Array {
     return -value * earlier;
   });
   // Reversion that halves with each candle is about as strong in the first as in the later ones together.
-  const weight = significanceOf(later) >= REVERSION_SIGNIFICANCE ? 1 : 1 / LATER_LAGS;
+  const weight = significanceOf(later) >= SIGNIFICANCE ? 1 : 1 / LATER_LAGS;
   const reversion = weight * Math.max(0, meanOf(later));
   return returns.map((value, at) => (at === 0 ? 0 : -value * returns[at - 1] - reversion));
 }
