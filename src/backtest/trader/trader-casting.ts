@@ -51,7 +51,7 @@ function castTrader(
     },
   );
   const columns = markets.flatMap((market) =>
-    (parameters.columns ?? []).map((column) => ({ name: column, market, staleAfterMs: undefined })),
+    (parameters.columns ?? []).map((column) => ({ name: column, market, staleAfterMs: undefined, mayHoldText: true })),
   );
   return { name, markets, handlers, columns, universe: undefined };
 }
