@@ -138,7 +138,9 @@ class DecisionLoop {
 
   #decide(wokenBy: readonly string[], restriction: Turn["restriction"]): void {
     const { session, model } = this;
-    const turn = openTurn(session, restriction);
+    const opened = openTurn(session, restriction);
+    // Decisions are named by their time, and the bar's usual one follows at the same close.
+    const turn: Turn = this.#isNewsOnCandles(opened) ? { ...opened, decision: `${opened.decision}.news` } : opened;
     this.#turn = turn;
     const { decision } = turn;
     const system = systemPrompt(session);
@@ -185,9 +187,12 @@ class DecisionLoop {
     }
     this.#finish(turn.decision, end);
     // On candles nothing looks again before the next close, so news would take the place of this bar's decision.
-    if (turn.restriction === "outsideText" && this.session.candles !== undefined)
-      this.session.scheduler.after(NS_PER_MILLISECOND, () => this.#tick());
+    if (this.#isNewsOnCandles(turn)) this.#tick();
     else this.#reviewIfDue();
+  }
+
+  #isNewsOnCandles({ restriction }: Turn): boolean {
+    return restriction === "outsideText" && this.session.candles !== undefined;
   }
 
   #finish(decision: string, end: Conclusion | ModelFailure): void {
