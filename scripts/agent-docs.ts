@@ -187,11 +187,13 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onAnswer: {
     event: "answer",
-    when: "A service outside of the run has answered a question that the agent asked with `agent.ask`, or has failed.",
+    when: "An adviser or a service has answered a question that the agent asked with `agent.ask`, or has failed.",
     fields: {
       question: "The number that `ask` returned.",
-      answer: "What the service returned: any JSON value.",
-      error: "Why there is no answer.",
+      answer: "What the service returned: any JSON value. An adviser's answer is always within its bounds.",
+      error: "Why there is no answer, or why an adviser's is `otherwise`.",
+      adviser: "The adviser's name.",
+      tag: "The `tag` of a question to an adviser.",
     },
   },
   onInput: {

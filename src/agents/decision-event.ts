@@ -7,6 +7,8 @@ export type DecisionEvent = DecisionStep & {
   /** The agent's name and the millisecond at which the decision began. */
   readonly decision: string;
   readonly agent: string;
+  /** Set if the decision is a strategy's question to this adviser. */
+  readonly adviser?: string;
   readonly atNs: Nanos;
 };
 
@@ -20,7 +22,7 @@ export interface DecisionBegun {
   /** The time as people read it. */
   readonly time: string;
   readonly model: string;
-  /** Whether a script answered in a model's place. */
+  /** Whether a script answered in a model's place, or an adviser has no model. */
   readonly isStandIn: boolean;
   /** Left out unless the market is a recording. */
   readonly history?: HistoryStamp;
@@ -30,6 +32,8 @@ export interface DecisionBegun {
   readonly outsideTexts?: readonly string[];
   /** Of the system prompt and the tools. */
   readonly promptHash: string;
+  /** An adviser's, with the first question after each start. */
+  readonly prompt?: string;
 }
 
 export interface ModelAsked {
@@ -81,6 +85,8 @@ export interface DecisionEnded {
   readonly rung: Rung;
   /** All lessons of the agent, after a start and after each review. */
   readonly lessons?: readonly Lesson[];
+  /** What the strategy got from its adviser. After a failure, that is `otherwise`. */
+  readonly answer?: Readonly<Record<string, number | boolean | string>>;
 }
 
 /** A fill of one of the decision's orders, or of the exits that it set. */

@@ -93,8 +93,8 @@ export interface ConnectedAgent extends Agent {
   commit(market: Market, order: DecimalOrder): number;
   replace(market: Market, orderId: number, change: DecimalTerms): void;
   /**
-   * Asks a service outside of the run: a file's `services`, or what the program around the run provides. The answer comes as
-   * `onAnswer` and stands in the journal, so that a replay needs no service.
+   * Asks one of the file's `advisers`, or a service outside of the run: a file's `services`, or what the program around the
+   * run provides. The answer comes as `onAnswer` and is recorded, so that a replay asks nothing.
    * @param request any value that JSON can hold
    * @returns the question's number, which the answer bears
    */
@@ -111,6 +111,8 @@ export interface AskOptions {
    * long as the service did. By the wall clock it arrives when it comes.
    */
   readonly latencyNs?: Nanos;
+  /** For an adviser: a short text that its answer bears, such as a symbol. The model does not see it. */
+  readonly tag?: string;
 }
 
 export interface FeedOptions {
@@ -277,10 +279,12 @@ export interface Note {
 export interface Answer {
   /** The id that `ask` returned. */
   readonly question: number;
-  /** The service's answer; undefined if it failed. */
+  /** Undefined if a service has failed. An adviser's is always there, and within its bounds. */
   readonly answer?: unknown;
-  /** Why there is no answer. */
+  /** Why there is no answer, or why an adviser's is `otherwise`. */
   readonly error?: string;
+  readonly adviser?: string;
+  readonly tag?: string;
 }
 
 /** An agent's event handlers. Each handler is synchronous and returns nothing. */

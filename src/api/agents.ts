@@ -70,6 +70,7 @@ export type {
   WorkingOrder,
 } from "../agents/strategy/strategy-calls.ts";
 export type { PlainBook, PlainLevel, QuoteLadder } from "../agents/strategy/books/book-calls.ts";
+export type { Advice, Adviser, AnswerField } from "../agents/advice/adviser.ts";
 export type { BookSettings } from "../agents/strategy/books/book-settings.ts";
 export type { PlainHolding } from "../agents/strategy/plain-holding.ts";
 export type { ModelFeatures } from "../agents/models/model-features.ts";

@@ -19,7 +19,7 @@ export interface BacktestSources extends DataSources {
 }
 
 export interface BacktestInputs
-  extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf" | "castingOf"> {
+  extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf" | "castingOf" | "askModel"> {
   readonly services: Services;
   readonly name: string;
   /** Where that is not bars. */

@@ -36,6 +36,8 @@ export interface BacktestSummary
   readonly layers: CheckedBacktest["layers"];
   /** Of a maker: the profit at twice the latency, and behind twice the queue. */
   readonly harderMarkets?: CheckedBacktest["harderMarkets"];
+  readonly advisers?: CheckedBacktest["record"]["advisers"];
+  readonly against?: CheckedBacktest["against"];
   /** If it was asked for. */
   readonly luck?: CheckedBacktest["luck"];
   /** Its folder, if it was stored. */
@@ -43,7 +45,7 @@ export interface BacktestSummary
 }
 
 export function backtestSummary(
-  { record, layers, harderMarkets, luck }: CheckedBacktest,
+  { record, layers, harderMarkets, luck, against }: CheckedBacktest,
   results: Results,
   run?: string,
 ): BacktestSummary {
@@ -68,6 +70,8 @@ export function backtestSummary(
     checklist,
     layers,
     ...(harderMarkets && { harderMarkets }),
+    ...(record.advisers && { advisers: record.advisers }),
+    ...(against && { against }),
     ...(luck && { luck }),
     run,
   };
@@ -84,7 +88,7 @@ interface Storing extends Pick<BacktestManifest, "command" | "code" | "settings"
 
 /** Writes a backtest's folder, and counts it among the trials on its data. */
 export function storeBacktest(
-  { record, orders, answers, luck }: CheckedBacktest,
+  { record, orders, answers, luck, against }: CheckedBacktest,
   storing: Storing,
 ): { directory: RunDirectory; results: Results } {
   const { runs, started, command, code, sources, inputs, settings } = storing;
@@ -124,6 +128,6 @@ export function storeBacktest(
     trials,
     assumptions: [...(record.assumptions ?? []), ["Command", command]],
   });
-  directory.writeJson("performance.json", { ...resultFigures(results), luck });
+  directory.writeJson("performance.json", { ...resultFigures(results), luck, advisers: record.advisers, against });
   return { directory, results };
 }

@@ -10,8 +10,12 @@ import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
 import type { ShortMargin } from "./portfolio/short-margin.ts";
 import type { RateSummary } from "./ticks/order-rate.ts";
+import type { AdviserSummary } from "../runs/performance/findings/advisers.ts";
+import type { AskModel } from "./answers.ts";
 
 export interface BacktestOptions extends StageOptions {
+  /** Set if an adviser has a model. */
+  readonly askModel?: AskModel | undefined;
   /** In place of the columns that came with the bars. */
   readonly openColumn?: OpenColumn | undefined;
   /** For a swarm with `traders`. It comes with the inputs, so that other backtests need not load the AI trader. */
@@ -23,6 +27,8 @@ export interface BacktestOptions extends StageOptions {
 export interface BacktestRecord extends TrackRecord {
   readonly counts: BacktestCounts;
   readonly instruments: readonly InstrumentSummary[];
+  /** If the strategy declares any. */
+  readonly advisers?: readonly AdviserSummary[];
   /** If the data names venues. */
   readonly venues?: readonly VenueSummary[];
   /** Of several venues, each that was net short, when its margin was tightest. */

@@ -18,8 +18,11 @@ export interface Pace {
 /** The questions, answers and notes of a backtest's agents. They are delivered between two rows of the data. */
 export class BarMail {
   isEmpty = true;
-  readonly #questions: (BarQuestion & { readonly agent: HostedAgent })[] = [];
-  readonly #answers: { readonly agent: HostedAgent; readonly dueNs: Nanos; readonly answer: Answer }[] = [];
+  /** Whether an answer is being handled. */
+  isAnswering = false;
+  readonly #questions: (BarQuestion & { readonly onAnswer: (answer: Answer) => void })[] = [];
+  /** The earliest first. */
+  readonly #answers: { readonly dueNs: Nanos; readonly deliver: () => void }[] = [];
   readonly #notes: { readonly agent: HostedAgent; readonly note: Note }[] = [];
   readonly #listeners = new Map<number, Set<HostedAgent>>();
   #asked = 0;
@@ -39,17 +42,28 @@ export class BarMail {
 
   ask(agent: HostedAgent, service: string, request: unknown, latencyNs: Nanos | undefined): number {
     const askedNs = Math.max(agent.nowNs, this.#answeredNs);
-    this.#questions.push({
-      agent,
+    const question = {
       service,
       request: this.isTrusted ? request : copyOf("ask", request),
-      number: ++this.#asked,
-      ...(this.isTrusted && { key: String(this.#asked) }),
+      ...(this.isTrusted && { key: String(this.#asked + 1) }),
       askedNs,
       latencyNs,
-    });
+    };
+    return this.post(question, (answer) => agent.handlers.onAnswer?.(agent, answer));
+  }
+
+  /** @returns the question's number */
+  post(question: Omit<BarQuestion, "number">, onAnswer: (answer: Answer) => void): number {
+    this.#questions.push({ ...question, number: ++this.#asked, onAnswer });
     this.isEmpty = false;
     return this.#asked;
+  }
+
+  /** Has code run as an answer does that is due at this time. */
+  at(dueNs: Nanos, deliver: () => void): void {
+    const place = this.#answers.findLastIndex((each) => each.dueNs <= dueNs) + 1;
+    this.#answers.splice(place, 0, { dueNs, deliver });
+    this.isEmpty = false;
   }
 
   listen(agent: HostedAgent, topic: number): void {
@@ -77,21 +91,18 @@ export class BarMail {
       if (next === undefined || next.dueNs >= beforeNs) return;
       this.#answers.shift();
       this.#answeredNs = next.dueNs;
-      next.agent.handlers.onAnswer?.(next.agent, next.answer);
+      this.isAnswering = true;
+      next.deliver();
+      this.isAnswering = false;
     }
   }
 
   *#collect(): Asking<void> {
     const questions = this.#questions.splice(0);
     for (const [at, { latencyNs, content }] of (yield questions).entries()) {
-      const { agent, askedNs, number } = questions[at];
-      this.#answers.push({
-        agent,
-        dueNs: askedNs + latencyNs,
-        answer: { question: number, ...structuredClone(content) },
-      });
+      const { onAnswer, askedNs, number } = questions[at];
+      this.at(askedNs + latencyNs, () => onAnswer({ question: number, ...structuredClone(content) }));
     }
-    this.#answers.sort((a, b) => a.dueNs - b.dueNs);
   }
 }
 

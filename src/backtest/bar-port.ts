@@ -148,6 +148,7 @@ export class BarPort implements StrategyPort {
   canShort?: (market: Market) => boolean;
   openColumn: StrategyPort["openColumn"];
   openTexts: StrategyPort["openTexts"];
+  openAdvice: StrategyPort["openAdvice"];
   onWarm: StrategyPort["onWarm"];
   barsAhead: StrategyPort["barsAhead"];
   quietBars: StrategyPort["quietBars"];

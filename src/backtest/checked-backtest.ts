@@ -4,7 +4,7 @@ import { beginJob } from "../runs/watchdog/job-size.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { Luck } from "./luck/luck.ts";
 import { withConsole } from "./agent-console.ts";
-import { type RecordedAnswer, serviceFindings } from "./answers.ts";
+import { type RecordedAnswer, ofServices, serviceFindings } from "./answers.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
 import { rerunChecks } from "./checks/rerun-checks.ts";
 import { compareWithout } from "./checks/without-members.ts";
@@ -18,6 +18,8 @@ import type { OutsideTest } from "./checks/outside-tests.ts";
 import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
 import { type HarderMarket, isOfMaker, tryHarderMarkets } from "./checks/harder-markets.ts";
+import type { ModelWorth } from "./advice/model-worth.ts";
+import type { CheckSubject } from "./checks/subject.ts";
 
 export interface Checks {
   readonly isChecked: boolean;
@@ -28,7 +30,7 @@ export interface Checks {
   readonly outsideTests?: readonly OutsideTest[] | undefined;
 }
 
-interface Job extends Checks, Pick<BacktestOptions, "onDivided"> {
+interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision"> {
   /** Undefined for a function, which cannot be loaded anew. */
   readonly file: string | undefined;
   /** Whether the agent's logs go where it sends them, and not to stderr. */
@@ -46,6 +48,8 @@ export interface CheckedBacktest {
   readonly harderMarkets?: readonly HarderMarket[];
   readonly answers: RecordedAnswer[];
   readonly luck?: Luck;
+  /** Of a strategy with advisers, for each `--against`. */
+  readonly against?: readonly ModelWorth[];
 }
 
 /** The checks replace the console and the file system for a while, so backtests of one process take turns. */
@@ -77,30 +81,34 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const tape = new OrderTape();
   const { record, answers } = await withConsole(job.keepsConsole === true ? "unchanged" : "stderr", () =>
     runWithServices(
-      { ...options, plots: "columns", onCommand: tape.onCommand, onDivided: job.onDivided },
+      { ...options, plots: "columns", onCommand: tape.onCommand, onDivided: job.onDivided, onDecision: job.onDecision },
       inputs.services,
     ),
   );
   const { checkpoints } = tape;
-  const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
-    runBacktest({
-      ...options,
-      answers,
-      plots: "none",
-      keepsCurve: false,
-      isCompared: false,
-      agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
-      ...change,
-    });
+  const optionsOfRerun = async (change: Partial<BacktestOptions>): Promise<BacktestOptions> => ({
+    ...options,
+    answers,
+    plots: "none",
+    keepsCurve: false,
+    isCompared: false,
+    agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
+    ...change,
+  });
+  const freeRerun: CheckSubject["rerun"] = async (change) => runBacktest(await optionsOfRerun(change));
+  const payingRerun: CheckSubject["rerun"] = async (change) =>
+    (await runWithServices(await optionsOfRerun(change), undefined, answers)).record;
+  const rerun = inputs.askModel !== undefined && job.isCostConfirmed === true ? payingRerun : freeRerun;
   const subject = {
     record,
     checkpoints,
     settings,
     rerun,
+    freeRerun,
     isThorough,
     outsideTests,
     unseen: isChecked ? unseenDataOf(file) : undefined,
-    hasAnswers: answers.length > 0,
+    hasAnswers: ofServices(answers).length > 0,
   };
   const findings = isChecked
     ? await withConsole("nowhere", () => rerunChecks(subject, (check) => void (phase = `checking ${check}`)))

@@ -40,6 +40,10 @@ interface Caller {
 /** Other runs raise other questions, so no recorded answer can spare their cost. @throws {UserError} */
 export function checkCostConfirmed({ file, inputs, runs, isConfirmed, option }: Reruns): void {
   if (isConfirmed) return;
+  if (inputs?.askModel !== undefined)
+    throw new UserError(
+      `this takes up to ${plural(runs, "run")} on other histories, in which the advisers ask new questions until the cap is reached. Nothing has been run: add ${option} to go ahead`,
+    );
   for (const { subject, file: own, loaded } of callersOf(file, inputs)) {
     const called = [...importsOf(own, MODEL_CLIENTS), ...(loaded === undefined ? [] : otherCallsOf(own, loaded))];
     if (called.length === 0) continue;

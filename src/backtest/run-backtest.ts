@@ -1,6 +1,14 @@
 import { UserError } from "../core/errors.ts";
 import { Outside, type Services } from "../kernel/outside.ts";
-import { answerer, askService, type RecordedAnswer } from "./answers.ts";
+import {
+  answerer,
+  askAdviser,
+  askService,
+  type BarQuestion,
+  recaller,
+  refuseNew,
+  type RecordedAnswer,
+} from "./answers.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { Asking } from "./bar-mail.ts";
 import { play } from "./play.ts";
@@ -12,6 +20,8 @@ import { speltAsBars } from "./spellings.ts";
 import { recordOf, start } from "./started-backtest.ts";
 import { swarmBacktest } from "./swarm/swarm-backtest.ts";
 import { swarmOf } from "../runs/inputs/swarm-module.ts";
+import { advisersOf } from "./advice/advised.ts";
+import { withAdviceTotals } from "./advice/with-advice-totals.ts";
 
 export type { BacktestOptions, BacktestRecord };
 
@@ -86,29 +96,45 @@ function complete<Result>(run: Asking<Result>, answer: ReturnType<typeof answere
   return step.value;
 }
 
-/** Like `runBacktest`, but waits for services to answer the agent's questions. */
+/**
+ * Like `runBacktest`, but waits for services and models to answer the agent's questions.
+ * @param services undefined if none may be called
+ * @param earlier answers that are used again, as far as they go
+ */
 export async function runWithServices(
   options: BacktestOptions,
-  services: Services,
+  services: Services | undefined,
+  earlier: readonly RecordedAnswer[] = [],
 ): Promise<{ record: BacktestRecord; answers: RecordedAnswer[] }> {
-  const outside = new Outside(services);
+  const outside = new Outside(services ?? {});
+  const recall = recaller(earlier);
+  const ask = (question: BarQuestion): Promise<RecordedAnswer> => {
+    if (question.isAdvice === true) return askAdviser(options.askModel, question);
+    return services === undefined ? refuseNew(question) : askService(outside, question);
+  };
   const answers: RecordedAnswer[] = [];
   const run = backtest(options);
   try {
     let step = run.next();
     while (step.done !== true) {
-      const batch = await Promise.all(step.value.map((question) => askService(outside, question)));
+      const batch = await Promise.all(step.value.map(async (question) => recall(question) ?? ask(question)));
       answers.push(...batch);
       step = run.next(batch);
     }
     return { record: step.value, answers };
   } finally {
+    // After a model's stop, this ends the process of a strategy in Python.
+    run.return(undefined as never);
     outside.close();
   }
 }
 
 /** A backtest that pauses at each of its agents' questions. */
 export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
+  return yield* advisersOf(options.agent).length > 0 ? withAdviceTotals(options, playWhole) : playWhole(options);
+}
+
+function* playWhole(options: BacktestOptions): Asking<BacktestRecord> {
   if (swarmOf(options.agent) !== undefined) return yield* swarmBacktest(options);
   if (options.weights !== undefined)
     throw new UserError("--weight needs a swarm: give several files, or one with members");

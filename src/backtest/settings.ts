@@ -3,6 +3,7 @@ import type { InstrumentDescriptions } from "../model/instrument-description.ts"
 import type { MarketModel } from "./layers/market-layers.ts";
 import { type RuleChoice, type Rules, rulesOf } from "../core/rules.ts";
 import { backtestFieldsOf } from "../core/stored-rules.ts";
+import type { AdviceSettings } from "../agents/advice/adviser.ts";
 
 /** An AI trader whose settings fit the data. */
 export interface CandleTrader {
@@ -24,6 +25,8 @@ export interface BacktestSettings {
   readonly weights?: Readonly<Record<string, number>> | undefined;
   /** A swarm's AI traders, by member, as they were fitted to the data. */
   readonly traders?: Readonly<Record<string, FittedTrader>> | undefined;
+  /** Set if the strategy, or a member of the swarm, has advisers. */
+  readonly advice?: AdviceSettings | undefined;
   readonly cash: number;
   /** By asset: the quantity that is bought out of the cash at the start. */
   readonly holds?: Readonly<Record<string, string>> | undefined;
@@ -116,6 +119,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     cashRate: given.cashRate,
     ...(given.weights !== undefined && { weights: given.weights }),
     ...(given.traders !== undefined && { traders: given.traders }),
+    ...(given.advice !== undefined && { advice: given.advice }),
     ...(given.holds !== undefined && { holds: given.holds }),
     ...(given.byVenue !== undefined && { byVenue: given.byVenue }),
   };

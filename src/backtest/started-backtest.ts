@@ -17,6 +17,7 @@ import type { VenueSummary } from "./venues/backtest-venues.ts";
 import { attachMeters, makerTrackOf } from "./maker-track.ts";
 import { BookPortfolio } from "./books/book-portfolio.ts";
 import { declaresBooks } from "./books/staged-books.ts";
+import { BarAdvice } from "./advice/bar-advice.ts";
 
 export interface Started {
   readonly sleeves: readonly Sleeve[];
@@ -34,7 +35,9 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
   const { keepsCurve = true, metersMaker = keepsCurve } = stage.options;
   if (metersMaker && sleeves.every(({ books }) => books.isOnBook)) attachMeters(sleeves);
   const rowsAhead = new Map(sleeves.map((sleeve) => [sleeve.desk.market, rowsAheadOf(sleeve, stage)]));
+  const advice = new BarAdvice(stage, sleeves);
   for (const { host } of sleeves) {
+    host.port.openAdvice = () => advice.portOf(host);
     host.port.openColumn = openColumn ?? stage.columns.open;
     host.port.openTexts = stage.columns.openTexts;
     host.port.barsAhead = (market) => rowsAhead.get(market);

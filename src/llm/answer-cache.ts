@@ -33,7 +33,7 @@ export class AnswerCache {
   }
 
   get(request: ModelRequest): ModelAnswer | undefined {
-    const known = this.#answers.get(keyOf(request));
+    const known = this.#answers.get(requestKeyOf(request));
     if (known !== undefined) this.hits++;
     return known;
   }
@@ -51,13 +51,13 @@ export class AnswerCache {
     const isKept =
       "reply" in answer ||
       (FAILURES[answer.failure.kind] === "single" && answer.usage !== null && tokensOf(answer.usage) > 0);
-    if (isKept && request.model.provider !== "standIn") this.#answers.set(keyOf(request), answer);
+    if (isKept && request.model.provider !== "standIn") this.#answers.set(requestKeyOf(request), answer);
     return answer;
   }
 }
 
 /** Of all that can change the answer. */
-function keyOf(request: ModelRequest): string {
+export function requestKeyOf(request: ModelRequest): string {
   const { provider, name, baseUrl, effort, temperature, outputTokensMax, strict } = request.model;
   const model = [provider, name, baseUrl, effort, temperature, outputTokensMax, strict];
   const tools = TOOL_HASHES.get(request.tools) ?? hash("sha256", JSON.stringify(request.tools));

@@ -1,9 +1,11 @@
 import type { DecisionEvent, Rung } from "../agents/decision-event.ts";
 import type { HistoryStamp } from "../agents/ai/history.ts";
+import { isOfModel } from "../agents/advice/question.ts";
 
-/** The sum of one agent's decisions. */
+/** The sum of one agent's decisions, or of its questions to one adviser. */
 export interface DecisionTotals {
   readonly agent: string;
+  readonly adviser?: string;
   readonly model: string;
   readonly isStandIn: boolean;
   readonly history?: HistoryStamp;
@@ -34,11 +36,14 @@ export class DecisionLog {
   }
 
   add(event: DecisionEvent): void {
-    if (event.kind === "begun" && !this.#totals.has(event.agent)) {
-      const { agent, model, isStandIn, history } = event;
+    const { agent, adviser } = event;
+    const key = adviser === undefined ? agent : `${agent} ${adviser}`;
+    if (event.kind === "begun" && !this.#totals.has(key)) {
+      const { model, isStandIn, history } = event;
       const counts = { decisions: 0, refusedCalls: 0, tokens: 0, costMicroUsd: 0, expectations: 0, expectationsMet: 0 };
-      this.#totals.set(agent, {
+      this.#totals.set(key, {
         agent,
+        ...(adviser !== undefined && { adviser }),
         model,
         isStandIn,
         ...(history && { history }),
@@ -48,7 +53,7 @@ export class DecisionLog {
         rung: "normal",
       });
     }
-    const totals = this.#totals.get(event.agent);
+    const totals = this.#totals.get(key);
     if (totals !== undefined) count(totals, event);
     for (const listener of this.listeners) listener(event);
   }
@@ -62,7 +67,7 @@ export function neverAnswered({ hasAnswered }: Pick<DecisionTotals, "hasAnswered
 function count(totals: DecisionTotals, event: DecisionEvent): void {
   switch (event.kind) {
     case "begun":
-      totals.decisions++;
+      if (event.adviser === undefined) totals.decisions++;
       break;
     case "request":
       totals.tokens += event.tokens;
@@ -70,12 +75,14 @@ function count(totals: DecisionTotals, event: DecisionEvent): void {
       if (event.isPriceUnknown) totals.isPriceUnknown = true;
       break;
     case "call":
-      totals.hasAnswered = true;
+      if (event.adviser === undefined) totals.hasAnswered = true;
       if (event.result["status"] === "denied" || event.result["status"] === "invalid") totals.refusedCalls++;
       break;
     case "ended":
       totals.rung = event.rung;
-      totals.hasAnswered ||= event.failure === null;
+      // A question at a backtest's last close never leaves, so questions count with their answers.
+      if (event.adviser !== undefined) totals.decisions++;
+      if (event.failure === null || isOfModel(event.failure)) totals.hasAnswered ||= event.failure === null;
       if (event.failure === null) break;
       totals.abstentions[event.failure.kind] = (totals.abstentions[event.failure.kind] ?? 0) + 1;
       totals.lastFailure = event.failure.message;

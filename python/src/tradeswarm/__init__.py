@@ -3,6 +3,7 @@
 from typing import TYPE_CHECKING
 
 from .engine import EngineError, EngineNotFoundError, engine_command
+from .strategy.advisers import Advice
 from .strategy.base import Strategy
 from .strategy.books import Book, Books, Level
 from .strategy.indicator import Indicator
@@ -32,6 +33,7 @@ else:
 
 __all__ = [
     "Adjustment",
+    "Advice",
     "Bar",
     "Bars",
     "Book",

@@ -1,9 +1,9 @@
 import type { Answer } from "../port.ts";
-import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import { BudgetPace } from "./budget-pace.ts";
-import type { ModelAnswer, ModelRequest, TokenUsage } from "./model-protocol.ts";
+import { billFor, billOf, correctionOf, dailyShortfall, expenseOf } from "./model-budget.ts";
+import type { ModelAnswer, ModelRequest } from "./model-protocol.ts";
 import { MODEL_SERVICE, NO_USAGE } from "./model-protocol.ts";
-import { bytesOf, knownCostMicroUsd, requestBytesMax, tokensOf, worstUsage } from "./prices.ts";
+import { bytesOf, requestBytesMax, worstUsage } from "./prices.ts";
 import type { TradingSession } from "./trading-session.ts";
 
 /** Requests that outlived their decisions. More of them mean that the service has hung. */
@@ -22,14 +22,15 @@ export class MeteredModel {
 
   ask(decision: string, request: ModelRequest, done: (answer: ModelAnswer) => void): void {
     const { account, agent } = this.#session;
+    const { budget } = this.#session.settings;
     const { model } = request;
     const bytes = bytesOf(request);
     const worst = worstUsage(request, bytes);
-    const reserved = this.#expenseOf(worst, knownCostMicroUsd(model, worst));
+    const reserved = expenseOf(billFor(model, worst), account.day, budget);
     const shortfall =
       bytes > requestBytesMax(model)
         ? `the conversation has ${bytes} bytes, and may have ${requestBytesMax(model)}`
-        : this.#shortfall(reserved);
+        : dailyShortfall(budget, account.spentToday(), reserved);
     if (shortfall !== undefined) return done({ failure: { kind: "overBudget", message: shortfall }, usage: NO_USAGE });
     if (this.#waiting.size >= UNANSWERED_MAX)
       return done({
@@ -40,15 +41,10 @@ export class MeteredModel {
     const askedNs = agent.nowNs;
     const question = agent.ask(MODEL_SERVICE, request, model.latency === undefined ? {} : { latencyNs: model.latency });
     this.#waiting.set(question, (answer) => {
-      const usage = answer.usage ?? worst;
-      const cost = knownCostMicroUsd(model, usage) ?? answer.billedMicroUsd;
-      const paid = this.#expenseOf(usage, cost);
-      const { millionths, tokens } = paid;
-      account.spend({
-        day: reserved.day,
-        millionths: millionths - reserved.millionths,
-        tokens: tokens - reserved.tokens,
-      });
+      const bill = billOf(answer, model, worst);
+      const { tokens, microUsd: cost } = bill;
+      const paid = expenseOf(bill, account.day, budget);
+      account.spend(correctionOf(reserved, paid));
       this.pace.onPaid(decision, { reserved, paid });
       const said =
         "reply" in answer
@@ -74,23 +70,5 @@ export class MeteredModel {
         ? (answer as ModelAnswer)
         : { failure: { kind: "brokenAnswer", message: error }, usage: null },
     );
-  }
-
-  /** An unknown cost is not booked. */
-  #expenseOf(usage: TokenUsage, costMicroUsd = 0): Expense {
-    const { account, settings } = this.#session;
-    const millionths = Math.ceil(costMicroUsd * (settings.budget.usdRate ?? 1));
-    return { day: account.day, millionths, tokens: tokensOf(usage) };
-  }
-
-  #shortfall(wanted: Expense): string | undefined {
-    const { usdPerDay, tokensPerDay, usdRate = 1 } = this.#session.settings.budget;
-    const spent = this.#session.account.spentToday();
-    const usd = ({ millionths }: Expense): number => millionths / usdRate / 1e6;
-    if (spent.tokens + wanted.tokens > tokensPerDay)
-      return `budget.tokensPerDay is ${tokensPerDay}: ${spent.tokens} are spent, and the next request may take ${wanted.tokens}`;
-    if (usd(spent) + usd(wanted) > usdPerDay)
-      return `budget.usdPerDay is ${usdPerDay}: ${usd(spent).toFixed(4)} are spent, and the next request may cost ${usd(wanted).toFixed(4)}`;
-    return undefined;
   }
 }

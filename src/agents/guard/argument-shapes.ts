@@ -153,7 +153,12 @@ export const FEED = optional(
   }),
 );
 
-export const ASK = optional(fields<AskOptions>({ latencyNs: optional(DURATION) }));
+export const ASK = optional(
+  fields<AskOptions>({
+    latencyNs: optional(DURATION),
+    tag: optional(valueThat("a text of up to 200 characters", (tag) => typeof tag === "string" && tag.length <= 200)),
+  }),
+);
 
 export const AMOUNT = numberThat("a whole number above 0", (value) => Number.isSafeInteger(value) && value > 0);
 export const FINITE = numberThat("a finite number", Number.isFinite);

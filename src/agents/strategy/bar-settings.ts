@@ -2,6 +2,7 @@ import { parseInterval } from "../../core/bar-interval.ts";
 import { fields, numberThat, optional, valueThat } from "../guard/shape.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
 import { BOOK_SETTINGS, type BookSettings } from "./books/book-settings.ts";
+import type { LoadedAdvisers } from "../advice/adviser.ts";
 
 /** A strategy's `export const bars`. */
 export interface BarSettings {
@@ -25,6 +26,8 @@ export interface BarSettings {
   readonly migrate?: (state: unknown, version: number) => unknown;
   /** The file's `export const books`, which travels with these. */
   readonly books?: BookSettings;
+  /** The same for its `advisers`, once they are checked. */
+  readonly advisers?: LoadedAdvisers;
 }
 
 const isInterval = (value: unknown): boolean => typeof value === "string" && parseInterval(value) !== undefined;
@@ -46,6 +49,9 @@ export const BAR_SETTINGS = fields<BarSettings>({
   symbols: optional(valueThat("a list of symbols", (list) => Array.isArray(list) && list.length > 0)),
   stateVersion: optional(numberThat("a whole number", Number.isInteger)),
   books: optional(BOOK_SETTINGS),
+  advisers: optional(
+    valueThat("an export of its own", (value) => (value as LoadedAdvisers | null)?.byName instanceof Map),
+  ),
   migrate: optional(valueThat("a function", (value) => typeof value === "function")),
 });
 

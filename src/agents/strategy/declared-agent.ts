@@ -35,6 +35,12 @@ export function settingsOfExports({ bars, books }: { bars?: unknown; books?: unk
   return isMeant ? { ...(isObject(bars) && bars), books } : bars;
 }
 
+/** Adds a strategy's advisers to those settings. */
+export function withAdvisers(settings: unknown, advisers: BarSettings["advisers"]): unknown {
+  if (advisers === undefined) return settings;
+  return { ...(isObject(settings) && settings.constructor === Object && settings), advisers };
+}
+
 export function barSettingsOf(create: AgentFactory<never>): BarSettings | undefined {
   return (create as { readonly bars?: BarSettings }).bars;
 }
@@ -61,6 +67,7 @@ export class DeclaredAgent {
   readonly isOnBars: boolean;
   /** Nothing would call it unless other agents write to it. */
   isIdle = false;
+  hasOnAnswer = false;
   /** The one whose bars `onBar` gets, unless it has `onBars` too. */
   readonly market: Market;
   /** The markets whose bars it follows and trades on, venue by venue. */
@@ -92,6 +99,7 @@ export class DeclaredAgent {
     this.handlers = guard.create(() => {
       const handlers = this.#makeFitting(create, choice);
       this.isIdle = !("onStart" in handlers || "onBar" in handlers || "onBars" in handlers || "onBook" in handlers);
+      this.hasOnAnswer = "onAnswer" in handlers;
       this.#checked(() => this.#openForecasters(marketsOf(handlers)));
       return handlers;
     });
@@ -129,7 +137,9 @@ export class DeclaredAgent {
   /** @throws {UserError} if its declarations do not fit bars of that length */
   universe(intervalMs: number, traitsOf?: UniverseOptions["traitsOf"]): Universe {
     const { markets } = this;
-    const isOnBooksOnly = this.settings.books !== undefined && Object.keys(this.settings).length === 1;
+    const isOnBooksOnly =
+      this.settings.books !== undefined &&
+      Object.keys(this.settings).every((key) => key === "books" || key === "advisers");
     const preloads = this.isStrategy && this.#reach.rules.series && !(isOnBooksOnly && this.#indicators.length === 0);
     const settings = preloads ? this.settings : { ...this.settings, preload: 0 };
     return this.#checked(() => {

@@ -5,7 +5,7 @@ import { isMaker } from "../../runs/performance/maker/maker-result.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { latencyText, type MarketModel, withLatency } from "../layers/market-layers.ts";
-import type { CheckSubject } from "./subject.ts";
+import { type CheckSubject, unfinishedCheck } from "./subject.ts";
 
 export interface HarderMarket {
   readonly check: "latency" | "queue";
@@ -42,8 +42,7 @@ export async function tryHarderMarkets(
       findings.push(findingOf(row, record, check === "latency" ? `, ${latencyText(marketModel)}` : ""));
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      const sentence = `The ${check} check did not finish: ${error.message.split("\n")[0]}.`;
-      findings.push({ check, severity: "warning", sentence });
+      findings.push(unfinishedCheck(check, error));
     }
   }
   return { rows, findings };

@@ -8,6 +8,7 @@ import type { CheckSubject } from "./subject.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import { namesText } from "../../core/names-text.ts";
 import { makingText, stampingText } from "../extra-data.ts";
+import { NewQuestion } from "../answers.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
@@ -16,13 +17,19 @@ const FAILURES = ["critical", "warning", "not checked"] as const;
 
 /** Cuts the data off when an order was sent. Runs are deterministic, so one changed order proves a look ahead. */
 export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Finding, "check">> {
-  const { record, rerun, settings, isThorough = false } = subject;
+  const { record, freeRerun: rerun = subject.rerun, settings, isThorough = false } = subject;
   const checkpoints = subject.checkpoints.slice(0, isThorough ? undefined : ORDER_CUTS);
   const cutter = new FileCutter(settings.timeZone);
   // First with whole files, to tell chance from foresight and to learn what the agent reads.
   const whole = new OrderTape();
   const lastMs = Math.max(record.startMs + 1, checkpoints.at(-1)?.[0] ?? 0);
-  await cutter.during(Infinity, () => rerun({ toMs: lastMs, onCommand: whole.onCommand }));
+  try {
+    await cutter.during(Infinity, () => rerun({ toMs: lastMs, onCommand: whole.onCommand }));
+  } catch (error) {
+    if (!(error instanceof NewQuestion)) throw error;
+    const sentence = "A second run asked an adviser other questions: keep Math.random and the clock out of its facts.";
+    return { severity: "critical", sentence };
+  }
   const strayMs = firstDifference(checkpoints, whole.checkpoints);
   if (strayMs !== undefined) {
     const sentence = `A second run sent other orders by ${timeText(strayMs)}: use agent.random and the bar's times, not Math.random or the clock.`;

@@ -3,7 +3,7 @@ import { percentText, plural } from "../../runs/performance/figure-text.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { checkLookAhead } from "./look-ahead.ts";
-import type { CheckSubject } from "./subject.ts";
+import { type CheckSubject, unfinishedCheck } from "./subject.ts";
 import { checkWarmUp } from "./warm-up.ts";
 import { withLatency } from "../layers/market-layers.ts";
 import { isOfMaker } from "./harder-markets.ts";
@@ -30,11 +30,7 @@ export async function rerunChecks(subject: CheckSubject, onCheck?: (check: strin
       if (outcome !== undefined) findings.push({ check, ...outcome });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      findings.push({
-        check,
-        severity: "warning",
-        sentence: `The ${check} check did not finish: ${error.message.split("\n")[0]}.`,
-      });
+      findings.push(unfinishedCheck(check, error));
     }
   }
   return findings;

@@ -3,6 +3,10 @@ import type { BacktestOptions, BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import type { UnseenData } from "./unseen-data.ts";
+import type { UserError } from "../../core/errors.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { NewQuestion } from "../answers.ts";
+import { ModelStop } from "../model-stop.ts";
 
 /** A finished backtest, and the means to run it again. */
 export interface CheckSubject {
@@ -18,4 +22,17 @@ export interface CheckSubject {
   readonly outsideTests?: readonly OutsideTest[];
   /** Must load the agent anew, so that it keeps nothing and reads its files again. */
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;
+  /** The same, but it never asks a model, even if the user has allowed that. */
+  readonly freeRerun?: CheckSubject["rerun"];
+}
+
+/** What a check says whose rerun has ended early. */
+export function unfinishedCheck(check: string, error: UserError): Finding {
+  const [reason] = error.message.split("\n");
+  if (error instanceof NewQuestion) {
+    const sentence = `The ${check} check would ask the advisers new questions: --confirm-cost pays for them, within the cap.`;
+    return { check, severity: "not checked", sentence };
+  }
+  const severity = error instanceof ModelStop ? "not checked" : "warning";
+  return { check, severity, sentence: `The ${check} check did not finish: ${reason}.` };
 }

@@ -13,10 +13,13 @@ import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
 import { CONFIRM_COST, LUCK_SHAPE, workersFor } from "./workers.ts";
 import { type DatedTrade, RecordDays } from "../../runs/performance/record-days.ts";
+import { openAdvice } from "../advice/open-advice.ts";
 
 export interface BacktestCall extends LabOptions, LuckRequest {
   /** `false` skips the reruns, as `--no-check` does; `true` adds those of `--check`. */
   readonly check?: boolean;
+  /** Fixed answers to compare the advisers' model with, such as "risk.share=1". */
+  readonly against?: string | readonly string[];
 }
 
 /** What a run did. Times are Unix milliseconds, and money is in the account's currency. */
@@ -48,16 +51,23 @@ export function backtest(options: BacktestCall): Promise<BacktestResult> {
 
 async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   const started = new Date();
-  using prepared = await prepare("backtest", options, { check: z.boolean(), ...LUCK_SHAPE });
-  const { file, sources, inputs, settings } = prepared;
-  const { runs, check, luck } = options;
+  using prepared = await prepare("backtest", options, {
+    check: z.boolean(),
+    against: z.string().or(z.array(z.string())),
+    ...LUCK_SHAPE,
+  });
+  const { file, sources } = prepared;
+  const { runs, check, luck, against } = options;
+  const request = { ...options, against: typeof against === "string" ? [against] : against };
+  await using advice = await openAdvice({ ...prepared, request, runs });
+  const { inputs, settings } = advice ?? prepared;
   const data = sources.data.filter((source) => typeof source === "string");
   const hasArrays =
     data.length < sources.data.length || (sources.extraData ?? []).some((each) => each.data !== undefined);
   if (runs !== undefined && (file === undefined || hasArrays))
     throw new UserError("backtest: runs: a stored run must be repeatable, so its strategy and data must be files");
   checkRequest(options, { file, inputs, runs: 1, option: CONFIRM_COST });
-  const real = await runChecked({
+  const alone = await runChecked({
     file,
     inputs,
     settings,
@@ -66,7 +76,9 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
     isCompared: false,
     isCostConfirmed: options.confirmCost,
     keepsConsole: true,
+    onDecision: advice?.onDecision,
   });
+  const real = (await advice?.compared(alone)) ?? alone;
   const checked = luck === undefined ? real : await withLuck(real, luck, workersFor({ file, inputs, settings }), runs);
   const stored =
     runs === undefined || file === undefined
@@ -80,6 +92,7 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
           inputs,
           settings,
         });
+  if (stored !== undefined) advice?.storeDecisions(stored.directory.path);
   const results =
     stored?.results ?? resultsOf({ ...checked.record, trials: { sharpes: [performanceOf(checked.record).sharpe] } });
   return { ...backtestSummary(checked, results, stored?.directory.path), ...tradingOf(checked.record) };

@@ -5,7 +5,7 @@ import * as z from "zod";
 import { isObject } from "../../agents/guard/shape.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { BarSettings } from "../../agents/strategy/bar-settings.ts";
-import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { onBarsOf, withAdvisers } from "../../agents/strategy/declared-agent.ts";
 import { errorMessage, UserError } from "../../core/errors.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 import { nearest } from "../../core/suggestion.ts";
@@ -29,6 +29,7 @@ import type { BookSettings } from "../../agents/strategy/books/book-settings.ts"
 import { AN_ORDER_RATE, parseOrderRate } from "../ticks/order-rate.ts";
 import { withRawImported } from "../../data/raw-markets.ts";
 import { withUsualFees } from "../books/usual-fees.ts";
+import type { AdviceRequest } from "../advice/advised.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -36,7 +37,7 @@ export type Rate = number | Exclude<RateText, 0>;
 export type Data = string | readonly string[] | Readonly<Record<string, BarArrays>>;
 
 /** What `backtest` and `sweep` share. Each option means what the flag of that name does (docs/reference/cli.md). */
-export interface LabOptions extends Overrules {
+export interface LabOptions extends Overrules, AdviceRequest {
   /** A strategy's file, or its default export. For a swarm: a list of files, or a YAML file with `members`. */
   readonly strategy: string | readonly string[] | AgentFactory<never>;
   /** `--weight`: by member of a swarm, its share of the cash relative to the others. */
@@ -45,6 +46,8 @@ export interface LabOptions extends Overrules {
   readonly bars?: BarSettings;
   /** The same for `books`. */
   readonly books?: BookSettings;
+  /** The same for `advisers`. */
+  readonly advisers?: Readonly<Record<string, unknown>>;
   readonly data: Data;
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly from?: string | Date;
@@ -132,6 +135,11 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   weights: z.record(text, z.number().min(0)),
   bars: bySymbol,
   books: bySymbol,
+  advisers: bySymbol,
+  model: text.or(bySymbol),
+  modelBudget: bySymbol,
+  maxCost: positive,
+  maxTokens: z.int().min(0),
   holds: z.record(text, positive),
   data,
   parameters: bySymbol,
@@ -201,7 +209,7 @@ export async function prepare(
 ): Promise<Prepared> {
   checkOptions(call, options, { ...SHAPE, ...more });
   const { strategy, runs } = options;
-  for (const name of ["bars", "books"] as const)
+  for (const name of ["bars", "books", "advisers"] as const)
     if (typeof strategy !== "function" && options[name] !== undefined)
       throw new UserError(`${call}: ${name}: a strategy's file exports its own`);
   using written = new DisposableStack();
@@ -222,7 +230,9 @@ async function load(
   options: LabOptions,
 ): Promise<Omit<Prepared, keyof Disposable>> {
   const { books, holds, market } = options;
-  const bars = books === undefined ? options.bars : { ...options.bars, books };
+  const advisers =
+    options.advisers && (await import("../../runs/inputs/load-advisers.ts")).loadAdvisers(options.advisers);
+  const bars = withAdvisers(books === undefined ? options.bars : { ...options.bars, books }, advisers);
   const [from, to] = [options.from, options.to].map((time) => (time instanceof Date ? time.toISOString() : time));
   const [tick, lot, minNotional] = [options.tick, options.lot, options.minNotional].map((given) =>
     eachValue<string | number, string>(given, (step) =>

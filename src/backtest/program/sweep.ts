@@ -17,6 +17,7 @@ import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
 import { CONFIRM_COST, LUCK_SHAPE, workersFor } from "./workers.ts";
 import { throwDescribed } from "../../core/errors.ts";
+import { openAdvice } from "../advice/open-advice.ts";
 
 export interface SweepCall
   extends
@@ -70,7 +71,9 @@ export function sweep(options: SweepCall): Promise<SweepResult> {
 
 async function runSweepCall(options: SweepCall): Promise<SweepResult> {
   using prepared = await prepare("sweep", options, SHAPE);
-  const { file, swarm, inputs, settings } = prepared;
+  const { file, swarm } = prepared;
+  await using advice = await openAdvice({ ...prepared, request: options, runs: options.runs });
+  const { inputs, settings } = advice ?? prepared;
   const { where = [], search = "grid", seeds = 1, objective = "sharpe", cache = true, trials = 100 } = options;
   const vary = Object.entries({ ...options.vary }).map(([name, values]) =>
     typeof values === "string" ? `${name}=${values}` : { name, values: [...new Set(values)] },

@@ -30,6 +30,7 @@ export function workersFor({ file, inputs, settings, workers = Infinity, signal 
   };
   return {
     inputs: sweepInputsOf(file, inputs, settings),
+    askModel: inputs.askModel,
     workers: file === undefined ? 1 : Math.min(workers, availableParallelism()),
     remote: file === undefined ? { run: runHere } : undefined,
   };

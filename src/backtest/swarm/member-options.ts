@@ -17,6 +17,8 @@ import { type BacktestSettings, type FittedTrader, settingsOf } from "../setting
 import { isMeantBy, venueNamesOf } from "../venues/venue-names.ts";
 import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
 import { declaresBooks } from "../books/staged-books.ts";
+import { dividedAdvice } from "../../agents/advice/adviser.ts";
+import { advisersOf } from "../advice/advised.ts";
 
 export interface MemberOptions {
   readonly name: string;
@@ -63,6 +65,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]));
   checkPeriod(swarm, options.bars.intervalMs);
 
+  const advised = new Set(advisersOf(options.agent).map(({ member }) => member));
   const members = swarm.members.map((member, at): MemberOptions => {
     const { name, weight } = member;
     if (weight > 0 && shares[at] === 0)
@@ -75,6 +78,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
       name,
       weights: undefined,
       traders: undefined,
+      advice: advised.has(name) ? settings.advice && dividedAdvice(settings.advice, advised.size) : undefined,
       onDivided: undefined,
       parameters: member.parameters,
       cash,

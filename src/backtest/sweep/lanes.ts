@@ -1,6 +1,7 @@
 import type { SeriesSupply } from "../luck/series-supply.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
+import type { AskModel } from "../answers.ts";
 
 /** Where a backtest runs: on a thread or on another machine. */
 export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
@@ -13,6 +14,7 @@ export interface Workers {
   readonly remote?: Lane | undefined;
   /** For the luck test of a run with Python's `series=`. */
   readonly series?: SeriesSupply | undefined;
+  readonly askModel?: AskModel | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;
 }
@@ -22,9 +24,9 @@ export class Lanes implements AsyncDisposable {
   readonly #onProgress: Workers["onProgress"];
   readonly #closing = new AbortController();
 
-  constructor({ inputs, workers, remote, signal, onProgress }: Workers) {
+  constructor({ inputs, workers, remote, signal, onProgress, askModel }: Workers) {
     const ended = AbortSignal.any([this.#closing.signal, signal ?? this.#closing.signal]);
-    this.all = Array.from({ length: workers }, () => remote ?? new SweepThread(inputs, ended, workers));
+    this.all = Array.from({ length: workers }, () => remote ?? new SweepThread(inputs, ended, workers, askModel));
     this.#onProgress = onProgress;
   }
 

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { rulesOf } from "../../core/rules.ts";
@@ -21,6 +22,9 @@ import { spooledBars, type SpooledBars } from "../../data/spooled-bars.ts";
 import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
 import { type Probe, type Probed, probeRun } from "../stress/probe.ts";
 import type { Value } from "./space.ts";
+import { BytesMax } from "../../store/bounded-read.ts";
+import { ofServices, type RecordedAnswer } from "../answers.ts";
+import { ModelStop } from "../model-stop.ts";
 
 /** What all runs of a sweep share. */
 export interface SweepInputs {
@@ -49,6 +53,8 @@ export interface RunTask {
   readonly needsRecord?: boolean;
   /** Whether that record gets a report. Otherwise it is for a walk-forward, which reads only its days and fills. */
   readonly isReported?: boolean;
+  /** Those of an earlier run of this task, since a service may answer otherwise each time. */
+  readonly answers?: string | undefined;
 }
 
 /** The first bar after a warm-up. */
@@ -70,6 +76,8 @@ export interface RunSummary {
   readonly lacksHistory?: boolean;
   readonly record?: BacktestRecord;
   readonly probed?: Probed;
+  /** What services have answered, packed. */
+  readonly answers?: string;
 }
 
 export type RunAnswer = RunSummary | { readonly failure: string };
@@ -122,14 +130,29 @@ export async function runVariant(
   load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
 ): Promise<RunAnswer> {
   try {
-    return await runTask(task, shared, async (variant) => {
+    let answers: RecordedAnswer[] = [];
+    const summary = await runTask(task, shared, async (variant) => {
       const { create: agent, services } = await load();
-      return (await runWithServices(withAgent(variant, agent, task), services)).record;
+      const ended = await runWithServices(withAgent(variant, agent, task), services, unpacked(task.answers));
+      answers = ofServices(ended.answers);
+      return ended.record;
     });
+    return answers.length === 0 ? summary : { ...summary, answers: packed(answers) };
   } catch (error) {
+    if (error instanceof ModelStop) throw error;
     if (error instanceof UserError) return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };
     throw error;
   }
+}
+
+function packed(answers: readonly RecordedAnswer[]): string {
+  return deflateRawSync(JSON.stringify(answers)).toString("base64");
+}
+
+function unpacked(text: string | undefined): RecordedAnswer[] {
+  if (text === undefined) return [];
+  const bytes = inflateRawSync(Buffer.from(text, "base64"), { maxOutputLength: BytesMax.state });
+  return JSON.parse(bytes.toString()) as RecordedAnswer[];
 }
 
 /** A struck history can end before a swarm's slow member has warmed up. With a stated end, that is no error. */

@@ -179,12 +179,14 @@ export class SweepRunner {
   /** Runs variants again for their trades, which also shows whether their results repeat. Only the first gets a report. */
   recordsOf(variants: readonly Variant[]): Promise<BacktestRecord[]> {
     return inParallel(this.#lanes, variants, async (variant, lane) => {
-      const [{ parameters, seed, fromMs, trial }] = variant.runs;
+      const [first] = variant.runs;
+      const { parameters, seed, fromMs, trial, answers = this.#cache?.read(first)?.answers } = first;
       const answer = await lane.run({
         parameters,
         seed,
         fromMs,
         ...this.#history,
+        ...(answers !== undefined && { answers }),
         needsRecord: true,
         isReported: variant === variants[0],
       });
@@ -201,7 +203,8 @@ export class SweepRunner {
 
   async #run(task: RunTask, lane: Lane): Promise<Outcome> {
     const { cache, walkForward, objective } = this.#plan;
-    const known = cache ? this.#cache?.read(task) : undefined;
+    // Advisers have their own cache, whose answers must count towards the cap.
+    const known = cache && this.#plan.askModel === undefined ? this.#cache?.read(task) : undefined;
     const answer = known ?? (await lane.run(task));
     if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
     if (known === undefined) this.#cache?.write(task, answer);
@@ -213,6 +216,7 @@ export class SweepRunner {
       fills,
       lacksHistory,
       lateStart,
+      ...(this.#cache === undefined && answer.answers !== undefined && { answers: answer.answers }),
       isCached: known !== undefined,
       training: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
     };

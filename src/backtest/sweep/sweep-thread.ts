@@ -24,7 +24,9 @@ import { WatchWord } from "../../runs/watchdog/watch-state.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { parametersText } from "./space.ts";
-import type { Watched, WorkerMessage } from "./sweep-worker.ts";
+import type { Watched, WorkerData, WorkerMessage } from "./sweep-worker.ts";
+import { serveModel } from "../advice/model-channel.ts";
+import type { AskModel } from "../answers.ts";
 
 export const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
 const LOOK_MS = 100;
@@ -42,6 +44,8 @@ const blocked = new Set<Worker>();
 export class SweepThread {
   readonly #inputs: SweepInputs;
   readonly #signal: AbortSignal;
+  readonly #askModel: AskModel | undefined;
+  readonly #modelStop = new AbortController();
   readonly #env: NodeJS.ProcessEnv;
   #worker: Worker | undefined;
   #watched: Watched | undefined;
@@ -53,9 +57,10 @@ export class SweepThread {
   #losses = 0;
 
   /** @param threads how many share the machine's memory */
-  constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1) {
+  constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1, askModel?: AskModel) {
     this.#inputs = inputs;
-    this.#signal = signal;
+    this.#askModel = askModel;
+    this.#signal = AbortSignal.any([signal, this.#modelStop.signal]);
     this.#threads = threads;
     this.#env = environmentFor(inputs);
     const givenBytes = givenHeapBytes();
@@ -125,11 +130,15 @@ export class SweepThread {
 
   #start(): Worker {
     const resourceLimits = { maxOldGenerationSizeMb: Math.floor(this.#heapBytes / MIB) };
+    const modelPort = this.#askModel && serveModel(this.#askModel, (error) => this.#modelStop.abort(error));
+    const workerData: WorkerData = { inputs: this.#inputs, modelPort };
     // An error between two runs belongs to neither; the next one starts a new thread.
-    return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits, env: this.#env }).on(
-      "error",
-      () => undefined,
-    );
+    return new Worker(WORKER_URL, {
+      workerData,
+      transferList: modelPort ? [modelPort] : [],
+      resourceLimits,
+      env: this.#env,
+    }).on("error", () => undefined);
   }
 
   #watch(worker: Worker, lost: AbortController): NodeJS.Timeout {

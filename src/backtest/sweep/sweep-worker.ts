@@ -1,10 +1,16 @@
-import { parentPort, workerData } from "node:worker_threads";
+import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
 import { openInputs, runVariant } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
+import { askThrough } from "../advice/model-channel.ts";
+
+export interface WorkerData {
+  readonly inputs: SweepInputs;
+  readonly modelPort: MessagePort | undefined;
+}
 
 /** The memory in which the parent follows a run. */
 export interface Watched {
@@ -16,9 +22,9 @@ export interface Watched {
 export type WorkerMessage = Watched | RunAnswer;
 
 parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies Watched);
-const inputs = workerData as SweepInputs;
+const { inputs, modelPort } = workerData as WorkerData;
 const { agentPath = "" } = inputs;
-const shared = openInputs(inputs);
+const shared = { ...openInputs(inputs), askModel: modelPort && askThrough(modelPort) };
 // What an agent logs would be repeated for every run.
 for (const stream of [process.stdout, process.stderr]) stream.write = (): boolean => true;
 parentPort?.on(

@@ -5,13 +5,13 @@ import { Outside } from "../../kernel/outside.ts";
 import { serviceOfMember } from "../../runs/inputs/swarm-module.ts";
 import { DecisionLog } from "../../trading/decision-log.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
-import { askService, type BarQuestion, type RecordedAnswer } from "../answers.ts";
+import { askAdviser, askService, type BarQuestion, type RecordedAnswer } from "../answers.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import { OrderTape } from "../order-tape.ts";
 import { backtest, type BacktestOptions } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
-import type { CappedModel } from "./capped-model.ts";
+import type { CappedModel } from "../capped-model.ts";
 import { withTrader } from "./cast-trader.ts";
 import type { CandleTrader } from "./cast-trader.ts";
 import { tradedSeries } from "./fit-trader.ts";
@@ -31,7 +31,7 @@ interface TraderJob {
   readonly settings: BacktestSettings;
   /** Replaces some of those, as another history does. */
   readonly variant?: Omit<BacktestOptions, "agent">;
-  readonly model: Pick<CappedModel, "answer">;
+  readonly model: Pick<CappedModel, "answer"> & Partial<Pick<CappedModel, "advise">>;
   /** Called before each request. */
   readonly onProgress?: (share: number, timeMs: number) => void;
 }
@@ -72,7 +72,8 @@ export async function runTrader(
   const outside = new Outside(inputs.services);
   const answerTo = async (question: BarQuestion): Promise<RecordedAnswer> => {
     const { key, askedNs, latencyNs = 0, service } = question;
-    // Only the question of a trader has a key. The others come from members that are code.
+    if (question.isAdvice === true) return askAdviser(model.advise, question);
+    // Of the rest, only the question of a trader has a key. The others come from members that are code.
     if (key === undefined) return askService(outside, question);
     onProgress?.(askedNs / 1e6 / (lastMs - firstMs), firstMs + askedNs / 1e6);
     const asker = members.find(({ name }) => service === serviceOfMember(name, MODEL_SERVICE)) ?? trader;
@@ -92,7 +93,7 @@ export async function runTrader(
     outside.close();
   }
 
-  const allTotals = log.totals;
+  const allTotals = log.totals.filter(({ adviser }) => adviser === undefined);
   const silent = (members.length > 0 ? members : [trader]).find(
     ({ name }) => !allTotals.some(({ agent }) => agent === name),
   );

@@ -35,10 +35,14 @@ import { divisionText, type VenuePart } from "../../backtest/venues/backtest-ven
 import { stepToPaper, stepToStress } from "./steps-after.ts";
 import { harderMarketsText } from "../../backtest/checks/harder-markets.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";
+import type { AdviceFlags } from "./advice-flags.ts";
+import { adviceLines, withoutAgainst } from "./advice-text.ts";
+import { openAdvisers } from "./open-advisers.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
-export interface BacktestCommandOptions extends BacktestFlags, LuckRequest, MarketFlags, PythonFlags {
+export interface BacktestCommandOptions extends AdviceFlags, BacktestFlags, LuckRequest, MarketFlags, PythonFlags {
+  readonly against?: readonly string[];
   readonly workers?: number;
   readonly check?: boolean;
   readonly cache?: boolean;
@@ -74,8 +78,12 @@ export async function backtestCommand(
   const started = new Date();
   try {
     const code = codeFiles(file);
-    const inputs = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
-    const settings = { ...withUsualFees(given, inputs, options.fee), marketModel: marketModelOf(options, inputs) };
+    const loaded = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
+    const settled = { ...withUsualFees(given, loaded, options.fee), marketModel: marketModelOf(options, loaded) };
+    const unadvised = { file, inputs: loaded, settings: settled };
+    await using paying = new AsyncDisposableStack();
+    const advice = paying.use(await openAdvisers(unadvised, options, bar));
+    const { inputs, settings } = advice ?? unadvised;
     bar.clear();
     // V8 may otherwise double it during a long recording, although no more is in use.
     if (inputs.book !== undefined) keepYoungGenerationSmall();
@@ -90,7 +98,7 @@ export async function backtestCommand(
       isCostConfirmed: options.confirmCost === true,
       outsideTests: await outsideTestsOf(options),
     };
-    const isPlayedOnce = !checks.isChecked && !checks.isCompared;
+    const isPlayedOnce = !checks.isChecked && !checks.isCompared && options.against === undefined;
     const [book, ...otherBooks] = [inputs.book, ...(inputs.otherBooks ?? [])].map(
       (each) => each && { ...each, isPlayedOnce },
     );
@@ -104,6 +112,7 @@ export async function backtestCommand(
               inputs: { ...inputs, book, otherBooks },
               settings,
               show: (share, text) => bar.update(share, text),
+              onDecision: advice?.onDecision,
               onDivided: isTold
                 ? (venues, currency) => logInstruments(terminal, { instruments: [], venues, currency })
                 : undefined,
@@ -115,6 +124,7 @@ export async function backtestCommand(
             checks,
             { ...options, bar },
           );
+    if (advice !== undefined) checked = await advice.compared(checked, (share, text) => bar.update(share, text));
     bar.clear();
     const { luck } = options;
     if (luck !== undefined) {
@@ -133,6 +143,8 @@ export async function backtestCommand(
       inputs,
       settings,
     });
+    advice?.storeDecisions(directory.path);
+    await paying.disposeAsync();
     const { record, layers, harderMarkets } = checked;
     // A queue's worker could not print the division at the start.
     if (isTold) logInstruments(terminal, options.queueUrl === undefined ? { ...record, venues: undefined } : record);
@@ -141,9 +153,11 @@ export async function backtestCommand(
     else {
       const tables = [harderMarkets && harderMarketsText(harderMarkets), layers && layersText(layers)];
       const table = tables.filter((text) => text !== undefined).join("\n") || undefined;
-      const summary = resultsText(notices.withoutRepeats(withoutLuck(results)), table);
-      terminal.out(`${summary}${luckLines(checked.luck, results)}Report: ${directory.report}`);
+      const summary = resultsText(notices.withoutRepeats(withoutAgainst(withoutLuck(results))), table);
+      terminal.out(`${summary}${adviceLines(checked)}${luckLines(checked.luck, results)}Report: ${directory.report}`);
     }
+    if (isTold && advice !== undefined)
+      terminal.out(`Questions and answers: ${commandLine(["decisions", directory.path])}`);
     const hasShortLeg = results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks;
     const next = hasShortLeg ? stepToStress(args, named) : stepToPaper(named, { record, inputs, settings }, options);
     if (isTold && next !== undefined) terminal.out(next);

@@ -127,16 +127,19 @@ export function addBacktestFlags(command: Command): Command {
 
 /** The options that choose an AI trader and cap its cost. */
 export function addTraderFlags(command: Command): Command {
+  return addCapFlags(command.option("--trader <group>", "which AI trader, if the scenario has several"));
+}
+
+export function addCapFlags(command: Command): Command {
   return command
-    .option("--trader <group>", "which AI trader, if the scenario has several")
     .option(
       "--max-cost <usd>",
-      "spending limit for the AI trader's model, counting cached answers too (default: 10)",
+      "spending limit for language models, counting cached answers too (default: 10)",
       positive,
     )
     .option(
       "--max-tokens <count>",
-      "token limit for the AI trader's model (default: 5000000 if its price is unknown)",
+      "token limit for language models (default: 5000000 if a price is unknown)",
       wholeNumber,
     );
 }

@@ -7,6 +7,7 @@ import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
 import { portOption } from "../start/dashboard-program.ts";
+import { addAdviceFlags } from "./advice-flags.ts";
 
 export const BACKTEST_EXAMPLES = [
   ["tradeswarm backtest my-agent.ts --data btc-1h.csv", "tests a strategy on candles"],
@@ -24,7 +25,7 @@ export const BACKTEST_EXAMPLES = [
   ["tradeswarm backtest scenarios/ai/trader.yaml --data btc-1h.csv --max-cost 50", "tests an AI trader"],
 ] as const;
 
-const TRADER_FLAGS = ["--trader", "--against", "--anonymise", "--max-cost", "--max-tokens", "--dry-run"];
+const TRADER_FLAGS = ["--trader", "--anonymise", "--dry-run"];
 const STRATEGY_FLAGS = [
   "--compare",
   "--check",
@@ -38,7 +39,7 @@ const STRATEGY_FLAGS = [
 
 export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {
   addMarketFlags(addBacktestFlags(addPythonFlags(command)));
-  addTraderFlags(addLuckFlags(command, "the strategy"))
+  addTraderFlags(addAdviceFlags(addLuckFlags(command, "the strategy")))
     .description("test a strategy on candles, trades or order books, and report how far the result can be trusted")
     .argument(
       "<agent...>",
@@ -57,7 +58,7 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
     .option(
       "--against <other>",
-      "compare the AI trader with another scenario, group or setting, such as lessons.enabled=false; may be repeated",
+      "compare advisers with a fixed answer, such as risk.share=1, or the AI trader with another scenario, group or setting; may be repeated",
       (text, texts?: string[]) => collect(text, texts ?? []),
     )
     .option("--anonymise", "compare the AI trader with a copy that sees disguised names, dates and prices")

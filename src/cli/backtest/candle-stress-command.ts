@@ -29,6 +29,7 @@ import { withWorkers } from "./with-workers.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { stepToPaper, type Tested } from "./steps-after.ts";
+import { openAdvisers } from "./open-advisers.ts";
 
 const COLUMNS = 80;
 const DRAWN_COLUMNS = 60;
@@ -100,21 +101,22 @@ async function stressStrategy(
   extent: Extent,
   notices: DataNotices,
 ): Promise<Stressed> {
-  if ((options.trader ?? options.maxCost ?? options.maxTokens) !== undefined)
-    throw new UserError(`--trader, --max-cost and --max-tokens need a scenario with an AI trader, found ${file}`);
+  if (options.trader !== undefined) throw new UserError(`--trader needs a scenario with an AI trader, found ${file}`);
   const { sources, settings: given, swarm } = await requestOfFlags(file, options);
   const bar = new ProgressBar(createTerminal(options));
-  const inputs = await withConsole("stderr", () =>
+  const loaded = await withConsole("stderr", () =>
     loadInputs(sources, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
-  if (inputs.usualLayer !== undefined)
+  if (loaded.usualLayer !== undefined)
     throw new UserError(
       "stress --data redraws candles, and cannot serve a strategy with books: backtest it on the recording of a wild day",
     );
-  checkCandles([inputs.bars, ...inputs.others], "stress --data");
+  checkCandles([loaded.bars, ...loaded.others], "stress --data");
+  const unadvised = { file, inputs: loaded, settings: { ...given, marketModel: marketModelOf(options, loaded) } };
+  await using advice = await openAdvisers(unadvised, options, bar);
+  const { inputs, settings } = advice ?? unadvised;
   const isConfirmed = options.confirmCost === true;
   checkCostConfirmed({ file, inputs, runs: runsAtMost(extent), isConfirmed, option: CONFIRM_COST });
-  const settings = { ...given, marketModel: marketModelOf(options, inputs) };
   notices.beforeRun(inputs, [
     ...periodWarnings(inputs, sources),
     ...warningsOf(inputs, codeFiles(file), settings, swarm),

@@ -25,6 +25,8 @@ import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { fileOfList } from "../../runs/inputs/swarm-list.ts";
 import { memberLines } from "../../runs/report/results/member-panels.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";
+import type { AdviceFlags } from "./advice-flags.ts";
+import { openAdvisers } from "./open-advisers.ts";
 
 /** The options with a value that belong to the search. */
 const SEARCH_OPTIONS = [
@@ -41,6 +43,7 @@ const SEARCH_OPTIONS = [
 
 export interface SweepCommandOptions
   extends
+    AdviceFlags,
     BacktestFlags,
     LuckRequest,
     MarketFlags,
@@ -74,10 +77,13 @@ export async function sweepCommand(
   const bar = new ProgressBar(terminal);
   const withBook = { ...sources, readsBook: readsBook(options) };
   const code = codeFiles(file);
-  const inputs = await withConsole("stderr", () =>
+  const loaded = await withConsole("stderr", () =>
     loadInputs(withBook, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
-  const settings = { ...withUsualFees(given, inputs, options.fee), marketModel: marketModelOf(options, inputs) };
+  const settled = { ...withUsualFees(given, loaded, options.fee), marketModel: marketModelOf(options, loaded) };
+  const unadvised = { file, inputs: loaded, settings: settled };
+  await using advice = await openAdvisers(unadvised, options, bar);
+  const { inputs, settings } = advice ?? unadvised;
   const notices = new DataNotices(terminal, options);
   notices.beforeRun(inputs, inputs.warnings);
   const plan = { ...options, space, trials: options.trials ?? 100 };
@@ -131,7 +137,10 @@ function sweepText(sweep: JudgedSweep): string {
       ? []
       : [["The best variant's members", ...memberLines(members, sweep.best.startingCash)].join("\n").trimEnd()]),
     doubts
-      .filter(({ check }, at) => at < 2 || ["history", "failures", "objective", OWN_DATA].includes(check))
+      .filter(
+        ({ check }, at) =>
+          at < 2 || ["history", "failures", "objective", "advisers", "contamination", OWN_DATA].includes(check),
+      )
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
       .join("\n"),
   ].join("\n\n");

@@ -1,11 +1,12 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Windows } from "../../backtest/sweep/walk-forward.ts";
-import { addBacktestFlags, weightOption } from "./backtest-options.ts";
+import { addBacktestFlags, addCapFlags, weightOption } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
 import { aboveZero, collect } from "../shell/option-values.ts";
 import type { SweepCommandOptions } from "./sweep-command.ts";
+import { addAdviceFlags } from "./advice-flags.ts";
 
 export const SWEEP_EXAMPLES = [
   ["tradeswarm sweep my-agent.ts --data btc-1h.csv --vary fast=5..50:5 --vary slow=100,200", "tries every combination"],
@@ -55,6 +56,7 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
     )
     .option("--workers <count>", "number of threads (default and maximum: one per core)", aboveZero)
     .option("--no-cache", "repeat runs that are already in the cache");
+  addCapFlags(addAdviceFlags(command));
   addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search")))).action(
     async (files: string[], options: SweepCommandOptions) => {
       const { sweepCommand } = await import("./sweep-command.ts");

@@ -30,9 +30,7 @@ import { planTraders } from "./trader-plan.ts";
 import type { TraderFlags, TraderPlan } from "./trader-plan.ts";
 import { type CacheReach, TraderRuns } from "./trader-runs.ts";
 import { ownNotes } from "../../backtest/extra-data.ts";
-
-/** Below the folder of runs. */
-const CACHE_FILE = "model-answers.jsonl";
+import { CACHE_FILE } from "../../backtest/capped-model.ts";
 
 export interface TraderCommandOptions extends BacktestCommandOptions, TraderFlags {
   readonly dryRun?: boolean;

@@ -4,7 +4,8 @@ import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.t
 import { UserError } from "../../core/errors.ts";
 import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
-import { CappedModel, ModelStop } from "../../backtest/trader/capped-model.ts";
+import { CappedModel } from "../../backtest/capped-model.ts";
+import { ModelStop } from "../../backtest/model-stop.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
 import type { TraderRun } from "../../backtest/trader/run-trader.ts";
 import { modelFindings } from "../../backtest/trader/trader-report.ts";
@@ -69,7 +70,7 @@ export class TraderRuns {
     const hasServices = Object.keys(this.#plan.inputs.services).length > 0;
     for (const [at, entrant] of this.#plan.entrants.entries()) {
       if (!isPaid(entrant) || hasServices || !existsSync(this.#cacheFile)) continue;
-      const end = await this.#run(entrant, { answer });
+      const end = await this.#run(entrant, { answer, advise: answer });
       shares[at] = end instanceof ModelStop ? Math.min(0.99, this.#reached.share) : 1;
     }
     return { answers: this.#model.cached.requests, usd: this.#model.cached.microUsd / 1e6, shares };
@@ -95,7 +96,8 @@ export class TraderRuns {
   checkCostConfirmed(runs: number, { confirmCost = false }: LuckRequest): void {
     const { entrants, usdMax, tokensMax } = this.#plan;
     const [{ trader, expected }] = entrants;
-    const { inputs, settings, sources } = this.#plan;
+    const { settings, sources, paysAdvisers } = this.#plan;
+    const inputs = { ...this.#plan.inputs, askModel: paysAdvisers === true ? this.#model.advise : undefined };
     if (settings.traders !== undefined)
       checkCostConfirmed({ file: sources.agent, inputs, runs, isConfirmed: confirmCost, option: CONFIRM_COST });
     if (confirmCost || !isPaid(entrants[0])) return;
@@ -128,7 +130,7 @@ export class TraderRuns {
   }
 
   async #paying<Result>(work: () => Promise<Result>): Promise<Result> {
-    const paysModel = this.#plan.entrants.some(isPaid);
+    const paysModel = this.#plan.entrants.some(isPaid) || this.#plan.paysAdvisers === true;
     const { signal, release } = onInterrupt();
     signal.addEventListener("abort", () => this.#interrupt.abort());
     // With no answer to wait for, Ctrl-C may end the process at once.
@@ -142,7 +144,7 @@ export class TraderRuns {
     }
   }
 
-  async #run(entrant: Entrant, model: Pick<CappedModel, "answer">): Promise<TraderRun | ModelStop> {
+  async #run(entrant: Entrant, model: Pick<CappedModel, "answer" | "advise">): Promise<TraderRun | ModelStop> {
     const { entrants, inputs, settings, tokensMax } = this.#plan;
     let [firstMs, shownMs] = [Infinity, 0];
     const onProgress = (share: number, lastMs: number): void => {

@@ -17,6 +17,10 @@ import { ofMember } from "../../runs/inputs/swarm-module.ts";
 import { warningsOf } from "./backtest-command.ts";
 import { requestOfFlags } from "./backtest-options.ts";
 import { capsOf, type Entrant, entrantOf, type TraderFlags, type TraderPlan } from "./trader-plan.ts";
+import { modelsOf, usualTokensMax } from "../../backtest/advice/advice-session.ts";
+import { advisersOf, refuseAdviceOptions } from "../../backtest/advice/advised.ts";
+import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
+import { adviceRequestOf } from "./advice-flags.ts";
 
 /** Reads and checks everything before anything is paid. @throws {UserError} */
 export async function planSwarmTraders(file: string, flags: TraderFlags): Promise<TraderPlan> {
@@ -37,12 +41,20 @@ export async function planSwarmTraders(file: string, flags: TraderFlags): Promis
 
   const entrants = fitted.map(({ entrant }) => entrant);
   const traders = Object.fromEntries(fitted.map(({ trader }) => [trader.name, trader]));
+  const request = adviceRequestOf(flags);
+  const advice = advisersOf(inputs.agent).length > 0 ? adviceSettingsOf(request) : undefined;
+  if (advice === undefined)
+    refuseAdviceOptions(inputs.name, { model: request.model, modelBudget: request.modelBudget });
+  const models = advice === undefined ? [] : modelsOf(inputs, advice, request);
+  const { usdMax, tokensMax } = capsOf(entrants, flags);
   return {
     sources,
     inputs,
-    settings: { ...settings, traders },
+    settings: { ...settings, traders, ...(advice && { advice }) },
     entrants: [joined(inputs.name, entrants)],
-    ...capsOf(entrants, flags),
+    paysAdvisers: models.length > 0,
+    usdMax,
+    tokensMax: flags.maxTokens ?? Math.min(tokensMax, usualTokensMax(models)),
   };
 }
 

@@ -49,6 +49,7 @@ export async function withWorkers<Result>(
     return await work({
       series: python?.supply,
       inputs: sweepInputsOf(sources.agent, inputs, settings),
+      askModel: inputs.askModel,
       remote: fleet && { run: (task) => fleet.run({ kind: "sweep", ...task }) },
       workers: fleet?.lanes ?? Math.min(flags.workers ?? Infinity, availableParallelism()),
       signal,

@@ -17,7 +17,11 @@ export class Expenses implements DurableStage {
 
   /** An agent's total, rounded up to the reporting asset's smallest unit. */
   unitsOf(agent: number): Units {
-    return Math.ceil(((this.#byAgent.get(agent)?.totalMillionths ?? 0) * this.#unitsPerWhole) / 1e6);
+    return Math.ceil((this.millionthsOf(agent) * this.#unitsPerWhole) / 1e6);
+  }
+
+  millionthsOf(agent: number): number {
+    return this.#byAgent.get(agent)?.totalMillionths ?? 0;
   }
 
   onDay(agent: number, day: number): Expense {

@@ -10,7 +10,7 @@ import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
 import { FileWatch } from "../watchdog/file-watch.ts";
 import { standingFor } from "../../agents/parameters/use-in-source.ts";
-import { onBarsOf, settingsOfExports } from "../../agents/strategy/declared-agent.ts";
+import { onBarsOf, settingsOfExports, withAdvisers } from "../../agents/strategy/declared-agent.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { withModels } from "../../agents/models/with-models.ts";
 import { isPythonFile, pythonModelsOf, pythonModulesOf } from "../python/python-modules.ts";
@@ -18,6 +18,7 @@ import { sourceOf, viewOf } from "../code/kept-code.ts";
 import { scriptModulesOf } from "../code/script-modules.ts";
 import { isSwarmFile, isTrader, type Member, readSwarmFile, type Swarm } from "./swarm-file.ts";
 import { ofMember, swarmModuleOf } from "./swarm-module.ts";
+import { declaresAdvisers, type LoadedAdvisers } from "../../agents/advice/adviser.ts";
 
 const EXPORTS_MODELS = /^[ \t]*export const models\b/m;
 const MODEL_PATH = /["'`](\.{1,2}\/[^"'`\n]+\.(?:json|onnx))["'`]/g;
@@ -43,7 +44,7 @@ export async function loadAgent(
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   if (isPythonFile(path)) return (await import("../python/python-agent.ts")).pythonAgent(path);
   const watch = new FileWatch(view.original, timeoutNs);
-  let loaded: Partial<Record<"default" | "services" | "bars" | "books" | "models" | "features", unknown>>;
+  let loaded: Partial<Record<"default" | "services" | "bars" | "books" | "advisers" | "models" | "features", unknown>>;
   try {
     loaded = (await watch.import(() => importAgentFile(path, copy))) as typeof loaded;
   } catch (error) {
@@ -78,6 +79,8 @@ export async function loadAgent(
   if (typeof plans === "string") return { message: `${path}: ${plans}` };
   const changed = plans && (await (await import("./feature-checks.ts")).changedFeatures(plans, modulesOf(path)));
   if (changed !== undefined) return { message: `${path}: ${changed}` };
+  const advisers = await advisersAmong(loaded.advisers, Object.keys(services));
+  if (typeof advisers === "string") return { message: `${path}: ${advisers}` };
   const source = (): string =>
     modulesOf(path)
       .map((module) => boundedFile(module, BytesMax.text).toString())
@@ -85,9 +88,24 @@ export async function loadAgent(
   const factory = watch.factory(create as AgentFactory);
   const wrapped = plans === undefined ? factory : withModels(factory, plans);
   return {
-    create: onBarsOf(standingFor(create as AgentFactory, wrapped), settingsOfExports(loaded, source)),
+    create: onBarsOf(
+      standingFor(create as AgentFactory, wrapped),
+      withAdvisers(settingsOfExports(loaded, source), advisers),
+    ),
     services: Object.fromEntries(watched),
   };
+}
+
+/** @returns what is wrong with them, if anything is */
+async function advisersAmong(exported: unknown, services: string[]): Promise<LoadedAdvisers | string | undefined> {
+  if (!declaresAdvisers(exported)) return undefined;
+  const { loadAdvisers } = await import("./load-advisers.ts");
+  try {
+    return loadAdvisers(exported, services);
+  } catch (error) {
+    if (error instanceof UserError) return error.message;
+    throw error;
+  }
 }
 
 /** An export of this name may also mean something else, such as the names of language models. */

@@ -12,6 +12,7 @@ import { AwaitedPython, PYTHON_FILES } from "./awaited-python.ts";
 import { pythonModelsOf } from "./python-modules.ts";
 import { pythonService } from "./python-service.ts";
 import { viewOf } from "../code/kept-code.ts";
+import { loadAdvisers } from "../inputs/load-advisers.ts";
 
 /** A strategy in Python. No process starts until its `bars` are read or it is asked something, which a replay never does. */
 export function pythonAgent(path: string): { readonly create: AgentFactory; readonly services: Services } {
@@ -34,6 +35,7 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
   const remote: Remote = {
     service: `tradeswarm.python ${viewOf(path).original}`,
     plansOf,
+    settingsOf,
     close: () => {
       running?.python.close();
       running = undefined;
@@ -41,10 +43,14 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
   };
   Object.defineProperties(create, {
     remote: { value: remote },
-    bars: { get: () => (bars ??= start().loaded.bars) },
+    bars: { get: () => (bars ??= settingsOf(start().loaded)) },
     hasOnBars: { get: () => start().loaded.handlers.includes("onBars") },
   });
   return { create, services: { [remote.service]: pythonService(path) } };
+}
+
+function settingsOf({ bars, advisers }: Loaded): Loaded["bars"] {
+  return advisers === undefined ? bars : { ...bars, advisers: loadAdvisers(advisers) };
 }
 
 /** Imports a file on trial, so that its mistakes show before a run starts. @throws {UserError} */
@@ -88,6 +94,7 @@ function load(path: string, readModels: Remote["plansOf"]): LoadedFile {
     const cutsFiles = PYTHON_FILES.read !== undefined;
     const loaded = python.ask({ kind: "load", cutsFiles, offersStretches: true }) as Loaded;
     readModels(loaded);
+    settingsOf(loaded);
     return { python, loaded, started: new Set() };
   } catch (error) {
     python.close();

@@ -11,6 +11,7 @@ import { Side } from "../../model/side.ts";
 import type { AgentSupervisor } from "./agent-supervisor.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
+import { DeskAdvice } from "./desk-advice.ts";
 import { DeskBars } from "./desk-bars.ts";
 import { DeskCopies } from "./desk-copies.ts";
 import { type BarWitness, DeskPort } from "./desk-port.ts";
@@ -47,6 +48,7 @@ export class BarAgents {
   readonly #desk: DeskAgentsDependencies;
   readonly #host: BarAgentsHost;
   readonly #copies: DeskCopies;
+  readonly #advice: DeskAdvice;
   /** By the strategy that has money of its own. All others are under `COMMON`. */
   readonly #purchases = new Map<number, HeldPurchases>();
   /** By agent: its key among those. */
@@ -64,6 +66,7 @@ export class BarAgents {
     this.bars = new DeskBars(desk, host.questions);
     this.memory = new StrategyMemory(desk.options, desk.path);
     this.ownData = new DeskOwnData(desk, host.questions, () => this.bars.nowMs());
+    this.#advice = new DeskAdvice(desk, host.questions);
     this.holds = new DeskHolds(desk);
     this.#copies = new DeskCopies(desk, host.members, this.memory);
     const { bars, memory, ownData } = this;
@@ -125,6 +128,7 @@ export class BarAgents {
       hedges: this.#host.hedges.portOf(agent),
       books: this.#host.books.portOf(agent, inLife),
       holds: this.holds,
+      openAdvice: () => this.#advice.portOf({ agent, made, account, inLife: inLife() }),
       ownData: this.ownData,
       swarm: this.swarm,
       inLife,

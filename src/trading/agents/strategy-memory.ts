@@ -7,6 +7,7 @@ import type { Transfer } from "../../desk/model/entries/ensemble-entry.ts";
 import type {
   SavedFill,
   SavedOrder,
+  SavedQuestions,
   SavedStrategy,
   SavedStrategyEntry,
   SavedTrades,
@@ -103,7 +104,13 @@ export class StrategyMemory implements DurableStage {
     const learned = entry.learned ?? this.#kept.get(agent)?.learned;
     const kept = { closeMs, state: entry.state ?? state, lastOrderId, exits, orders, fills };
     const trades = withTrades(this.#kept.get(agent)?.trades, entry.trades);
-    this.#kept.set(agent, { ...kept, ...(learned !== undefined && { learned }), ...(trades && { trades }) });
+    const questions = withQuestions(this.#kept.get(agent)?.questions, entry.questions);
+    this.#kept.set(agent, {
+      ...kept,
+      ...(learned !== undefined && { learned }),
+      ...(trades && { trades }),
+      ...(questions && { questions }),
+    });
   }
 
   /** A fee in the coin, or dust, belongs to the fill before it. */
@@ -220,4 +227,13 @@ function withTrades(known: SavedTrades | undefined, change: SavedTrades | undefi
   if (change.closed.length === 0) return { open: change.open, closed: known.closed };
   const byMarket = Map.groupBy([...known.closed, ...change.closed], ({ venue, symbol }) => `${venue} ${symbol}`);
   return { open: change.open, closed: [...byMarket.values()].flatMap((closed) => closed.slice(-TRADES_MAX)) };
+}
+
+function withQuestions(
+  known: SavedQuestions | undefined,
+  change: SavedQuestions | undefined,
+): SavedQuestions | undefined {
+  if (known === undefined || change === undefined) return change ?? known;
+  const open = known.asked.filter(({ number }) => !change.answered.includes(number));
+  return { lastNumber: change.lastNumber, asked: [...open, ...change.asked], answered: [] };
 }

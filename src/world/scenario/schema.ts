@@ -30,6 +30,7 @@ import { localChain } from "./local-chain-schema.ts";
 import type { ZoneOffsets } from "./zone-offsets.ts";
 import type { Described } from "./instruments-file.ts";
 import { LEGACY_FIELDS } from "./legacy-fields.ts";
+import { adviceSchema } from "./advice-schema.ts";
 
 const hop = z
   .strictObject({
@@ -245,6 +246,7 @@ const agentGroup = z
       .max(1_000)
       .optional()
       .describe("Most that `agent.target` may hold, as a multiple of equity; 1 if left out"),
+    advice: adviceSchema.optional().describe("The model and the budget of its file's `advisers`"),
     ...LEGACY_FIELDS,
     callsPerSecondMax: z
       .int()

@@ -8,6 +8,7 @@ from pathlib import PurePath
 from random import Random
 from typing import Any, ClassVar, Literal, SupportsFloat
 
+from .advisers import Advice, advisers_of, plain_facts
 from .books import Book, Books, Levels, level_rows
 from .indicator import number
 from .indicators import Indicators
@@ -63,6 +64,9 @@ class Strategy:
 
     def on_order(self, event: OrderEvent) -> None:
         """An order was accepted, changed or refused, or has ended unfilled."""
+
+    def on_answer(self, advice: Advice) -> None:
+        """An adviser has answered. Each question gets one answer."""
 
     def migrate(self, state: Any, version: int) -> dict[str, Any]:
         """Convert a saved state whose version is not `bars.state_version`."""
@@ -126,6 +130,13 @@ class Strategy:
     def late(self) -> list[str]:
         """The symbols that have had bars, and have none at this close."""
         return list(self._engine_link.call("late"))
+
+    def ask(self, adviser: str, facts: object = None, *, tag: str | None = None) -> int:
+        """Ask one of the class's `advisers`, and return the question's number. The answer bears both that and `tag`."""
+        link = self._engine_link
+        if advisers_of(type(self)) is None:
+            raise ValueError("ask: the class has no advisers")
+        return int(link.call("ask", adviser, None if self.is_warming_up else plain_facts(facts), fields(tag=tag)))
 
     def holding(self, market: Market | str) -> Holding:
         return self._engine_link.holding(self._engine_link.name_of(market))

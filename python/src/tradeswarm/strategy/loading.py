@@ -8,13 +8,14 @@ import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from .advisers import advisers_of
 from .base import Strategy
 from .books import Books
 from .kept_code import KeptCode
 from .pipe import fields
 from .values import Bars
 
-_HANDLERS = ("on_start", "on_bar", "on_bars", "on_book", "on_fill", "on_order")
+_HANDLERS = ("on_start", "on_bar", "on_bars", "on_book", "on_fill", "on_order", "on_answer")
 _FEED_HANDLERS = ("on_quote", "on_snapshot", "on_tick", "on_depth", "on_order_book")
 _BOOKS_EXAMPLE = 'books = Books(every="100ms")'
 
@@ -72,8 +73,14 @@ def _check_class(kind: type[Strategy]) -> None:
         raise TypeError(f'bars: expected settings such as Bars(interval="1h"), found {kind.bars!r}')
     if "on_book" in handlers_of(kind) and not isinstance(kind.books, Books):
         raise TypeError(f"on_book needs order books: expected {_BOOKS_EXAMPLE} in the class, found {kind.books!r}")
+    has_advisers = advisers_of(kind) is not None
+    if has_advisers and "on_answer" not in handlers_of(kind):
+        raise TypeError("advisers need the handler on_answer")
+    if "on_answer" in handlers_of(kind) and not has_advisers:
+        raise TypeError('on_answer needs advisers = {"risk": {"prompt": ..., "answer": ..., "otherwise": ...}}')
     # A strategy on bars may have had a method `onBook` before there were books.
     squeezed = {name.replace("_", "") for name in _HANDLERS if name != "on_book" or isinstance(kind.books, Books)}
+    squeezed.remove("onanswer")
     for name, member in inspect.getmembers(kind, callable):
         if name in _FEED_HANDLERS:
             raise TypeError(f"there is no handler {name}: add {_BOOKS_EXAMPLE}, and read self.book(market) in on_book")

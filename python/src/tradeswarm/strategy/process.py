@@ -4,6 +4,7 @@ import traceback
 from pathlib import Path
 from typing import Any
 
+from .advisers import Advice, advisers_of
 from .base import Strategy
 from .link import Link
 from .loading import check_parameters, handlers_of, load_strategy, settings_of
@@ -31,7 +32,10 @@ def serve(path: str) -> bool:
         if "onBars" in handlers and "onBar" in handlers:
             handlers.remove("onBar")  # One event serves both.
         declared = declarations_of(kind, load.get("isForTraining", False))
-        if load.get("offersStretches"):
+        if advisers := advisers_of(kind):
+            # An answer comes between two bars, so such a strategy cannot run ahead.
+            declared = {**declared, "advisers": advisers}
+        elif load.get("offersStretches"):
             declared = {**declared, "takesStretches": True}
         pipe.send({"version": _VERSION, "bars": settings_of(kind), "handlers": handlers, **declared})
         made: list[Strategy] = []
@@ -79,6 +83,8 @@ def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
             strategy.on_fill(link.report(Fill, event))
         case "order":
             strategy.on_order(link.report(OrderEvent, event))
+        case "answer":
+            strategy.on_answer(Advice._make(event.get(name) for name in Advice._fields))
         case "start":
             if "migratesFrom" in event:
                 link.state = strategy.migrate(link.state, event["migratesFrom"])

@@ -27,6 +27,7 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     setExits: (agent, symbol, exits) => agent.setExits(marketNamed("setExits", symbol, markets), exits),
     hedge: (agent, symbol, options) => agent.hedge(marketNamed("hedge", symbol, markets), options),
     target: (agent, weights, options) => agent.target(weights, options),
+    ask: (agent, adviser, facts, options) => agent.ask(adviser, facts, options),
     book: (agent, symbol) => bookRow(agent.book(symbol)),
     holding: (agent, symbol) => holdingRow(agent, symbol),
     trades: (agent, symbol, { count }: { count?: number }) =>

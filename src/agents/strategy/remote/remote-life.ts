@@ -124,19 +124,20 @@ class RemoteLife {
     let beganNs = 0;
     const create = defineAgent((setup) => {
       proxy = new StrategyProxy(setup, made);
+      const handlers = proxy.handlers(loaded, (agent, request) => {
+        this.#handlerBeganNs = agent.nowNs;
+        beganNs = request["name"] === "bars" && !agent.isWarmingUp ? agent.nowNs : Infinity;
+        if (request["name"] === "start" && intervalMs > PING_MS) this.#pingLater();
+        this.#converse(request);
+      });
       return {
-        ...proxy.handlers(loaded, (agent, request) => {
-          this.#handlerBeganNs = agent.nowNs;
-          beganNs = request["name"] === "bars" && !agent.isWarmingUp ? agent.nowNs : Infinity;
-          if (request["name"] === "start" && intervalMs > PING_MS) this.#pingLater();
-          this.#converse(request);
-        }),
-        onAnswer: (agent, { answer }) => {
+        ...handlers,
+        onAnswer: (agent, event) => {
+          if (event.adviser !== undefined) return handlers.onAnswer?.(agent, event);
           if (agent.nowNs - beganNs > intervalMs * NS_PER_MILLISECOND)
             throw new RemoteFailure(`it took longer than a bar of ${intervalText(intervalMs)} to decide on one`);
-          const request = proxy.proceed(agent, answer as Progress);
-          if (request === undefined) this.#dropOutdatedLadders(strategy);
-          else this.#converse(request);
+          const request = proxy.proceed(agent, event.answer as Progress);
+          return request === undefined ? this.#dropOutdatedLadders(strategy) : this.#converse(request);
         },
       };
     });
@@ -144,7 +145,7 @@ class RemoteLife {
       proxy.migratesFrom = version;
       return state;
     };
-    const bars = { ...loaded.bars, ...(loaded.handlers.includes("migrate") && { migrate }) };
+    const bars = { ...this.#parts.remote.settingsOf(loaded), ...(loaded.handlers.includes("migrate") && { migrate }) };
     const plans = this.#parts.remote.plansOf(loaded);
     const { declared, intervalMs } = this.#parts.declare(onBarsOf(withModels(create, plans), bars));
     const strategy = new RunningStrategy(this.#agent, declared, declared.universe(intervalMs, this.#parts.traitsOf));
@@ -152,6 +153,8 @@ class RemoteLife {
     this.#running = { strategy, handlers: declared.handlers };
     this.#member.layer = this.#member.strategy = strategy;
     strategy.start();
+    if (strategy.advisers !== undefined)
+      strategy.advisers.arrive = (event) => this.#view.arrive(strategy.universe.markets, event);
     if (strategy.books !== undefined)
       strategy.books.inTurn = (call) => this.#view.arrive(strategy.universe.markets, call);
   }

@@ -44,10 +44,11 @@ export interface RemoteQuestion {
 export interface Loaded {
   readonly version: number;
   readonly bars: BarSettings;
-  readonly handlers: readonly ("onBar" | "onBars" | "onBook" | "onFill" | "onOrder" | "migrate")[];
+  readonly handlers: readonly ("onBar" | "onBars" | "onBook" | "onFill" | "onOrder" | "onAnswer" | "migrate")[];
   /** As a file in TypeScript exports them. */
   readonly models?: unknown;
   readonly features?: unknown;
+  readonly advisers?: unknown;
   /** Set if `load` has offered stretches, and the other side knows them. */
   readonly takesStretches?: boolean;
 }
@@ -91,6 +92,8 @@ export interface Remote {
   readonly service: string;
   /** Reads the models that it has declared. @throws {UserError} */
   readonly plansOf: (loaded: Loaded) => Readonly<Record<string, ModelPlan>>;
+  /** Its `bars`, with its advisers. @throws {UserError} */
+  readonly settingsOf: (loaded: Loaded) => BarSettings;
   /** Ends the process of the factory's agents. */
   readonly close: () => void;
 }

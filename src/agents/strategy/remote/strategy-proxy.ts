@@ -112,6 +112,9 @@ export class StrategyProxy {
       ...(handlers.includes("onBook") && { onBook: (agent) => begin(agent, this.#event(agent, "book", null, [])) }),
       ...(handlers.includes("onFill") && { onFill: onReport }),
       ...(handlers.includes("onOrder") && { onOrder: onReport }),
+      ...(handlers.includes("onAnswer") && {
+        onAnswer: (agent, advice) => begin(agent, this.#event(agent, "answer", advice, [])),
+      }),
     };
   }
 

@@ -70,6 +70,13 @@ export interface SavedTrades {
   readonly closed: readonly (MarketName & { readonly trade: ClosedTrade })[];
 }
 
+/** A strategy's questions to its advisers. A change has the new ones, and the sum has all that await their answers. */
+export interface SavedQuestions {
+  readonly lastNumber: number;
+  readonly asked: readonly { readonly number: number; readonly adviser: string; readonly tag?: string }[];
+  readonly answered: readonly number[];
+}
+
 /** All that one call of a strategy has changed. It is written before any of its orders, so it counts whole or not at all. */
 export interface StrategyChange {
   /** The last close that it has handled, in Unix milliseconds. */
@@ -80,6 +87,7 @@ export interface StrategyChange {
   readonly learned?: string;
   /** Left out if unchanged. */
   readonly trades?: SavedTrades;
+  readonly questions?: SavedQuestions;
   readonly lastOrderId: number;
   /** New and changed orders. */
   readonly orders: readonly SavedOrder[];

@@ -2,6 +2,7 @@ import { sum } from "../../../core/statistics/descriptive.ts";
 import type { DeskSummary } from "../../summary/desk-summary.ts";
 import { modelCaveats } from "../findings/models.ts";
 import type { TrackCharge, TrackDetails } from "../track-record.ts";
+import { adviserCaveats, advisersTable, adviserSummaries } from "../findings/advisers.ts";
 
 /** Costs that a desk's profit includes, but that belong to no fill. */
 export function deskCharges({ aiTraders = [], books }: DeskSummary): TrackCharge[] {
@@ -15,12 +16,17 @@ export function deskCharges({ aiTraders = [], books }: DeskSummary): TrackCharge
 export function deskDetails(
   desks: readonly DeskSummary[],
   capital?: number,
-): ReturnType<typeof modelCaveats> & Pick<TrackDetails, "limitsBroken" | "assumptions"> {
+): ReturnType<typeof modelCaveats> & Pick<TrackDetails, "limitsBroken" | "assumptions" | "tables"> {
   const tripped = desks
     .flatMap(({ alerts }) => alerts)
     .filter(({ alert }) => alert === "breakerTripped" || alert === "lossLimitReached");
+  const totals = desks.flatMap(({ aiTraders = [] }) => aiTraders);
+  const advisers = adviserSummaries(totals);
+  const caveats = [modelCaveats(totals.filter(({ adviser }) => adviser === undefined)), adviserCaveats(advisers)];
   return {
-    ...modelCaveats(desks.flatMap(({ aiTraders = [] }) => aiTraders)),
+    stamps: caveats.flatMap(({ stamps }) => stamps),
+    findings: caveats.flatMap(({ findings }) => findings),
+    ...(advisers.length > 0 && { tables: [advisersTable(advisers)] }),
     limitsBroken: sum(tripped.map(({ count }) => count)),
     assumptions: [
       [

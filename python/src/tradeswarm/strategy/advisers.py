@@ -1,0 +1,44 @@
+"""A strategy's questions to language models."""
+
+import math
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from .pipe import camel
+from .state import check_json
+
+_PARTS = {"prompt", "answer", "otherwise"}
+
+
+class Advice(NamedTuple):
+    """`answer` is always within the adviser's bounds. If it is `otherwise`, `error` says why."""
+
+    question: int
+    adviser: str
+    answer: dict[str, Any]
+    error: str | None
+    tag: str | None
+
+
+def advisers_of(kind: type) -> dict[str, Any] | None:
+    """Any other value under the name `advisers` is the strategy's own."""
+    declared = getattr(kind, "advisers", None)
+    if not isinstance(declared, dict):
+        return None
+    if not any(isinstance(each, dict) and len(_PARTS & each.keys()) >= 2 for each in declared.values()):
+        return None
+    check_json(declared, "advisers")
+    return declared
+
+
+def plain_facts(value: Any) -> Any:
+    """Named tuples keep their fields' names, as TypeScript spells them, and NaN becomes None."""
+    if isinstance(value, tuple) and hasattr(value, "_asdict"):
+        return {camel(name): plain_facts(part) for name, part in value._asdict().items()}
+    if isinstance(value, Mapping):
+        return {key: plain_facts(part) for key, part in value.items()}
+    if isinstance(value, list | tuple):
+        return [plain_facts(part) for part in value]
+    if hasattr(value, "tolist"):
+        return plain_facts(value.tolist())
+    return None if isinstance(value, float) and not math.isfinite(value) else value

@@ -1,0 +1,33 @@
+import type { Nanos } from "../../core/units.ts";
+import type { History } from "../ai/history.ts";
+import type { DecisionEvent, ModelStanding } from "../decision-event.ts";
+import type { AdviceSettings, AnswerValues } from "./adviser.ts";
+import type { ModelLine, Payer } from "./model-line.ts";
+
+/** What the advisers of one agent's life need of its host. */
+export interface AdvicePort {
+  readonly settings: AdviceSettings;
+  /** The account's. */
+  readonly currency: string;
+  /** Shared by all agents of the host. */
+  readonly line: ModelLine;
+  readonly payer: Payer;
+  /** Set if the market is a recording, which a model may remember. */
+  readonly history: History | undefined;
+  /** Answers in the model's place, for a comparison. */
+  readonly given?: ((adviser: string) => AnswerValues) | undefined;
+  /** In a backtest it is the time of the answer that is being handled, while the agent's own clock goes by rows. */
+  nowNs(): Nanos;
+  /** Runs code as an event of this life, and not at all once that has ended. */
+  after(delayNs: Nanos, run: () => void): void;
+  record(event: DecisionEvent): void;
+  report?(change: Partial<ModelStanding>): void;
+}
+
+/** What `agent.ask` needs of a strategy's advisers. */
+export interface AdvisersLayer {
+  has(name: string): boolean;
+  /** @throws {TypeError} unless the file has a service of that name */
+  checkService(name: string): void;
+  ask(name: string, facts: unknown, options?: { readonly latencyNs?: Nanos; readonly tag?: string }): number;
+}

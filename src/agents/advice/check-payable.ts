@@ -1,0 +1,31 @@
+import { UserError } from "../../core/errors.ts";
+import { knownCostMicroUsd, TYPICAL_DECISION } from "../ai/prices.ts";
+import type { ModelSettings } from "../ai/settings.ts";
+import type { AdviceSettings, LoadedAdviser } from "./adviser.ts";
+
+/** @throws {UserError} if a model's cost cannot be booked in the account's currency, or cannot be held to the cap */
+export function checkPayable(advisers: Iterable<LoadedAdviser>, settings: AdviceSettings, currency: string): void {
+  const { usdRate, usdInAll } = settings.budget;
+  for (const adviser of advisers) {
+    const model = adviser.modelUnder(settings.model);
+    if (model === undefined) continue;
+    if (usdInAll !== undefined) checkPriced(model);
+    const isPaid = (knownCostMicroUsd(model, TYPICAL_DECISION) ?? 0) > 0;
+    if (isPaid && !currency.includes("USD") && usdRate === undefined)
+      throw new UserError(
+        `${model.name} is paid in dollars, and the account is in ${currency}: add --model-budget usdRate=<${currency} for one dollar>`,
+      );
+  }
+}
+
+export function isPriced(model: ModelSettings): boolean {
+  return knownCostMicroUsd(model, TYPICAL_DECISION) !== undefined;
+}
+
+/** @throws {UserError} */
+export function checkPriced(model: ModelSettings): void {
+  if (isPriced(model)) return;
+  throw new UserError(
+    `--max-cost: the price of ${model.name} is unknown: state it, as in --model-option 'usdPerMillionTokens={"input":1,"output":4}'`,
+  );
+}

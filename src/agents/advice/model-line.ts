@@ -1,0 +1,128 @@
+import type { Nanos } from "../../core/units.ts";
+import type { Expense } from "../../desk/model/entries/expense-entry.ts";
+import type { Bill, ModelBudget } from "../ai/model-budget.ts";
+import { billFor, billOf, dailyShortfall, expenseOf, usdOf } from "../ai/model-budget.ts";
+import type { ModelAnswer, ModelFailure, ModelRequest } from "../ai/model-protocol.ts";
+import { NO_USAGE } from "../ai/model-protocol.ts";
+import { bytesOf, requestBytesMax, worstUsage } from "../ai/prices.ts";
+
+/** Of the questions and replies that are remembered. Those that were used longest ago go first. */
+const REMEMBERED_CHARS_MAX = 8_000_000;
+const FREE: Bill = { tokens: 0, microUsd: 0 };
+
+/** One agent's way to a model, and to the budget of its strategy. */
+export interface Payer {
+  readonly budget: ModelBudget;
+  /** Both count all agents of the strategy, and what they have reserved. */
+  spentToday(): Expense;
+  millionthsInAll(): number;
+  reserve(expense: Expense): void;
+  settle(reserved: Expense, paid: Expense): void;
+  /** It calls back even if the agent has failed meanwhile, so that the request is settled. */
+  send(
+    request: ModelRequest,
+    latencyNs: Nanos | undefined,
+    done: (sent: { readonly answer?: unknown; readonly error?: string }) => void,
+  ): void;
+}
+
+/** @param bill what this asker has paid */
+export type OnModelAnswer = (answer: ModelAnswer, bill: Bill) => void;
+
+/** Sends the requests of a host's advisers. Each is paid in advance at its worst cost, and equal ones are sent once. */
+export class ModelLine {
+  readonly #openMax: number;
+  /** By request: those who have asked the same since it left. */
+  readonly #open = new Map<string, OnModelAnswer[]>();
+  readonly #replies = new Map<string, string>();
+  #rememberedChars = 0;
+
+  constructor(openMax = Infinity) {
+    this.#openMax = openMax;
+  }
+
+  /** It calls back at once if nothing needs to be sent. */
+  ask(request: ModelRequest, latencyNs: Nanos | undefined, payer: Payer, done: OnModelAnswer): void {
+    const key = identityOf(request);
+    const text = this.#recall(key);
+    if (text !== undefined) return done({ reply: { text, calls: [] }, usage: NO_USAGE }, FREE);
+    const joined = this.#open.get(key);
+    if (joined !== undefined) return void joined.push(done);
+
+    const bytes = bytesOf(request);
+    const worst = worstUsage(request, bytes);
+    const reserved = expenseOf(billFor(request.model, worst), payer.spentToday().day, payer.budget);
+    const failure = this.#refusalOf(request, bytes) ?? shortfallOf(payer, reserved);
+    if (failure !== undefined) return done({ failure, usage: NO_USAGE }, FREE);
+
+    const others: OnModelAnswer[] = [];
+    this.#open.set(key, others);
+    payer.reserve(reserved);
+    payer.send(request, latencyNs, ({ answer: given, error }) => {
+      const answer: ModelAnswer =
+        error === undefined
+          ? (given as ModelAnswer)
+          : { failure: { kind: "brokenAnswer", message: error }, usage: null };
+      const bill = billOf(answer, request.model, worst);
+      payer.settle(reserved, expenseOf(bill, reserved.day, payer.budget));
+      this.#open.delete(key);
+      if ("reply" in answer) this.#remember(key, answer.reply.text);
+      done(answer, bill);
+      for (const other of others) other(answer, FREE);
+    });
+  }
+
+  #refusalOf({ model }: ModelRequest, bytes: number): ModelFailure | undefined {
+    if (bytes > requestBytesMax(model))
+      return { kind: "badRequest", message: `the question has ${bytes} bytes, and may have ${requestBytesMax(model)}` };
+    if (this.#open.size >= this.#openMax)
+      return { kind: "tooManyRequests", message: `${this.#openMax} earlier requests are unanswered` };
+    return undefined;
+  }
+
+  #recall(key: string): string | undefined {
+    const text = this.#replies.get(key);
+    if (text === undefined) return undefined;
+    this.#replies.delete(key);
+    this.#replies.set(key, text);
+    return text;
+  }
+
+  #remember(key: string, text: string): void {
+    this.#replies.set(key, text);
+    this.#rememberedChars += key.length + text.length;
+    for (const [oldKey, oldText] of this.#replies) {
+      if (this.#rememberedChars <= REMEMBERED_CHARS_MAX) return;
+      this.#replies.delete(oldKey);
+      this.#rememberedChars -= oldKey.length + oldText.length;
+    }
+  }
+}
+
+/** Two requests of advisers are the same question if this is equal. */
+export function identityOf({ model, system, messages }: ModelRequest): string {
+  const { provider, name, baseUrl, effort, temperature, outputTokensMax, strict } = model;
+  return JSON.stringify([messages, system, provider, name, baseUrl, effort, temperature, outputTokensMax, strict]);
+}
+
+function shortfallOf(payer: Payer, wanted: Expense): ModelFailure | undefined {
+  const { budget } = payer;
+  const { usdInAll = Infinity } = budget;
+  const message =
+    usdOf(payer.millionthsInAll() + wanted.millionths, budget) > usdInAll
+      ? `the cap of ${usdInAll} USD (--max-cost) is reached, as the next request could pass it`
+      : dailyShortfall(budget, payer.spentToday(), wanted);
+  return message === undefined ? undefined : { kind: "overBudget", message };
+}
+
+/** What is spent of the tightest bound, from 0 to 1. */
+export function budgetShareOf(payer: Payer): number {
+  const { budget } = payer;
+  const { millionths, tokens } = payer.spentToday();
+  const shares = [
+    usdOf(millionths, budget) / budget.usdPerDay,
+    tokens / budget.tokensPerDay,
+    usdOf(payer.millionthsInAll(), budget) / (budget.usdInAll ?? Infinity),
+  ];
+  return Math.min(1, Math.max(...shares.map((share) => share || 0)));
+}

@@ -1,0 +1,245 @@
+import { assert } from "../../core/assert.ts";
+import { didYouMean } from "../../core/suggestion.ts";
+import { type Nanos, NS_PER_MILLISECOND, NS_PER_MINUTE } from "../../core/units.ts";
+import type { SavedQuestions } from "../../desk/model/entries/saved-strategy.ts";
+import type { ModelSettings } from "../ai/settings.ts";
+import type { Bar } from "../bar.ts";
+import type { HostedAgent } from "../hosted-agent.ts";
+import type { Answer, AskOptions } from "../port.ts";
+import type { Universe } from "../strategy/universe.ts";
+import type { AdvicePort, AdvisersLayer } from "./advice-port.ts";
+import { AdviceRecord } from "./advice-record.ts";
+import type { LoadedAdviser, LoadedAdvisers } from "./adviser.ts";
+import { checkPayable } from "./check-payable.ts";
+import { consult } from "./consult.ts";
+import { budgetShareOf } from "./model-line.ts";
+import { FIRST_NUMBER, OpenQuestions } from "./open-questions.ts";
+import type { Failure, Outcome, Question, Round, Terms } from "./question.ts";
+import { BAR_IS_OVER, factsText, HALTED, isOfModel, NO_MODEL, RESTARTED, WARMING_UP } from "./question.ts";
+
+/** `otherwise` takes no time, so an `onAnswer` that always asks again would never end. */
+const DEPTH_MAX = 100;
+const OF_WARM_UP: Outcome = { failure: WARMING_UP };
+
+/** `asAsked` is for a question from a handler with orders off: a warm-up also undoes what its answer does to the state. */
+type Orders = "on" | "off" | "asAsked";
+
+/** The strategy, as its advisers see it. */
+export interface AdvisedLife {
+  readonly agent: HostedAgent;
+  readonly universe: Universe;
+  readonly hasOnAnswer: boolean;
+  readonly isAlive: () => boolean;
+  /** The running handler's name, and the close if it is that of one. */
+  readonly handler: () => { readonly name: string; readonly closeMs: number | undefined };
+  /** Runs a part of the present event, once no handler is running. */
+  readonly inTurn: (step: () => void) => void;
+  /** Calls `onAnswer` in a transaction of its own. */
+  readonly tell: (answer: Answer, orders: Orders) => void;
+}
+
+/** The advisers of one life of a strategy. Each question gets exactly one answer, and that is within its bounds. */
+export class StrategyAdvisers implements AdvisersLayer {
+  readonly record: AdviceRecord;
+  readonly questions = new OpenQuestions();
+  /** A strategy in another process replaces it, so that an answer waits its turn as other events do. */
+  arrive = (event: () => void): void => event();
+  readonly #advisers: LoadedAdvisers["byName"];
+  readonly #services: readonly string[];
+  readonly #models: ReadonlyMap<LoadedAdviser, ModelSettings | undefined>;
+  readonly #port: AdvicePort;
+  readonly #life: AdvisedLife;
+  readonly #barNs: Nanos;
+  /** Those of the running handler. They leave when it has returned, as its orders do. */
+  readonly #unsent: Question[] = [];
+  /** The question whose answer the running handler has, and the highest id among the orders before that. */
+  #answering: { readonly question: Question; readonly lastOrderId: number } | undefined;
+  /** On a desk: the latest close that has arrived. */
+  #latestMs = -Infinity;
+  /** The advisers whose last question has failed. */
+  readonly #failing = new Set<LoadedAdviser>();
+
+  /** @throws {UserError} if the cost of a model cannot be booked */
+  constructor({ byName: advisers, services }: LoadedAdvisers, life: AdvisedLife) {
+    const { port: ofHost } = life.agent.host;
+    assert(ofHost.openAdvice !== undefined, "each host of strategies serves advisers");
+    const port = ofHost.openAdvice();
+    checkPayable(advisers.values(), port.settings, port.currency);
+    this.#advisers = advisers;
+    this.#models = new Map(Array.from(advisers.values(), (each) => [each, each.modelUnder(port.settings.model)]));
+    this.#services = services;
+    this.#port = port;
+    this.#life = life;
+    this.#barNs = life.universe.intervalMs * NS_PER_MILLISECOND;
+    this.record = new AdviceRecord(life.agent, port);
+    for (const { name, timeoutNs = 0 } of advisers.values())
+      if (timeoutNs > this.#barNs) ofHost.notice(`the timeout of the adviser ${name} is cut to one bar`);
+  }
+
+  has(name: string): boolean {
+    return this.#advisers.has(name);
+  }
+
+  checkService(name: string): void {
+    if (this.#services.includes(name)) return;
+    const known = [...this.#advisers.keys(), ...this.#services];
+    throw new TypeError(`ask: there is no adviser ${name}${didYouMean(name, known) || `; it has ${known.join(", ")}`}`);
+  }
+
+  ask(name: string, facts: unknown, { latencyNs, tag }: AskOptions = {}): number {
+    const adviser = this.#advisers.get(name);
+    assert(adviser !== undefined, "other names are those of services");
+    if (!this.#life.hasOnAnswer) throw new TypeError(`ask: the answer of ${name} needs a handler onAnswer`);
+    const depth = this.#answering === undefined ? 0 : this.#answering.question.depth + 1;
+    if (depth >= DEPTH_MAX)
+      throw new RangeError(`ask: ${DEPTH_MAX} answers in a row have each led to a new question: wait for the next bar`);
+    const number = this.questions.nextNumber();
+    const isOff = this.#life.agent.layer?.isWarmingUp === true;
+    const terms = isOff ? undefined : this.#termsOf(adviser, number, factsText(facts), latencyNs);
+    const question = { number, adviser, tag, depth, terms, outcome: isOff ? OF_WARM_UP : undefined };
+    this.questions.add(question);
+    this.#unsent.push(question);
+    return number;
+  }
+
+  #termsOf(adviser: LoadedAdviser, number: number, facts: string, latencyNs: Nanos | undefined): Terms {
+    const earlier = this.#answering?.question.terms;
+    const handler = this.#life.handler();
+    const model = this.#models.get(adviser);
+    const round = handler.closeMs === undefined ? earlier?.round : this.#roundAfter(handler.closeMs);
+    const timeoutNs = Math.min(adviser.timeoutNs ?? NS_PER_MINUTE, this.#barNs);
+    return {
+      decision: `${this.#life.agent.name}.${adviser.name}.${this.record.nowMs}.${number - FIRST_NUMBER}`,
+      cause: earlier?.decision ?? handler.name,
+      model,
+      facts,
+      latencyNs: latencyNs ?? model?.latency,
+      deadlineNs: Math.min(this.#port.nowNs() + timeoutNs, round?.endNs ?? Infinity),
+      round,
+    };
+  }
+
+  #roundAfter(closeMs: number): Round {
+    const nextCloseMs = closeMs + this.#life.universe.intervalMs;
+    return { nextCloseMs, endNs: this.#port.nowNs() + this.#barNs - NS_PER_MILLISECOND };
+  }
+
+  /** A handler has returned, and its orders have not left yet. */
+  onReturned(): void {
+    if (this.#answering === undefined) return;
+    const { question, lastOrderId } = this.#answering;
+    this.#answering = undefined;
+    if (question.terms === undefined) return;
+    const subject = { decision: question.terms.decision, adviser: question.adviser.name };
+    for (const own of this.#life.agent.strategy?.orders.working.byId.values() ?? [])
+      if (own.id > lastOrderId) this.record.onSent(subject, own);
+  }
+
+  /** What the handler has decided is saved, and its orders have left. */
+  send(): void {
+    if (this.#unsent.length === 0) return;
+    for (const question of this.#unsent.splice(0)) {
+      const { adviser, terms } = question;
+      if (terms !== undefined) this.record.onAsked(adviser, terms);
+      if (terms === undefined || this.#isOverdue(terms)) this.#answerNow(question, BAR_IS_OVER);
+      else this.#pose(question, terms);
+    }
+  }
+
+  #pose(question: Question, terms: Terms): void {
+    const { adviser } = question;
+    const { model } = terms;
+    const port = this.#port;
+    const done = (outcome: Outcome): void => {
+      if (question.outcome !== undefined) return;
+      question.outcome = outcome;
+      port.after(0, () => this.arrive(() => this.#deliver(question)));
+    };
+    if (port.given !== undefined) return done({ answer: port.given(adviser.name) });
+    if (model === undefined) return done({ failure: NO_MODEL });
+    if (this.#isHalted()) return done({ failure: HALTED });
+    if (port.nowNs() >= terms.deadlineNs) return done({ failure: BAR_IS_OVER });
+    const isWanted = (): boolean => question.outcome === undefined && this.#life.isAlive();
+    return consult({ adviser, model, terms, port, record: this.record, isOnDesk: this.#isOnDesk, isWanted, done });
+  }
+
+  get #isOnDesk(): boolean {
+    return this.#life.agent.host.port.store !== undefined;
+  }
+
+  /** Whether no answer could lead to a trade, so that none is worth paying for. */
+  #isHalted(): boolean {
+    const { agent, universe } = this.#life;
+    const { store } = agent.host.port;
+    return universe.markets.every(
+      (market) => store?.isHalted(market, agent.position(market) === 0 ? "entry" : "exit") === true,
+    );
+  }
+
+  /** On a desk, a close may arrive before the deadline of a question from the last one, if that was handled late. */
+  beforeBars(bars: readonly Bar[]): void {
+    for (const { closeMs } of bars) this.#latestMs = Math.max(this.#latestMs, closeMs);
+    for (const question of this.questions.all)
+      if (question.terms !== undefined && this.#isOverdue(question.terms)) this.#answerNow(question, BAR_IS_OVER);
+  }
+
+  #isOverdue({ round }: Terms): boolean {
+    return round !== undefined && round.nextCloseMs <= this.#latestMs;
+  }
+
+  restore(saved: SavedQuestions): void {
+    this.questions.restore(saved, ({ number, adviser: name, tag }) => {
+      const adviser = this.#advisers.get(name);
+      return adviser && { number, adviser, tag, depth: 0, terms: undefined, outcome: undefined };
+    });
+  }
+
+  /** Gives `otherwise` to the questions of an earlier life. */
+  answerRestored(): void {
+    for (const question of this.questions.all) if (question.terms === undefined) this.#answerNow(question, RESTARTED);
+  }
+
+  /** @param failure holds unless the question has its outcome already */
+  #answerNow(question: Question, failure: Failure): void {
+    question.outcome ??= { failure };
+    this.#life.inTurn(() => this.#deliver(question));
+  }
+
+  #deliver(question: Question): void {
+    if (!this.#life.isAlive() || !this.questions.close(question)) return;
+    const { number, adviser, tag, terms, outcome } = question;
+    assert(outcome !== undefined, "a question is settled before its answer is delivered");
+    const failure = "failure" in outcome ? outcome.failure : undefined;
+    const answer = "answer" in outcome ? outcome.answer : adviser.otherwise;
+    if (terms !== undefined) {
+      this.record.onAnswered({ decision: terms.decision, adviser: adviser.name }, answer, failure);
+      this.#report(adviser, failure);
+    }
+    let lastOrderId = 0;
+    for (const id of this.#life.agent.strategy?.orders.working.byId.keys() ?? [])
+      lastOrderId = Math.max(lastOrderId, id);
+    this.#answering = { question, lastOrderId };
+    const details = { ...(failure && { error: failure.message }), ...(tag !== undefined && { tag }) };
+    this.#life.tell(
+      { question: number, adviser: adviser.name, answer: { ...answer }, ...details },
+      this.#ordersFor(question),
+    );
+  }
+
+  #ordersFor({ terms, outcome }: Question): Orders {
+    if (terms === undefined) return outcome === OF_WARM_UP ? "asAsked" : "off";
+    // A desk that has stood still for a bar must not trade on a signal from before.
+    return this.#isOnDesk && this.#port.nowNs() > terms.deadlineNs + this.#barNs ? "off" : "on";
+  }
+
+  #report(adviser: LoadedAdviser, failure: Failure | undefined): void {
+    if (failure !== undefined && !isOfModel(failure)) return;
+    if (failure === undefined) this.#failing.delete(adviser);
+    else this.#failing.add(adviser);
+    this.#port.report?.({
+      rung: this.#failing.size > 0 ? "abstain" : "normal",
+      budgetShare: budgetShareOf(this.#port.payer),
+      ...(failure && { failure: `the adviser ${adviser.name} has answered with otherwise: ${failure.message}` }),
+    });
+  }
+}

@@ -1,0 +1,124 @@
+import { appendFileSync, copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import type { AdviceSettings, AnswerValues } from "../../agents/advice/adviser.ts";
+import { checkPriced, isPriced } from "../../agents/advice/check-payable.ts";
+import type { ModelSettings } from "../../agents/ai/settings.ts";
+import type { DecisionEvent } from "../../agents/decision-event.ts";
+import { UserError } from "../../core/errors.ts";
+import { namesText } from "../../core/names-text.ts";
+import { DECISIONS_FILE } from "../../runs/decisions/decision-file.ts";
+import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
+import { moneyText, plural } from "../../runs/performance/figure-text.ts";
+import type { BacktestInputs } from "../backtest-inputs.ts";
+import { CACHE_FILE, CappedModel, type CappedModelOptions, UNPRICED_TOKENS_MAX, USD_MAX } from "../capped-model.ts";
+import type { CheckedBacktest } from "../checked-backtest.ts";
+import type { BacktestSettings } from "../settings.ts";
+import { type AdviceRequest, advisersOf } from "./advised.ts";
+import { compareWithFixed } from "./against.ts";
+import { type FixedAnswers, fixedAnswersOf } from "./fixed-answers.ts";
+
+const LINES_PER_WRITE = 500;
+
+export interface AdviceJob extends Partial<Pick<CappedModelOptions, "log" | "signal" | "onBuying">> {
+  /** Undefined for a program's function. */
+  readonly file: string | undefined;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+  readonly request: AdviceRequest & { readonly against?: readonly string[] | undefined };
+  /** Where the cache is. Without it, answers last only for the call. */
+  readonly runs: string | undefined;
+}
+
+/** The one cache, cap and record that serve the advisers of a whole command. */
+export class AdviceSession implements AsyncDisposable {
+  /** Those of the job, with the model and the way to it. */
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+  readonly #job: AdviceJob;
+  readonly #model: CappedModel;
+  readonly #cacheFile: string;
+  readonly #rivals: readonly FixedAnswers[];
+  /** The record of a long run would not fit into memory. */
+  readonly #scratch: string;
+  readonly #lines: string[] = [];
+  /** By agent and adviser, for `--against`. */
+  readonly #answers = new Map<string, AnswerValues[]>();
+
+  /** Checks everything before anything is paid. @throws {UserError} */
+  constructor(job: AdviceJob) {
+    const { inputs, request, log = (): void => undefined, signal = new AbortController().signal, onBuying } = job;
+    const advice = adviceSettingsOf(request);
+    const models = modelsOf(inputs, advice, request);
+    if (models.length === 0 && request.against !== undefined)
+      throw new UserError("--against compares a model with a fixed answer: name the model with --model");
+    this.#rivals = (request.against ?? []).map((text) => fixedAnswersOf(text, advisersOf(inputs.agent)));
+    const { maxCost: usdMax = USD_MAX, maxTokens: tokensMax = usualTokensMax(models) } = request;
+    this.#job = job;
+    this.#scratch = mkdtempSync(join(tmpdir(), "tradeswarm-advice-"));
+    this.#cacheFile = join(job.runs ?? this.#scratch, CACHE_FILE);
+    this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying });
+    this.inputs = models.length === 0 ? inputs : { ...inputs, askModel: this.#model.advise };
+    this.settings = { ...job.settings, advice };
+    if (models.length > 0) log(capText(models, usdMax, tokensMax));
+  }
+
+  /** Takes the steps of the run that is reported. */
+  readonly onDecision = (event: DecisionEvent): void => {
+    if (this.#lines.push(`${JSON.stringify(event)}\n`) >= LINES_PER_WRITE) this.#flush();
+    if (event.kind !== "ended" || event.answer === undefined || this.#rivals.length === 0) return;
+    const key = `${event.agent} ${event.adviser}`;
+    const answers = this.#answers.get(key) ?? [];
+    answers.push(event.answer);
+    this.#answers.set(key, answers);
+  };
+
+  storeDecisions(folder: string): void {
+    this.#flush();
+    copyFileSync(join(this.#scratch, DECISIONS_FILE), join(folder, DECISIONS_FILE));
+  }
+
+  #flush(): void {
+    appendFileSync(join(this.#scratch, DECISIONS_FILE), this.#lines.splice(0).join(""));
+  }
+
+  /** Adds the comparisons of `--against`, which ask no model. */
+  compared(checked: CheckedBacktest, show?: (share: number, text: string) => void): Promise<CheckedBacktest> {
+    const { inputs, settings } = this;
+    const answersOf = (agent: string, adviser: string): AnswerValues[] =>
+      this.#answers.get(`${agent} ${adviser}`) ?? [];
+    return compareWithFixed(checked, this.#rivals, { file: this.#job.file, inputs, settings, answersOf, show });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const model = this.#model;
+    await model.close();
+    rmSync(this.#scratch, { recursive: true, force: true });
+    if (model.paid.requests + model.cached.requests > 0)
+      this.#job.log?.(`${model.spending}; answers are kept in ${this.#cacheFile}`);
+  }
+}
+
+/** The models that a strategy's or a swarm's advisers ask. @throws {UserError} if `--max-cost` cannot be kept */
+export function modelsOf(
+  { agent }: BacktestInputs,
+  advice: AdviceSettings,
+  { maxCost }: AdviceRequest,
+): ModelSettings[] {
+  const models = advisersOf(agent).flatMap(({ adviser }) => adviser.modelUnder(advice.model) ?? []);
+  if (maxCost !== undefined) for (const model of models) checkPriced(model);
+  return models;
+}
+
+export function usualTokensMax(models: readonly ModelSettings[]): number {
+  return models.every((model) => isPriced(model)) ? Infinity : UNPRICED_TOKENS_MAX;
+}
+
+function capText(models: readonly ModelSettings[], usdMax: number, tokensMax: number): string {
+  const caps = [
+    ...(models.some((model) => isPriced(model)) ? [`${moneyText(usdMax)} USD (--max-cost)`] : []),
+    ...(tokensMax < Infinity ? [`${plural(tokensMax, "token")} (--max-tokens)`] : []),
+  ];
+  return `The advisers ask ${namesText([...new Set(models.map(({ name }) => name))])}, up to a cap of ${caps.join(" and ")}`;
+}

@@ -1,0 +1,46 @@
+// Which strategies have advisers, and what a command says about them. It is light, because every backtest loads it.
+import type { LoadedAdviser } from "../../agents/advice/adviser.ts";
+import type { AgentFactory } from "../../agents/port.ts";
+import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
+import { UserError } from "../../core/errors.ts";
+import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+
+export interface NamedAdviser {
+  /** Undefined outside a swarm. */
+  readonly member: string | undefined;
+  readonly adviser: LoadedAdviser;
+}
+
+export function advisersOf(agent: AgentFactory<never>): NamedAdviser[] {
+  const named = (create: AgentFactory<never>, member?: string): NamedAdviser[] =>
+    Array.from(barSettingsOf(create)?.advisers?.byName.values() ?? [], (adviser) => ({ member, adviser }));
+  const modules = swarmOf(agent)?.modules;
+  return modules === undefined ? named(agent) : [...modules].flatMap(([member, { create }]) => named(create, member));
+}
+
+/** Each option means what the flag of that name does. */
+export interface AdviceRequest {
+  /** The model of the strategy's advisers: its name, or its settings as in a scenario. */
+  readonly model?: string | Readonly<Record<string, unknown>> | undefined;
+  /** Such as `{ usdPerDay: 1 }`. */
+  readonly modelBudget?: Readonly<Record<string, unknown>> | undefined;
+  /** In US dollars, for the whole call. The default is 10. */
+  readonly maxCost?: number | undefined;
+  readonly maxTokens?: number | undefined;
+}
+
+const FLAGS = {
+  model: "--model",
+  modelBudget: "--model-budget",
+  maxCost: "--max-cost",
+  maxTokens: "--max-tokens",
+  against: "--against",
+} as const;
+
+/** @throws {UserError} if there is an option for advisers, although a strategy has none */
+export function refuseAdviceOptions(name: string, request: Partial<Record<keyof typeof FLAGS, unknown>>): void {
+  const given = (Object.keys(FLAGS) as (keyof typeof FLAGS)[]).find((option) => request[option] !== undefined);
+  if (given === undefined) return;
+  const orTrader = given.startsWith("model") ? "" : "a scenario with an AI trader, or ";
+  throw new UserError(`${FLAGS[given]} needs ${orTrader}a strategy with advisers, and ${name} has none`);
+}

@@ -1,0 +1,51 @@
+import type { AdviceJob, AdviceSession } from "../../backtest/advice/advice-session.ts";
+import { advisersOf } from "../../backtest/advice/advised.ts";
+import { openAdvice } from "../../backtest/advice/open-advice.ts";
+import { UserError } from "../../core/errors.ts";
+import { onInterrupt } from "../shell/interrupt.ts";
+import type { ProgressBar } from "../shell/progress.ts";
+import { createTerminal } from "../shell/terminal.ts";
+import { type AdviceFlags, adviceRequestOf } from "./advice-flags.ts";
+
+interface Flags extends AdviceFlags {
+  readonly against?: readonly string[] | undefined;
+  readonly queueUrl?: string | undefined;
+  readonly runs: string;
+  readonly quiet?: boolean;
+}
+
+/** Opens the cache and the cap for a command's advisers, if it has any. @throws {UserError} */
+export function openAdvisers(
+  job: Pick<AdviceJob, "file" | "inputs" | "settings">,
+  flags: Flags,
+  bar: ProgressBar,
+): Promise<AdviceSession | undefined> {
+  if (flags.queueUrl !== undefined && advisersOf(job.inputs.agent).length > 0)
+    throw new UserError(
+      "--queue: advisers share one cache and one cap, which other machines cannot reach: leave it out",
+    );
+  const terminal = createTerminal(flags);
+  const log = (text: string): void => {
+    bar.clear();
+    terminal.log(text);
+  };
+  const request = { ...adviceRequestOf(flags), against: flags.against };
+  return openAdvice({ ...job, request, runs: flags.runs, log, ...patientInterrupt() });
+}
+
+/** While answers are being paid for, Ctrl-C waits for them. At other times it ends the command as always. */
+function patientInterrupt(): Pick<AdviceJob, "signal" | "onBuying"> {
+  const interrupted = new AbortController();
+  let listening: ReturnType<typeof onInterrupt> | undefined;
+  let buying = 0;
+  const onKept = (): void => {
+    if (--buying === 0) listening?.release();
+  };
+  const onBuying = (): (() => void) => {
+    if (buying++ > 0) return onKept;
+    listening = onInterrupt();
+    listening.signal.addEventListener("abort", () => interrupted.abort());
+    return onKept;
+  };
+  return { signal: interrupted.signal, onBuying };
+}

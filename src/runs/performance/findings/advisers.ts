@@ -1,0 +1,111 @@
+// What every report of a run with advisers says about them, in any mode.
+import { HALTED, NO_MODEL } from "../../../agents/advice/question.ts";
+import type { HistoryStamp } from "../../../agents/ai/history.ts";
+import { namesText } from "../../../core/names-text.ts";
+import { printable } from "../../../core/printable.ts";
+import type { DecisionTotals } from "../../../trading/decision-log.ts";
+import { moneyText, numberText, plural } from "../figure-text.ts";
+import type { Finding, TrackDetails } from "../track-record.ts";
+import { modelCaveats } from "./models.ts";
+
+const CAUSES: Readonly<Record<string, string>> = {
+  brokenAnswer: "unreadable or out of bounds",
+  tooSlow: "late",
+  refused: "refused",
+  overBudget: "over the budget",
+  halted: "during a halt",
+};
+
+/** One adviser's questions, over all symbols. Those of the warm-up do not count. */
+export interface AdviserSummary {
+  /** With its member, in a swarm. */
+  readonly name: string;
+  readonly model: string | null;
+  readonly questions: number;
+  readonly answered: number;
+  /** How often `otherwise` held, by cause. */
+  readonly otherwise: Readonly<Record<string, number>>;
+  readonly lastFailure: string | null;
+  readonly tokens: number;
+  /** Null if the model's price is unknown. */
+  readonly costUsd: number | null;
+  readonly history?: HistoryStamp;
+}
+
+export function adviserSummaries(
+  all: readonly DecisionTotals[],
+  memberOf: (agent: string) => string | undefined = () => undefined,
+): AdviserSummary[] {
+  const nameOf = ({ agent, adviser }: DecisionTotals): string => [memberOf(agent) ?? [], adviser].flat().join(".");
+  const ofAdvisers = all.filter(({ adviser }) => adviser !== undefined);
+  const groups = Map.groupBy(ofAdvisers, (totals) => `${nameOf(totals)} ${totals.model}`);
+  return Array.from(groups.values(), (group) => summaryOf(nameOf(group[0]), group));
+}
+
+function summaryOf(name: string, group: readonly DecisionTotals[]): AdviserSummary {
+  const [{ model, isStandIn, history }] = group;
+  const sum = (field: "decisions" | "tokens" | "costMicroUsd"): number =>
+    group.reduce((total, each) => total + each[field], 0);
+  const otherwise: Record<string, number> = {};
+  let answered = sum("decisions");
+  for (const [kind, count] of group.flatMap(({ abstentions }) => Object.entries(abstentions))) {
+    otherwise[kind] = (otherwise[kind] ?? 0) + count;
+    answered -= count;
+  }
+  return {
+    name,
+    model: isStandIn ? null : model,
+    questions: sum("decisions"),
+    answered,
+    otherwise,
+    lastFailure: group.findLast(({ lastFailure }) => lastFailure !== null)?.lastFailure ?? null,
+    tokens: sum("tokens"),
+    costUsd: group.some(({ isPriceUnknown }) => isPriceUnknown) ? null : sum("costMicroUsd") / 1e6,
+    ...(history && { history }),
+  };
+}
+
+export function adviserCaveats(advisers: readonly AdviserSummary[]): ReturnType<typeof modelCaveats> {
+  const { stamps, findings } = modelCaveats(
+    advisers.flatMap(({ model, history, costUsd }) =>
+      model === null
+        ? []
+        : { model, isStandIn: false, ...(history && { history }), ...(costUsd === null && { isPriceUnknown: true }) },
+    ),
+  );
+  const without = advisers.filter(({ model }) => model === null).map(({ name }) => name);
+  if (without.length > 0) {
+    stamps.push(`no model: ${namesText(without)} always answered with otherwise`);
+    const sentence = `No model was asked, so each answer of ${namesText(without)} is its otherwise: name a model with --model.`;
+    findings.push({ check: "advisers", severity: "warning", sentence });
+  }
+  return { stamps, findings: [...advisers.flatMap((adviser) => failureFindings(adviser)), ...findings] };
+}
+
+function failureFindings({ name, questions, answered, otherwise, lastFailure }: AdviserSummary): Finding[] {
+  const failed = questions - answered;
+  if (failed === 0 || NO_MODEL.kind in otherwise) return [];
+  const causes = Object.entries(otherwise).map(([kind, count]) => `${numberText(count, 0)} ${CAUSES[kind] ?? kind}`);
+  const remedy = "overBudget" in otherwise ? " --model-budget sets the day's budget." : "";
+  return [
+    {
+      check: "advisers",
+      severity: 2 * (failed - (otherwise[HALTED.kind] ?? 0)) > questions ? "critical" : "warning",
+      sentence: `${numberText(failed, 0)} of ${plural(questions, "question")} to ${name} got otherwise (${causes.join(", ")}), the last with: ${printable(lastFailure ?? "")}.${remedy}`,
+    },
+  ];
+}
+
+export function advisersTable(advisers: readonly AdviserSummary[]): NonNullable<TrackDetails["tables"]>[number] {
+  return {
+    title: "Advisers",
+    remark: "the cost is in the profit; equal questions count once",
+    head: ["", "model", "questions", "otherwise", "tokens", "cost"],
+    rows: advisers.map(({ name, model, questions, answered, tokens, costUsd }) => [
+      name,
+      model ?? "none",
+      ...[questions, questions - answered, tokens].map((count) => numberText(count, 0)),
+      costUsd === null ? "unknown" : `${moneyText(costUsd)} USD`,
+    ]),
+  };
+}
