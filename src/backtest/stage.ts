@@ -59,7 +59,7 @@ import {
 } from "./venues/backtest-venues.ts";
 import { isMeantBy, venueNamesOf } from "./venues/venue-names.ts";
 import { checkVenueOptions } from "./venues/venue-options.ts";
-import type { AnswerValues } from "../agents/advice/adviser.ts";
+import type { GivenAdvice } from "./advice/advised.ts";
 
 export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSigns, BookData {
   readonly agent: AgentFactory<never>;
@@ -67,10 +67,7 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSign
   readonly cast?: ((casting: Casting) => BacktestAgent) | undefined;
   /** Receives each step of an AI trader's decisions, and of the questions to advisers. */
   readonly onDecision?: ((event: DecisionEvent) => void) | undefined;
-  /** Answers for advisers in place of their models. `strategy` is the member's name in a swarm. */
-  readonly givenAdvice?:
-    | ((asker: Readonly<Record<"strategy" | "agent" | "adviser", string>>) => AnswerValues)
-    | undefined;
+  readonly givenAdvice?: GivenAdvice | undefined;
   readonly bars: Bars;
   /** Further instruments on the same account. Each gets its own instance of the agent, unless that has `onBars`. */
   readonly others?: readonly Bars[] | undefined;

@@ -25,7 +25,7 @@ import { summarize } from "./summary/summary.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
 import { withPathsFrom } from "./inputs/moved-files.ts";
 import { watchBehaviour } from "./events/watch-behaviour.ts";
-import { modelUsersOf } from "./inputs/scenario-models.ts";
+import { mayPayAdvisers, modelUsersOf } from "./inputs/scenario-models.ts";
 import { openPaidAnswers } from "./paid-answers.ts";
 import { simulationFieldsOf } from "../core/stored-rules.ts";
 
@@ -92,7 +92,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
 
   // Such a run fills a segment slowly, and its inputs cannot be produced again.
   const isRealTime = options.pace !== undefined || options.createDriver !== undefined;
-  const hasModels = modelUsersOf(manifest.scenario).length > 0;
+  const hasModels = modelUsersOf(manifest.scenario).length > 0 || mayPayAdvisers(manifest.scenario);
   recorder.flushesInputs = hasModels;
   let steered: Driver | undefined;
   const { ended, failure } = await flyOrFail(world, {

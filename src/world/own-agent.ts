@@ -19,6 +19,7 @@ import type { Market } from "../agents/market.ts";
 import { ownDaysOf } from "./instrument-terms.ts";
 import { whyNoBookAt } from "./scenario/exchange-venues.ts";
 import { historyOf } from "./scenario/history-of.ts";
+import type { LoadedAdvisers } from "../agents/advice/adviser.ts";
 
 interface Surroundings {
   readonly scenario: Scenario;
@@ -56,8 +57,7 @@ export function makeOwnAgent(
   };
   const declare: RemoteParts["declare"] = (factory) => {
     const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules, venues });
-    if (spec.advice !== undefined && declared.settings.advisers === undefined)
-      throw new UserError(`${spec.name}: \`advice\` is for a strategy with advisers, and ${origin} has none`);
+    checkAdviceOfGroup(spec, declared.settings.advisers);
     if (declared.settings.books !== undefined) refuseWithoutBooks(origin, declared.markets, scenario);
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
@@ -98,8 +98,24 @@ export function makeOwnAgent(
   };
   const history = historyOf(scenario);
   // A strategy writes its own facts, so no disguise covers them.
-  const advice = { ...(spec.advice && { settings: spec.advice }), history: history && { ...history, disguise: undefined } };
-  return { name, advice, handlers: makeAnew(), makeAnew, guard, onBars, columns, texts, market, venues, capital, leverage };
+  const advice = {
+    ...(spec.advice && { settings: spec.advice }),
+    history: history && { ...history, disguise: undefined },
+  };
+  return {
+    name,
+    advice,
+    handlers: makeAnew(),
+    makeAnew,
+    guard,
+    onBars,
+    columns,
+    texts,
+    market,
+    venues,
+    capital,
+    leverage,
+  };
 }
 
 /** @throws {UserError} */
@@ -108,4 +124,18 @@ function refuseWithoutBooks(file: string, markets: readonly Market[], { venues }
     const why = markets.some((market) => market.venue === venue.name) ? whyNoBookAt(venue) : undefined;
     if (why !== undefined) throw new UserError(`${file} exports books, but ${why}`);
   }
+}
+
+/** A scenario shows by `advice` which of its groups can spend money on a model. @throws {UserError} */
+export function checkAdviceOfGroup(
+  { name, file, advice }: Surroundings["spec"],
+  advisers: LoadedAdvisers | undefined,
+): void {
+  if (advice !== undefined && advisers === undefined)
+    throw new UserError(`${name}: advice is for a strategy with advisers, and ${file} has none`);
+  const paying = [...(advisers?.byName.values() ?? [])].find((adviser) => adviser.modelUnder(undefined) !== undefined);
+  if (advice === undefined && paying !== undefined)
+    throw new UserError(
+      `${name}: the adviser ${paying.name} names a model: give the group advice: { budget: { usdPerDay: 5 } }`,
+    );
 }

@@ -1,8 +1,9 @@
 import type { Nanos } from "../../core/units.ts";
 import type { History } from "../ai/history.ts";
 import type { DecisionEvent, ModelStanding } from "../decision-event.ts";
-import type { AdviceSettings, AnswerValues } from "./adviser.ts";
+import type { AdviceSettings } from "./adviser.ts";
 import type { ModelLine, Payer } from "./model-line.ts";
+import type { Outcome } from "./question.ts";
 
 /** What the advisers of one agent's life need of its host. */
 export interface AdvicePort {
@@ -15,7 +16,7 @@ export interface AdvicePort {
   /** Set if the market is a recording, which a model may remember. */
   readonly history: History | undefined;
   /** Answers in the model's place, for a comparison. */
-  readonly given?: ((adviser: string) => AnswerValues) | undefined;
+  readonly given?: ((adviser: string) => Outcome) | undefined;
   /** In a backtest it is the time of the answer that is being handled, while the agent's own clock goes by rows. */
   nowNs(): Nanos;
   /** Runs code as an event of this life, and not at all once that has ended. */

@@ -1,5 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 import type { ModelSettings } from "../ai/settings.ts";
+import type { DecisionEnded } from "../decision-event.ts";
 import type { AnswerValues, LoadedAdviser } from "./adviser.ts";
 
 export interface Failure {
@@ -9,6 +10,10 @@ export interface Failure {
 
 /** The model's answer, or why `otherwise` holds. */
 export type Outcome = { readonly answer: AnswerValues } | { readonly failure: Failure };
+
+export function outcomeOfStep({ failure, answer = {} }: DecisionEnded): Outcome {
+  return failure === null ? { answer } : { failure };
+}
 
 export interface Question {
   readonly number: number;

@@ -155,7 +155,7 @@ export class StrategyAdvisers implements AdvisersLayer {
       question.outcome = outcome;
       port.after(0, () => this.arrive(() => this.#deliver(question)));
     };
-    if (port.given !== undefined) return done({ answer: port.given(adviser.name) });
+    if (port.given !== undefined) return done(port.given(adviser.name));
     if (model === undefined) return done({ failure: NO_MODEL });
     if (this.#isHalted()) return done({ failure: HALTED });
     if (port.nowNs() >= terms.deadlineNs) return done({ failure: BAR_IS_OVER });

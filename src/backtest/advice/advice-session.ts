@@ -2,8 +2,9 @@ import { appendFileSync, copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { AdviceSettings, AnswerValues } from "../../agents/advice/adviser.ts";
+import type { AdviceSettings } from "../../agents/advice/adviser.ts";
 import { checkPriced, isPriced } from "../../agents/advice/check-payable.ts";
+import { type Outcome, outcomeOfStep } from "../../agents/advice/question.ts";
 import type { ModelSettings } from "../../agents/ai/settings.ts";
 import type { DecisionEvent } from "../../agents/decision-event.ts";
 import { UserError } from "../../core/errors.ts";
@@ -44,7 +45,7 @@ export class AdviceSession implements AsyncDisposable {
   readonly #scratch: string;
   readonly #lines: string[] = [];
   /** By agent and adviser, for `--against`. */
-  readonly #answers = new Map<string, AnswerValues[]>();
+  readonly #answers = new Map<string, Outcome[]>();
 
   /** Checks everything before anything is paid. @throws {UserError} */
   constructor(job: AdviceJob) {
@@ -67,10 +68,10 @@ export class AdviceSession implements AsyncDisposable {
   /** Takes the steps of the run that is reported. */
   readonly onDecision = (event: DecisionEvent): void => {
     if (this.#lines.push(`${JSON.stringify(event)}\n`) >= LINES_PER_WRITE) this.#flush();
-    if (event.kind !== "ended" || event.answer === undefined || this.#rivals.length === 0) return;
+    if (event.kind !== "ended" || this.#rivals.length === 0) return;
     const key = `${event.agent} ${event.adviser}`;
     const answers = this.#answers.get(key) ?? [];
-    answers.push(event.answer);
+    answers.push(outcomeOfStep(event));
     this.#answers.set(key, answers);
   };
 
@@ -86,8 +87,7 @@ export class AdviceSession implements AsyncDisposable {
   /** Adds the comparisons of `--against`, which ask no model. */
   compared(checked: CheckedBacktest, show?: (share: number, text: string) => void): Promise<CheckedBacktest> {
     const { inputs, settings } = this;
-    const answersOf = (agent: string, adviser: string): AnswerValues[] =>
-      this.#answers.get(`${agent} ${adviser}`) ?? [];
+    const answersOf = (agent: string, adviser: string): Outcome[] => this.#answers.get(`${agent} ${adviser}`) ?? [];
     return compareWithFixed(checked, this.#rivals, { file: this.#job.file, inputs, settings, answersOf, show });
   }
 

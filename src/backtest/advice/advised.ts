@@ -1,5 +1,6 @@
 // Which strategies have advisers, and what a command says about them. It is light, because every backtest loads it.
 import type { LoadedAdviser } from "../../agents/advice/adviser.ts";
+import type { Outcome } from "../../agents/advice/question.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { UserError } from "../../core/errors.ts";
@@ -17,6 +18,19 @@ export function advisersOf(agent: AgentFactory<never>): NamedAdviser[] {
   const modules = swarmOf(agent)?.modules;
   return modules === undefined ? named(agent) : [...modules].flatMap(([member, { create }]) => named(create, member));
 }
+
+interface Asker {
+  /** The member's name, in a swarm. */
+  readonly strategy: string;
+  readonly agent: string;
+  readonly adviser: string;
+  /** The agent's first market, and the last close that it has had. */
+  readonly symbol: string;
+  readonly closeMs: number;
+}
+
+/** Answers for advisers in place of their models. */
+export type GivenAdvice = (asker: Asker) => Outcome;
 
 /** Each option means what the flag of that name does. */
 export interface AdviceRequest {

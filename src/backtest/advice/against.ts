@@ -1,29 +1,28 @@
 // `--against` for advisers: the same backtest with fixed answers, and with the model's own answers at the wrong times.
 import { resolve } from "node:path";
 
-import type { AnswerValues } from "../../agents/advice/adviser.ts";
+import type { Outcome } from "../../agents/advice/question.ts";
 import { assert } from "../../core/assert.ts";
 import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { withConsole } from "../agent-console.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
-import { type BacktestOptions, type BacktestRecord, runWithServices } from "../run-backtest.ts";
+import { type BacktestRecord, runWithServices } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { outcomeOf } from "../trader/evaluation.ts";
+import type { GivenAdvice } from "./advised.ts";
 import type { FixedAnswers } from "./fixed-answers.ts";
 import { gapsOf, judgeGaps, type ModelWorth, type Shifts, worthFinding, worthTable } from "./model-worth.ts";
 
 /** Answers without skill beat all of these once in twenty times. */
 const SHIFTS = 19;
 
-type Given = NonNullable<BacktestOptions["givenAdvice"]>;
-
 interface Comparing {
   readonly file: string | undefined;
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   /** What an agent got from an adviser in the real run, in order. */
-  readonly answersOf: (agent: string, adviser: string) => readonly AnswerValues[];
+  readonly answersOf: (agent: string, adviser: string) => readonly Outcome[];
   readonly show: ((share: number, text: string) => void) | undefined;
 }
 
@@ -50,7 +49,7 @@ export async function compareWithFixed(
 }
 
 /** A model that answers at random beats a fixed answer too, if the rule loses and the model halves its size. */
-async function tryShifts(fixed: Given, checked: CheckedBacktest, comparing: Comparing): Promise<Shifts> {
+async function tryShifts(fixed: GivenAdvice, checked: CheckedBacktest, comparing: Comparing): Promise<Shifts> {
   const returns: number[] = [];
   for (let shift = 0; shift <= SHIFTS; shift++) {
     const share = shift / (SHIFTS + 1);
@@ -61,17 +60,17 @@ async function tryShifts(fixed: Given, checked: CheckedBacktest, comparing: Comp
   return { count: SHIFTS, beaten: others.filter((other) => other < unshifted).length };
 }
 
-function fixedAdvice({ answers }: FixedAnswers): Given {
+function fixedAdvice({ answers }: FixedAnswers): GivenAdvice {
   return ({ strategy, adviser: name }) => {
     const found = answers.find(({ member = strategy, adviser }) => member === strategy && adviser.name === name);
     assert(found !== undefined, "every adviser has a fixed answer");
-    return found.answer;
+    return { answer: found.answer };
   };
 }
 
 /** The answers keep their order, and so their runs and their fees. They begin at this share of the list, and wrap around. */
-function shiftedAdvice(share: number, fixed: Given, { answersOf }: Comparing): Given {
-  const counts = new Map<readonly AnswerValues[], number>();
+function shiftedAdvice(share: number, fixed: GivenAdvice, { answersOf }: Comparing): GivenAdvice {
+  const counts = new Map<readonly Outcome[], number>();
   return (asker) => {
     const answers = answersOf(asker.agent, asker.adviser);
     if (answers.length === 0) return fixed(asker);
@@ -81,7 +80,11 @@ function shiftedAdvice(share: number, fixed: Given, { answersOf }: Comparing): G
   };
 }
 
-function runWith(givenAdvice: Given, { answers }: CheckedBacktest, comparing: Comparing): Promise<BacktestRecord> {
+function runWith(
+  givenAdvice: GivenAdvice,
+  { answers }: CheckedBacktest,
+  comparing: Comparing,
+): Promise<BacktestRecord> {
   const { file, inputs, settings } = comparing;
   return withConsole("nowhere", async () => {
     const { create: agent, services } =

@@ -5,6 +5,8 @@ import { USUAL_ADVICE } from "../../agents/advice/adviser.ts";
 import { identityOf, ModelLine, type Payer } from "../../agents/advice/model-line.ts";
 import { correctionOf, type ModelBudget } from "../../agents/ai/model-budget.ts";
 import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
+import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
@@ -31,6 +33,7 @@ export class BarAdvice {
     const { mail, name, options, rates, startMs } = this.#stage;
     const { advice: settings = USUAL_ADVICE } = this.#stage.settings;
     const { givenAdvice } = options;
+    const asker = { strategy: name, agent: host.agent.name, symbol: host.port.nameOf(host.port.markets[0]) };
     // By the time of an answer, the agent's clock may have jumped over a weekend.
     const nowNs = (): Nanos => (mail.isAnswering ? mail.answeredNs : host.nowNs);
     return {
@@ -43,7 +46,7 @@ export class BarAdvice {
         const startsAt = new Date(Math.max(startMs, host.port.originMs + nowNs() / NS_PER_MILLISECOND)).toISOString();
         return { startsAt, speed: 1, disguise: undefined };
       },
-      given: givenAdvice && ((adviser) => givenAdvice({ strategy: name, agent: host.agent.name, adviser })),
+      given: givenAdvice && ((adviser) => givenAdvice({ ...asker, adviser, closeMs: lastCloseOf(host.agent) })),
       nowNs,
       after: (delayNs, run) => mail.at(nowNs() + delayNs, run),
       record: (event) => options.onDecision?.(event),
@@ -92,4 +95,9 @@ export class BarAdvice {
     this.#owed -= books.payModel(this.#owed);
     lane.ticker.wake();
   }
+}
+
+/** The last close that a strategy has decided on, or that of its warm-up; NaN before both. */
+export function lastCloseOf(agent: HostedAgent | undefined): number {
+  return (agent?.strategy instanceof RunningStrategy ? agent.strategy.orders.closeMs : undefined) ?? NaN;
 }

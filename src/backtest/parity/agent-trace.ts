@@ -32,6 +32,8 @@ export class AgentTrace {
   start: { readonly timeNs: Nanos; readonly lots: number } | undefined;
   /** It reads what candles do not hold: a feed, a timer, a service or random numbers. */
   needsMoreThanBars = false;
+  /** Whether all that it can ask are advisers, whose answers a backtest on candles can be given. */
+  asksOnlyAdvisers = false;
   readonly #sentNs = new Map<number, Nanos>();
   readonly #questions = new Map<number, Pick<RecordedAnswer, "key" | "askedNs">>();
   /** By order id: the number of its latest replace. */
@@ -46,7 +48,9 @@ export class AgentTrace {
   /** @param overrides replace methods of the agent */
   around(handlers: AgentHandlers, overrides: Partial<RunningAgent> = {}): AgentHandlers {
     const codes = handlers as Partial<Record<string, AgentCode>>;
-    this.needsMoreThanBars ||= HANDLER_NAMES.some((name) => codes[name] !== undefined && !ON_BARS.has(name));
+    this.needsMoreThanBars ||= HANDLER_NAMES.some(
+      (name) => codes[name] !== undefined && !ON_BARS.has(name) && !(name === "onAnswer" && this.asksOnlyAdvisers),
+    );
     let traced: RunningAgent | undefined;
     const names = HANDLER_NAMES.filter(
       (name) => codes[name] !== undefined || ["onStart", "onOrder", "onFill", "onAnswer"].includes(name),
@@ -97,6 +101,7 @@ export class AgentTrace {
       },
       ask: (service, request, options) => {
         const question = agent.ask(service, request, options);
+        if (this.asksOnlyAdvisers) return question;
         this.#questions.set(question, { key: keyOf({ service, request }), askedNs: agent.nowNs });
         return question;
       },

@@ -23,6 +23,8 @@ import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
 import { marketName } from "../../agents/market-name.ts";
 import { isOfHedgeRule } from "../../desk/model/order-label.ts";
+import { lastCloseOf } from "../advice/bar-advice.ts";
+import { SessionAdvice } from "./session-advice.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[]; readonly untilMs?: number } & (
   | BarComparison
@@ -49,6 +51,7 @@ interface Watched extends SessionFacts {
   readonly member: string | undefined;
   /** When its member's money first changed by a transfer or another `--cash`. A backtest alone cannot follow that. */
   fundedMs?: number;
+  readonly advice: SessionAdvice;
   wasWarm: boolean;
   /** The latest close that came with orders off. Its bars may follow, and a strategy does not trade on them. */
   passedMs?: number;
@@ -92,6 +95,10 @@ export class BarSession {
     let closingNs = NaN;
     this.#columns.watch(desk);
     this.#watchCapital(desk);
+    desk.decisions.listeners.add((step) => {
+      const agent = desk.roster.agents.indexOf(step.agent);
+      watchedOf(agent)?.advice.onStep(step, lastCloseOf(members[agent]));
+    });
     onBars.witness = {
       onStart: (agent, { markets, intervalMs }) => {
         const name = desk.roster.agents[agent];
@@ -110,6 +117,7 @@ export class BarSession {
         this.#agents.set(name, {
           ...seen,
           coldMs: [],
+          advice: new SessionAdvice(),
           wasWarm: false,
           traded: markets.map(nameOf),
           spec,
@@ -322,6 +330,9 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openers: Opene
     untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
     shownFunding: fundingOfBars(series, nameOf),
     volumeShare: 0,
+    advice: spec.advice,
+    givenAdvice: ({ symbol, adviser, closeMs }) =>
+      (group.find(({ traded }) => traded.includes(symbol)) ?? group[0]).advice.next(adviser, closeMs),
     grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
     fromMs: Math.min(firstCloseMs - intervalMs, ...firstBars.map(({ openMs }) => openMs)),
     onRefused: (timeMs, symbol) => void refusals.push({ timeMs, symbol }),

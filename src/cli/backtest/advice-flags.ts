@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 
 import type { AdviceRequest } from "../../backtest/advice/advised.ts";
 import { UserError } from "../../core/errors.ts";
@@ -14,15 +14,18 @@ export interface AdviceFlags {
 
 const more = (text: string, texts: readonly string[] = []): string[] => [...texts, text];
 
+export function adviceOptions(): Option[] {
+  const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(more);
+  return [
+    new Option("--model <name>", "the language model of the strategy's advisers; without one, their otherwise answers"),
+    many("--model-option <field=value>", "a setting of that model, such as provider=openai"),
+    many("--model-budget <field=value>", "the advisers' usdPerDay (default: 5), tokensPerDay or usdRate"),
+  ];
+}
+
 export function addAdviceFlags(command: Command): Command {
-  return command
-    .option("--model <name>", "the language model of the strategy's advisers; without one, their otherwise answers")
-    .option("--model-option <field=value>", "a setting of that model, such as provider=openai; may be repeated", more)
-    .option(
-      "--model-budget <field=value>",
-      "the advisers' usdPerDay (default: 5), tokensPerDay or usdRate; may be repeated",
-      more,
-    );
+  for (const option of adviceOptions()) command.addOption(option);
+  return command;
 }
 
 /** @throws {UserError} */

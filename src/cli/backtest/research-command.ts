@@ -141,6 +141,9 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
   const symbols = training.map(({ symbol }) => symbol);
   const next = stepAfterBacktest([files.strategy], symbols, {
     ...options,
+    // The researcher's model is no adviser's.
+    model: undefined,
+    modelOption: [],
     cash: options.cash === undefined ? undefined : plan.settings.cash,
     instruments:
       typeof options.instruments === "string"

@@ -9,6 +9,9 @@ export interface CarriedFlags {
   readonly interval?: number | undefined;
   readonly instruments?: string | undefined;
   readonly instrument?: readonly string[] | undefined;
+  readonly model?: string | undefined;
+  readonly modelOption?: readonly string[] | undefined;
+  readonly modelBudget?: readonly string[] | undefined;
 }
 
 /** The line that ends a command's output, ready to be pasted. */
@@ -16,12 +19,16 @@ export function nextStep(args: readonly string[]): string {
   return `Next: ${process.env["npm_command"] === "exec" ? "npx " : ""}${commandLine(args)}`;
 }
 
-export function carriedArgs({ set = [], interval, instruments, instrument = [] }: CarriedFlags): string[] {
+export function carriedArgs(flags: CarriedFlags): string[] {
+  const { set = [], interval, instruments, instrument = [], model, modelOption = [], modelBudget = [] } = flags;
   return [
     ...repeated("--set", set),
     ...(interval === undefined ? [] : ["--interval", intervalText(interval)]),
     ...(instruments === undefined ? [] : ["--instruments", instruments]),
     ...repeated("--instrument", instrument),
+    ...(model === undefined ? [] : ["--model", model]),
+    ...repeated("--model-option", modelOption),
+    ...repeated("--model-budget", modelBudget),
   ];
 }
 

@@ -26,6 +26,7 @@ import { dayEstimates, modelUsersOf, requireModels } from "../../runs/inputs/sce
 import { earlierAnswers } from "../../runs/paid-answers.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { loadRunFiles } from "../../data/followed/desk-sources.ts";
+import { adviceTerms, advisedGroupsOf, loadClients, requireKeys } from "../../runs/inputs/advised-groups.ts";
 
 export interface RunCommandOptions extends ContestOptions {
   readonly seed?: number | undefined;
@@ -84,6 +85,8 @@ export async function runCommand(
   const scenarios = contest?.entrants.map((entrant) => entrant.scenario) ?? [scenario];
   const cost = costText(scenarios, contest?.seeds.length ?? 1);
   const users = scenarios.flatMap((each) => modelUsersOf(each));
+  const advised = await advisedGroupsOf(scenario, resolve(file));
+  for (const terms of adviceTerms(advised)) terminal.log(`  advisers ${terms}`);
   if (options.dryRun === true) {
     terminal.out([cost, ...dayEstimates(users)].join("\n"));
     return ExitCode.ok;
@@ -96,6 +99,8 @@ export async function runCommand(
   );
   const copyAnswers =
     options.resume === undefined ? undefined : earlierAnswers(options.resume, manifests ?? [manifest]);
+  requireKeys(advised);
+  await loadClients(advised);
   // A process that its supervisor starts over has been probed.
   if (CULPRITS.length === 0) await requireModels(users, (text) => terminal.log(text));
   const dashboard =

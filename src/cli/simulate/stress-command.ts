@@ -8,7 +8,7 @@ import { stressFindings } from "../../lab/stress/stress-findings.ts";
 import { stressPage, stressSections, stressTitle, worstDayText } from "../../lab/stress/stress-report.ts";
 import { type Day, dayOf, type StressResult, summarizeConditions, worstDayOf } from "../../lab/stress/stress-result.ts";
 import { holdingsOf, type Strike, strikeOf } from "../../lab/stress/strike.ts";
-import { modelUsersOf } from "../../runs/inputs/scenario-models.ts";
+import { mayPayAdvisers, modelUsersOf } from "../../runs/inputs/scenario-models.ts";
 import { stateKind } from "../../runs/kinds/run-files.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { twinWarnings } from "../../runs/summary/input-notes.ts";
@@ -59,7 +59,13 @@ export async function stressCommand(file: string, options: StressCommandOptions)
   });
   // A mistake in any condition shows before the first day is flown.
   const [{ scenario, lines }] = names.map((name) => scenarioInMarket(strategy, market, { ...options, stress: [name] }));
+  if (mayPayAdvisers(scenario))
+    throw new UserError(
+      "the days on a twin share no cache or cap, so advisers can ask no model there: use --data, or one day with run --market",
+    );
   terminal.log(lines.join("\n"));
+  if ((strategy.swarm?.opened ?? [strategy]).some(({ advisers }) => advisers !== undefined))
+    terminal.log("warning: no model is asked, so the advisers always answer with otherwise");
   if (strategy.intervalMs !== undefined)
     terminal.log(
       "warning: a twin's day starts flat, so it misses positions that take days to build. With --data and your candles, stress strikes those too",

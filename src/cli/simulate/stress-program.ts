@@ -11,7 +11,6 @@ import { usedAs, useOf } from "../shell/path-use.ts";
 import { addStrategyFlags } from "../trade/strategy-options.ts";
 import type { StressCommandOptions } from "./stress-command.ts";
 import { byVenue } from "../backtest/venue-flags.ts";
-import { addAdviceFlags } from "../backtest/advice-flags.ts";
 
 export const STRESS_EXAMPLES = [
   ["tradeswarm stress dip.ts --data data/", "a gap, an outage, the worst real days, and redrawn histories"],
@@ -77,7 +76,7 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
 
 /** Adds those options of `backtest` that a twin does not have. @returns them */
 function addDataFlags(command: Command): Option[] {
-  const [data, ...ofBacktest] = addTraderFlags(addAdviceFlags(addMarketFlags(addBacktestFlags(new Command())))).options;
+  const [data, ...ofBacktest] = addTraderFlags(addMarketFlags(addBacktestFlags(new Command()))).options;
   const own = [
     new Option("--histories <count>", "number of resampled histories")
       .argParser(historyCount)

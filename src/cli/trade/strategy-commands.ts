@@ -309,6 +309,7 @@ function tradedArgs(flags: StrategyFlags): string[] {
     ...optional("--date-order", flags.dateOrder),
     ...optional("--decimal-mark", flags.decimalMark),
     ...optional("--leverage", flags.leverage),
+    ...optional("--max-cost", flags.maxCost),
   ];
 }
 

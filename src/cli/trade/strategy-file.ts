@@ -60,6 +60,7 @@ export interface StrategyFile {
   readonly intervalMs: number | undefined;
   /** Its `export const books`. */
   readonly books?: BarSettings["books"] | undefined;
+  readonly advisers?: BarSettings["advisers"] | undefined;
   /** Neither the file nor the command line names the interval. */
   readonly lacksInterval: boolean;
   readonly warnings: readonly string[];
@@ -126,7 +127,17 @@ export async function openStrategyFile(
     duration: "1h",
     venues,
     desks: [{ name: deskNameOf(`${name} on trial`) }],
-    agents: [{ name, file, desk: deskNameOf(`${name} on trial`), barInterval, parameters, ...reach }],
+    agents: [
+      {
+        name,
+        file,
+        desk: deskNameOf(`${name} on trial`),
+        barInterval,
+        parameters,
+        advice: settings?.advisers && {},
+        ...reach,
+      },
+    ],
   });
   let isPortfolio = false;
   const observed: AgentFactory = (setup) => {
@@ -174,6 +185,7 @@ export async function openStrategyFile(
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     books: settings?.books,
+    advisers: settings?.advisers,
     lacksInterval,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],

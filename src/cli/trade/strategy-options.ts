@@ -12,9 +12,11 @@ import { collect, httpAddress, milliseconds, positive } from "../shell/option-va
 import { decimalMarkOption } from "../shell/reading-options.ts";
 import { byExchange, type ExchangeFlags, exchangeNames } from "./exchange-options.ts";
 import { type Holds, holdsOption } from "../shell/holds-option.ts";
+import { adviceOptions } from "../backtest/advice-flags.ts";
 
 /** What stands in for a scenario where a command gets a strategy's file. */
 export interface StrategyFlags extends CarriedFlags, ExchangeFlags {
+  readonly maxCost?: number | undefined;
   readonly symbol?: readonly string[] | undefined;
   readonly extraData?: readonly string[] | undefined;
   readonly extraDelay?: readonly string[] | undefined;
@@ -50,6 +52,9 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
   oneBudget: ". Give its desk strategies: [{ name: NAME, budget: 5000 }]",
+  model: ". Give a group with advisers advice: { model: { name: NAME } }",
+  modelBudget: ". Give a group with advisers advice: { budget: { usdPerDay: 5 } }",
+  maxCost: ". Give a group with advisers advice: { budget: { usdInAll: 10 } }",
   holds: ". Give its desk holds: { BTC: 0.1 }",
   weight: ". Change the weights of its desk's swarm",
   rebalanceNow: ". Give its desk's swarm another rebalanceNow",
@@ -143,6 +148,14 @@ export function addStrategyFlags(command: Command): Command {
     decimalMarkOption(),
     many("--set <parameter=value>", "a parameter of the agent, or member.parameter in a swarm"),
     weightOption(),
+    ...adviceOptions(),
+    ...(isStress
+      ? []
+      : [
+          new Option("--max-cost <usd>", "most that the advisers may spend in all, also over restarts").argParser(
+            positive,
+          ),
+        ]),
     new Option("--interval <length>", "override the strategy's bar interval, such as 4h").argParser(interval),
     many("--limit <name=value>", "a risk limit, such as drawdownMax=40% or dailyLossMax=none"),
     new Option(

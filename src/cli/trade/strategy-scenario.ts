@@ -19,6 +19,7 @@ import { type CashDivision, divisionOf, divisionText, venuesOf } from "./cash-di
 import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listings.ts";
 import { flagsAt } from "./exchange-options.ts";
 import { limitsOf, orderRateOf } from "./strategy-limits.ts";
+import { adviceFieldOf } from "./advice-field.ts";
 
 export const CASH = 10_000;
 /** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
@@ -252,7 +253,12 @@ export function buildScenario(
         credit: creditFor(flags, quote, desk.credit),
       },
     ],
-    agents: groupsOf(strategy, { desk: deskNameOf(name), leverage, isDivided }),
+    agents: groupsOf(strategy, {
+      desk: deskNameOf(name),
+      leverage,
+      isDivided,
+      advice: adviceFieldOf(strategy, strategy, flags),
+    }),
   };
   return {
     scenario: scenarioOfFields(fields),
@@ -313,6 +319,7 @@ function buildSwarm(
     rebalancesNow: flags.rebalanceNow === true,
     lastFileColumns: existing?.scenario?.desks[0]?.swarm?.fileColumns,
   });
+  const advice = swarm.opened.map((member) => adviceFieldOf(member, strategy, flags));
   const population = [...(market.population ?? []), ...members.population];
   const fields = {
     version: 1,
@@ -334,12 +341,13 @@ function buildSwarm(
         credit: creditFor(flags, quote, desk.credit),
       },
     ],
-    agents: swarm.opened.flatMap((member) =>
+    agents: swarm.opened.flatMap((member, at) =>
       member.trader === undefined
         ? groupsOf(member, {
             desk: deskNameOf(name),
             leverage,
             isDivided,
+            advice: advice[at],
             markets: listedIn(joinedMarkets(member.listings ?? [member])),
           })
         : [],
@@ -393,16 +401,17 @@ function divisionLines(division: CashDivision | undefined, { leverage = 1, excha
 interface Seat {
   readonly desk: string;
   readonly leverage: number | undefined;
+  readonly advice: object | undefined;
   readonly markets?: readonly string[];
   readonly isDivided: boolean;
 }
 
 /** Positions and state belong to an agent's name, which must therefore not depend on the other symbols. */
-function groupsOf(strategy: StrategyFile, { desk, leverage, markets, isDivided }: Seat): object[] {
+function groupsOf(strategy: StrategyFile, { desk, leverage, markets, isDivided, advice }: Seat): object[] {
   const { name, path: file, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const venues = isDivided ? venuesOf(strategy) : undefined;
   const barInterval = intervalMs && (isInMonths(intervalMs) ? intervalText(intervalMs) : durationText(intervalMs));
-  const group = { file, desk, strategy: name, venues, markets, barInterval, leverage, parameters };
+  const group = { file, desk, strategy: name, venues, markets, barInterval, leverage, parameters, advice };
   if (isPortfolio) return [{ name: `${name}.all`, ...group }];
   return symbols.map((symbol) => ({
     name: `${name}.${symbol.replaceAll(/[^\w.-]/g, (letter) => letter.charCodeAt(0).toString(36))}`,

@@ -29,12 +29,22 @@ import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
 import { type Mode, planOfScenario, type TradeOptions } from "./trade-plan.ts";
 import { tryChats } from "./try-chats.ts";
 import { keyWarnings } from "./start-code.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
+import {
+  adviceTerms,
+  type AdvisedGroup,
+  advisedGroupsOf,
+  loadClients,
+  requireKeys,
+  requireModelsForLive,
+} from "../../runs/inputs/advised-groups.ts";
 
 interface Start extends SettledPlan {
   readonly mode: Mode;
   /** As the user has named it. */
   readonly file: string;
   readonly options: TradeOptions;
+  readonly advised: readonly AdvisedGroup[];
 }
 
 /** `tradeswarm paper` and `tradeswarm live`, with a strategy's file, a swarm or a scenario. @returns the exit code */
@@ -48,9 +58,26 @@ export async function tradeCommand(mode: Mode, files: readonly string[], options
     return ExitCode.ok;
   }
   const settled = await settlePlan(plan, { ...options, cash: plan.made?.cash ?? options.cash });
-  const start: Start = { ...settled, mode, file, options };
+  const start: Start = { ...settled, mode, file, options, advised: await checkedAdvisers(settled, file, options) };
   checkChats(start.desks.flatMap(({ spec }) => chatsOfDesk(spec)));
   return tradesHere(start) ? tradeInThisProcess(start) : tradeInOwnProcesses(start);
+}
+
+/** @throws {UserError} */
+async function checkedAdvisers(
+  { scenario, desks }: SettledPlan,
+  file: string,
+  options: TradeOptions,
+): Promise<AdvisedGroup[]> {
+  const all: AdvisedGroup[] = [];
+  for (const { spec, account, isNew } of desks) {
+    const groups = await withConsole("stderr", () => advisedGroupsOf(scenario, file, spec.name));
+    if (account === "live") requireModelsForLive(groups);
+    // A desk that may hold positions starts without its key, and raises an alert at its first question.
+    if (isNew && options.takeOver !== true) requireKeys(groups);
+    all.push(...groups);
+  }
+  return all;
 }
 
 /** Such a desk is one part of a set-up whose other processes the user starts, or is wanted as a single process. */
@@ -72,6 +99,7 @@ async function tradeInThisProcess(start: Start): Promise<number> {
   announce(start);
   // A start that is refused must not change the terms of a desk that runs. A new journal must never be without its own.
   const keep = (): void => kept && keepTerms(folder, kept);
+  await loadClients(start.advised);
   const { tradeDesk } = await import("./live-command.ts");
   return tradeDesk(
     { file, scenario, code: start.code, spec, folder, onOpening: isNew ? keep : undefined, onStarted: keep },
@@ -139,6 +167,9 @@ function announce(start: Start): string {
     for (const exchange of exchanges) process.stderr.write(`LIVE at ${exchangeText(exchange)}\n`);
   const lines = desks.flatMap((desk) => [
     ...(made?.lines ?? scenarioLines(scenario, desk)),
+    ...adviceTerms(start.advised.filter(({ spec }) => spec.desk === desk.spec.name)).map((terms) =>
+      termLine("advisers", terms),
+    ),
     termLine("control", `tradeswarm status --desk ${shellWord(desk.folder.path)}, and likewise kill and resume`),
   ]);
   terminal.log(lines.join("\n"));

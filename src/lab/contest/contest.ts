@@ -71,6 +71,15 @@ export function costCeiling(scenarios: readonly Scenario[], seeds: number): { re
     for (const { count, settings } of tradersOf(scenario))
       ceiling[settings.model.provider === "standIn" ? "standInUsd" : "realUsd"] +=
         seeds * days * count * settings.budget.usdPerDay;
+    // The groups of one strategy share a budget.
+    for (const groups of Map.groupBy(
+      scenario.agents,
+      ({ desk, name, strategy = name }) => `${desk} ${strategy}`,
+    ).values()) {
+      const budgets = groups.flatMap(({ advice }) => advice?.budget ?? []);
+      const bounds = budgets.map(({ usdPerDay, usdInAll = Infinity }) => Math.min(days * usdPerDay, usdInAll));
+      ceiling.realUsd += seeds * Math.max(0, ...bounds);
+    }
   }
   return ceiling;
 }

@@ -9,7 +9,7 @@ import { withBarDesks } from "../../runs/inputs/bar-desks.ts";
 import { type LoadedFiles } from "../../runs/inputs/load-files.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
-import { modelUsersOf } from "../../runs/inputs/scenario-models.ts";
+import { mayPayAdvisers, modelUsersOf } from "../../runs/inputs/scenario-models.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { DURATION_NS_MAX } from "../../world/scenario/check.ts";
 import { liveBooksOf } from "../../world/scenario/exchange-venues.ts";
@@ -98,7 +98,7 @@ function learnersOf(own: Readonly<Record<string, Settings>>, shared: Settings): 
 function refuseOutsiders(scenario: Scenario): void {
   if (liveBooksOf(scenario).length > 0 || scenario.venues.some(({ localChain }) => localChain !== undefined))
     throw new UserError(`${scenario.name} needs a live market or an Ethereum node, which an episode cannot reset`);
-  if (modelUsersOf(scenario).length > 0)
+  if (modelUsersOf(scenario).length > 0 || mayPayAdvisers(scenario))
     throw new UserError(`${scenario.name} asks a language model, whose budget each episode would spend anew`);
 }
 

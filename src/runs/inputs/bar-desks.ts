@@ -18,7 +18,8 @@ import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import { memberColumnOf } from "../../agents/strategy/member-columns.ts";
 
 /** Code that has none of this cannot be on bars, and is not loaded a second time. */
-const MAY_USE_BARS = /bar|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
+const MAY_USE_BARS =
+  /bar|advisers|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
 const MAY_USE_COLUMNS = /\b(?:column|texts|policyAgent)\b/;
 
 /**
@@ -109,7 +110,7 @@ function withAnyGrids(scenario: Scenario): Scenario {
   return { ...scenario, venues };
 }
 
-async function loadIfItHas(path: string, code: RegExp): Promise<AgentFactory | undefined> {
+export async function loadIfItHas(path: string, code: RegExp): Promise<AgentFactory | undefined> {
   try {
     const hasCode = modulesOf(path).some((module) => code.test(boundedFile(module, BytesMax.text).toString()));
     return hasCode ? await loadFreshAgent(path) : undefined;

@@ -29,6 +29,10 @@ export function modelUsersOf({ population, desks }: Scenario, desk?: string): Mo
   });
 }
 
+export function mayPayAdvisers({ agents }: Scenario): boolean {
+  return agents.some(({ advice }) => advice !== undefined && advice.model?.provider !== "standIn");
+}
+
 export function isUnpriced({ model }: TraderSettings): boolean {
   return knownCostMicroUsd(model, TYPICAL_DECISION) === undefined;
 }
