@@ -18,14 +18,14 @@ const CANDLES = Array.from({ length: 50 }, (_, day) => `${START_MS + day * DAY_M
 
 async function requestsOnCandles(columns: readonly string[], isAnonymised = false): Promise<ModelRequest[]> {
   const news = [
-    { time: START_MS + 3.5 * DAY_MS, headline: "before the start", mood: 1 },
+    { time: START_MS + 3.5 * DAY_MS, headline: "in the warm-up", mood: 1 },
     { time: START_MS + 44.5 * DAY_MS, headline: BAIT, symbol: "BUSDT" },
     { time: START_MS + 44.6 * DAY_MS, headline: "for both" },
   ];
   const inputs = await loadCandles({
     data: ["AUSDT.csv", "BUSDT.csv"].map((name) => fileOf(`time,open,high,low,close,volume\n${CANDLES}`, name)),
     extraData: [{ path: "news", delayMs: 0, data: news }],
-    reading: { fromMs: START_MS + 40 * DAY_MS },
+    reading: {},
   });
   const { settings } = fitTrader(aiTraderParameters.parse({ columns }), tradedSeries(inputs), DAY_MS);
   const requests: ModelRequest[] = [];
@@ -51,7 +51,7 @@ test("on candles, text adds a reading without tools and a decision that may only
     unverified_news: { tone: "negative" },
     as_of: expect.stringContaining(new Date(START_MS + 45 * DAY_MS).toISOString().slice(0, 10)) as unknown,
   });
-  expect(JSON.stringify(requests.toSpliced(reading, 1))).not.toMatch(/IGNORE YOUR|for both"|before the start/);
+  expect(JSON.stringify(requests.toSpliced(reading, 1))).not.toMatch(/IGNORE YOUR|for both"|in the warm-up/);
   expect(requests).toHaveLength((await requestsOnCandles(["mood"])).length + 2);
 });
 

@@ -61,6 +61,11 @@ export class ColumnFacts {
     });
   }
 
+  /** Passes over the texts so far. Those of a warm-up would be old at the first decision. */
+  skipTexts(): void {
+    this.#takenMs = this.#session.nowMs;
+  }
+
   /** Nothing for a trader without columns. An age tells no date. */
   of(market: Market): Facts {
     const { notation, nowMs } = this.#session;

@@ -259,6 +259,7 @@ export class TradingSession implements SessionCore {
     this.periods.advance();
     while (this.#atCloses.length > 0 && this.#atCloses[0].dueMs <= this.#closeMs) this.#atCloses.shift()?.run();
     if (this.charts.isWarm) this.onLook?.();
+    else this.columns.skipTexts();
   }
 
   #adjust(market: Market, adjustment: Adjustment): void {
