@@ -25,6 +25,7 @@ export interface Started {
   /** In place of that, where order books lead the run. */
   readonly onBooks: BookPortfolio | undefined;
   readonly fairStart: FairStart;
+  readonly advice: BarAdvice;
 }
 
 /** Opens the accounts, and gives the agents their past. @throws {UserError} */
@@ -51,7 +52,7 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
     stage.options.onAgent?.(agent);
     agent.handlers.onStart?.(agent);
   }
-  return { sleeves, portfolio, onBooks, fairStart: new FairStart(stage, sleeves, portfolio) };
+  return { sleeves, portfolio, onBooks, advice, fairStart: new FairStart(stage, sleeves, portfolio) };
 }
 
 export function recordOf(stage: Stage, started: Started): BacktestRecord {

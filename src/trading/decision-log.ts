@@ -59,9 +59,9 @@ export class DecisionLog {
   }
 }
 
-/** Whether every decision failed before it did anything. Such a run must not exit with 0. */
-export function neverAnswered({ hasAnswered }: Pick<DecisionTotals, "hasAnswered">): boolean {
-  return hasAnswered === false;
+/** Whether every decision failed before it did anything. Such a run must not exit with 0. An adviser has its `otherwise`. */
+export function neverAnswered({ hasAnswered, adviser }: Pick<DecisionTotals, "hasAnswered" | "adviser">): boolean {
+  return hasAnswered === false && adviser === undefined;
 }
 
 function count(totals: DecisionTotals, event: DecisionEvent): void {

@@ -8,6 +8,7 @@ import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
+import { firstFrom } from "../../core/first-from.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import type { Sleeve } from "../sleeve.ts";
@@ -23,10 +24,18 @@ export class BarAdvice {
   #millionthsInAll = 0;
   /** Settled, and too little for the account's smallest unit. In its currency. */
   #owed = 0;
+  /** The time of each payment, and the sum of all before each. */
+  readonly #paidMs: number[] = [];
+  readonly #paidSums = [0];
 
   constructor(stage: Stage, sleeves: readonly Sleeve[]) {
     this.#stage = stage;
     this.#sleeves = sleeves;
+  }
+
+  /** In the account's currency. A question at a close is paid after that close's mark. */
+  paidBefore(timeMs: number): number {
+    return this.#paidSums[firstFrom(this.#paidMs, timeMs)];
   }
 
   portOf(host: Sleeve["host"]): AdvicePort {
@@ -92,7 +101,10 @@ export class BarAdvice {
     const { books, lane } = own.find(mayTrade) ?? this.#sleeves.find(mayTrade) ?? own[0];
     lane.catchUp?.();
     this.#owed += millionths / 1e6;
-    this.#owed -= books.payModel(this.#owed);
+    const paid = books.payModel(this.#owed);
+    this.#owed -= paid;
+    this.#paidSums.push(this.paidBefore(Infinity) + paid);
+    this.#paidMs.push(nowMs);
     lane.ticker.wake();
   }
 }

@@ -43,7 +43,7 @@ export function memberTrack({ run, record, transfers }: Finished, days: readonly
     drawdown = Math.min(drawdown, lastGrowth / peak - 1);
   }
   while (profit.length < days.length) {
-    profit.push(lastProfit);
+    profit.push(weight > 0 ? lastProfit : 0 - run.started.advice.paidBefore(days[profit.length]));
     growth.push(lastGrowth);
   }
 

@@ -91,6 +91,7 @@ function* playInStep(
       if (run.pausedMs === closeMs) profits[at] = run.account.equity - run.account.transferred - run.cash;
       equity += profits[at];
     }
+    for (const run of ordered) if (run.weight === 0) equity -= run.started.advice.paidBefore(closeMs);
     const restraint = losses.onClose(closeMs, equity);
     for (const run of funded) if (run.pausedMs === closeMs) run.account.restrain(restraint);
     for (const rebalancer of rebalancers) rebalancer.onClose(closeMs);
@@ -119,7 +120,7 @@ function checkTraders({ swarm, settings }: SwarmPlan): void {
 }
 
 function checkCurrency(runs: readonly MemberRun[]): void {
-  const [first, ...others] = runs.filter(({ weight }) => weight > 0);
+  const [first, ...others] = runs.filter(({ weight, stage }) => weight > 0 || stage.settings.advice !== undefined);
   const odd = others.find(({ stage }) => stage.rates.currency !== first.stage.rates.currency);
   if (odd === undefined) return;
   throw new UserError(

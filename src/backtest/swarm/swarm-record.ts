@@ -40,6 +40,10 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   });
   const counts = summedCounts(records, events);
   const makers = new Map(funded.flatMap(({ run, record: { maker } }) => (maker ? [[run.name, maker] as const] : [])));
+  const costs = summedCosts(records);
+  const ofWeightless = payingWeightless(runs).map(
+    ({ stage, started }) => [stage.agents[0].name, started.advice.paidBefore(sum.endMs)] as const,
+  );
   const record: TrackRecord = {
     ...sum,
     ...(plotColumns && (options.plots === "columns" ? { plotColumns } : { plots: plotPointsOf(plotColumns) })),
@@ -57,9 +61,9 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
       ({ exitMs }) => exitMs,
     ),
     openTrades: records.flatMap(({ openTrades }) => openTrades),
-    overheads: new Map(records.flatMap(({ overheads }) => [...overheads])),
+    overheads: new Map([...records.flatMap(({ overheads }) => [...overheads]), ...ofWeightless]),
     ...(first.maker && makers.size === funded.length && { maker: { ...first.maker, ...joinedReadings(makers) } }),
-    costs: summedCosts(records),
+    costs: { ...costs, model: costs.model + sumOf(ofWeightless, ([, paid]) => paid) },
     members: all.map((member) => {
       const transfers = events.transfers.filter((transfer) => transfer.member === member.run.name);
       return memberTrack({ ...member, transfers }, sum.daily.timeMs);
@@ -115,7 +119,7 @@ function* benchmarkOf(
 
 /** Marks the sum of the members' equities at each close that one of them has. The record has no fills yet. */
 function summedEquity(
-  { options, plan }: PlayedSwarm,
+  { options, plan, runs }: PlayedSwarm,
   funded: readonly FinishedMember[],
   benchmark: FinishedMember,
 ): TrackRecord {
@@ -136,6 +140,7 @@ function summedEquity(
   // The first point of each path is its start, at which it has its cash.
   const paths: readonly EquityPath[] = funded.map(({ run }) => run.path);
   const marked = new Int32Array(paths.length);
+  const weightless = payingWeightless(runs);
   let priced = 0;
   for (;;) {
     let timeMs = Infinity;
@@ -146,12 +151,18 @@ function summedEquity(
       if (nextMarkOf(paths[at], marked[at]) === timeMs) marked[at]++;
       equity += paths[at].equity[marked[at]];
     }
+    for (const { started } of weightless) equity -= started.advice.paidBefore(timeMs);
     // Single trades can share a millisecond, and each of them is a mark.
     while (nextMarkOf(prices, priced) < timeMs) priced++;
     if (nextMarkOf(prices, priced) === timeMs) priced++;
     recorder.mark(timeMs, equity, prices.price[priced], prices.leadPrice.at(priced));
   }
   return recorder.finish({ name: options.name ?? plan.swarm.name, mode: "backtest", instrument });
+}
+
+/** A member without weight has no money, so the cost of its advisers is taken from the sum. */
+function payingWeightless(runs: readonly MemberRun[]): MemberRun[] {
+  return runs.filter(({ weight, started }) => weight === 0 && started.advice.paidBefore(Infinity) > 0);
 }
 
 function nextMarkOf({ timeMs }: EquityPath, mark: number): number {

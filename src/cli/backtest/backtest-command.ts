@@ -153,8 +153,9 @@ export async function backtestCommand(
     else {
       const tables = [harderMarkets && harderMarketsText(harderMarkets), layers && layersText(layers)];
       const table = tables.filter((text) => text !== undefined).join("\n") || undefined;
+      const verdicts = (adviceLines(checked) + luckLines(checked.luck, results)).replace("\n\n\n", "\n\n");
       const summary = resultsText(notices.withoutRepeats(withoutAgainst(withoutLuck(results))), table);
-      terminal.out(`${summary}${adviceLines(checked)}${luckLines(checked.luck, results)}Report: ${directory.report}`);
+      terminal.out(`${summary}${verdicts}Report: ${directory.report}`);
     }
     if (isTold && advice !== undefined)
       terminal.out(`Questions and answers: ${commandLine(["decisions", directory.path])}`);
