@@ -19,6 +19,7 @@ import { BAR_MS, candlesOf, lengthMsOf, marketText, priceAt, START_MS } from "..
 import { ModelAccount } from "./model-account.ts";
 import { SimulatedJournal } from "./simulated-journal.ts";
 import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
+import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
 
 const STEP_MS = 20;
 
@@ -36,6 +37,8 @@ export interface CandleDeskOptions {
   readonly lagMs?: (symbol: string, closeMs: number) => number;
   /** How long an answer takes. */
   readonly answerMs?: number;
+  /** The same for a language model. */
+  readonly modelMs?: () => number;
   /** Answers the questions that are not about candles. */
   readonly serve?: (request: unknown) => unknown;
   readonly onDesk?: (desk: Desk, scenario: Scenario) => void;
@@ -107,7 +110,8 @@ agents: [${groups.join(", ")}]`,
     running.kernel.questions.onAsked = ({ number, service, request }) => {
       const candles = service === CANDLE_SERVICE && { rows: this.#candles(request as CandleQuestion) };
       const answer = { question: number, answer: candles || this.#options.serve?.(request) };
-      const dueMs = this.#nowMs + (this.#options.answerMs ?? 0);
+      const modelMs = service === MODEL_SERVICE ? this.#options.modelMs?.() : undefined;
+      const dueMs = this.#nowMs + (modelMs ?? this.#options.answerMs ?? 0);
       const deliver = (): void => {
         if (this.#nowMs < dueMs) this.#due.push(deliver);
         else if (running === this.#running) this.#hand(structuredRecords(RecordKind.answer, answer));
@@ -133,6 +137,11 @@ agents: [${groups.join(", ")}]`,
     this.#wasEnded = true;
     this.#operate(DeskAction.engageKill);
     return this.runTo(this.#nowMs / BAR_MS + 0.05).crash();
+  }
+
+  haltByPerson(): this {
+    this.#operate(DeskAction.engageKill, "operator");
+    return this;
   }
 
   haltByWatcher(): this {
