@@ -97,6 +97,8 @@ export interface OrderFilled {
   readonly quantity: string;
   readonly price: string;
   readonly isExit: boolean;
+  /** After an adviser's answer: which exit it was, such as `stop`. */
+  readonly exit?: string;
 }
 
 /** What had come of a decision at its horizon. */

@@ -63,6 +63,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   study: STUDY_EXAMPLES,
   decisions: [
     ["tradeswarm decisions runs/latest", "every decision of the AI traders"],
+    ["tradeswarm decisions runs/latest --adviser risk --traded", "an adviser's answers that led to a fill"],
     ["tradeswarm decisions runs/latest --denied --json", "decisions that hit a limit, in full detail"],
     ["tradeswarm decisions runs/latest --lessons > lessons.yaml", "what it has learned, to edit and use again"],
   ],
@@ -229,13 +230,21 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   addStudyCommand(command("study"), exitWith).addOption(json).addOption(quiet);
 
   command("decisions")
-    .description("show AI traders' decisions, with their inputs, reasons, denied calls and outcomes")
+    .description("show AI traders' decisions and advisers' answers, with their inputs and orders")
     .addArgument(runArgument("folder of a run, such as runs/latest, or of a desk"))
     .option("--agent <name>", "only this agent's decisions")
     .addOption(
-      usedAs("text", new Option("--search <text>", "only decisions with this text in their reasons or tool calls")),
+      usedAs("text", new Option("--adviser <name>", "only the questions to this adviser").conflicts("lessons")),
     )
-    .option("--denied", "only decisions in which a rule reduced or denied a tool call")
+    .addOption(new Option("--traded", "only decisions that led to a fill").conflicts("lessons"))
+    .addOption(new Option("--failed", "only decisions without a usable answer of the model").conflicts("lessons"))
+    .addOption(
+      usedAs(
+        "text",
+        new Option("--search <text>", "only decisions with this text in their reasons, tool calls, facts or answers"),
+      ),
+    )
+    .option("--denied", "only decisions in which a rule reduced or denied a tool call or an order")
     .option("--lessons", "print the trader's current lessons instead, in the format of lessons.file")
     .addOption(json)
     .action(async (run: string, options: DecisionsCommandOptions) => {

@@ -69,6 +69,7 @@ export class Desk {
   readonly memory: DeskMemory;
   readonly sessions = new KeptSessions();
   readonly record: DeskRecord;
+  readonly expenses: Pick<Expenses, "millionthsOf">;
   readonly decisions = new DecisionLog();
   readonly models: ModelWatch = new ModelWatch(
     (cause) => this.monitor.alerts.raise(cause, this.acting.nowNs),
@@ -138,6 +139,7 @@ export class Desk {
     journal.onDurable = (entry) => this.onDurable(entry);
 
     const expenses = new Expenses(listing.assets.assets[reportingAsset].decimals, write);
+    this.expenses = expenses;
     this.equity = new DeskEquity({ desk: risk, expenses, portfolio });
     this.kill = new KillSwitch(path, write);
     this.windowEnd = new WindowEnd(path, raise);

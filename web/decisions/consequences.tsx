@@ -4,11 +4,25 @@ import { SeriesChart } from "../parts/series-chart.tsx";
 import { Table } from "../parts/table.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
 import { Profit } from "../parts/figures.tsx";
-import { type DecisionEntry, intentText } from "./entries.ts";
+import { type DecisionEntry, intentText, ordersOf } from "./entries.ts";
 import { type ReactNode, useMemo } from "react";
+import { isRefusal, orderStepText } from "../../src/runs/decisions/question-parts.ts";
 
-export function VerdictPanel({ entry: { intents, lacksOrders } }: { entry: DecisionEntry }): ReactNode {
+export function VerdictPanel({ entry }: { entry: DecisionEntry }): ReactNode {
   const { run } = useFlight();
+  const { intents, lacksOrders } = entry;
+  const orders = ordersOf(entry);
+  if (intents.length === 0 && orders.length > 0)
+    return (
+      <Panel title="What the risk stage said">
+        {!orders.some(isRefusal) && <Empty title="No objection">No cut or denial was reported to the strategy.</Empty>}
+        {orders.filter(isRefusal).map((order, index) => (
+          <p className="entry warning" key={index}>
+            {orderStepText(order)}
+          </p>
+        ))}
+      </Panel>
+    );
   const first = intents.at(0);
   if (first?.desk === null)
     return (
@@ -83,7 +97,7 @@ export function FillsPanel({ entry: { intents, record } }: { entry: DecisionEntr
           ],
           ["Price", 1, ({ price }) => price],
           ["Size", 1, ({ quantity }) => <b>{quantity}</b>],
-          ["Time", 1, ({ atNs }) => clockText(run, atNs)],
+          [record?.adviser === undefined ? "Time" : "Reported", 1, ({ atNs }) => clockText(run, atNs)],
         ]}
       />
     </Panel>
@@ -92,9 +106,11 @@ export function FillsPanel({ entry: { intents, record } }: { entry: DecisionEntr
 
 const BARS_AFTER = 60;
 
-export function OutcomePanel({ entry: { intents, record, timeNs } }: { entry: DecisionEntry }): ReactNode {
+export function OutcomePanel({ entry }: { entry: DecisionEntry }): ReactNode {
+  const { intents, record, timeNs } = entry;
   const { run, history, market: selected } = useFlight();
-  const market = intents.at(0)?.market ?? selected;
+  const ordered = run.markets.findIndex(({ symbol }) => symbol === ordersOf(entry).at(0)?.symbol);
+  const market = intents.at(0)?.market ?? (ordered < 0 ? selected : ordered);
   const data = useMemo((): [number[], number[]] => {
     const bars = history.bars
       .filter((bar) => bar.market === market && bar.timeNs + run.barNs > timeNs)
@@ -126,7 +142,7 @@ export function OutcomePanel({ entry: { intents, record, timeNs } }: { entry: De
             <small>Its fills at the last price below, before fees</small>
           </div>
         )}
-        {record && (
+        {record && record.adviser === undefined && (
           <div className="entry">
             {record.outcome === null ? (
               <small>Not scored yet: its horizon has not passed.</small>

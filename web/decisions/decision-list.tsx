@@ -61,5 +61,7 @@ export function DecisionList({
 export function VerdictTag({ entry }: { entry: DecisionEntry }): ReactNode {
   const refusal = refusalOf(entry);
   if (refusal !== undefined) return <span className="tag warning">{labelText(refusal.verdict)}</span>;
+  if (entry.record?.adviser !== undefined && entry.record.failure !== null)
+    return <span className="tag warning">Otherwise</span>;
   return entry.intents.length > 0 && <span className="tag">{labelText(entry.intents[0].status)}</span>;
 }

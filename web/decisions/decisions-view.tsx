@@ -6,15 +6,25 @@ import { useKeys } from "../session/keys.ts";
 import { Empty, Panel, Tabs } from "../parts/panel.tsx";
 import { DecisionList, VerdictTag } from "./decision-list.tsx";
 import { AnswerPanel, CostPanel, InputsPanel } from "./reasoning.tsx";
-import { type DecisionEntry, entryReason, entryTitle, refusalOf, useEntries } from "./entries.ts";
+import { type DecisionEntry, entryReason, entryTitle, ordersOf, refusalOf, useEntries } from "./entries.ts";
 import { FillsPanel, OutcomePanel, VerdictPanel } from "./consequences.tsx";
 import { type ReactNode, useMemo, useRef, useState } from "react";
+import { AdvicePanel, QuestionPanel } from "./question.tsx";
+import { isRefusal } from "../../src/runs/decisions/question-parts.ts";
+import type { History, Row } from "../../src/runs/dashboard/state.ts";
 
 const FILTERS: Readonly<Record<string, (entry: DecisionEntry) => boolean>> = {
   All: () => true,
-  Filled: ({ intents }) => intents.some(({ filledLots }) => filledLots > 0),
-  "Cut, denied": (entry) => refusalOf(entry) !== undefined,
+  Filled: ({ intents, record }) =>
+    intents.some(({ filledLots }) => filledLots > 0) || (record?.adviser !== undefined && record.fills.length > 0),
+  "Cut, denied": (entry) => refusalOf(entry) !== undefined || ordersOf(entry).some(isRefusal),
 };
+
+/** Of the two tables, the one whose older rows are missed first. An adviser may be asked far more often than orders are sent. */
+function firstToEnd({ decisions, intents }: History): History["decisions" | "intents"] {
+  const cutAt = (oldest: Row | undefined): number => (oldest !== undefined && oldest.id > 0 ? oldest.event : -1);
+  return cutAt(decisions.at(0)) > cutAt(intents.at(0)) ? decisions : intents;
+}
 
 export function DecisionsView(): ReactNode {
   const { run, history, address } = useFlight();
@@ -30,7 +40,9 @@ export function DecisionsView(): ReactNode {
         .filter(
           (each) =>
             search === "" ||
-            `${each.agent} ${entryTitle(run, each)} ${entryReason(each)}`.toLowerCase().includes(search.toLowerCase()),
+            `${each.agent} ${entryTitle(run, each)} ${entryReason(each)} ${factsText(each)}`
+              .toLowerCase()
+              .includes(search.toLowerCase()),
         ),
     [run, all, filter, search],
   );
@@ -39,7 +51,7 @@ export function DecisionsView(): ReactNode {
     <div className={entry ? "view decisions" : "view no-decision"}>
       <Panel
         title="Decisions"
-        note={<EarlierButton rows={history.intents} />}
+        note={<EarlierButton rows={firstToEnd(history)} />}
         tabs={<Tabs labels={Object.keys(FILTERS)} selected={filter} onSelect={setFilter} />}
       >
         <div className="searchable">
@@ -57,8 +69,17 @@ export function DecisionsView(): ReactNode {
       {entry ? (
         <>
           <Heading entry={entry} />
-          <InputsPanel entry={entry} />
-          <AnswerPanel entry={entry} />
+          {entry.record?.adviser === undefined ? (
+            <>
+              <InputsPanel entry={entry} />
+              <AnswerPanel entry={entry} />
+            </>
+          ) : (
+            <>
+              <QuestionPanel record={entry.record} all={all} />
+              <AdvicePanel record={entry.record} />
+            </>
+          )}
           <VerdictPanel entry={entry} />
           <FillsPanel entry={entry} />
           <OutcomePanel entry={entry} />
@@ -73,6 +94,10 @@ export function DecisionsView(): ReactNode {
       )}
     </div>
   );
+}
+
+function factsText({ record }: DecisionEntry): string {
+  return record?.adviser === undefined ? "" : JSON.stringify(record.snapshot);
 }
 
 function Heading({ entry }: { entry: DecisionEntry }): ReactNode {

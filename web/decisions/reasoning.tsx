@@ -119,6 +119,8 @@ export function CostPanel({ entry: { record, agent } }: { entry: DecisionEntry }
     <Panel title="Cost of the model">
       {record === undefined ? (
         <Empty title="No model">This order needed no request to a model.</Empty>
+      ) : record.adviser !== undefined && record.isStandIn ? (
+        <Empty title="No model">Name one with --model.</Empty>
       ) : (
         <FactList
           facts={{

@@ -44,7 +44,8 @@ const VIEWS: readonly View[] = [
     name: "decisions",
     icon: <MessageSquareText size={20} />,
     Content: paced(DecisionsView, 250),
-    applies: ({ desk, live }) => desk !== undefined || live.history.intents.length > 0,
+    applies: ({ desk, live }) =>
+      desk !== undefined || live.history.intents.length > 0 || live.history.decisions.length > 0,
   },
   {
     name: "risk",

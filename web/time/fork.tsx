@@ -55,7 +55,7 @@ function ForkForm({ from, onDone }: { from: Moment; onDone: () => void }): React
           is recorded as a new run.
         </p>
         {live.now.agents.some(({ isAi }) => isAi) && (
-          <p className="warning">AI traders will call their models again, at the usual cost.</p>
+          <p className="warning">AI traders and advisers will call their models again, at the usual cost.</p>
         )}
         <label className="field">
           Parameter

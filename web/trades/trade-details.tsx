@@ -8,6 +8,7 @@ import { TradeCandles } from "./trade-chart.tsx";
 import type { Candle, TradeChart, TradeView } from "../../src/runs/dashboard/trades/trade-views.ts";
 import type { ReactNode } from "react";
 import { priceBeforeSplit } from "./lines.ts";
+import { OpeningAdvicePanel } from "../decisions/question.tsx";
 
 export const RENEW_MS = 2_000;
 const EXIT_REASONS = new Map(
@@ -24,7 +25,7 @@ export function tradeTitle({ side, qty, instrument }: TradeView): string {
   return `${labelText(side)} ${plainText(qty)} ${instrument}`;
 }
 
-/** Three panels: the chart of a trade, its facts, and what its strategy saw. */
+/** The chart of a trade, its facts, what its strategy saw, and the adviser's answer that opened it. */
 export function TradeDetails({
   trade,
   timeText,
@@ -135,6 +136,7 @@ export function TradeDetails({
           </table>
         )}
       </Panel>
+      {chart?.question && <OpeningAdvicePanel record={chart.question} />}
     </>
   );
 }

@@ -9,6 +9,7 @@ from datetime import date
 from pathlib import Path
 from typing import Any
 
+from .advice import with_model_flags
 from .backtest_inputs import StrategySource, model_paths, strategy_path
 from .command import Duration, run_command
 from .frames import Data, with_files
@@ -54,6 +55,8 @@ def backtest(
         runs: the folder of the recorded runs. Frames and classes are stored there too, so that a run can be replayed.
         options: any other option of the command, such as `cash=50_000`, `maker_fee="1bp"`, `check=False` or
             `limit={"drawdownMax": 2000}`. One that takes a file also takes frames, such as `funding` or `extra_data`.
+            Advisers take `model="NAME"`, `model_option={"provider": "openai"}`, `max_cost=2` and
+            `against={"risk.share": 1}`.
 
     Raises:
         EngineError: the engine has refused the input, or the strategy has failed. It holds the strategy's traceback.
@@ -156,7 +159,7 @@ def _run(
 ) -> Any:
     folder = inputs_folder(runs)
     series = options.pop("series")
-    stored = with_files(options, folder)
+    stored = with_files(with_model_flags(options), folder)
     is_training = command == "train"
     strategies = [] if strategy is None else _listed(strategy)
     if is_training and len(strategies) > 1:

@@ -2,12 +2,14 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 import pandas as pd
 
 from . import display
+from .advice import questions_frame
 
 _TEXTS = ("agent", "instrument", "member", "name", "tag", "exitReason")
 _VARIANTS_SHOWN = 5
@@ -55,6 +57,25 @@ class BacktestResult:
         return pd.Series({name: self.summary["maker"][name] for name in names}, dtype=float)
 
     @property
+    def advisers(self) -> pd.DataFrame:
+        """A row for each adviser: its questions, how many of them got `otherwise`, and their cost."""
+        rows = [_adviser(each) for each in self.summary.get("advisers", [])]
+        return _records(rows).set_index("name") if rows else pd.DataFrame()
+
+    @property
+    def against(self) -> pd.DataFrame:
+        """A row for each fixed answer. `gap` is the model's lead in a mean `step`, within `low` and `high` at 95%."""
+        rows = [_comparison(each) for each in self.summary.get("against", [])]
+        return _records(rows).set_index("label") if rows else pd.DataFrame()
+
+    @cached_property
+    def decisions(self) -> pd.DataFrame:
+        """A row for each question to an adviser, with its facts, its answer and the orders that followed."""
+        if self.summary.get("advisers") and not (self.run / "decisions.jsonl").exists():
+            raise FileNotFoundError("a sweep keeps no questions: backtest its parameters, whose answers are cached")
+        return questions_frame(self.run)
+
+    @property
     def by_exit_reason(self) -> pd.DataFrame:
         return self._groups("byExitReason")
 
@@ -74,13 +95,18 @@ class BacktestResult:
     def __repr__(self) -> str:
         members = "" if self.members.empty else f"\n\n{self.members[_MEMBER_COLUMNS_SHOWN].to_string()}"
         figures = self.performance if self.maker.empty else self.maker
-        return display.text(figures.to_string() + members, self.findings, self.run / "report.html")
+        advisers = "" if self.advisers.empty else f"\n\n{self.advisers.to_string()}"
+        return display.text(figures.to_string() + members + advisers, self.findings, self.run / "report.html")
 
     def _repr_html_(self) -> str:
         figures = display.performance(self.performance) if self.maker.empty else display.amounts(self.maker)
         parts = [figures, display.curve(self.equity["equity"])]
         if not self.members.empty:
             parts.append(display.table(self.members[_MEMBER_COLUMNS_SHOWN]))
+        if not self.advisers.empty:
+            parts.append(display.table(self.advisers))
+        if not self.against.empty:
+            parts.append(display.table(self.against.drop(columns="sentence")))
         return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
 
 
@@ -172,7 +198,7 @@ def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepR
     variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
     varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
     of_best = {name: summary[name] for name in ("findings", "benchmarkPerformance", "tradeGroups")}
-    of_best |= {name: summary[name] for name in ("members", "maker") if name in summary}
+    of_best |= {name: summary[name] for name in ("members", "maker", "advisers") if name in summary}
     return SweepResult(
         parameters={**fixed, **summary["best"]["parameters"]},
         best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}),
@@ -201,6 +227,24 @@ def training_result(summary: dict[str, Any]) -> TrainingResult:
 def _member(member: dict[str, Any]) -> dict[str, object]:
     rerun = {f"without_{name}": (member["without"] or {}).get(name) for name in ("return", "drawdown", "sharpe")}
     return {**{name: value for name, value in member.items() if name != "without"}, **rerun}
+
+
+def _adviser(adviser: dict[str, Any]) -> dict[str, object]:
+    row = {name: adviser[name] for name in ("name", "model", "questions", "answered", "otherwise", "tokens", "costUsd")}
+    return {**row, "otherwise": sum(adviser["otherwise"].values())}
+
+
+def _comparison(worth: dict[str, Any]) -> dict[str, object]:
+    whole = worth["periods"][0]
+    gap = whole["gap"]
+    return {
+        **{name: worth[name] for name in ("label", "verdict", "step")},
+        **{name: whole[name] for name in ("withModel", "withFixed", "mayBeInTraining")},
+        "gap": gap["mean"],
+        "low": gap["low"],
+        "high": gap["high"],
+        "sentence": worth["sentence"],
+    }
 
 
 def _fold(fold: dict[str, Any]) -> dict[str, object]:

@@ -1,4 +1,5 @@
 import { RollingHash } from "../../core/hash.ts";
+import { isoTimeAfter } from "../../core/iso-time.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { historyStamp } from "../ai/history.ts";
 import type { Bill } from "../ai/model-budget.ts";
@@ -13,10 +14,18 @@ import type { AdvicePort } from "./advice-port.ts";
 import type { AnswerValues, LoadedAdviser } from "./adviser.ts";
 import { type Failure, isOfModel, type Terms } from "./question.ts";
 
+const UNIX_EPOCH = "1970-01-01T00:00:00.000Z";
+
 /** A question, as the record names it. */
 export interface Subject {
   readonly decision: string;
   readonly adviser: string;
+}
+
+interface SentOrder {
+  readonly subject: Subject;
+  /** 0 if the host sizes it, and once it has been accepted. */
+  readonly askedLots: number;
 }
 
 /** Writes an agent's questions into the record of decisions, with their answers, orders and fills. */
@@ -25,7 +34,7 @@ export class AdviceRecord {
   readonly #port: AdvicePort;
   readonly #promptHashes = new Map<LoadedAdviser, string>();
   /** By id: the working orders that an `onAnswer` has sent. */
-  readonly #orders = new Map<number, Subject>();
+  readonly #orders = new Map<number, SentOrder>();
   /** The question that has last traded in a market. The fills of exits go to it. */
   readonly #positions = new Map<Market, Subject>();
 
@@ -47,7 +56,7 @@ export class AdviceRecord {
       { decision, adviser: adviser.name },
       {
         kind: "begun",
-        time: new Date(this.nowMs).toISOString().replace(".000Z", "Z"),
+        time: isoTimeAfter(UNIX_EPOCH, this.nowMs).replace(".000Z", "Z"),
         model: model?.name ?? "no model",
         isStandIn: model === undefined,
         ...(model && history && { history: historyStamp(model, history) }),
@@ -91,16 +100,22 @@ export class AdviceRecord {
       ...((order.priceTicks ?? 0) !== 0 && { price: priceOf(market, order.priceTicks ?? 0) }),
       ...(order.tag !== undefined && { tag: order.tag }),
     };
-    this.#orders.set(id, subject);
+    this.#orders.set(id, { subject, askedLots: leavesLots });
     this.#add(subject, { kind: "call", tool: "order", input, result: { status: "sent", orderId: id } });
   }
 
   /** Call it once the strategy's orders have taken the report. */
-  onOrder({ orderId, market, side, status, reason }: OrderEvent): void {
+  onOrder({ orderId, market, side, status, reason, qtyLots }: OrderEvent): void {
+    const askedLots = this.#orders.get(orderId)?.askedLots ?? 0;
     const subject = this.#subjectOf(orderId);
-    if (subject === undefined || this.#orders.has(orderId)) return;
-    const input = { symbol: market.symbol, side };
-    this.#add(subject, { kind: "call", tool: "order", input, result: { status, orderId, reason } });
+    if (subject === undefined) return;
+    const call = { kind: "call", tool: "order", input: { symbol: market.symbol, side } } as const;
+    const hasEnded = !this.#orders.has(orderId);
+    if (hasEnded) return this.#add(subject, { ...call, result: { status, orderId, reason } });
+    if (status !== "accepted") return;
+    this.#orders.set(orderId, { subject, askedLots: 0 });
+    if (qtyLots < askedLots)
+      this.#add(subject, { ...call, result: { status: "cut", orderId, qty: qtyOf(market, qtyLots) } });
   }
 
   onFill({ orderId, market, side, qtyLots, priceTicks, exit }: HostedFill): void {
@@ -114,12 +129,13 @@ export class AdviceRecord {
       quantity: String(qtyOf(market, qtyLots)),
       price: String(priceOf(market, priceTicks)),
       isExit: exit !== undefined,
+      ...(exit !== undefined && { exit }),
     });
   }
 
   /** An order that has ended is forgotten. */
   #subjectOf(orderId: number): Subject | undefined {
-    const subject = this.#orders.get(orderId);
+    const subject = this.#orders.get(orderId)?.subject;
     if (this.#agent.strategy?.orders.working.byId.has(orderId) !== true) this.#orders.delete(orderId);
     return subject;
   }

@@ -29,6 +29,8 @@ export interface SweepSummary extends Pick<
   readonly members?: ResultFigures["members"];
   /** Of the best variant, if it makes markets. */
   readonly maker?: ResultFigures["maker"];
+  /** Of the best variant, if it has advisers. */
+  readonly advisers?: JudgedSweep["best"]["advisers"];
   /** What the scores are: `totalReturn` if the one that was asked for is undefined. */
   readonly objective: Objective;
   readonly walkForward: (Omit<WalkForward, "record"> & { readonly record?: undefined }) | null;
@@ -66,6 +68,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     tradeGroups: sweep.results.tradeGroups,
     ...(sweep.results.members && { members: sweep.results.members }),
     ...(sweep.results.maker && { maker: sweep.results.maker }),
+    ...(sweep.best.advisers && { advisers: sweep.best.advisers }),
     objective,
     runs,
     cached,

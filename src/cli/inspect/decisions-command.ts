@@ -9,9 +9,14 @@ import type { DecisionRecord } from "../../runs/decisions/decision-record.ts";
 import { decisionsText } from "./decisions-text.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { refuseContest } from "../../runs/run-directory.ts";
+import { isRefusal, orderSteps, unusedReply } from "../../runs/decisions/question-parts.ts";
+import { BACKTEST_FILE } from "../../runs/kinds/run-files.ts";
 
 export interface DecisionsCommandOptions {
   readonly agent?: string | undefined;
+  readonly adviser?: string | undefined;
+  readonly traded?: boolean | undefined;
+  readonly failed?: boolean | undefined;
   readonly search?: string | undefined;
   readonly denied?: boolean | undefined;
   readonly lessons?: boolean | undefined;
@@ -28,7 +33,7 @@ export async function decisionsCommand(folder: string, options: DecisionsCommand
   );
   if (files.length === 0)
     throw new UserError(
-      `${folder} has no ${DECISIONS_FILE}: expected the folder of a run or a desk in which an AI trader has decided`,
+      `${folder} has no ${DECISIONS_FILE}: expected the folder of a run or a desk in which an AI trader has decided or an adviser was asked`,
     );
   const read = await Promise.all(files.map(readDecisions));
   for (const [index, { damagedLines }] of read.entries())
@@ -38,7 +43,18 @@ export async function decisionsCommand(folder: string, options: DecisionsCommand
   const agents = [...new Set(all.map(({ agent }) => agent))];
   if (options.agent !== undefined && !agents.includes(options.agent))
     throw new UserError(`--agent: expected ${agents.join(" or ")}, found ${options.agent}`);
+  const advisers = [...new Set(all.flatMap(({ adviser }) => adviser ?? []))];
+  if (options.adviser !== undefined && !advisers.includes(options.adviser))
+    throw new UserError(
+      advisers.length === 0
+        ? `--adviser: no adviser was asked in ${folder}`
+        : `--adviser: expected ${advisers.join(" or ")}, found ${options.adviser}`,
+    );
+  const hasOnlyQuestions = advisers.length > 0 && all.every(({ adviser }) => adviser !== undefined);
+  // The members of a swarm may be backtested one after the other.
+  if (hasOnlyQuestions) all.sort((a, b) => Date.parse(a.time) - Date.parse(b.time));
   if (options.lessons === true) {
+    if (hasOnlyQuestions) throw new UserError("--lessons: only an AI trader has lessons, and this run has advisers");
     if (options.agent === undefined && agents.length > 1)
       throw new UserError(`--lessons: choose ${agents.join(" or ")} with --agent`);
     const lessons =
@@ -50,19 +66,40 @@ export async function decisionsCommand(folder: string, options: DecisionsCommand
   }
   const decisions = all.filter((record) => matches(record, options));
   if (options.json === true) terminal.outJson({ decisions });
-  else terminal.out(decisionsText(decisions));
+  else {
+    terminal.out(decisionsText(decisions, all));
+    const showsFills = decisions.some(({ adviser, fills }) => adviser !== undefined && fills.length > 0);
+    if (showsFills && existsSync(join(folder, BACKTEST_FILE)))
+      terminal.out("On candles, a fill is reported at the close of the candle in which it happened.");
+  }
   return ExitCode.ok;
 }
 
-function matches(
-  record: DecisionRecord,
-  { agent = record.agent, search = "", denied = false }: DecisionsCommandOptions,
-): boolean {
-  const { id, time, wokenBy, observation, reason, failure, calls, outsideTexts = [] } = record;
-  const text = JSON.stringify([id, time, wokenBy, observation, reason, failure, calls, outsideTexts]).toLowerCase();
+function matches(record: DecisionRecord, options: DecisionsCommandOptions): boolean {
+  const { agent = record.agent, adviser = record.adviser, search, denied, traded, failed } = options;
+  const wasRefused = record.calls.some(({ result }) => "rule" in result) || orderSteps(record).some(isRefusal);
   return (
     agent === record.agent &&
-    text.includes(search.toLowerCase()) &&
-    (!denied || calls.some(({ result }) => "rule" in result))
+    adviser === record.adviser &&
+    (search === undefined || searchedText(record).includes(search.toLowerCase())) &&
+    (denied !== true || wasRefused) &&
+    (traded !== true || record.fills.length > 0) &&
+    (failed !== true || record.failure !== null)
   );
+}
+
+function searchedText(record: DecisionRecord): string {
+  const { id, time, wokenBy, observation, reason, failure, calls, outsideTexts = [] } = record;
+  const ofQuestion = record.adviser === undefined ? [] : [record.snapshot, record.answer, unusedReply(record)];
+  return JSON.stringify([
+    id,
+    time,
+    wokenBy,
+    observation,
+    reason,
+    failure,
+    calls,
+    outsideTexts,
+    ofQuestion,
+  ]).toLowerCase();
 }

@@ -4,6 +4,7 @@ import type { DecisionRecord } from "../../runs/decisions/decision-record.ts";
 import { modelText } from "../../runs/report/decision-rows.ts";
 import { timeText } from "../../runs/report/summary-section.ts";
 import { styled } from "../shell/terminal.ts";
+import { momentText, QuestionRows, questionsTotal, type Row } from "./question-rows.ts";
 
 const LABEL_COLUMNS = 12;
 const TEXT_COLUMNS = 68;
@@ -11,27 +12,41 @@ const LINE = new RegExp(`\\S.{0,${TEXT_COLUMNS - 1}}(?= |$)|\\S{${TEXT_COLUMNS}}
 /** The parts of a result that are shown. `--json` has all. */
 const VERDICT = ["rule", "asked", "allowed", "allowed_quantity", "loss_at_stop", "gain_at_take_profit", "next"];
 
-type Row = readonly [label: string, text: string];
+/** Decisions and questions for people, in 80 columns. @param all those of the run, before any filter */
+export function decisionsText(records: readonly DecisionRecord[], all: readonly DecisionRecord[] = records): string {
+  const isQuestion = ({ adviser }: DecisionRecord): boolean => adviser !== undefined;
+  const rows = new QuestionRows(all);
+  const blocks = records.map((record) => (isQuestion(record) ? questionText(record, rows) : decisionText(record)));
+  if (all.length === 0 || !all.every(isQuestion))
+    blocks.push(decisionsTotal(records.filter((record) => !isQuestion(record))));
+  if (all.some(isQuestion)) blocks.push(questionsTotal(records.filter(isQuestion)));
+  return blocks.join("\n\n");
+}
 
-/** Decisions for people, in 80 columns. */
-export function decisionsText(records: readonly DecisionRecord[]): string {
+function decisionsTotal(records: readonly DecisionRecord[]): string {
   const scored = records.flatMap(({ outcome }) => outcome?.expectations ?? []);
   const met = scored.filter(({ isRight }) => isRight).length;
-  return [
-    ...records.map(decisionText),
-    `Decisions: ${records.length}. Expectations met: ${met} of ${scored.length}.`,
-  ].join("\n\n");
+  return `Decisions: ${records.length}. Expectations met: ${met} of ${scored.length}.`;
+}
+
+function questionText(record: DecisionRecord, rows: QuestionRows): string {
+  const { time, agent, adviser, requests, latencyNs } = record;
+  const wait = latencyNs === null || latencyNs === 0 ? "" : `, and ${timeText(latencyNs)} of waiting`;
+  const cost = requests.length === 0 ? "" : costText(record) + wait;
+  return blockText(`${momentText(Date.parse(time))}  ${agent} asks ${adviser}`, [...rows.of(record), ["cost", cost]]);
+}
+
+function costText({ requests }: DecisionRecord): string {
+  const usd = requests.reduce((sum, { costMicroUsd }) => sum + costMicroUsd, 0) / 1e6;
+  return requests.some((each) => each.isPriceUnknown) ? "price unknown" : `${usd.toFixed(4)} USD`;
 }
 
 function decisionText(record: DecisionRecord): string {
-  const { time, agent, wokenBy, snapshot, observation, reason, failure, rung, calls, fills, latencyNs, requests } =
-    record;
+  const { time, agent, wokenBy, snapshot, observation, reason, failure, rung, calls, fills, latencyNs } = record;
   const listed = (key: string, fields: readonly string[]): string =>
     ((snapshot[key] ?? []) as Facts[])
       .map((facts) => `${String(facts["symbol"])} ${fieldsText(facts, fields)}`)
       .join("; ");
-  const usd = requests.reduce((sum, { costMicroUsd }) => sum + costMicroUsd, 0) / 1e6;
-  const cost = requests.some((each) => each.isPriceUnknown) ? "price unknown" : `${usd.toFixed(4)} USD`;
   const rows: Row[] = [
     ["model", modelText(record)],
     ["woken by", wokenBy.join(", ")],
@@ -46,14 +61,18 @@ function decisionText(record: DecisionRecord): string {
       `${side} ${quantity} ${symbol} at ${price} after ${timeText(atNs - record.atNs)}`,
     ]),
     ...outcomeRows(record),
-    ["took", latencyNs === null ? "" : `${timeText(latencyNs)} and ${cost}`],
+    ["took", latencyNs === null ? "" : `${timeText(latencyNs)} and ${costText(record)}`],
   ];
+  return blockText(`${time}  ${agent}`, rows);
+}
+
+function blockText(title: string, rows: readonly Row[]): string {
   const lines = rows.flatMap(([label, text]) =>
     (printable(text).match(LINE) ?? []).map(
       (line, index) => (index === 0 ? `  ${label} ` : "").padEnd(LABEL_COLUMNS) + line,
     ),
   );
-  return [styled("bold", printable(`${time}  ${agent}`)), ...lines].join("\n");
+  return [styled("bold", printable(title)), ...lines].join("\n");
 }
 
 function newsRows({ outsideTexts, requests }: DecisionRecord): readonly Row[] {

@@ -3,7 +3,7 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
 import { blockText } from "../../desk/model/block-kinds.ts";
 import { BOOK_HEAD, bookRows } from "../../runs/report/book-rows.ts";
-import { modelText } from "../../runs/report/decision-rows.ts";
+import { modelLines } from "../../runs/report/decision-rows.ts";
 import { feedRows } from "../../runs/report/feed-rows.ts";
 import { STRATEGY_HEAD, strategyRows } from "../../runs/report/strategy-rows.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
@@ -66,7 +66,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...alertLines(status),
     ...(status.chatProblems ?? []).map((problem) => `  ${styled("yellow", `warning: ${problem}`)}`),
     ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see tradeswarm reconcile`)}`),
-    ...(status.aiTraders ?? []).map((each) => `  ${each.agent}: ${modelText(each)}; rung: ${each.rung}`),
+    ...modelLines(status).map((line) => `  ${line}`),
     "",
     ...memberLines(status),
     table([["", "strategy", "P&L", "intents", "fills", "denied"], ...byAgent], { indent: "  " }),

@@ -20,6 +20,7 @@ import { signOf } from "../../backtest/bars/bar-order.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import { backtestHoldings, type BacktestTrades } from "../trades/backtest-trades.ts";
 import type { OpenBacktest } from "../../backtest/run-backtest.ts";
+import { Prompts } from "../../runs/decisions/decision-record.ts";
 
 const DESK = "backtest";
 
@@ -38,7 +39,10 @@ export class BacktestFeed {
   readonly clock = { events: 0, nowNs: 0 };
   readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
   readonly #onStep = decisionListener(DESK, this.#tables);
-  #begun: DecisionEvent | undefined;
+  /** By decision: first steps that are not shown yet. */
+  readonly #begun = new Map<string, DecisionEvent>();
+  readonly #prompts = new Prompts();
+  #hasDecisions = false;
   readonly #intents = new WeakMap<BarOrder, Draft<IntentRow>>();
   /** The first market's, which knows its venue's whole account. */
   readonly #desk: BarDesk;
@@ -118,11 +122,11 @@ export class BacktestFeed {
 
   /** A decision begins at a close, but is shown with the next row, in which its orders arrive. */
   onDecision(step: DecisionEvent): void {
-    if (this.#begun?.decision === step.decision) {
-      this.#onStep(this.#begun);
-      this.#begun = undefined;
-    }
-    if (step.kind === "begun") this.#begun = step;
+    const begun = this.#begun.get(step.decision);
+    if (begun !== undefined) this.#onStep(begun);
+    this.#begun.delete(step.decision);
+    this.#hasDecisions = true;
+    if (step.kind === "begun") this.#begun.set(step.decision, this.#prompts.addedTo(step));
     else this.#onStep(step);
   }
 
@@ -176,6 +180,7 @@ export class BacktestFeed {
       bidTicks: null,
       askTicks: null,
       positionLots: position.desk.account.lots,
+      orderId: order.request.orderId,
       purpose: order.isExit ? "exit" : before ? "replace" : "new",
       verdict: isDenied ? "denied" : rule === undefined ? "allowed" : "cut",
       allowedLots: isDenied ? 0 : decision.lots,
@@ -218,7 +223,7 @@ export class BacktestFeed {
       desk: DESK,
       strategy: name,
       count: 1,
-      isAi: this.agents.at(0)?.desk.account !== undefined,
+      isAi: this.#hasDecisions || this.agents.at(0)?.desk.account !== undefined,
       profit: this.#money(this.#equityUnits - this.#cashUnits),
       positionLots: this.#positions.map(({ desk }) => desk.account.lots),
       fills: this.#fills,

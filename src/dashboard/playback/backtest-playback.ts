@@ -12,6 +12,8 @@ import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import { BacktestTrades } from "../trades/backtest-trades.ts";
+import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
+import { SwarmQuestions } from "./swarm-questions.ts";
 
 /** Rows between two chances for the server to answer. */
 const SLICE_ROWS = 10_000;
@@ -68,10 +70,14 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
 
 function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Played {
   const agents: HostedAgent[] = [];
+  const questions = new TradedQuestions();
   const { desks, cursors, originMs, currency, ofVenues, nextMs, step, finish } = openBacktest({
     ...options,
     onAgent: (agent) => void agents.push(agent),
-    onDecision: (event) => feed.onDecision(event),
+    onDecision: (event) => {
+      feed.onDecision(event);
+      questions.onStep(event);
+    },
   });
   const lastMs = Math.max(
     ...[options.bars, ...options.others].filter(({ role }) => role === undefined).map((bars) => bars.lastMs),
@@ -93,17 +99,26 @@ function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Pl
       feed.endRow();
     }
     const record = finish();
-    feed.trades = new BacktestTrades(record, originMs, load);
+    feed.trades = new BacktestTrades(record, originMs, load, questions);
     onFinished(record);
   })();
   return { feed, rows };
 }
 
 function playSwarm({ options, load, onFinished }: Rerun): Played {
-  const record = runBacktest({ ...options, plots: "none" });
+  const asked = new SwarmQuestions();
+  const traded = new TradedQuestions();
+  const record = runBacktest({
+    ...options,
+    plots: "none",
+    onDecision: (event) => {
+      asked.add(event);
+      traded.onStep(event);
+    },
+  });
   onFinished(record);
-  const feed = new SwarmFeed(record, options);
-  feed.trades = new BacktestTrades(record, feed.originMs, load);
+  const feed = new SwarmFeed(record, options, asked);
+  feed.trades = new BacktestTrades(record, feed.originMs, load, traded);
   const rows = (function* (): Generator<number, void> {
     while (feed.nextMs < Infinity) {
       yield (feed.nextMs - feed.originMs) * 1e6;

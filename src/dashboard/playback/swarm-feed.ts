@@ -10,6 +10,8 @@ import type { AgentView, PointRow, RunInfo, RunStatus } from "../../runs/dashboa
 import type { TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 import { percentText } from "../../runs/performance/figure-text.ts";
 import type { MemberTrack } from "../../runs/performance/track-record.ts";
+import { decisionListener } from "../../runs/dashboard/decision-rows.ts";
+import type { SwarmQuestions } from "./swarm-questions.ts";
 
 const VENUE = "backtest";
 
@@ -36,6 +38,8 @@ export class SwarmFeed {
   readonly clock = { events: 0, nowNs: 0 };
   readonly originMs: number;
   readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
+  readonly #onStep = decisionListener(null, this.#tables);
+  readonly #questions: SwarmQuestions;
   readonly #record: BacktestRecord;
   readonly #run: RunInfo;
   readonly #markets: readonly ShownMarket[];
@@ -46,11 +50,12 @@ export class SwarmFeed {
   #fillsShown = 0;
   #day = 0;
 
-  constructor(record: BacktestRecord, options: BacktestOptions) {
+  constructor(record: BacktestRecord, options: BacktestOptions, questions: SwarmQuestions) {
     const instruments = instrumentsOf(options);
     const traded = instruments.filter(({ bars }) => bars.role === undefined);
     const rates = new Rates(record.currency, instruments, options.fixedRates);
     this.#record = record;
+    this.#questions = questions;
     this.originMs = Math.min(...traded.map(({ bars }) => bars.firstMs));
     this.#markets = traded.map(({ bars, tick, lot }) => ({
       symbol: bars.symbol,
@@ -116,6 +121,7 @@ export class SwarmFeed {
       cursor.next();
     }
     this.#addFills(this.#point);
+    for (const step of this.#questions.takeBefore(this.nextMs, this.originMs)) this.#onStep(step);
     while (this.#record.daily.timeMs[this.#day + 1] <= this.#closeMs) this.#day++;
     this.#point.profits = this.#members.map(({ track }) => track.profit[this.#day]);
     this.#tables.points.touch(this.#point);
@@ -156,7 +162,7 @@ export class SwarmFeed {
       desk: null,
       strategy: `weight ${percentText(track.weight)}`,
       count: 1,
-      isAi: false,
+      isAi: track.agents.some((agent) => this.#questions.hasAsked(agent)),
       profit: track.profit[this.#day].toFixed(8),
       positionLots: this.#markets.map(({ symbol, lot }) => Math.round((held.get(symbol) ?? 0) / lot)),
       fills,

@@ -18,6 +18,7 @@ import type {
   TradeSource,
   TradeView,
 } from "../../runs/dashboard/trades/trade-views.ts";
+import type { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 
 /** One rerun keeps this many bars on either side of a trade's entry and exit, which also serves its neighbours. */
 const REACH_BARS = 40_000;
@@ -29,10 +30,17 @@ export class BacktestTrades implements TradeSource {
   readonly #record: BacktestRecord;
   readonly #originMs: number;
   readonly #load: () => Promise<BacktestOptions>;
+  readonly #questions: TradedQuestions;
   #kept: { readonly trade: TradeView; readonly rows: Promise<ChartRow[]> } | undefined;
 
   /** @param load gives a fresh copy of the agent each time */
-  constructor(record: BacktestRecord, originMs: number, load: () => Promise<BacktestOptions>) {
+  constructor(
+    record: BacktestRecord,
+    originMs: number,
+    load: () => Promise<BacktestOptions>,
+    questions: TradedQuestions,
+  ) {
+    this.#questions = questions;
     this.#record = record;
     this.#originMs = originMs;
     this.#load = load;
@@ -60,11 +68,12 @@ export class BacktestTrades implements TradeSource {
       this.#kept = undefined;
       throw error;
     });
-    return tradeChart(
+    const chart = await tradeChart(
       trade,
       rows,
       this.#record.fills.map((fill) => ({ ...fill, timeMs: fill.timeMs - this.#originMs })),
     );
+    return this.#questions.addedTo(chart, trade, { originMs: this.#originMs, barMs: this.#record.barMs });
   }
 
   #barsFrom({ entryMs, exitMs }: TradeView, timeMs: number): number {

@@ -1,4 +1,4 @@
-import { globSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { basename, join } from "node:path";
 import { tradeChart, tradeViews } from "../../runs/dashboard/trades/trade-chart.ts";
 import type {
@@ -15,6 +15,8 @@ import type { FillRow } from "../../runs/summary/session-results.ts";
 import { originUnixMsOf } from "../../live/exchange-link/exchange-journal.ts";
 import { readSummary } from "../../live/results/session-report.ts";
 import { resultRows, sampledEquity } from "./result-rows.ts";
+import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
+import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
 
 /** The trades of paper and live desks over all their starts, from their results. Money is in each market's quote asset. */
 export class SessionTrades implements TradeSource {
@@ -48,11 +50,15 @@ export class SessionTrades implements TradeSource {
   async chart(trade: TradeView, desk: string | null): Promise<TradeChart> {
     const folder = this.#resultsOf(desk);
     const { fills } = await readFills(folder);
-    return tradeChart(
+    const chart = await tradeChart(
       trade,
       resultRows<ChartRow>(folder, "charts"),
       fills.filter(({ cause }) => cause !== "fee" && cause !== "dust"),
     );
+    const questions = new TradedQuestions();
+    const file = join(folder, DECISIONS_FILE);
+    if (existsSync(file)) await readSteps(file, questions.onStep);
+    return questions.addedTo(chart, trade);
   }
 
   #resultsOf(desk: string | null): string {

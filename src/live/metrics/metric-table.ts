@@ -301,7 +301,13 @@ export const METRICS = {
     name: "tradeswarm_model_requests_total",
     type: "counter",
     labels: ["desk", "agent", "outcome"],
-    help: "Requests to an AI trader's model: `answered`, or the kind of failure",
+    help: "Requests to a language model: `answered`, or the kind of failure",
+  },
+  adviserAnswers: {
+    name: "tradeswarm_adviser_answers_total",
+    type: "counter",
+    labels: ["desk", "agent", "adviser", "outcome"],
+    help: "Questions to a strategy's adviser: `answered` or `otherwise`",
   },
   modelLatency: {
     name: "tradeswarm_model_latency_seconds",

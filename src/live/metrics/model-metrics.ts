@@ -12,6 +12,11 @@ export function countModels({ name, decisions }: Desk, metrics: Metrics): void {
     // A count that first shows as 1 has not grown, as Prometheus sees it.
     if (step.kind === "begun")
       for (const outcome of Object.keys(FAILURES)) metrics.modelRequests.inc({ ...labels, outcome }, 0);
+    if (step.kind === "ended" && step.adviser !== undefined) {
+      const ofAdviser = { ...labels, adviser: step.adviser };
+      metrics.adviserAnswers.inc({ ...ofAdviser, outcome: "answered" }, step.failure === null ? 1 : 0);
+      metrics.adviserAnswers.inc({ ...ofAdviser, outcome: "otherwise" }, step.failure === null ? 0 : 1);
+    }
     if (step.kind !== "request") return;
     metrics.modelRequests.inc({ ...labels, outcome: step.failure ?? "answered" });
     metrics.modelLatency.observe(labels, step.latencyNs / NS_PER_SECOND);

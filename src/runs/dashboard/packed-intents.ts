@@ -23,6 +23,7 @@ const Field = {
   positionLots: 10,
   allowedLots: 11,
   filledLots: 12,
+  orderId: 13,
 } as const;
 const FIELDS = Object.keys(Field).length;
 
@@ -71,6 +72,7 @@ export class PackedIntents implements RowSource<IntentRow> {
     numbers[at + Field.allowedLots] =
       outcome.kind === "denied" ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
     numbers[at + Field.filledLots] = 0;
+    numbers[at + Field.orderId] = intent.label?.orderId ?? 0;
     this.#purposes[place] = purposeOf(intent);
     this.#objections[place] = this.#objectionIn(outcome);
     this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
@@ -106,6 +108,7 @@ export class PackedIntents implements RowSource<IntentRow> {
       askTicks: numbers[at + Field.askTicks] || null,
       positionLots: numbers[at + Field.positionLots],
       isShadow: this.#path !== this.#desk.path,
+      orderId: numbers[at + Field.orderId] || undefined,
       purpose: this.#purposes[place],
       verdict: objection?.verdict ?? "allowed",
       allowedLots: numbers[at + Field.allowedLots],

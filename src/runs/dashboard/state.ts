@@ -328,6 +328,8 @@ export interface IntentRow extends Row {
   readonly positionLots: number;
   /** Of a strategy in shadow: nothing was sent, and its fills have no rows. */
   readonly isShadow?: boolean;
+  /** The id under which a strategy knows the order. */
+  readonly orderId?: number | undefined;
   readonly purpose: "new" | "replace" | "exit" | "slice";
   readonly verdict: "allowed" | "cut" | "denied" | "rejected";
   readonly allowedLots: number;
@@ -340,7 +342,8 @@ export interface IntentRow extends Row {
 }
 
 export interface DecisionRow extends Row {
-  readonly desk: string;
+  /** Null in a swarm's backtest. */
+  readonly desk: string | null;
   readonly record: DecisionRecord;
 }
 

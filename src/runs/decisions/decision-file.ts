@@ -5,7 +5,7 @@ import type { DecisionEvent } from "../../agents/decision-event.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { DecisionRecord } from "./decision-record.ts";
-import { applyStep } from "./decision-record.ts";
+import { applyStep, Prompts } from "./decision-record.ts";
 
 /** One `DecisionEvent` a line, in a run's or a desk's folder. */
 export const DECISIONS_FILE = "decisions.jsonl";
@@ -44,15 +44,22 @@ export interface ReadDecisions {
 
 export async function readDecisions(path: string): Promise<ReadDecisions> {
   const records = new Map<string, DecisionRecord>();
+  const prompts = new Prompts();
+  const damagedLines = await readSteps(path, (step) => applyStep(records, prompts.addedTo(step)));
+  return { records: [...records.values()], damagedLines };
+}
+
+/** @returns the numbers of the lines that are no JSON, or for which `take` has thrown */
+export async function readSteps(path: string, take: (step: DecisionEvent) => void): Promise<number[]> {
   const damagedLines: number[] = [];
   let number = 0;
   for await (const line of boundedLines(createReadStream(path), BytesMax.text, path)) {
     number++;
     try {
-      if (line.trim() !== "") applyStep(records, JSON.parse(line.trim()) as DecisionEvent);
+      if (line.trim() !== "") take(JSON.parse(line.trim()) as DecisionEvent);
     } catch {
       damagedLines.push(number);
     }
   }
-  return { records: [...records.values()], damagedLines };
+  return damagedLines;
 }

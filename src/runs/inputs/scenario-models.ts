@@ -69,6 +69,7 @@ export async function watchProbes(
     // A server that drops the tools still completes decisions, so then only a call shows that all is well.
     let isWell = false;
     desk.decisions.listeners.add((step) => {
+      if (step.adviser !== undefined) return;
       const isProof =
         step.kind === "call" || (step.kind === "ended" && step.failure === null && failure.kind !== "badRequest");
       isWell ||=

@@ -1,6 +1,8 @@
 import { printable } from "../../core/printable.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import { countsText, countText } from "./summary-section.ts";
+import { deskAdvisers } from "../performance/sources/desk-details.ts";
+import type { DeskSummary } from "../summary/desk-summary.ts";
 
 export function modelText({
   model,
@@ -39,4 +41,15 @@ export function decisionRows(totals: DecisionTotals): readonly (readonly string[
           ["  last failure", printable(lastFailure)],
         ]),
   ];
+}
+
+/** A line for each AI trader and each adviser of a running desk. */
+export function modelLines(desk: Pick<DeskSummary, "agents" | "aiTraders">): string[] {
+  const traders = (desk.aiTraders ?? []).filter(({ adviser }) => adviser === undefined);
+  const ofAdvisers = deskAdvisers([desk]).map(({ name, model, questions, answered, costUsd }) => {
+    if (model === null) return `adviser ${name}: no model; ${countText(questions)} got otherwise`;
+    const cost = costUsd === null ? "price unknown" : `${costUsd.toFixed(4)} USD`;
+    return `adviser ${name}: ${model}; ${countText(answered)} answered, ${countText(questions - answered)} got otherwise; ${cost}`;
+  });
+  return [...traders.map((each) => `${each.agent}: ${modelText(each)}; rung: ${each.rung}`), ...ofAdvisers];
 }

@@ -10,6 +10,8 @@ import { decisionRows } from "./decision-rows.ts";
 import { ALLOCATED } from "../../desk/strategies/allocation.ts";
 import { ensembleTables } from "./ensemble-tables.ts";
 import type { TextTable } from "./table.ts";
+import { advisersTable } from "../performance/findings/advisers.ts";
+import { deskAdvisers } from "../performance/sources/desk-details.ts";
 
 /** What a desk came to: by agent, by strategy, by large order, and whatever a person should look at. */
 export function deskSection(desk: DeskSummary): SummarySection {
@@ -29,9 +31,12 @@ export function deskSection(desk: DeskSummary): SummarySection {
     `${each.slippageBps.toFixed(2)} bp`,
     `${each.shortfallBps.toFixed(2)} bp`,
   ]);
+  const traders = (desk.aiTraders ?? []).filter(({ adviser }) => adviser === undefined);
+  const advisers = advisersTable(deskAdvisers([desk]));
   const tables: readonly TextTable[] = [
     { head: ["", "strategy", "P&L", "intents", "fills", "denied"], rows: agents },
-    { head: [], rows: desk.aiTraders?.flatMap(decisionRows) ?? [], align: "left" },
+    { head: [], rows: traders.flatMap(decisionRows), align: "left" },
+    { head: advisers.head.with(0, "adviser"), rows: advisers.rows },
     { head: STRATEGY_HEAD, rows: strategyRows(desk) },
     { head: BOOK_HEAD, rows: bookRows(desk) },
     ...ensembleTables(desk),

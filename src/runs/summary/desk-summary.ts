@@ -24,7 +24,7 @@ export interface DeskSummary extends FeedsSummary, EnsembleSummary {
   /** What the strategy layer had to say, and how often. */
   readonly notices?: Readonly<Record<string, number>>;
   readonly agents: readonly DeskAgentSummary[];
-  /** Left out on a desk without AI traders. */
+  /** Also one for each agent and adviser. Left out on a desk with neither. */
   readonly aiTraders?: readonly DecisionTotals[];
   readonly strategies: readonly DeskStrategySummary[];
   /** Only on the desk of a swarm. */
@@ -88,6 +88,8 @@ export interface DeskExecutionSummary {
 
 export interface DeskAgentSummary {
   readonly name: string;
+  /** What language models have taken from its profit, in the desk's asset. */
+  readonly modelCost?: number;
   readonly strategy: string;
   readonly profit: string;
   readonly intents: number;
@@ -116,11 +118,13 @@ export function summarizeDesk(
   const agents = roster.agents.flatMap((name, agent): DeskAgentSummary[] => {
     const strategy = roster.strategies[roster.strategyOf[agent]];
     if (strategy === undefined) return [];
+    const modelCost = desk.expenses.millionthsOf(agent) / 1e6;
     return [
       {
         name,
         strategy,
         profit: text(profitOf(agent)),
+        ...(modelCost > 0 && { modelCost }),
         intents: record.intents[agent],
         fills: record.fills[agent],
         denied: Object.fromEntries(record.denials[agent]),

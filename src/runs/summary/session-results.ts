@@ -107,9 +107,12 @@ export function continueSummary(earlier: SessionSummary, now: DeskSummary): Desk
 }
 
 function continueDecisions(earlier: readonly DecisionTotals[], now: readonly DecisionTotals[]): DecisionTotals[] {
-  const byAgent = new Map(earlier.map((totals) => [totals.agent, totals]));
+  // A restart may give an adviser another model, which must not inherit the answers of the last.
+  const keyOf = ({ agent, adviser, model }: DecisionTotals): string =>
+    adviser === undefined ? agent : `${agent} ${adviser} ${model}`;
+  const byKey = new Map(earlier.map((totals) => [keyOf(totals), totals]));
   for (const totals of now) {
-    const before = byAgent.get(totals.agent);
+    const before = byKey.get(keyOf(totals));
     const sum = { ...totals, abstentions: added(before?.abstentions ?? {}, totals.abstentions) };
     if (before?.isPriceUnknown) sum.isPriceUnknown = true;
     if (before?.hasAnswered === true) sum.hasAnswered = true;
@@ -123,9 +126,9 @@ function continueDecisions(earlier: readonly DecisionTotals[], now: readonly Dec
       "expectationsMet",
     ] as const)
       sum[key] += before?.[key] ?? 0;
-    byAgent.set(totals.agent, sum);
+    byKey.set(keyOf(totals), sum);
   }
-  return [...byAgent.values()];
+  return [...byKey.values()];
 }
 
 function added(...counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {

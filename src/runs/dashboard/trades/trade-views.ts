@@ -1,4 +1,5 @@
 import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
+import type { DecisionRecord } from "../../decisions/decision-record.ts";
 
 // Trades as the page gets them. Times are milliseconds since the run's start; prices and quantities are plain numbers.
 
@@ -25,6 +26,8 @@ export interface TradeChart {
   readonly fills: readonly TrackFill[];
   /** Whether the middle of a long trade is left out. */
   readonly isCut: boolean;
+  /** The question to an adviser whose answer has opened the trade. */
+  readonly question?: DecisionRecord;
 }
 
 /** One agent in one market. */

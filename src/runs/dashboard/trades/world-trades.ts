@@ -10,6 +10,7 @@ import { venueMarkets } from "../world-view.ts";
 import { ChartRecorder } from "./chart-recorder.ts";
 import { tradeChart, tradeViews } from "./trade-chart.ts";
 import type { ChartRow, TradeChart, TradeList, TradeSource, TradeView } from "./trade-views.ts";
+import { TradedQuestions } from "./traded-questions.ts";
 
 /** A list that reaches this length loses its older half. */
 const KEPT_MAX = 100_000;
@@ -21,11 +22,13 @@ export class WorldTrades implements TradeSource {
   readonly #fills: TrackFill[] = [];
   readonly #rows: ChartRow[] = [];
   readonly #trips = new RoundTrips((trip) => this.#keep(this.#closed, trip));
+  readonly #questions = new TradedQuestions();
   #isCut = false;
 
   constructor(world: World) {
     this.#world = world;
     for (const desk of world.desks) {
+      desk.decisions.listeners.add(this.#questions.onStep);
       void new ChartRecorder(desk, (row) => this.#keep(this.#rows, row));
       const { markets, roster, listing } = desk.options;
       watchFills(desk, (fill, agent) => {
@@ -64,8 +67,8 @@ export class WorldTrades implements TradeSource {
     return { originMs: null, trades: tradeViews([...this.#closed, ...open]), problems };
   }
 
-  chart(trade: TradeView): Promise<TradeChart> {
-    return tradeChart(trade, this.#rows, this.#fills);
+  async chart(trade: TradeView): Promise<TradeChart> {
+    return this.#questions.addedTo(await tradeChart(trade, this.#rows, this.#fills), trade);
   }
 
   #add(

@@ -2,14 +2,28 @@ import { sum } from "../../../core/statistics/descriptive.ts";
 import type { DeskSummary } from "../../summary/desk-summary.ts";
 import { modelCaveats } from "../findings/models.ts";
 import type { TrackCharge, TrackDetails } from "../track-record.ts";
-import { adviserCaveats, advisersTable, adviserSummaries } from "../findings/advisers.ts";
+import { type AdviserSummary, adviserCaveats, advisersTable, adviserSummaries } from "../findings/advisers.ts";
 
 /** Costs that a desk's profit includes, but that belong to no fill. */
-export function deskCharges({ aiTraders = [], books }: DeskSummary): TrackCharge[] {
+export function deskCharges({ agents, aiTraders = [], books }: DeskSummary): TrackCharge[] {
+  const booked = agents.flatMap(({ name, modelCost }): TrackCharge[] =>
+    modelCost === undefined ? [] : [{ kind: "model", agent: name, amount: modelCost }],
+  );
+  // The summary of an earlier release has the cost only in dollars.
+  const inDollars = aiTraders.filter(({ agent }) => !booked.some((charge) => charge.agent === agent));
   return [
-    ...aiTraders.map(({ agent, costMicroUsd }): TrackCharge => ({ kind: "model", agent, amount: costMicroUsd / 1e6 })),
+    ...booked,
+    ...inDollars.map(({ agent, costMicroUsd }): TrackCharge => ({ kind: "model", agent, amount: costMicroUsd / 1e6 })),
     ...books.map(({ name, funding }): TrackCharge => ({ kind: "funding", agent: name, amount: -Number(funding) })),
   ].filter(({ amount }) => Math.abs(amount) > 0);
+}
+
+/** An adviser has its strategy's name before its own, where there are several strategies. */
+export function deskAdvisers(desks: readonly Pick<DeskSummary, "agents" | "aiTraders">[]): AdviserSummary[] {
+  const strategyOf = new Map(desks.flatMap(({ agents }) => agents.map(({ name, strategy }) => [name, strategy])));
+  const hasSeveral = new Set(strategyOf.values()).size > 1;
+  const totals = desks.flatMap(({ aiTraders = [] }) => aiTraders);
+  return adviserSummaries(totals, (agent) => (hasSeveral ? strategyOf.get(agent) : undefined));
 }
 
 /** The parts of a track record that simulated runs and desk processes describe in the same way. */
@@ -21,7 +35,7 @@ export function deskDetails(
     .flatMap(({ alerts }) => alerts)
     .filter(({ alert }) => alert === "breakerTripped" || alert === "lossLimitReached");
   const totals = desks.flatMap(({ aiTraders = [] }) => aiTraders);
-  const advisers = adviserSummaries(totals);
+  const advisers = deskAdvisers(desks);
   const caveats = [modelCaveats(totals.filter(({ adviser }) => adviser === undefined)), adviserCaveats(advisers)];
   return {
     stamps: caveats.flatMap(({ stamps }) => stamps),
