@@ -10,7 +10,6 @@ import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Started } from "./command-line.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 import { listen } from "../../src/exchange/listen.ts";
-import { readBody } from "../../src/exchange/rest.ts";
 
 const PAGE = readFileSync(join(ROOT, "docs/start/tutorial.md"), "utf8");
 const place = new Workplace();
@@ -113,23 +112,28 @@ test.each(["pairs", "rotation", "grid", "ai"])(
   },
 );
 
-test("the template ai follows a model, and fails if that answers something else", async () => {
+test("a strategy follows a service that it fetches from, and fails if that answers something else", async () => {
   const { server, url } = await listen({ port: 0 });
-  let content = "**Long**";
-  server.on("request", (request, response) =>
-    readBody(request, (body) => {
-      const isRight = request.url === "/v1/chat/completions" && body?.includes('"model":"small"') === true;
-      response.writeHead(isRight ? 200 : 404).end(JSON.stringify({ choices: [{ message: { content } }] }));
-    }),
-  );
-  onTestFinished(() => {
-    vi.unstubAllEnvs();
-    server.close();
-  });
-  vi.stubEnv("MODEL_URL", `${url}/v1`).stubEnv("MODEL_NAME", "small");
-  const args = ["run", join(ROOT, "examples/strategies/ai.ts"), "--interval", "1m", "--duration", "5m"];
+  let content = "long";
+  server.on("request", (_request, response) => response.end(content));
+  onTestFinished(() => void server.close());
+  const strategy = `export const services = {
+    async view() {
+      const word = await (await fetch("${url}")).text();
+      if (word !== "long") throw new Error("expected the service to answer long");
+      return word;
+    },
+  };
+  export default ({ market }) => ({
+    onBar: (agent) => void (agent.isWarmingUp || agent.ask("view", {})),
+    onAnswer(agent, { error }) {
+      if (error !== undefined) throw new Error(error);
+      if (agent.holding(market).qty === 0) agent.buy(market, { equity: "10%" });
+    },
+  });`;
+  const args = ["run", place.write("served.mjs", strategy), "--interval", "1m", "--duration", "3m"];
   expect((await place.run(...args)).stdout).toContain("1 still open");
   content = "It depends.";
   const { stdout, stderr } = await place.run(...args);
-  expect(stdout + stderr).toContain("expected the model to answer long or flat");
+  expect(stdout + stderr).toContain("expected the service to answer long");
 });

@@ -22,6 +22,8 @@ import { IS_IN_WHEEL, PACKAGE_ROOT } from "../../store/installation.ts";
 
 const COMMAND = IS_IN_WHEEL ? "tradeswarm" : "npx tradeswarm";
 const SWARM_EXAMPLE = join(import.meta.dirname, "../../../examples/swarm");
+const EXAMPLES = join(import.meta.dirname, "../../../examples");
+const NAME_A_MODEL = "Name its language model with --model. Without one, each answer is the adviser's otherwise.";
 const PYTHON_START_MS_MAX = 30_000;
 const REGISTER_URL = pathToFileURL(join(PACKAGE_ROOT, "bin", "register.js")).href;
 const NODE = IS_IN_WHEEL ? `node --import ${shellWord(REGISTER_URL)}` : "node";
@@ -31,11 +33,15 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
   const symbols = STRATEGY_SYMBOLS[template];
   const example = join(import.meta.dirname, `../../../examples/strategies/${template}.${extension}`);
   if (!existsSync(example))
-    throw new UserError(`--from: expected dip, rotation, carry, ladder or hedged-maker in Python, found ${template}`);
+    throw new UserError(
+      `--from: expected dip, rotation, carry, ladder, hedged-maker or headlines in Python, found ${template}`,
+    );
   const source = boundedFile(example, BytesMax.note).toString();
   const [setting = "", sign = "", interval = ""] = /interval(: |=)"(\w+)"/.exec(source) ?? [];
   const universe = symbols.length === 1 ? "" : `, symbols${sign}["${symbols.join('", "')}"]`;
   const text = source.replace(setting, setting + universe);
+  if (template === "headlines") return writeWithNews(path, extension, text);
+  const ofModel = source.includes("export const advisers") ? `\n${NAME_A_MODEL}` : "";
   const [file] = writeFiles(path.replace(/\.py$/, ""), (name) => ({ [`${name}.${extension}`]: text }));
   const steps = MAKER_EXCHANGES[template]?.map((exchange) =>
     nextStep(["record", exchange, ...symbols, "--duration", "10m"]),
@@ -43,7 +49,7 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
   if (steps !== undefined) {
     const need =
       steps.length === 1 ? "a recorded order book" : "both order books, recorded at the same time in two terminals";
-    createTerminal({}).out(`Wrote ${shellWord(file)}. A backtest needs ${need}.\n${steps.join("\n")}`);
+    createTerminal({}).out(`Wrote ${shellWord(file)}. A backtest needs ${need}.${ofModel}\n${steps.join("\n")}`);
     return ExitCode.ok;
   }
   const download = (template === "carry" ? carryDownloadArgs : downloadArgs)(symbols, parseInterval(interval));
@@ -52,8 +58,25 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
       ? "\nIt asks a model for one word at each bar. For an AI trader with tools: tradeswarm new trader NAME"
       : "";
   createTerminal({}).out(
-    `Wrote ${shellWord(file)}. It needs candles for a backtest; without a network, add --exchange local.${other}\n${nextStep(download)}`,
+    `Wrote ${shellWord(file)}. It needs candles for a backtest; without a network, add --exchange local.${ofModel}${other}\n${nextStep(download)}`,
   );
+  return ExitCode.ok;
+}
+
+/** No command downloads news, so this template comes with made-up data. @returns the exit code */
+function writeWithNews(path: string, extension: string, strategy: string): number {
+  const exampleOf = (file: string): string => boundedFile(join(EXAMPLES, file), BytesMax.text).toString();
+  const [file, candles, news] = writeFiles(path.replace(/\.py$/, ""), (name) => ({
+    [`${name}.${extension}`]: strategy,
+    [`${name}-1d.csv`]: exampleOf("synthetic-1d.csv"),
+    [`${name}-news.csv`]: exampleOf("made-up-news.csv"),
+  }));
+  const lines = [
+    `Wrote ${shellWord(file)}, with made-up candles and headlines to try it on. The headlines predict nothing.`,
+    NAME_A_MODEL,
+    nextStep(["backtest", file, "--data", candles, "--extra-data", news]),
+  ];
+  createTerminal({}).out(lines.join("\n"));
   return ExitCode.ok;
 }
 

@@ -23,7 +23,7 @@ export function addNewCommand(command: Command, exitWith: (code: number) => void
         Object.keys(STRATEGY_SYMBOLS),
       ),
     )
-    .option("--python", "write the strategy in Python, from dip, rotation, carry, ladder or hedged-maker")
+    .option("--python", "write the strategy in Python, from dip, rotation, carry, ladder, hedged-maker or headlines")
     .action(async (what: string, name: string, { from, python }: { from?: string; python?: true }) => {
       const extension = python || name.endsWith(".py") ? "py" : "ts";
       if (what !== "strategy" && python) throw new UserError("--python is for new strategy");

@@ -10,11 +10,15 @@ export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   ladder: ["BTCUSDT"],
   "hedged-maker": ["BTCUSDT"],
   ai: ["BTCUSDT"],
+  headlines: ["BTCUSDT"],
+  "tuned-maker": ["BTCUSDT"],
+  debate: ["BTCUSDT"],
 };
 
 /** The templates on order books, and the exchanges to record for each. */
 export const MAKER_EXCHANGES: Readonly<Partial<Record<string, readonly string[]>>> = {
   ladder: ["binance-usdm"],
+  "tuned-maker": ["binance-usdm"],
   "hedged-maker": ["binance", "binance-usdm"],
 };
 
