@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
 import { defineAgent, type OwnHandlers } from "../../src/agents/define-agent.ts";
 import type { Answer } from "../../src/agents/port.ts";
+import { CappedModel } from "../../src/backtest/capped-model.ts";
 import { backtest } from "../../src/backtest/program/backtest.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { loadAdvisers } from "../../src/runs/inputs/load-advisers.ts";
 import { apiError } from "../ai/model-server.ts";
+import { type ProviderName, strictServer } from "../ai/strict-server.ts";
+import { fileOf } from "../data/files.ts";
 import { MODEL, RISK, says, servedModel, walk } from "./advised.ts";
 
 /** It holds the share that the adviser names. */
@@ -83,6 +86,48 @@ test("questions that leave together cannot pass the cap together", async () => {
   ).rejects.toThrow("the cap of");
   expect(received).toHaveLength(2);
 });
+
+test("two runs that ask the same at the same time pay once", async () => {
+  const { model, received } = await servedModel(() => says({ share: 1 }));
+  const caps = { usdMax: 1, tokensMax: Infinity, signal: new AbortController().signal, log: () => undefined };
+  const { advise } = new CappedModel({ ...caps, cacheFile: fileOf("", "answers.jsonl") });
+  const request = {
+    model,
+    system: "",
+    tools: [],
+    answerSchema: {},
+    messages: [{ role: "user", text: "{}" }],
+    timeoutMs: 600_000,
+  } as const;
+  const [first, second] = await Promise.all([advise(request), advise({ ...request })]);
+  expect(second).toEqual(first);
+  expect(received).toHaveLength(1);
+});
+
+test.each<ProviderName>(["anthropic", "openai", "deepseek", "gemini", "openrouter", "ollama", "llamaCpp"])(
+  "%s takes every kind of field, also with a model that has no tools",
+  async (provider) => {
+    const answer = {
+      ...RISK.answer,
+      minimum: { min: 1, max: 5, whole: true },
+      tone: ["good", "bad"],
+      isSure: "boolean",
+      why: "text",
+    };
+    const otherwise = { share: 0, minimum: 1, tone: "bad", isSure: false, why: "" };
+    const { model, refusals } = await strictServer(provider, () => JSON.stringify({ ...otherwise, tone: "Good" }), {
+      dropsTools: true,
+    });
+    const { advisers } = await backtest({
+      ...USUAL,
+      data: { ACMEUSD: walk(1, 3) },
+      advisers: { risk: { ...RISK, answer, otherwise } },
+      model,
+    });
+    expect(refusals).toEqual([]);
+    expect(advisers).toMatchObject([{ answered: 2 }]);
+  },
+);
 
 test("a chain of advisers trades at the next opening, also over a weekend, and equal questions are paid once", async () => {
   const { model, received } = await servedModel(() => says({ share: 1 }));
