@@ -109,12 +109,12 @@ test.each<ProviderName>(["anthropic", "openai", "deepseek", "gemini", "openroute
   async (provider) => {
     const answer = {
       ...RISK.answer,
-      minimum: { min: 1, max: 5, whole: true },
+      level: { min: 1, max: 5, whole: true },
       tone: ["good", "bad"],
       isSure: "boolean",
       why: "text",
     };
-    const otherwise = { share: 0, minimum: 1, tone: "bad", isSure: false, why: "" };
+    const otherwise = { share: 0, level: 1, tone: "bad", isSure: false, why: "" };
     const { model, refusals } = await strictServer(provider, () => JSON.stringify({ ...otherwise, tone: "Good" }), {
       dropsTools: true,
     });
