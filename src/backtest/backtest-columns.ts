@@ -154,6 +154,8 @@ export class BacktestColumns {
 
     const extra = extraNames(this.#sources);
     const read = new Set([...used.keys(), ...this.texts.names]);
+    for (const { columns, textSymbols } of extraTables(this.#sources))
+      if (textSymbols !== undefined && this.texts.names.some((name) => columns.has(name))) read.add(textSymbols.column);
     const unused = this.#names.filter(
       (name) => !read.has(name) && (extra.includes(name) || !isSpareColumn(name, tables)),
     );

@@ -1,10 +1,12 @@
-import { EVERY_MARKET, marketKey, strangersText } from "../agents/own-data/column-names.ts";
+import { EVERY_MARKET, marketKey } from "../agents/own-data/column-names.ts";
 import { printable } from "../core/printable.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
 import { hashInput, inspectInput } from "../store/import/input-file.ts";
 import type { BarFacts } from "../data/bar-types.ts";
 import type { ExtraFile } from "../data/own/extra-files.ts";
 import type { OwnTableOptions } from "../data/own/own-table.ts";
+import { isNumeric } from "../data/own/market-columns.ts";
+import { holdsText, textMarketsOf, textSymbolsNotes } from "../data/own/table-texts.ts";
 import type { OwnTable } from "../data/own/table-types.ts";
 import { namesText } from "../core/names-text.ts";
 import { READING } from "../data/data-findings.ts";
@@ -78,18 +80,38 @@ export function uncheckedColumns(names: readonly string[] = [], ofText: readonly
   return gaps.length === 0 ? [] : [{ check: "look-ahead", severity: "not checked", sentence: gaps.join(" ") }];
 }
 
-function tableFindings({ place, rule, markets }: OwnTable, series: readonly BarFacts[]): Finding[] {
-  const ruleNote = ownFinding("note", `${place}: ${rule}`);
-  const written = Array.from(markets.values(), ({ symbol }) => symbol);
-  const strangers = strangersText(
-    place,
-    written,
-    series.flatMap(({ symbol, formerly = [] }) => [symbol, ...formerly]),
-  );
-  if (strangers === undefined) return [ruleNote];
+function tableFindings(table: OwnTable, series: readonly BarFacts[]): Finding[] {
+  const { place, rule, columns, textSymbols } = table;
+  const hasText = [...columns.keys()].some((name) => name !== textSymbols?.column && holdsText([table], name));
+  const notes = [`${place}: ${rule}`];
+  if (hasText && series.length > 1) notes.push(...textSymbolsNotes(table));
+  const findings = notes.map((note) => ownFinding("note", note));
+  if (!hasText || textSymbols === undefined) return [...findings, ...unusedRows(table, series, "rows")];
+
+  const ofTexts: OwnTable = { ...table, markets: textMarketsOf(table) };
+  const hasNumbers = [...columns.values()].some((column) => isNumeric(column));
+  if (!hasNumbers) return [...findings, ...unusedRows(ofTexts, series, "rows")];
+  return [...findings, ...unusedRows(ofTexts, series, "texts"), ...unusedRows(table, series, "numbers")];
+}
+
+/** On the rows that count for none of the markets, if there are any. */
+function unusedRows(
+  { place, markets, timeMs }: OwnTable,
+  series: readonly BarFacts[],
+  what: "rows" | "texts" | "numbers",
+): Finding[] {
+  const traded = series.flatMap(({ symbol, formerly = [] }) => [symbol, ...formerly]);
+  const used = new Uint8Array(timeMs.length);
+  for (const symbol of [EVERY_MARKET, ...traded])
+    for (const row of markets.get(marketKey(symbol))?.rows ?? []) used[row] = 1;
+  const count = used.length - used.reduce((sum, flag) => sum + flag, 0);
+  if (count === 0) return [];
+  const strangers = [...markets.values()].filter(({ rows }) => rows.some((row) => used[row] === 0));
+  const names = namesText(strangers.map(({ symbol }) => symbol));
+  const sentence = `${place}: the ${what} of ${names} are not used (${count} of ${used.length}), since the markets are ${namesText(traded)}.`;
   // A table of a wider universe is usual. Beside a market without rows, a stranger may be its misspelt name.
   const isCovered =
     markets.has(EVERY_MARKET) ||
     series.every(({ symbol, role }) => role !== undefined || markets.has(marketKey(symbol)));
-  return [ruleNote, ownFinding(isCovered ? "note" : "warning", strangers)];
+  return [ownFinding(isCovered ? "note" : "warning", sentence)];
 }

@@ -30,17 +30,3 @@ export function ambiguousColumn(name: string, symbol: string, sources: readonly 
     printable(`the column "${name}" of ${symbol} is in ${namesText(sources, " and in ")}: ${advice}`),
   );
 }
-
-/** A sentence on the symbols of a source that match none of the markets, if it has any. */
-export function strangersText(
-  source: string,
-  symbols: Iterable<string>,
-  markets: readonly string[],
-): string | undefined {
-  const keys = new Set([EVERY_MARKET, ...markets.map((symbol) => marketKey(symbol))]);
-  const strangers = [...new Set(symbols)].filter((symbol) => !keys.has(marketKey(symbol)));
-  if (strangers.length === 0) return undefined;
-  return printable(
-    `${source}: the rows of ${namesText(strangers)} are not used, since the markets are ${namesText(markets)}.`,
-  );
-}

@@ -1,4 +1,5 @@
-import type { OwnTable, TableColumn } from "../own/table-types.ts";
+import { textMarketsOf } from "../own/table-texts.ts";
+import type { MarketRows, OwnTable, TableColumn } from "../own/table-types.ts";
 
 /** So much of a text's known end is read again, to prove that the end alone is understood as the whole was. */
 const OVERLAP_BYTES = 32_768;
@@ -32,6 +33,7 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     return all;
   };
   if (first < 0 || !overlaps(table.timeMs, tail.timeMs) || !overlaps(table.knownMs, tail.knownMs)) return undefined;
+  if (table.textSymbols?.column !== tail.textSymbols?.column) return undefined;
 
   const columns = new Map<string, TableColumn>();
   for (const [name, column] of table.columns) {
@@ -59,9 +61,21 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     ...table,
     columns,
     markets,
+    textSymbols: table.textSymbols && { ...table.textSymbols, markets: joinedTextMarkets(table, tail, knownLines) },
     timeMs: joined(table.timeMs, tail.timeMs),
     knownMs: joined(table.knownMs, tail.knownMs),
   };
+}
+
+function joinedTextMarkets(table: OwnTable, tail: OwnTable, knownLines: number): MarketRows {
+  const first = table.timeMs.length - knownLines;
+  const markets = new Map(textMarketsOf(table));
+  for (const [key, market] of textMarketsOf(tail)) {
+    const { symbol = market.symbol, rows = [] } = markets.get(key) ?? {};
+    const added = market.rows.filter((row) => row >= knownLines).map((row) => first + row);
+    markets.set(key, { symbol, rows: rows.concat(added) });
+  }
+  return markets;
 }
 
 /** @param first the row at which the tail begins @returns undefined if the two differ in a text, as when one spans lines */

@@ -3,10 +3,10 @@ import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
 import type { SeriesRow } from "../../desk/model/entries/own-data-entry.ts";
 import type { SeriesName, SeriesReport } from "../../trading/own-data/own-data-service.ts";
-import type { OwnTable } from "../own/table-types.ts";
+import type { MarketRows, OwnTable } from "../own/table-types.ts";
 import type { SeriesFile } from "./series-file.ts";
 import { distinctTexts } from "../../agents/own-data/as-of-texts.ts";
-import { cutTextsNote, holdsText, textsIn } from "../own/table-texts.ts";
+import { cutTextsNote, holdsText, textMarketsOf, textsIn, textSymbolsNotes } from "../own/table-texts.ts";
 
 /** A series' rows from a time on, or what is wrong with it. A file that it does not come from may be broken. */
 export function findSeries(files: readonly SeriesFile[], series: SeriesName, fromTimeMs = -Infinity): SeriesReport {
@@ -27,7 +27,8 @@ function findTexts(files: readonly SeriesFile[], { name, symbol, horizonMs = -In
 
   const notes = [
     ...holders.flatMap((file) => file.notes),
-    ...tables.flatMap((table) => otherMarketsText(table, symbol)),
+    ...tables.flatMap((table) => textSymbolsNotes(table)),
+    ...tables.flatMap((table) => otherMarketsText(table.place, textMarketsOf(table), symbol)),
   ];
   if (cut.length > 0) notes.push(cutTextsNote(name, distinctTexts(cut).length));
   const problem = holders.find((file) => file.problem !== undefined)?.problem;
@@ -74,7 +75,7 @@ function findNumbers(files: readonly SeriesFile[], series: SeriesName, fromTimeM
   return {
     rows: [],
     fault: null,
-    notes: named.flatMap(({ file, table }) => file.notes.concat(otherMarketsText(table, symbol))),
+    notes: named.flatMap(({ file, table }) => file.notes.concat(otherMarketsText(table.place, table.markets, symbol))),
   };
 }
 
@@ -90,7 +91,7 @@ function rowsOf({ columns, markets }: OwnTable, { name, symbol }: SeriesName): n
   return shared.concat(markets.get(marketKey(symbol))?.rows ?? []).filter((row) => Number.isFinite(values[row]));
 }
 
-function otherMarketsText({ place, markets }: OwnTable, symbol: string): string[] {
+function otherMarketsText(place: string, markets: MarketRows, symbol: string): string[] {
   if (markets.size === 0 || markets.has(EVERY_MARKET) || markets.has(marketKey(symbol))) return [];
   const symbols = Array.from(markets.values(), (market) => market.symbol).sort();
   return [printable(`${place}: has no rows of ${symbol}, only of ${namesText(symbols)}.`)];

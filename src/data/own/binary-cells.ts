@@ -50,11 +50,11 @@ async function readFeather(path: string, open: OpenTable): Promise<void> {
   const timeZone = zones.find((zone) => zone.includes("/"));
   const addRow = open({ place: path, names, dialect: PLAIN_DIALECT, unit: "row", timeZone });
   for (let row = 0; row < table.numRows; row++) {
-    const cells = table.children.map((column, at): Cell => {
-      const value: unknown = column.at(row);
+    const values = table.children.map((column): unknown => column.at(row));
+    const cells = values.map((value, at): Cell => {
       const isWall = value instanceof Date && zones[at] === "";
       return isWall ? String(cellOf(value)).replace("Z", "") : cellOf(value);
     });
-    addRow(cells, row + 1);
+    addRow(cells, row + 1, values);
   }
 }

@@ -5,7 +5,8 @@ import type { TableHead } from "./table-types.ts";
 
 /** Times of any type are given as text or as Unix times. */
 export type Cell = string | number;
-export type AddRow = (cells: readonly Cell[], line: number) => void;
+/** `values` are what the cells were made from, in a format that has lists. */
+export type AddRow = (cells: readonly Cell[], line: number, values?: readonly unknown[]) => void;
 export type OpenTable = (head: TableHead) => AddRow;
 
 /** The cell of a list or an object. */

@@ -33,6 +33,12 @@ export function isTextName(name: string): boolean {
   return /^(?:headline|title|text|news|tweet|post|message|summary|body|content)s?$/.test(columnKey(name));
 }
 
+/** The columns with the time of an article's writing or editing that were passed over. */
+export function otherTimeNames(names: readonly string[], { time, knownAt }: ColumnRoles): string[] {
+  const others = names.filter((_, at) => at !== time && at !== knownAt);
+  return others.filter((name) => /^(?:created|updated|modified|published)at$/.test(columnKey(name)));
+}
+
 export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): ColumnRoles {
   const keys = names.map((name) => columnKey(name));
   const stated = names.findIndex((name) => isKnownAt(name));
@@ -53,6 +59,7 @@ export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): Co
     keys.indexOf("year"),
     knownAt,
     keys.findIndex((key, at) => key.endsWith("published") && (firstRow.length === 0 || holdsTime(at))),
+    keys.indexOf("timepublished"),
   ];
   const time = candidates.find((at) => at >= 0) ?? -1;
   const timeKey = keys[time] ?? "";

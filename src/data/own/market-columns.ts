@@ -37,7 +37,7 @@ export function numericNames(sources: readonly BarSource[]): string[] {
 }
 
 /** A headline may happen to be a number, and a figure may be damaged, so the majority decides. */
-function isNumeric(column: TableColumn | undefined): boolean {
+export function isNumeric(column: TableColumn | undefined): boolean {
   return column !== undefined && column.values.filter((value) => !Number.isNaN(value)).length > (column.texts ?? 0);
 }
 
@@ -72,12 +72,14 @@ export function columnsHash(sources: readonly BarSource[]): string {
   return hash.digest("hex");
 }
 
-/** Changes with every text. It is apart from `columnsHash`, which stored searches hold. */
+/** Changes with every text and its symbols. It is apart from `columnsHash`, which stored searches hold. */
 export function textsHash(sources: readonly BarSource[]): string {
   const hash = createHash("sha256");
-  for (const { columns } of extraTables(sources))
+  for (const { columns, textSymbols } of extraTables(sources)) {
+    if (textSymbols !== undefined) hash.update(JSON.stringify([...textSymbols.markets]));
     for (const [name, { written = [] }] of columns)
       for (const cell of written) hash.update(JSON.stringify([name, cell]));
+  }
   return hash.digest("hex");
 }
 

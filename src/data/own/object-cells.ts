@@ -3,6 +3,7 @@ import { FIELDS_MAX } from "../../store/import/delimited-text.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import { PLAIN_DIALECT } from "../table-reader.ts";
 import { cellOf, lineText, type OpenTable } from "./cells.ts";
+import { rolesOf } from "./column-roles.ts";
 import { isStampLike } from "./stamps.ts";
 import type { TableHead } from "./table-types.ts";
 
@@ -49,7 +50,7 @@ function parsed(text: string): unknown {
   }
 }
 
-/** Knows rows, rows below a header, columns, and the shapes of pandas' `to_json`. */
+/** Knows rows, rows below a header, columns, an API's answer, and the shapes of pandas' `to_json`. */
 function rowsOf(data: unknown, place: string): readonly unknown[] | undefined {
   if (isList(data)) {
     const [header, ...rows] = Array.from(data);
@@ -60,6 +61,8 @@ function rowsOf(data: unknown, place: string): readonly unknown[] | undefined {
   if (isList(inner) && isList(columns))
     return Array.from(inner, (row, at) => underHeader(columns, row, isList(index) ? { index: index[at] } : {}));
   if (isList(inner) && isFields(inner[0])) return Array.from(inner);
+  const wrapped = wrappedRows(data);
+  if (wrapped !== undefined) return wrapped;
 
   const entries = Object.entries(data);
   if (entries.every((entry): entry is [string, ArrayLike<unknown>] => isList(entry[1])))
@@ -71,6 +74,16 @@ function rowsOf(data: unknown, place: string): readonly unknown[] | undefined {
     index: key,
     ...Object.fromEntries(entries.map(([name, column]) => [name, column[key]])),
   }));
+}
+
+/** The one list of rows in an answer such as `{ status, articles }`. An object with a time is itself a row or columns. */
+function wrappedRows(data: Fields): unknown[] | undefined {
+  const values = Object.values(data);
+  const firstCells = values.map((value) => cellOf(isList(value) ? value[0] : value));
+  const lists = values.filter((value) => isList(value));
+  const ofRows = lists.filter((list) => isFields(list[0]) || (lists.length === 1 && list.length === 0));
+  if (ofRows.length !== 1 || rolesOf(Object.keys(data), firstCells).time >= 0) return undefined;
+  return Array.from(ofRows[0]);
 }
 
 function underHeader(header: ArrayLike<unknown>, row: unknown, first: Fields = {}): unknown {
@@ -99,11 +112,11 @@ function addRows(rows: ReadonlyMap<number, unknown>, head: Pick<TableHead, "plac
   if (found.size >= FIELDS_MAX) throw new UserError(`${head.place}: has ${FIELDS_MAX} columns or more`);
   const names = [...found];
   const addRow = open({ ...head, names, dialect: PLAIN_DIALECT });
-  for (const [line, row] of rows as ReadonlyMap<number, Fields>)
-    addRow(
-      names.map((name) => (Object.hasOwn(row, name) ? cellOf(row[name]) : "")),
-      line,
-    );
+  for (const [line, row] of rows as ReadonlyMap<number, Fields>) {
+    const values = names.map((name) => (Object.hasOwn(row, name) ? row[name] : ""));
+    const cells = values.map((value) => cellOf(value));
+    addRow(cells, line, values);
+  }
 }
 
 function numbered(rows: readonly unknown[]): Map<number, unknown> {

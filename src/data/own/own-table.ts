@@ -6,10 +6,11 @@ import { printable } from "../../core/printable.ts";
 import { timeText } from "../bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { type AddRow, type Cell, isEmptyCell, lineText, NESTED, noNumberText, numberOf } from "./cells.ts";
-import { type ColumnRoles, rolesOf, isKnownAt } from "./column-roles.ts";
+import { type ColumnRoles, rolesOf, isKnownAt, otherTimeNames } from "./column-roles.ts";
 import { knownTimes } from "./known-times.ts";
 import { readStamps, type Stamps } from "./stamps.ts";
 import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
+import { TextSymbolsBuilder } from "./text-symbols.ts";
 
 const ROWS_MAX = 5_000_000;
 const CELLS_MAX = 100_000_000;
@@ -56,6 +57,7 @@ export class OwnTableBuilder {
   readonly #knownAt: Cell[] = [];
   readonly #markets = new Map<string, { symbol: string; rows: number[] }>();
   #columns: GrowingColumn[] = [];
+  #textSymbols: TextSymbolsBuilder | undefined;
   #roles: ColumnRoles | undefined;
 
   constructor(head: TableHead) {
@@ -63,7 +65,7 @@ export class OwnTableBuilder {
   }
 
   /** @throws {UserError} */
-  readonly add: AddRow = (cells, line) => {
+  readonly add: AddRow = (cells, line, values) => {
     if (cells.every((cell) => isEmptyCell(cell))) return;
     const { names, dialect } = this.#head;
     const { time, clock, knownAt, symbol } = this.#roles ?? this.#begin(cells);
@@ -83,6 +85,7 @@ export class OwnTableBuilder {
     const market = this.#markets.get(key) ?? { symbol: written, rows: [] };
     market.rows.push(row);
     this.#markets.set(key, market);
+    this.#textSymbols?.add(cells, values);
     for (const column of this.#columns) {
       const value = numberOf(cells[column.at] ?? "", dialect);
       if (value === undefined) column.fault ??= this.#problem(row, noNumberText(names[column.at], cells[column.at]));
@@ -119,6 +122,9 @@ export class OwnTableBuilder {
     const known = knownTimes({ times, knownAt, areCandles: roles.areCandles, delayMs });
     if (knownAt !== undefined && !isKnownAt(head.names[roles.knownAt]))
       known.rule += ` The column ${head.names[roles.knownAt]} was taken for known_at.`;
+    const otherTimes = otherTimeNames(head.names, roles);
+    if (otherTimes.length > 0)
+      known.rule += ` Its time is the column ${head.names[roles.time] || "without a name"}, not ${namesText(otherTimes)}.`;
 
     const columns = new Map<string, TableColumn>();
     for (const { at, values, texts, written, fault, textFault } of this.#columns) {
@@ -129,7 +135,8 @@ export class OwnTableBuilder {
     }
     const table = { place: head.place, ...known, timeMs: times.startMs, markets: this.#markets, columns };
     for (const { rows } of this.#markets.values()) this.#noteConflicts(table, rows);
-    return { ...table, hasTimesOfDay: times.spans.has("instant") && !times.spans.has("day") };
+    const textSymbols = this.#textSymbols?.finish(table);
+    return { ...table, textSymbols, hasTimesOfDay: times.spans.has("instant") && !times.spans.has("day") };
   }
 
   #begin(firstRow: readonly Cell[]): ColumnRoles {
@@ -143,6 +150,7 @@ export class OwnTableBuilder {
     this.#columns = [...names.keys()]
       .filter((at) => !taken.has(at) && names[at] !== "")
       .map((at) => ({ at, values: [], written: new Map(), texts: 0 }));
+    this.#textSymbols = new TextSymbolsBuilder(names, roles.symbol);
     this.#roles = roles;
     return roles;
   }

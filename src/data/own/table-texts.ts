@@ -1,6 +1,7 @@
 import { EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
+import { printable } from "../../core/printable.ts";
 import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
-import type { OwnTable, TableColumn } from "./table-types.ts";
+import type { MarketRows, OwnTable, TableColumn } from "./table-types.ts";
 
 const TEXT_CHARS_MAX = 4_000;
 
@@ -26,7 +27,9 @@ export function textsIn(tables: readonly OwnTable[], { name, symbols, afterMs = 
   const rows: TextRow[] = [];
   const cut: TextRow[] = [];
   let fault: string | undefined;
-  for (const { columns, markets, timeMs, knownMs } of tables) {
+  for (const table of tables) {
+    const { columns, timeMs, knownMs } = table;
+    const markets = textMarketsOf(table);
     const column = columns.get(name);
     if (column === undefined) continue;
     fault ??= column.textFault;
@@ -42,6 +45,19 @@ export function textsIn(tables: readonly OwnTable[], { name, symbols, afterMs = 
     }
   }
   return { rows, cut, fault };
+}
+
+export function textMarketsOf({ textSymbols, markets }: OwnTable): MarketRows {
+  return textSymbols?.markets ?? markets;
+}
+
+/** Says which markets a table's texts count for, unless a column such as `symbol` makes that plain. */
+export function textSymbolsNotes({ place, columns, markets, textSymbols }: OwnTable): string[] {
+  if (textSymbols !== undefined && columns.has(textSymbols.column))
+    return [printable(`${place}: The column ${textSymbols.column} gives the symbols of texts, but not of numbers.`)];
+  if (markets.size !== 1 || !markets.has(EVERY_MARKET)) return [];
+  const advice = "If a column has them, name it symbol.";
+  return [printable(`${place}: No symbols were found, so each text counts for every market. ${advice}`)];
 }
 
 /** A headline may happen to be a number, and a figure may be damaged, so the majority of the cells decides. */

@@ -22,9 +22,19 @@ export interface OwnTable {
   readonly hasTimesOfDay?: boolean;
   readonly timeMs: Float64Array;
   readonly knownMs: Float64Array;
-  /** By `marketKey`: the symbol as it is written, and the numbers of its rows. */
-  readonly markets: ReadonlyMap<string, { readonly symbol: string; readonly rows: readonly number[] }>;
+  readonly markets: MarketRows;
+  /** Undefined where `markets` holds for texts too. */
+  readonly textSymbols?: TextSymbols | undefined;
   readonly columns: ReadonlyMap<string, TableColumn>;
+}
+
+/** By `marketKey`: the symbol as it is written, and the numbers of its rows. */
+export type MarketRows = ReadonlyMap<string, { readonly symbol: string; readonly rows: readonly number[] }>;
+
+/** A text may have several symbols, under more names of columns. Numbers may not, or stored runs would change. */
+export interface TextSymbols {
+  readonly column: string;
+  readonly markets: MarketRows;
 }
 
 export interface TableColumn {

@@ -10,6 +10,7 @@ import { isStampLike } from "./stamps.ts";
 
 const SEPARATORS = ["\t", ";", "|", ",", " "];
 const NO_DATA = /^(?:[\s,;|]*$|#(?!N\/A|[,;\t|]))/;
+const COMPACT_TIME = /^\d{8}T\d{6}$/;
 const HASHTAG = /^#\S/;
 
 /** A text without a header that names a time. In a workbook or a zip, it is named and passed over. */
@@ -31,7 +32,10 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
   const dialect = { separator, decimalMark: decimalMarkOf(lines, separator) };
   const addRow = open({ place, names, dialect, unit: "line" });
   const { time } = rolesOf(names, []);
-  const hasTime = (line: string): boolean => isStampLike(splitFields(line, dialect)[Math.max(0, time)] ?? "");
+  const hasTime = (line: string): boolean => {
+    const field = splitFields(line, dialect)[Math.max(0, time)] ?? "";
+    return isStampLike(field) || COMPACT_TIME.test(field);
+  };
   const beginsWithText = isTextName(names[0]);
   for (let at = headerAt + 1; at < lines.length; at++) {
     const isBlankOrComment =
