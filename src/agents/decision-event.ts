@@ -34,6 +34,8 @@ export interface DecisionBegun {
   readonly promptHash: string;
   /** An adviser's, with the first question after each start. */
   readonly prompt?: string;
+  /** That of a question to an adviser. */
+  readonly tag?: string;
 }
 
 export interface ModelAsked {
@@ -43,6 +45,8 @@ export interface ModelAsked {
   readonly costMicroUsd: number;
   /** The cost is then 0. */
   readonly isPriceUnknown?: true;
+  /** Of an adviser: its server has not said what the request took, so the most is counted. */
+  readonly isWorstCase?: true;
   readonly text: string;
   readonly failure: string | null;
 }
@@ -73,6 +77,8 @@ export interface ModelStanding {
   failure: string;
   /** What is spent of today's budget, from 0 to 1. */
   budgetShare: number;
+  /** Whether that is the share of a cap over all days instead. */
+  isOfCap?: boolean;
   /** When a decision last had to wait for the budget. */
   pacedNs: Nanos;
 }

@@ -35,6 +35,8 @@ export interface CappedModelOptions {
   /** Stops the run before its next paid request. */
   readonly signal: AbortSignal;
   readonly log: (text: string) => void;
+  /** Whether an answer of an earlier command is to be bought again. */
+  readonly isUnwanted?: ((request: ModelRequest, answer: ModelAnswer) => boolean) | undefined;
   /** Called as a request leaves. What it returns is called once the answer is on disk. */
   readonly onBuying?: (() => () => void) | undefined;
 }
@@ -106,6 +108,7 @@ export class CappedModel {
   async known(request: ModelRequest): Promise<ModelAnswer | undefined> {
     const known = (await this.#open()).get(request);
     if (known === undefined || this.#counted.has(known)) return known;
+    if (this.#options.isUnwanted?.(request, known) === true) return undefined;
     this.#count(this.cached, request.model, known.usage ?? worstUsage(request));
     this.#counted.add(known);
     return known;
@@ -126,7 +129,7 @@ export class CappedModel {
     const cache = await this.#open();
     const onKept = this.#options.onBuying?.();
     try {
-      const answer = await cache.answer(request, NEVER, () => this.#buy(request, asker));
+      const answer = cache.keep(request, await this.#buy(request, asker));
       this.#counted.add(answer);
       return answer;
     } finally {

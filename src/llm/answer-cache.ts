@@ -46,8 +46,12 @@ export class AnswerCache {
   ): Promise<ModelAnswer> {
     const known = this.get(request);
     if (known !== undefined) return known;
+    return this.keep(request, await ask(request, signal));
+  }
+
+  /** Takes a new answer, also in place of an earlier one. */
+  keep(request: ModelRequest, answer: ModelAnswer): ModelAnswer {
     this.misses++;
-    const answer = await ask(request, signal);
     const isKept =
       "reply" in answer ||
       (FAILURES[answer.failure.kind] === "single" && answer.usage !== null && tokensOf(answer.usage) > 0);

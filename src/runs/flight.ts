@@ -36,6 +36,8 @@ export interface FlightOptions {
   readonly services?: Services | undefined;
   /** For a run with paid models; see `RepeatingOutside`. */
   readonly paidAnswers?: PaidAnswers | undefined;
+  /** For a fork with advisers: those of the run that it comes from. */
+  readonly originalAnswers?: PaidAnswers | undefined;
   /** Called once between two events: before the first one at `beforeNs` or later, or at the end of a shorter run. */
   readonly breakpoint?: { readonly beforeNs: Nanos; readonly onReached: (world: World) => void } | undefined;
   readonly onDriver?: ((driver: Driver) => void) | undefined;
@@ -62,7 +64,10 @@ export async function fly(world: World, options: FlightOptions): Promise<RunEnd>
   let { services } = options;
   for (const miner of miners) services = { ...services, [miner.service]: (number) => miner.block(number as number) };
   const outside =
-    services && (options.paidAnswers ? new RepeatingOutside(services, options.paidAnswers) : new Outside(services));
+    services &&
+    (options.paidAnswers
+      ? new RepeatingOutside(services, options.paidAnswers, options.originalAnswers?.values())
+      : new Outside(services));
   const departure = outside instanceof RepeatingOutside ? outside.departure.signal : undefined;
   const signal = departure ? AbortSignal.any([departure, options.signal ?? departure]) : options.signal;
   try {

@@ -16,6 +16,8 @@ export interface PaidAnswer {
   readonly tookNs: Nanos;
   /** Left out for other services than models, which are asked again. */
   readonly content?: unknown;
+  /** For a reply to a request without tools: a hash of that alone, by which a fork finds it. */
+  readonly request?: string;
 }
 
 /** By the question's number. */

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { MODEL_SERVICE } from "../agents/ai/model-protocol.ts";
+import { MODEL_SERVICE, type ModelAnswer, type ModelRequest } from "../agents/ai/model-protocol.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { exactJson } from "../core/exact-json.ts";
 import type { Nanos } from "../core/units.ts";
@@ -26,11 +26,14 @@ export class RepeatingOutside extends Outside {
   /** Aborted with a `UserError` if the run has left its earlier course. */
   readonly departure: AbortController = new AbortController();
   readonly #paid: PaidAnswers;
+  readonly #ofOriginal: ReadonlyMap<string | undefined, PaidAnswer>;
   #isClosed = false;
 
-  constructor(services: Services, paid: PaidAnswers) {
+  /** @param ofOriginal for a fork: equal questions of advisers get these answers, so that only its change makes it differ */
+  constructor(services: Services, paid: PaidAnswers, ofOriginal: readonly PaidAnswer[] = []) {
     super(services);
     this.#paid = paid;
+    this.#ofOriginal = new Map(ofOriginal.map((answer) => [answer.request, answer]));
   }
 
   override close(): void {
@@ -60,13 +63,29 @@ export class RepeatingOutside extends Outside {
     if (kept !== undefined) {
       return { records: structuredRecords(RecordKind.answer, kept.content), tookNs: kept.tookNs };
     }
+    // An agent may send this service anything.
+    const hasNoTools = (request as Partial<ModelRequest> | null | undefined)?.tools?.length === 0;
+    const identity = hasNoTools
+      ? hash("sha256", exactJson({ ...(request as object), timeoutMs: 0 }), "base64")
+      : undefined;
     const { records, tookNs } =
       earlier?.words === undefined
-        ? await super.timedAnswer(question, clock)
+        ? (this.#asInOriginal(number, identity) ?? (await super.timedAnswer(question, clock)))
         : { records: Int32Array.from(earlier.words), tookNs: earlier.tookNs };
     if (earlier === undefined) answers.add({ key, tookNs, words: [...records] });
-    this.#keep(number, { key, tookNs, content: readStructured(records, 0) });
+    const content = readStructured(records, 0) as { readonly answer?: ModelAnswer };
+    const isReply = content.answer !== undefined && "reply" in content.answer;
+    this.#keep(number, { key, tookNs, content, ...(isReply && identity !== undefined && { request: identity }) });
     return { records, tookNs };
+  }
+
+  #asInOriginal(question: number, identity: string | undefined): TimedAnswer | undefined {
+    const known = identity === undefined ? undefined : this.#ofOriginal.get(identity);
+    if (known === undefined) return undefined;
+    return {
+      records: structuredRecords(RecordKind.answer, { ...(known.content as object), question }),
+      tookNs: known.tookNs,
+    };
   }
 
   #keep(number: number, answer: PaidAnswer): void {

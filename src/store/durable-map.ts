@@ -33,6 +33,10 @@ export class DurableMap<Value> {
     return this.#entries.size;
   }
 
+  values(): Value[] {
+    return [...this.#entries.values()];
+  }
+
   get(key: string): Value | undefined {
     return this.#entries.get(key);
   }

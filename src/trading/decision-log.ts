@@ -1,6 +1,8 @@
 import type { DecisionEvent, Rung } from "../agents/decision-event.ts";
 import type { HistoryStamp } from "../agents/ai/history.ts";
 import { isOfModel } from "../agents/advice/question.ts";
+import type { Bill } from "../agents/ai/model-budget.ts";
+import { assert } from "../core/assert.ts";
 
 /** The sum of one agent's decisions, or of its questions to one adviser. */
 export interface DecisionTotals {
@@ -18,6 +20,8 @@ export interface DecisionTotals {
   refusedCalls: number;
   tokens: number;
   costMicroUsd: number;
+  /** An adviser's requests that count at the most that they could take. */
+  worstCases?: number;
   /** Whether the cost lacks some requests. */
   isPriceUnknown?: true;
   /** Whether a decision has completed or called a tool. Left out until one has done so, or has failed. */
@@ -33,6 +37,19 @@ export class DecisionLog {
 
   get totals(): readonly DecisionTotals[] {
     return [...this.#totals.values()];
+  }
+
+  /** Counts an adviser's request at its worst cost. @returns what takes that back, once its true cost is known */
+  countOpen(agent: string, adviser: string, { tokens, microUsd = 0 }: Bill): () => void {
+    const totals = this.#totals.get(`${agent} ${adviser}`);
+    assert(totals !== undefined, "a question is recorded before it leaves");
+    const change = (sign: 1 | -1): void => {
+      totals.tokens += sign * tokens;
+      totals.costMicroUsd += sign * microUsd;
+      totals.worstCases = (totals.worstCases ?? 0) + sign;
+    };
+    change(1);
+    return () => change(-1);
   }
 
   add(event: DecisionEvent): void {
@@ -72,6 +89,7 @@ function count(totals: DecisionTotals, event: DecisionEvent): void {
     case "request":
       totals.tokens += event.tokens;
       totals.costMicroUsd += event.costMicroUsd;
+      if (event.isWorstCase) totals.worstCases = (totals.worstCases ?? 0) + 1;
       if (event.isPriceUnknown) totals.isPriceUnknown = true;
       break;
     case "call":

@@ -27,7 +27,12 @@ export class ModelWatch {
   }
 
   report(agent: string, change: Partial<ModelStanding>): void {
-    const standing = this.standings.get(agent) ?? { rung: "normal", failure: "", budgetShare: 0, pacedNs: -Infinity };
+    const standing: ModelStanding = this.standings.get(agent) ?? {
+      rung: "normal",
+      failure: "",
+      budgetShare: 0,
+      pacedNs: -Infinity,
+    };
     const isPaced = (): boolean => this.#nowNs() - standing.pacedNs < PACED_NS;
     const isLow = (): boolean => standing.budgetShare >= LOW_SHARE || isPaced();
     const before = { rung: standing.rung, isLow: isLow() };
@@ -38,7 +43,8 @@ export class ModelWatch {
       this.#begin({ name: ALERT_OF_RUNG[rung], subject: agent, detail: printable(failure), isOver });
     }
     if (isLow() && !before.isLow) {
-      const detail = `${Math.round(100 * budgetShare)} % of today's budget is spent${isPaced() ? ", so decisions are delayed" : ""}`;
+      const bound = standing.isOfCap === true ? "the cap over all days (--max-cost)" : "today's budget";
+      const detail = `${Math.round(100 * budgetShare)} % of ${bound} is spent${isPaced() ? ", so decisions are delayed" : ""}`;
       this.#begin({ name: "modelBudgetLow", subject: agent, detail, isOver: () => !isLow() });
     }
   }

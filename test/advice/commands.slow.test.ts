@@ -116,6 +116,17 @@ export default ({ market, parameters: { size = 0.2 } }) => ({
     expect((await place.run("sweep", "dice.ts", ...DATA, "--vary", "size=0.1,0.2", "--workers", "1")).code).toBe(0);
 });
 
+test("--no-cache asks again only where the answer was unusable, and a run that only paid deflates no other", async () => {
+  const place = newPlace();
+  const { flags, received } = await servedModel((_, index) => says(index < 3 ? "" : { share: 0 }));
+  const command = ["backtest", "sized.ts", ...DATA, ...flags, "--no-check"];
+  expect(await place.json(...command)).toMatchObject({ advisers: [{ answered: 37 }] });
+  expect(await place.json(...command, "--no-cache")).toMatchObject({ advisers: [{ answered: 40 }] });
+  expect(await place.json(...command)).toMatchObject({ advisers: [{ answered: 40 }] });
+  expect(received).toHaveLength(43);
+  expect(readFileSync(globSync(place.file("runs/.trials/*"))[0], "utf8")).toContain('"sharpe":null');
+});
+
 test("no key enters a record, even if the model says it", async () => {
   const place = newPlace();
   place.env["MY_KEY"] = "sk-very-secret-0123456789";
@@ -150,6 +161,15 @@ test("a swarm in a simulation pays once for its members' equal questions, and it
   expect(received).toHaveLength(10);
 });
 
+test("a fork gets the answers of its original", async () => {
+  const place = newPlace();
+  const { flags, received } = await servedModel(alternating);
+  const { journalHash } = await place.json("run", "sized.ts", ...flags, "--interval", "1m", "--duration", "630s");
+  expect(journalHash).toBeTypeOf("string");
+  expect(await place.json("replay", "runs/latest", "--until", "5m", "--fork")).toMatchObject({ journalHash });
+  expect(received).toHaveLength(10);
+});
+
 test("a live swarm trades on its answers, and parity asks nothing", async () => {
   const place = newPlace();
   const { flags, received } = await servedModel(alternating);
@@ -173,6 +193,7 @@ test("a live swarm trades on its answers, and parity asks nothing", async () => 
   desk.child.kill("SIGINT");
   await desk.ended;
   const asked = received.length;
+  expect((await place.run("decisions", "desk")).stdout).toMatch(/tag +BTCUSDT/);
   const { stdout } = await place.run("parity", "desk/results");
   expect(stdout).toContain("swarm, epoch 1: no difference");
   expect(stdout.match(/against a backtest on the candles/g)).toHaveLength(2);

@@ -3,12 +3,14 @@ import { defineAgent, type OwnHandlers } from "../../src/agents/define-agent.ts"
 import type { Answer } from "../../src/agents/port.ts";
 import { CappedModel } from "../../src/backtest/capped-model.ts";
 import { backtest } from "../../src/backtest/program/backtest.ts";
+import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { loadAdvisers } from "../../src/runs/inputs/load-advisers.ts";
+import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { apiError } from "../ai/model-server.ts";
 import { type ProviderName, strictServer } from "../ai/strict-server.ts";
 import { fileOf } from "../data/files.ts";
-import { MODEL, RISK, says, servedModel, walk } from "./advised.ts";
+import { advised, MODEL, RISK, says, servedModel, walk } from "./advised.ts";
 
 /** It holds the share that the adviser names. */
 const follower = (told: Answer[] = []) =>
@@ -85,6 +87,13 @@ test("questions that leave together cannot pass the cap together", async () => {
     backtest({ ...USUAL, data, model: { ...model, outputTokensMax: 20_000 }, maxCost: 0.1 }),
   ).rejects.toThrow("the cap of");
   expect(received).toHaveLength(2);
+});
+
+test("a question before 1970 has its date", () => {
+  const steps: object[] = [];
+  const bars = barsOf([[9, 9, 9, 9, 9]], 86_400_000, Date.UTC(1962, 4, 28));
+  runBacktest({ agent: advised(follower()), bars, onDecision: (step) => void steps.push(step) });
+  expect(steps).toMatchObject([{ time: "1962-05-29T00:00:00Z" }]);
 });
 
 test("two runs that ask the same at the same time pay once", async () => {

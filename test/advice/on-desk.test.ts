@@ -56,9 +56,11 @@ test("a late answer is paid for and not used, and the stop-loss does not wait fo
   });
   expect(rig.runTo(2.6).trades).toEqual([["1: buy 10", "2: sell 10"]]);
   expect(told).toEqual(["1: 1"]);
+  expect(rig.desk.decisions.totals).toMatchObject([{ costMicroUsd: spentOf(rig), worstCases: 1 }]);
   expect(rig.runTo(3).trades[0]).toHaveLength(2);
   expect(told).toEqual(["1: 1", "2: no answer within 3s"]);
   expect(spentOf(rig)).toBe(2_400);
+  expect(rig.desk.decisions.totals).toMatchObject([{ costMicroUsd: 2_400, worstCases: 0 }]);
 });
 
 test("copies that ask the same pay once", () => {

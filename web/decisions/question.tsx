@@ -25,7 +25,7 @@ export function QuestionPanel({ record, all }: { record: DecisionRecord; all: re
     </button>
   );
   return (
-    <Panel title="Question" note={`To ${record.adviser}`}>
+    <Panel title="Question" note={`To ${record.adviser}${record.tag === undefined ? "" : `, tag ${record.tag}`}`}>
       <Question record={record} />
       <div className="stack">
         {earlier.map((entry) => link("Asked after the answer of", entry))}

@@ -1,5 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 import type { History } from "../ai/history.ts";
+import type { Bill } from "../ai/model-budget.ts";
 import type { DecisionEvent, ModelStanding } from "../decision-event.ts";
 import type { AdviceSettings } from "./adviser.ts";
 import type { ModelLine, Payer } from "./model-line.ts";
@@ -22,6 +23,8 @@ export interface AdvicePort {
   /** Runs code as an event of this life, and not at all once that has ended. */
   after(delayNs: Nanos, run: () => void): void;
   record(event: DecisionEvent): void;
+  /** Counts a request in the totals until it is settled, since a desk pays for one that its end cuts off. @returns what undoes that */
+  countOpen?(adviser: string, reserved: Bill): () => void;
   report?(change: Partial<ModelStanding>): void;
 }
 

@@ -12,9 +12,11 @@ import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
 import type { HostedFill, OwnOrder } from "../strategy/working-orders.ts";
 import type { AdvicePort } from "./advice-port.ts";
 import type { AnswerValues, LoadedAdviser } from "./adviser.ts";
-import { type Failure, isOfModel, type Terms } from "./question.ts";
+import { type Failure, isOfModel, type Question, type Terms } from "./question.ts";
 
-const UNIX_EPOCH = "1970-01-01T00:00:00.000Z";
+/** Before any market data. */
+const EPOCH = "1600-01-01T00:00:00.000Z";
+const EPOCH_MS = -11_676_096_000_000;
 
 /** A question, as the record names it. */
 export interface Subject {
@@ -47,7 +49,7 @@ export class AdviceRecord {
     return this.#agent.host.port.originMs + Math.round(this.#port.nowNs() / NS_PER_MILLISECOND);
   }
 
-  onAsked(adviser: LoadedAdviser, { decision, cause, model, facts: text }: Terms): void {
+  onAsked({ adviser, tag }: Question, { decision, cause, model, facts: text }: Terms): void {
     const { history } = this.#port;
     const facts: unknown = JSON.parse(text);
     const isObject = text.startsWith("{");
@@ -56,11 +58,12 @@ export class AdviceRecord {
       { decision, adviser: adviser.name },
       {
         kind: "begun",
-        time: isoTimeAfter(UNIX_EPOCH, this.nowMs).replace(".000Z", "Z"),
+        time: isoTimeAfter(EPOCH, this.nowMs - EPOCH_MS).replace(".000Z", "Z"),
         model: model?.name ?? "no model",
         isStandIn: model === undefined,
         ...(model && history && { history: historyStamp(model, history) }),
         wokenBy: [cause],
+        ...(tag !== undefined && { tag }),
         snapshot: isObject ? (facts as Facts) : { facts },
         promptHash: this.#hashOf(adviser),
         ...(isFirst && { prompt: adviser.system }),
@@ -75,6 +78,7 @@ export class AdviceRecord {
       tokens,
       costMicroUsd: microUsd ?? 0,
       ...(microUsd === undefined && tokens > 0 && { isPriceUnknown: true }),
+      ...(answer.usage === null && tokens > 0 && { isWorstCase: true }),
       text: "reply" in answer ? answer.reply.text : answer.failure.message,
       failure: "reply" in answer ? null : answer.failure.kind,
     });

@@ -46,7 +46,9 @@ function attempt(consultation: Consultation, retries: number): void {
     messages: [{ role: "user", text: terms.facts }],
     timeoutMs: Math.max(1, Math.round((terms.deadlineNs - askedNs) / NS_PER_MILLISECOND)),
   };
-  port.line.ask(request, terms.latencyNs, port.payer, (answer, bill) => {
+  let release: (() => void) | undefined;
+  const reserved = port.line.ask(request, terms.latencyNs, port.payer, (answer, bill) => {
+    release?.();
     record.onRequest({ decision: terms.decision, adviser: adviser.name }, answer, bill, port.nowNs() - askedNs);
     if ("reply" in answer) {
       const reading = adviser.read(answer.reply.text);
@@ -60,4 +62,5 @@ function attempt(consultation: Consultation, retries: number): void {
       if (isWanted()) attempt(consultation, retries + 1);
     });
   });
+  if (reserved !== undefined) release = port.countOpen?.(adviser.name, reserved);
 }

@@ -41,19 +41,26 @@ export class ModelLine {
     this.#openMax = openMax;
   }
 
-  /** It calls back at once if nothing needs to be sent. */
-  ask(request: ModelRequest, latencyNs: Nanos | undefined, payer: Payer, done: OnModelAnswer): void {
+  /** It calls back at once if nothing needs to be sent. @returns what it has reserved, if a request has left */
+  ask(request: ModelRequest, latencyNs: Nanos | undefined, payer: Payer, done: OnModelAnswer): Bill | undefined {
     const key = identityOf(request);
     const text = this.#recall(key);
-    if (text !== undefined) return done({ reply: { text, calls: [] }, usage: NO_USAGE }, FREE);
+    if (text !== undefined) {
+      done({ reply: { text, calls: [] }, usage: NO_USAGE }, FREE);
+      return undefined;
+    }
     const joined = this.#open.get(key);
     if (joined !== undefined) return void joined.push(done);
 
     const bytes = bytesOf(request);
     const worst = worstUsage(request, bytes);
-    const reserved = expenseOf(billFor(request.model, worst), payer.spentToday().day, payer.budget);
+    const worstBill = billFor(request.model, worst);
+    const reserved = expenseOf(worstBill, payer.spentToday().day, payer.budget);
     const failure = this.#refusalOf(request, bytes) ?? shortfallOf(payer, reserved);
-    if (failure !== undefined) return done({ failure, usage: NO_USAGE }, FREE);
+    if (failure !== undefined) {
+      done({ failure, usage: NO_USAGE }, FREE);
+      return undefined;
+    }
 
     const others: OnModelAnswer[] = [];
     this.#open.set(key, others);
@@ -70,6 +77,7 @@ export class ModelLine {
       done(answer, bill);
       for (const other of others) other(answer, FREE);
     });
+    return worstBill;
   }
 
   #refusalOf({ model }: ModelRequest, bytes: number): ModelFailure | undefined {
@@ -116,13 +124,10 @@ function shortfallOf(payer: Payer, wanted: Expense): ModelFailure | undefined {
 }
 
 /** What is spent of the tightest bound, from 0 to 1. */
-export function budgetShareOf(payer: Payer): number {
+export function budgetShareOf(payer: Payer): { budgetShare: number; isOfCap: boolean } {
   const { budget } = payer;
   const { millionths, tokens } = payer.spentToday();
-  const shares = [
-    usdOf(millionths, budget) / budget.usdPerDay,
-    tokens / budget.tokensPerDay,
-    usdOf(payer.millionthsInAll(), budget) / (budget.usdInAll ?? Infinity),
-  ];
-  return Math.min(1, Math.max(...shares.map((share) => share || 0)));
+  const ofDay = Math.max(usdOf(millionths, budget) / budget.usdPerDay || 0, tokens / budget.tokensPerDay || 0);
+  const ofCap = usdOf(payer.millionthsInAll(), budget) / (budget.usdInAll ?? Infinity) || 0;
+  return { budgetShare: Math.min(1, Math.max(ofDay, ofCap)), isOfCap: ofCap > ofDay };
 }

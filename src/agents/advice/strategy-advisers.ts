@@ -139,8 +139,8 @@ export class StrategyAdvisers implements AdvisersLayer {
   send(): void {
     if (this.#unsent.length === 0) return;
     for (const question of this.#unsent.splice(0)) {
-      const { adviser, terms } = question;
-      if (terms !== undefined) this.record.onAsked(adviser, terms);
+      const { terms } = question;
+      if (terms !== undefined) this.record.onAsked(question, terms);
       if (terms === undefined || this.#isOverdue(terms)) this.#answerNow(question, BAR_IS_OVER);
       else this.#pose(question, terms);
     }
@@ -238,7 +238,7 @@ export class StrategyAdvisers implements AdvisersLayer {
     else this.#failing.add(adviser);
     this.#port.report?.({
       rung: this.#failing.size > 0 ? "abstain" : "normal",
-      budgetShare: budgetShareOf(this.#port.payer),
+      ...budgetShareOf(this.#port.payer),
       ...(failure && { failure: `the adviser ${adviser.name} has answered with otherwise: ${failure.message}` }),
     });
   }

@@ -1,5 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
-import type { UniverseOptions } from "../strategy/universe.ts";
+import type { Market } from "../market.ts";
+import type { SeriesTraits } from "../strategy/series-traits.ts";
 import type { History } from "./history.ts";
 
 /** An AI trader's parameters. `src/world/scenario/ai-trader-schema.ts` has their meanings and defaults. */
@@ -144,5 +145,7 @@ export interface RunFacts {
   /** On candles: the symbols that cannot be sold short. A desk knows that itself. */
   readonly longOnly?: readonly string[] | undefined;
   /** Set where the market is nothing but bars. Each timeframe is a multiple of their interval. */
-  readonly candles?: Pick<UniverseOptions, "intervalMs" | "traitsOf"> | undefined;
+  readonly candles?:
+    | { readonly intervalMs: number; readonly traitsOf?: ((market: Market) => SeriesTraits) | undefined }
+    | undefined;
 }

@@ -16,7 +16,7 @@ import type { BacktestInputs } from "../backtest-inputs.ts";
 import { CACHE_FILE, CappedModel, type CappedModelOptions, UNPRICED_TOKENS_MAX, USD_MAX } from "../capped-model.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
-import { type AdviceRequest, advisersOf } from "./advised.ts";
+import { type AdviceRequest, advisersOf, type NamedAdviser } from "./advised.ts";
 import { compareWithFixed } from "./against.ts";
 import { type FixedAnswers, fixedAnswersOf } from "./fixed-answers.ts";
 
@@ -27,7 +27,10 @@ export interface AdviceJob extends Partial<Pick<CappedModelOptions, "log" | "sig
   readonly file: string | undefined;
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
-  readonly request: AdviceRequest & { readonly against?: readonly string[] | undefined };
+  readonly request: AdviceRequest & {
+    readonly against?: readonly string[] | undefined;
+    readonly cache?: boolean | undefined;
+  };
   /** Where the cache is. Without it, answers last only for the call. */
   readonly runs: string | undefined;
 }
@@ -59,7 +62,8 @@ export class AdviceSession implements AsyncDisposable {
     this.#job = job;
     this.#scratch = mkdtempSync(join(tmpdir(), "tradeswarm-advice-"));
     this.#cacheFile = join(job.runs ?? this.#scratch, CACHE_FILE);
-    this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying });
+    const isUnwanted = request.cache === false ? unusableFor(advisersOf(inputs.agent)) : undefined;
+    this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying, isUnwanted });
     this.inputs = models.length === 0 ? inputs : { ...inputs, askModel: this.#model.advise };
     this.settings = { ...job.settings, advice };
     if (models.length > 0) log(capText(models, usdMax, tokensMax));
@@ -113,6 +117,12 @@ export function modelsOf(
 
 export function usualTokensMax(models: readonly ModelSettings[]): number {
   return models.every((model) => isPriced(model)) ? Infinity : UNPRICED_TOKENS_MAX;
+}
+
+function unusableFor(advisers: readonly NamedAdviser[]): CappedModelOptions["isUnwanted"] {
+  return ({ system }, answer) =>
+    "failure" in answer ||
+    advisers.some(({ adviser }) => adviser.system === system && "problem" in adviser.read(answer.reply.text));
 }
 
 function capText(models: readonly ModelSettings[], usdMax: number, tokensMax: number): string {

@@ -5,7 +5,7 @@ import { estimate, sideOf } from "../../runs/performance/statistics/estimate.ts"
 import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
-import { edgesOf, returnsOf } from "../trader/evaluation.ts";
+import { edgesOf, returnsOf } from "../period-returns.ts";
 import { type FixedAnswers, fixedText } from "./fixed-answers.ts";
 
 const STEPS_MS = { week: WEEK_MS, day: DAY_MS, hour: HOUR_MS, minute: 60_000 } as const;

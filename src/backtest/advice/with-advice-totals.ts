@@ -9,6 +9,12 @@ const NEVER_ASKED = {
   sentence: "No adviser was asked after the warm-up, so these results say nothing about a model.",
 } as const;
 
+const CACHED_FAILURES = {
+  check: "advisers",
+  severity: "note",
+  sentence: "Answers that could not be used are cached too: --no-cache asks just those questions again.",
+} as const;
+
 /** Plays a backtest, and adds to its record what the advisers have answered and cost. */
 export function* withAdviceTotals(
   options: BacktestOptions,
@@ -22,6 +28,8 @@ export function* withAdviceTotals(
   const advisers = adviserSummaries(log.totals, memberOf);
   if (advisers.length === 0) return { ...record, advisers, findings: [NEVER_ASKED, ...(record.findings ?? [])] };
   const { stamps, findings } = adviserCaveats(advisers);
+  if (advisers.some(({ otherwise }) => "brokenAnswer" in otherwise || "refused" in otherwise))
+    findings.push(CACHED_FAILURES);
   return {
     ...record,
     advisers,

@@ -1,8 +1,9 @@
 import { DAY_MS, WEEK_MS } from "../../core/bar-interval.ts";
 import { meanOrNull } from "../../core/statistics/descriptive.ts";
-import type { EquitySeries, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
 import type { Difference } from "../../runs/performance/statistics/estimate.ts";
+import { edgesOf, returnsOf } from "../period-returns.ts";
 import type { TraderRun } from "./run-trader.ts";
 
 /** Shorter runs are divided into weeks. */
@@ -104,20 +105,4 @@ export function pairingOf(first: Daily, second: Daily): Pairing {
   const edges = edgesOf([first.daily, second.daily], WEEK_MS);
   const weeklyGap = pairedDifference(returnsOf(first.daily, "equity", edges), returnsOf(second.daily, "equity", edges));
   return { weeklyGap, verdict: VERDICTS[sideOf(weeklyGap)] };
-}
-
-/** The last period may be short. */
-export function edgesOf(all: readonly EquitySeries[], lengthMs: number): number[] {
-  const [startMs, endMs] = [all[0].timeMs[0], Math.max(...all.map(({ timeMs }) => timeMs.at(-1) ?? 0))];
-  return Array.from({ length: Math.ceil((endMs - startMs) / lengthMs) + 1 }, (_, at) => startMs + at * lengthMs);
-}
-
-/** Between each time and the next; 0 once nothing is left. */
-export function returnsOf(series: EquitySeries, column: "equity" | "price", edges: readonly number[]): number[] {
-  let at = 0;
-  const values = edges.map((edgeMs) => {
-    while (at + 1 < series.timeMs.length && series.timeMs[at + 1] <= edgeMs) at++;
-    return series[column][at];
-  });
-  return values.slice(1).map((value, before) => (values[before] > 0 ? value / values[before] - 1 : 0));
 }

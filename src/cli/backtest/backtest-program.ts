@@ -55,7 +55,10 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
       "skip the reruns that check look-ahead, warm-up, delay, ambiguous bars, and a maker's latency and queue",
     )
     .option("--workers <count>", "threads for --luck (default and maximum: one per core)", aboveZero)
-    .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
+    .option(
+      "--no-cache",
+      "ask advisers again where a cached answer was unusable; with --queue, run again even if it has the result",
+    )
     .option(
       "--against <other>",
       "compare advisers with a fixed answer, such as risk.share=1, or the AI trader with another scenario, group or setting; may be repeated",

@@ -1,18 +1,18 @@
 // The engine's side of python/src/tradeswarm/series/copies.py. The function stays in the notebook that has started this command.
 import { appendFileSync, writeFileSync } from "node:fs";
-import { createInterface } from "node:readline";
+import { addAbortSignal } from "node:stream";
 import { withAllRows } from "../../backtest/bar-cursor.ts";
 import type { History } from "../../backtest/histories/other-history.ts";
 import { type SeriesAnswer, SeriesSupply } from "../../backtest/luck/series-supply.ts";
 import { UserError } from "../../core/errors.ts";
+import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 
 const QUESTION = "tradeswarm asks for series\n";
 const COLUMNS = ["open", "high", "low", "close", "volume"] as const;
 
 /** Writes each history into a file, says so on stderr, and reads a line with its columns from stdin. */
 export function openPythonSeries(file: string, signal: AbortSignal): Disposable & { readonly supply: SeriesSupply } {
-  const reader = createInterface({ input: process.stdin, signal });
-  const lines = reader[Symbol.asyncIterator]();
+  const lines = boundedLines(addAbortSignal(signal, process.stdin), BytesMax.state, "the columns of series");
   const supply = new SeriesSupply(async (history) => {
     writeHistory(file, history);
     process.stderr.write(QUESTION);

@@ -1,4 +1,4 @@
-import { existsSync, globSync } from "node:fs";
+import { existsSync, globSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 import { stringify } from "yaml";
@@ -11,6 +11,8 @@ import { createTerminal } from "../shell/terminal.ts";
 import { refuseContest } from "../../runs/run-directory.ts";
 import { isRefusal, orderSteps, unusedReply } from "../../runs/decisions/question-parts.ts";
 import { BACKTEST_FILE } from "../../runs/kinds/run-files.ts";
+import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { paperRunOf } from "../../live/paper/paper-folders.ts";
 
 export interface DecisionsCommandOptions {
   readonly agent?: string | undefined;
@@ -24,13 +26,15 @@ export interface DecisionsCommandOptions {
 }
 
 /** `tradeswarm decisions <run>` @returns the exit code */
-export async function decisionsCommand(folder: string, options: DecisionsCommandOptions): Promise<number> {
+export async function decisionsCommand(given: string, options: DecisionsCommandOptions): Promise<number> {
   const terminal = createTerminal({});
-  if (!existsSync(folder)) throw new UserError(`there is no folder ${folder}`);
+  if (!existsSync(given)) throw new UserError(`there is no folder ${given}`);
+  const hasOwn = !statSync(given).isDirectory() || existsSync(join(given, DECISIONS_FILE));
+  const folder = hasOwn ? given : (paperRunOf(new DeskFolder(given)) ?? given);
   refuseContest(folder);
-  const files = globSync([DECISIONS_FILE, `desks/*/${DECISIONS_FILE}`], { cwd: folder }).map((file) =>
-    join(folder, file),
-  );
+  const files = globSync([DECISIONS_FILE, `results/${DECISIONS_FILE}`, `desks/*/${DECISIONS_FILE}`], {
+    cwd: folder,
+  }).map((file) => join(folder, file));
   if (files.length === 0)
     throw new UserError(
       `${folder} has no ${DECISIONS_FILE}: expected the folder of a run or a desk in which an AI trader has decided or an adviser was asked`,
@@ -90,7 +94,8 @@ function matches(record: DecisionRecord, options: DecisionsCommandOptions): bool
 
 function searchedText(record: DecisionRecord): string {
   const { id, time, wokenBy, observation, reason, failure, calls, outsideTexts = [] } = record;
-  const ofQuestion = record.adviser === undefined ? [] : [record.snapshot, record.answer, unusedReply(record)];
+  const ofQuestion =
+    record.adviser === undefined ? [] : [record.tag, record.snapshot, record.answer, unusedReply(record)];
   return JSON.stringify([
     id,
     time,

@@ -13,6 +13,8 @@ import { flyRecorded } from "../simulate/recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { summaryText } from "../simulate/summary-text.ts";
 import type { Terminal } from "../shell/terminal.ts";
+import { mayPayAdvisers } from "../../runs/inputs/scenario-models.ts";
+import { openPaidAnswers } from "../../runs/paid-answers.ts";
 
 /** Replays the old run up to the point, and continues from there with the changes, as a run of its own. */
 export async function forkRun(parts: {
@@ -40,6 +42,9 @@ export async function forkRun(parts: {
     command: `tradeswarm replay ${shellWord(run)} --until ${events} --fork${set}`,
     forkedFrom: { run, events },
   };
+  const hasAdvisers = mayPayAdvisers(manifest.scenario);
+  if (hasAdvisers)
+    terminal.log("The advisers get the original's answers to equal questions. New ones are paid, within its budget.");
   const flight = await flyRecorded({
     manifest,
     loaded,
@@ -47,6 +52,7 @@ export async function forkRun(parts: {
     signal,
     runs: options.runs,
     name: forkName(outline.manifest),
+    originalAnswers: hasAdvisers ? await openPaidAnswers(run) : undefined,
     stops: replayed.world.failures.stops,
     changes: [...earlier, ...changes],
     // What the old run asked later was asked in another course of things: it is asked anew.

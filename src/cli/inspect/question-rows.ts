@@ -34,6 +34,7 @@ export class QuestionRows {
     return [
       ...this.#introduction(record),
       ["after", earlier === undefined ? "" : `the answer of ${earlier}`],
+      ["tag", record.tag ?? ""],
       ...labelled("facts", fieldLines(record.snapshot)),
       ...answerRows(record),
       ...orderRows(record),

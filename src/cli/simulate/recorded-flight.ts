@@ -7,6 +7,7 @@ import type { Outside } from "../../kernel/outside.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { VirtualDriver } from "../../kernel/virtual-driver.ts";
 import type { LoadedFiles } from "../../runs/inputs/load-files.ts";
+import type { PaidAnswers } from "../../runs/paid-answers.ts";
 import type { Manifest } from "../../runs/manifest.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import { recordRun } from "../../runs/record-run.ts";
@@ -58,6 +59,7 @@ export interface FlightParts {
   readonly onProgress?: (progress: Progress) => void;
   readonly pace?: number | undefined;
   readonly stops?: readonly AgentStop[];
+  readonly originalAnswers?: PaidAnswers | undefined;
   readonly changes?: readonly Change[];
   /** External inputs: either known in advance or received live, never both. */
   readonly inputs?: readonly ExternalInput[];
@@ -141,6 +143,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       changes,
       inputs,
       stops: options.stops,
+      originalAnswers: options.originalAnswers,
       resumes: options.resumes,
       onWorld,
       onProgress: options.onProgress ?? showRun(bar, manifest.scenario),

@@ -31,17 +31,19 @@ export function retirePaperAccount(folder: DeskFolder): string | undefined {
   return putAside(folder.path, ["journal.db*", "paper-*", "{kill,venues,heartbeat}.json"]);
 }
 
+/** The folder of the run that a paper desk writes, if that still exists. */
+export function paperRunOf(folder: DeskFolder): string | undefined {
+  const named = readText(folder.file(PAPER_RUN_FILE));
+  const path = named === undefined ? undefined : resolve(folder.path, named.trim());
+  return path !== undefined && existsSync(path) ? path : undefined;
+}
+
 /** The folder of the run that these desks have written so far, or a new one. `latest` points to it. */
 export function paperRun(
   folders: readonly DeskFolder[],
   { runs, name }: Readonly<Record<"runs" | "name", string>>,
 ): string {
-  const earlier = folders
-    .flatMap((folder) => {
-      const path = readText(folder.file(PAPER_RUN_FILE));
-      return path === undefined ? [] : [resolve(folder.path, path.trim())];
-    })
-    .find((path) => existsSync(path));
+  const earlier = folders.flatMap((folder) => paperRunOf(folder) ?? []).at(0);
   const { path } =
     earlier === undefined ? RunDirectory.create(runs, name, new Date()) : RunDirectory.resume(runs, earlier);
   stateKind(path, "paper");

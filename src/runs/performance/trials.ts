@@ -28,7 +28,9 @@ const trialSchema = z.object({
 export type Trial = z.infer<typeof trialSchema>;
 
 export function trialOf(record: TrackRecord): Trial {
-  const returns = excessReturns(record);
+  // The steady cents of a model that never trades make a huge ratio, which would deflate all other trials.
+  const hasOnlyPaid = record.fills.length === 0 && record.costs.model > 0;
+  const returns = hasOnlyPaid ? excessReturns(record).map(() => 0) : excessReturns(record);
   return {
     id: hash("sha256", Float64Array.from(record.daily.equity)).slice(0, 16),
     period: `${record.startMs}/${record.endMs}`,

@@ -116,6 +116,7 @@ function continueDecisions(earlier: readonly DecisionTotals[], now: readonly Dec
     const sum = { ...totals, abstentions: added(before?.abstentions ?? {}, totals.abstentions) };
     if (before?.isPriceUnknown) sum.isPriceUnknown = true;
     if (before?.hasAnswered === true) sum.hasAnswered = true;
+    if (before?.worstCases !== undefined) sum.worstCases = before.worstCases + (totals.worstCases ?? 0);
     sum.lastFailure ??= before?.lastFailure ?? null;
     for (const key of [
       "decisions",

@@ -41,6 +41,7 @@ export class DeskAdvice {
       nowNs: () => desk.nowNs(),
       after: (delayNs, run) => void desk.timers.after(delayNs, () => inLife(run)),
       record: (event) => this.#record(() => account.record(event), inLife),
+      countOpen: (adviser, reserved) => desk.decisions.countOpen(made.name, adviser, reserved),
       report: (change) => account.reportModel(change),
     };
   }

@@ -29,6 +29,8 @@ export interface AdviserSummary {
   readonly tokens: number;
   /** Null if the model's price is unknown. */
   readonly costUsd: number | null;
+  /** Requests that were cut off, or whose server reported no usage. They count at the most that they could take. */
+  readonly worstCases: number;
   readonly history?: HistoryStamp;
 }
 
@@ -44,8 +46,8 @@ export function adviserSummaries(
 
 function summaryOf(name: string, group: readonly DecisionTotals[]): AdviserSummary {
   const [{ model, isStandIn, history }] = group;
-  const sum = (field: "decisions" | "tokens" | "costMicroUsd"): number =>
-    group.reduce((total, each) => total + each[field], 0);
+  const sum = (field: "decisions" | "tokens" | "costMicroUsd" | "worstCases"): number =>
+    group.reduce((total, each) => total + (each[field] ?? 0), 0);
   const otherwise: Record<string, number> = {};
   let answered = sum("decisions");
   for (const [kind, count] of group.flatMap(({ abstentions }) => Object.entries(abstentions))) {
@@ -60,6 +62,7 @@ function summaryOf(name: string, group: readonly DecisionTotals[]): AdviserSumma
     otherwise,
     lastFailure: group.findLast(({ lastFailure }) => lastFailure !== null)?.lastFailure ?? null,
     tokens: sum("tokens"),
+    worstCases: sum("worstCases"),
     costUsd: group.some(({ isPriceUnknown }) => isPriceUnknown) ? null : sum("costMicroUsd") / 1e6,
     ...(history && { history }),
   };
@@ -97,9 +100,14 @@ function failureFindings({ name, questions, answered, otherwise, lastFailure }: 
 }
 
 export function advisersTable(advisers: readonly AdviserSummary[]): NonNullable<TrackDetails["tables"]>[number] {
+  const worstCases = advisers.reduce((sum, each) => sum + each.worstCases, 0);
+  const counting =
+    worstCases === 0
+      ? "equal questions count once"
+      : `${plural(worstCases, "request")} without a bill at the worst case`;
   return {
     title: "Advisers",
-    remark: "the cost is in the profit; equal questions count once",
+    remark: `the cost is in the profit; ${counting}`,
     head: ["", "model", "questions", "otherwise", "tokens", "cost"],
     rows: advisers.map(({ name, model, questions, answered, tokens, costUsd }) => [
       name,
