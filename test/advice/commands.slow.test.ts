@@ -164,9 +164,9 @@ test("a swarm in a simulation pays once for its members' equal questions, and it
 test("a fork gets the answers of its original", async () => {
   const place = newPlace();
   const { flags, received } = await servedModel(alternating);
-  const { journalHash } = await place.json("run", "sized.ts", ...flags, "--interval", "1m", "--duration", "630s");
-  expect(journalHash).toBeTypeOf("string");
-  expect(await place.json("replay", "runs/latest", "--until", "5m", "--fork")).toMatchObject({ journalHash });
+  const { events, desks } = await place.json("run", "sized.ts", ...flags, "--interval", "1m", "--duration", "630s");
+  expect(events).toBeGreaterThan(0);
+  expect(await place.json("replay", "runs/latest", "--until", "5m", "--fork")).toMatchObject({ events, desks });
   expect(received).toHaveLength(10);
 });
 

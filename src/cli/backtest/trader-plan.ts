@@ -30,7 +30,6 @@ import { holdsText } from "../../data/own/table-texts.ts";
 import { UNPRICED_TOKENS_MAX, USD_MAX } from "../../backtest/capped-model.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 
-
 export interface TraderFlags extends AdviceFlags, BacktestFlags {
   readonly trader?: string;
   readonly against?: readonly string[];
@@ -66,7 +65,9 @@ export interface TraderPlan {
 export async function planTraders(file: string, flags: TraderFlags): Promise<TraderPlan> {
   const { sources, settings: given } = await requestOfFlags(file, flags);
   if ((flags.model ?? flags.modelOption ?? flags.modelBudget) !== undefined)
-    throw new UserError("--model and its options are for advisers: an AI trader takes --set model.name=… and --set budget.usdPerDay=…");
+    throw new UserError(
+      "--model and its options are for advisers: an AI trader takes --set model.name=… and --set budget.usdPerDay=…",
+    );
   const read = readTraders(file, flags, given.parameters);
   const [first] = read;
   const inputs = await loadCandles(sources);
