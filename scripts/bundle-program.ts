@@ -6,7 +6,7 @@ import { transformSync } from "rolldown/utils";
 import { bindConstants } from "./bind-constants.ts";
 
 /** What is imported or started by its path: the package's modules, the command line, threads and child processes. */
-const ENTRIES = ["api/*.ts", "cli/launch.ts", "**/*-{main,thread,worker}.ts"];
+const ENTRIES = ["api/*.ts", "cli/{launch,main}.ts", "**/*-{main,thread,worker}.ts"];
 /** Packages of many files that most commands load. Those that sign and hash stay outside, where users can update them. */
 const BUNDLED = ["commander", "yaml", "zod"];
 /** Stands for the way from a file of the bundle to `dist/`, until that is known. */

@@ -32,6 +32,7 @@ export const THOROUGH_ONLY: readonly string[] = [
   "src/lab/twin/panel/panel.test.ts",
   "src/network/delay-law.test.ts",
   "src/network/network-proofs.test.ts",
+  "test/histories/luck-premises.test.ts",
   "test/histories/luck.test.ts",
   "test/histories/stress.test.ts",
   "test/learning/known-forecasts.test.ts",

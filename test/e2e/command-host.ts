@@ -1,11 +1,18 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { enableCompileCache } from "node:module";
 
+import type * as Program from "../../src/cli/main.ts";
 import type { CommandLine } from "./warm-program.ts";
 
 // The program, started once for many command lines: `warm-program.ts` sends them, one at a time.
 
+const SOURCES = new URL("../../src/", import.meta.url);
+const BUNDLE = new URL("../../dist/cli/main.js", import.meta.url);
+const STAMPS = new URL("../../dist/sources.json", import.meta.url);
+
 enableCompileCache();
-const { main } = await import("../../src/cli/main.ts");
+const entry = isBundleFresh() ? BUNDLE : new URL("../../src/cli/main.ts", import.meta.url);
+const { main } = (await import(entry.href)) as typeof Program;
 
 // `main` is made to be called once in a process, and listens to both.
 process.stdout.setMaxListeners(0);
@@ -24,3 +31,13 @@ process.on("message", ({ args, cwd, env, mark }: CommandLine) => {
 
 // A command that is still running, or a socket that one has left open, must not outlive the tests.
 process.on("disconnect", () => process.exit());
+
+/** The rule of bin/tradeswarm.js. Each thread of a command loads the program anew, and the bundle loads much faster. */
+function isBundleFresh(): boolean {
+  if (!existsSync(BUNDLE) || !existsSync(STAMPS)) return false;
+  const stamps = JSON.parse(readFileSync(STAMPS, "utf8")) as [path: string, size: number, mtimeMs: number][];
+  return stamps.every(([path, size, mtimeMs]) => {
+    const stats = statSync(new URL(path, SOURCES), { throwIfNoEntry: false });
+    return stats?.size === size && stats.mtimeMs === mtimeMs;
+  });
+}

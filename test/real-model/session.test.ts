@@ -106,7 +106,9 @@ async function startModel(): Promise<string> {
   ];
   const options =
     `--jinja --host 127.0.0.1 --port ${port} --ctx-size 4096 --parallel 1 --threads 1 --flash-attn off`.split(" ");
-  const server = spawn(join(FOLDER, "llama/bin/llama-server"), [...options, ...files], {
+  // This build of llama.cpp has no instructions for 16-bit floats, and would spend most of its time converting them.
+  const cacheTypes = ["--cache-type-k", "f32", "--cache-type-v", "f32"];
+  const server = spawn(join(FOLDER, "llama/bin/llama-server"), [...options, ...cacheTypes, ...files], {
     stdio: ["ignore", "ignore", "pipe"],
   });
   const closed = once(server, "close");

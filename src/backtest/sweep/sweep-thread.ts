@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import { getCompileCacheDir } from "node:module";
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HeapInfo } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
 import { isStateless } from "../../runs/inputs/stateless-module.ts";
@@ -165,8 +165,8 @@ export class SweepThread {
 
 /** A thread starts faster with Node's compile cache, but each run's copy of a file with state would add an entry to it. */
 function environmentFor({ agentPath }: SweepInputs): NodeJS.ProcessEnv {
-  const folder = getCompileCacheDir();
-  if (folder === undefined || agentPath === undefined) return { ...process.env };
+  const folder = sharedCompileCache();
+  if (folder === "" || agentPath === undefined) return { ...process.env };
   const isLoadedOnce = strategyFilesOf(agentPath).every((file) =>
     isStateless(boundedFile(file, BytesMax.text).toString()),
   );

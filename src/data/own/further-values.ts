@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { getCompileCacheDir } from "node:module";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 
+import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
@@ -29,7 +29,7 @@ export function loadFurther(all: Iterable<FurtherTable>, names: readonly string[
     input: serialize(request),
     maxBuffer: BytesMax.table,
     // Whatever NODE_OPTIONS preloads might print into the reply.
-    env: { ...process.env, NODE_OPTIONS: "", NODE_COMPILE_CACHE: getCompileCacheDir() ?? "" },
+    env: { ...process.env, NODE_OPTIONS: "", NODE_COMPILE_CACHE: sharedCompileCache() },
   });
   if (status !== 0)
     throw new UserError(

@@ -11,9 +11,9 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import { getCompileCacheDir } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, extname, join, resolve, sep } from "node:path";
+import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { assert } from "../../core/assert.ts";
 import type { JobReply, JobRequest } from "./job-main.ts";
 import type { Outcome, Task, Work } from "./work.ts";
@@ -78,7 +78,7 @@ export class JobProcess {
     return fork(JOB_MAIN, [this.#folder], {
       serialization: "advanced",
       execArgv: ["--disable-warning=MODULE_TYPELESS_PACKAGE_JSON"],
-      env: { ...process.env, NODE_COMPILE_CACHE: getCompileCacheDir(), TRADESWARM_QUEUE_PASSWORD: undefined },
+      env: { ...process.env, NODE_COMPILE_CACHE: sharedCompileCache(), TRADESWARM_QUEUE_PASSWORD: undefined },
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     })
       .on("error", (error) => this.#ended.abort(error))

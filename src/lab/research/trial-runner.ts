@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
+import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import type { TrialAnswer, TrialJob } from "./trial-thread.ts";
 
@@ -18,7 +19,10 @@ export class TrialRunner implements AsyncDisposable {
 
   async run(job: TrialJob): Promise<TrialAnswer> {
     if (this.#worker === undefined) {
-      this.#worker = new Worker(THREAD, { env: {}, resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB } });
+      this.#worker = new Worker(THREAD, {
+        env: { NODE_COMPILE_CACHE: sharedCompileCache() },
+        resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
+      });
       await once(this.#worker, "message");
     }
     const signal = AbortSignal.timeout(this.#timeoutMs);

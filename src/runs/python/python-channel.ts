@@ -1,7 +1,7 @@
-import { getCompileCacheDir } from "node:module";
 import { extname } from "node:path";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import type { MessagePort } from "node:worker_threads";
+import { sharedCompileCache } from "../compile-cache.ts";
 import { LOOK_MS } from "./python-process.ts";
 import type { PythonCommand } from "./python-process.ts";
 import type { PipePaths, ThreadJob } from "./python-thread.ts";
@@ -30,7 +30,7 @@ export class ThreadChannel implements PythonChannel {
   constructor(command: PythonCommand, pipes?: PipePaths) {
     thread ??= new Worker(new URL(`./python-thread${extname(import.meta.url)}`, import.meta.url), {
       execArgv: [],
-      env: { NODE_COMPILE_CACHE: getCompileCacheDir() ?? "" },
+      env: { NODE_COMPILE_CACHE: sharedCompileCache() },
     });
     thread.unref();
     const { port1, port2 } = new MessageChannel();
