@@ -211,7 +211,11 @@ test("a bar without a value is passed over, and a function can read its own last
 
 test("no indicator ignores a source without a word", () => {
   const options = { bars: barsOf(ROWS.slice(0, 200)) };
-  const [names] = read((all) => () => Object.keys(all).slice(0, -3) as "sma"[], options).seen;
+  const sourceless = new Set(["series", "column", "fundingRate", "texts"]);
+  const [names] = read(
+    (all) => () => Object.keys(all).filter((name) => !sourceless.has(name)) as "sma"[],
+    options,
+  ).seen;
   const silent = names.filter((name) => {
     const { seen, warnings } = read((all) => {
       const pair = [all[name]({ source: "open" }), all[name]({ source: "close" })];

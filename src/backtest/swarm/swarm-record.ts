@@ -40,6 +40,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   });
   const counts = summedCounts(records, events);
   const makers = new Map(funded.flatMap(({ run, record: { maker } }) => (maker ? [[run.name, maker] as const] : [])));
+  const ownTexts = [...new Set(all.flatMap((member) => member.record.ownTexts ?? []))];
   const costs = summedCosts(records);
   const ofWeightless = payingWeightless(runs).map(
     ({ stage, started }) => [stage.agents[0].name, started.advice.paidBefore(sum.endMs)] as const,
@@ -78,7 +79,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     instruments: [...instruments.values()].sort(bySymbol),
     readColumns: [...new Set(all.flatMap((member) => member.record.readColumns ?? []))],
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],
-    ownTexts: [...new Set(all.flatMap((member) => member.record.ownTexts ?? []))],
+    ...(ownTexts.length > 0 && { ownTexts }),
     hasTicks: first.hasTicks,
     isWarmed: records.some(({ isWarmed }) => isWarmed === true),
     barMs: Math.min(...records.map(({ barMs }) => barMs)),
