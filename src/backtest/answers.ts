@@ -63,7 +63,6 @@ export function refuseNew({ service, isAdvice }: BarQuestion): never {
 
 /** Finds one run's questions in the record. A question at another time gets the last answer before it. */
 export function recaller(recorded: readonly RecordedAnswer[]): (question: BarQuestion) => RecordedAnswer | undefined {
-  if (recorded.length === 0) return () => undefined;
   const byKey = Map.groupBy(recorded, ({ key }) => key);
   const used = new Map<string, number>();
   return (question) => {

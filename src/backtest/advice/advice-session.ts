@@ -29,7 +29,8 @@ export interface AdviceJob extends Partial<Pick<CappedModelOptions, "log" | "sig
   readonly settings: BacktestSettings;
   readonly request: AdviceRequest & {
     readonly against?: readonly string[] | undefined;
-    readonly cache?: boolean | undefined;
+    /** Whether cached answers that could not be used are bought again. */
+    readonly renewsUnusable?: boolean | undefined;
   };
   /** Where the cache is. Without it, answers last only for the call. */
   readonly runs: string | undefined;
@@ -62,7 +63,7 @@ export class AdviceSession implements AsyncDisposable {
     this.#job = job;
     this.#scratch = mkdtempSync(join(tmpdir(), "tradeswarm-advice-"));
     this.#cacheFile = join(job.runs ?? this.#scratch, CACHE_FILE);
-    const isUnwanted = request.cache === false ? unusableFor(advisersOf(inputs.agent)) : undefined;
+    const isUnwanted = request.renewsUnusable === true ? unusableFor(advisersOf(inputs.agent)) : undefined;
     this.#model = new CappedModel({ cacheFile: this.#cacheFile, usdMax, tokensMax, signal, log, onBuying, isUnwanted });
     this.inputs = models.length === 0 ? inputs : { ...inputs, askModel: this.#model.advise };
     this.settings = { ...job.settings, advice };

@@ -12,7 +12,7 @@ const NEVER_ASKED = {
 const CACHED_FAILURES = {
   check: "advisers",
   severity: "note",
-  sentence: "Answers that could not be used are cached too: --no-cache asks just those questions again.",
+  sentence: "Answers that could not be used are cached too: backtest --no-cache asks just those questions again.",
 } as const;
 
 /** Plays a backtest, and adds to its record what the advisers have answered and cost. */

@@ -82,7 +82,9 @@ export async function backtestCommand(
     const settled = { ...withUsualFees(given, loaded, options.fee), marketModel: marketModelOf(options, loaded) };
     const unadvised = { file, inputs: loaded, settings: settled };
     await using paying = new AsyncDisposableStack();
-    const advice = paying.use(await openAdvisers(unadvised, options, bar));
+    const advice = paying.use(
+      await openAdvisers(unadvised, { ...options, renewsUnusable: options.cache === false }, bar),
+    );
     const { inputs, settings } = advice ?? unadvised;
     bar.clear();
     // V8 may otherwise double it during a long recording, although no more is in use.

@@ -10,7 +10,7 @@ import { type AdviceFlags, adviceRequestOf } from "./advice-flags.ts";
 interface Flags extends AdviceFlags {
   readonly against?: readonly string[] | undefined;
   readonly queueUrl?: string | undefined;
-  readonly cache?: boolean | undefined;
+  readonly renewsUnusable?: boolean | undefined;
   readonly runs: string;
   readonly quiet?: boolean;
 }
@@ -30,7 +30,7 @@ export function openAdvisers(
     bar.clear();
     terminal.log(text);
   };
-  const request = { ...adviceRequestOf(flags), against: flags.against, cache: flags.cache };
+  const request = { ...adviceRequestOf(flags), against: flags.against, renewsUnusable: flags.renewsUnusable };
   return openAdvice({ ...job, request, runs: flags.runs, log, ...patientInterrupt() });
 }
 
