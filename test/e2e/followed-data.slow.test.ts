@@ -95,7 +95,8 @@ test.concurrent.each([
   ["live mood.py --exchange local --cash 500 --confirm=mood --no-dashboard", "py", "py/results"],
 ])("%s buys on an appended row, and sells after a restart without the file", async (command, desk, results) => {
   const place = placeWithStrategies();
-  const line = `${command} --desk ${desk} --extra-data mood.csv --extra-delay 1s`;
+  // Beside the other cases a desk can stand still for a bar of one second, and parity rightly reports the missed close.
+  const line = `${command} --desk ${desk} --interval 3s --extra-data mood.csv --extra-delay 1s`;
   place.write("mood.csv", HISTORY);
   const first = start(place, line);
   await first.waitForLog("mood.csv: A row counts from its time, plus a delay of 1s");
