@@ -30,6 +30,8 @@ const AVERAGE_LENGTHS = [1, 4, 16, 64, 256];
 /** The candles at whose close a column had a new value. */
 interface Steps {
   readonly openMs: readonly number[];
+  /** Of the candle after each. */
+  readonly nextOpenMs: readonly number[];
   readonly values: readonly number[];
 }
 
@@ -57,27 +59,32 @@ export function followsPrices(name: string, all: readonly RealSeries[]): boolean
 
 function stepsOf(column: OwnColumn, { rows, count, terms }: RealSeries): Steps {
   const openMs: number[] = [];
+  const nextOpenMs: number[] = [];
   const values: number[] = [];
   for (let row = 0; row < count; row++) {
     const value = column.at(closeOfRow(rows, row, terms.bars.intervalMs))?.value;
     if (value === undefined || value === values.at(-1)) continue;
     openMs.push(rows.openMs[row]);
+    nextOpenMs.push(rows.openMs[Math.min(row + 1, count - 1)]);
     values.push(value);
   }
-  return { openMs: openMs.slice(-STEPS_MAX), values: values.slice(-STEPS_MAX) };
+  return { openMs: openMs.slice(-STEPS_MAX), nextOpenMs: nextOpenMs.slice(-STEPS_MAX), values: values.slice(-STEPS_MAX) };
 }
 
 function logPriceOf(series: RealSeries): LogPrice {
   return (openMs) => ln(series.rows.close[Math.max(0, series.rowFrom(openMs + 1) - 1)] + series.lift);
 }
 
-function follows({ openMs, values }: Steps, priceAt: LogPrice): boolean {
+function follows({ openMs, nextOpenMs, values }: Steps, priceAt: LogPrice): boolean {
   const prices = openMs.map((ms) => priceAt(ms));
   const changes = changesOf(values);
   if (new Set(values).size <= FLAG_VALUES_MAX) {
     // A flag that predicts well also fits the returns between its changes, so only the candle of each change counts.
     const lastReturns = openMs.map((ms, at) => prices[at] - priceAt(ms - 1));
-    return explainedShare(changes, lastReturns.slice(1)) >= EXPLAINED_MIN;
+    // A flag that predicts very well fits that candle too, by its old value. Unlike a computed one, it also fits the next.
+    const nextReturns = nextOpenMs.map((ms, at) => priceAt(ms) - prices[at]);
+    const ofLast = explainedShare(changes, lastReturns.slice(1));
+    return ofLast >= EXPLAINED_MIN && explainedShare(changes, nextReturns.slice(1)) < ofLast / 2;
   }
 
   const returns = changesOf(prices);
