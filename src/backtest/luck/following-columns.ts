@@ -68,7 +68,11 @@ function stepsOf(column: OwnColumn, { rows, count, terms }: RealSeries): Steps {
     nextOpenMs.push(rows.openMs[Math.min(row + 1, count - 1)]);
     values.push(value);
   }
-  return { openMs: openMs.slice(-STEPS_MAX), nextOpenMs: nextOpenMs.slice(-STEPS_MAX), values: values.slice(-STEPS_MAX) };
+  return {
+    openMs: openMs.slice(-STEPS_MAX),
+    nextOpenMs: nextOpenMs.slice(-STEPS_MAX),
+    values: values.slice(-STEPS_MAX),
+  };
 }
 
 function logPriceOf(series: RealSeries): LogPrice {
