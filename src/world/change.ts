@@ -14,6 +14,9 @@ export interface Change {
   readonly value: unknown;
 }
 
+const READ_ONCE =
+  "agents of this kind read it once, at the start: a change would do nothing. Set it in the scenario, and run that";
+
 /**
  * Gives a group's parameter another value from the present event on. Agents of one's own take any value.
  * @throws {UserError} when there is no such parameter, it cannot have that value, or the agents would not notice
@@ -22,16 +25,27 @@ export function applyChange(world: Pick<World, "groups">, change: Change): void 
   const { group, parameter } = targetOf(world, change.path);
   const obstacle = obstacleToChange(group, parameter);
   if (obstacle !== undefined) throw refusal(change.path, obstacle);
-  repeatChange(world, change);
+  const value = checkedValue(group, parameter, change);
+  const fixedParts = populationKind(group.kind)?.partsReadOnce?.[parameter] ?? [];
+  for (const part of fixedParts) {
+    const partOf = (whole: unknown): unknown => (whole as Record<string, unknown>)[part];
+    const isChanged = partOf(change.value) !== undefined && partOf(value) !== partOf(group.parameters[parameter]);
+    if (isChanged) throw refusal(`${change.path}.${part}`, READ_ONCE);
+  }
+  group.parameters[parameter] = value;
 }
 
 /** Makes a change that was accepted before. An earlier release may have accepted one that does nothing. */
-export function repeatChange(world: Pick<World, "groups">, { path, value }: Change): void {
-  const { group, parameter } = targetOf(world, path);
+export function repeatChange(world: Pick<World, "groups">, change: Change): void {
+  const { group, parameter } = targetOf(world, change.path);
+  group.parameters[parameter] = checkedValue(group, parameter, change);
+}
+
+function checkedValue(group: Group, parameter: string, { path, value }: Change): unknown {
   const fields: Readonly<Record<string, z.ZodType | undefined>> = populationKind(group.kind)?.parameters.shape ?? {};
   const result = z.safeParse(fields[parameter] ?? z.unknown(), value, { error: expectation });
   if (!result.success) throw refusal(path, `${result.error.issues[0].message}, found ${JSON.stringify(value)}`);
-  group.parameters[parameter] = result.data;
+  return result.data;
 }
 
 /** Why a change would not reach the group's agents; undefined if it would. */
@@ -39,8 +53,7 @@ export function obstacleToChange(group: Group, parameter: string): string | unde
   const kind = populationKind(group.kind);
   if (kind === undefined) return group.watch?.obstacleTo("lasting", parameter);
   const fixed = [...kind.readOnce, ...(kind.alsoReadOnce?.(group.parameters) ?? [])];
-  if (!fixed.includes(parameter)) return undefined;
-  return "agents of this kind read it once, at the start: a change would do nothing. Set it in the scenario, and run that";
+  return fixed.includes(parameter) ? READ_ONCE : undefined;
 }
 
 /** Whether the user's agents have yet to read a changed value. */

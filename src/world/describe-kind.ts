@@ -12,6 +12,8 @@ export interface PopulationKind {
   readonly readOnce: readonly string[];
   /** Parameters that are read once only with certain values of the others. */
   readonly alsoReadOnce?: ((parameters: Readonly<Record<string, unknown>>) => readonly string[]) | undefined;
+  /** By parameter: its fields that are read once, while the others may change. */
+  readonly partsReadOnce?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Whether it takes its prices from the book, and so could be misled by a lone quote. */
   readonly followsQuotes?: boolean | undefined;
   readonly create: (setup: AgentSetup, run: RunFacts) => AgentHandlers;
@@ -28,6 +30,7 @@ export function describeKind<Parameters extends object>(options: {
   readonly defaults: Parameters;
   readonly readOnce?: readonly (keyof Parameters & string)[];
   readonly alsoReadOnce?: PopulationKind["alsoReadOnce"];
+  readonly partsReadOnce?: PopulationKind["partsReadOnce"];
   readonly followsQuotes?: boolean;
   readonly create: AgentFactory<Parameters>;
 }): PopulationKind {
@@ -40,6 +43,7 @@ export function describeKind<Parameters extends object>(options: {
     parameters: z.strictObject(Object.fromEntries(entries) as z.ZodRawShape),
     readOnce: options.readOnce ?? [],
     alsoReadOnce: options.alsoReadOnce,
+    partsReadOnce: options.partsReadOnce,
     followsQuotes: options.followsQuotes,
     // The schema has checked the scenario, so the parameters are the factory's own.
     create: (setup) => options.create(setup as unknown as AgentSetup<Parameters>),

@@ -232,6 +232,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
       "lessons",
       "leases",
     ],
+    partsReadOnce: { wake: ["first", "onlyIfAble"] },
     create: (setup, run) => aiTrader(setup as unknown as AgentSetup<TraderSettings>, run),
   },
 ];

@@ -95,6 +95,7 @@ describe.each<[string, Code]>([
   ["a length that is also read later", { made: "kept = Array(parameters.width)", each: FRESH }],
   ["unpacked and also read later", { ...UNPACKED, each: "use(width, parameters.width)" }],
   ["kept at the first event", { each: "kept ??= parameters.width; use(kept)" }],
+  ["kept from the first few events", { each: "if (!kept || agent.nowNs < 3.5e9) kept = parameters.width; use(kept)" }],
   ["never read", { each: "use(10)" }],
 ])("a parameter that is %s", (_, code) => {
   test.each(FIRST_SECONDS)("is not leased (first event at %is)", async (firstSecond) => {
@@ -141,6 +142,30 @@ test("a copy that shows only after the lease was granted is named, and snapshots
   expect(await lease(code, 1)).toMatchObject({ status: "denied" });
   const notices: unknown = expect.stringContaining("restart it");
   expect(await lease(code, 13)).toMatchObject({ used: [14], shown: [10, 14, 14], notices });
+});
+
+test.each([
+  ["read only while a condition holds", "if (second < 4 || second > 14) use(parameters.width)"],
+  ["copied anew now and then", "if (second % 4 === 1) kept = parameters.width; use(kept)"],
+  ["copied at each event", "kept = parameters.width; use(kept)"],
+])("a parameter that is %s is leased", async (_, code) => {
+  const each = `const second = Math.round(agent.nowNs / 1e9); ${code}`;
+  expect(await lease({ each })).toMatchObject({ status: "accepted", used: [10, 14, 10], notices: "" });
+});
+
+test("a lease that the strategy has never read is named at its end", async () => {
+  const notices: unknown = expect.stringContaining("the lease on colleague.width has had no effect");
+  expect(await lease({ each: `if (agent.nowNs < 4e9) ${FRESH}` })).toMatchObject({ used: [10], notices });
+});
+
+test("a fork changes the AI trader's wake, but not the parts that it reads once", () => {
+  const { world } = open({ each: FRESH }, 1);
+  const [trader] = world.groups.filter(({ parameters }) => "wake" in parameters);
+  const change = (value: object): void => applyChange(world, { events: 0, path: `${trader.name}.wake`, value });
+  expect(() => change({ first: "77s" })).toThrow("cannot be made");
+  expect(() => change({ onlyIfAble: false })).toThrow("cannot be made");
+  change({ onlyIfAble: true, moveBps: 5 });
+  expect(trader.parameters["wake"]).toMatchObject({ moveBps: 5 });
 });
 
 test("the end of a lease does not undo a fork's change", async () => {

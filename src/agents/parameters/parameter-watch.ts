@@ -1,12 +1,14 @@
 import type { Nanos } from "../../core/units.ts";
 import type { AgentFactory } from "../port.ts";
 import { remoteOf } from "../strategy/remote/remote-protocol.ts";
-import { sourceOfFactory, startKeepsNothing, useInSource } from "./use-in-source.ts";
+import { sourceOfFactory, type SourceUse, startKeepsNothing, useInSource } from "./use-in-source.ts";
 
 /** One handler of one life of an agent, or its factory, as of its latest call. */
 export interface Reader {
   readonly phase: "start" | "warmUp" | "trading";
   readonly nowNs: Nanos;
+  /** The time of the call before. */
+  readonly previousNs: Nanos;
 }
 
 interface Watched {
@@ -16,8 +18,10 @@ interface Watched {
   /** The value has changed, and no agent has read it since. */
   isUnread: boolean;
   isReadAtStart: boolean;
-  /** Some handler has come back for it, and so seems to keep no copy. */
+  /** Some handler has read it in two calls. */
   isReadAgain: boolean;
+  /** Some handler has come back for it after a call without it, and so renews any copy. */
+  isReadAfterPause: boolean;
   /** Until then: when each reader last read it, or undefined if that was in the warm-up. */
   readonly reads: Map<Reader, Nanos | undefined>;
 }
@@ -76,7 +80,7 @@ export class ParameterWatch {
   keptValue(name: string): unknown {
     const watched = this.#watched.get(name);
     if (watched?.isUnread !== true) return undefined;
-    return this.#isKeptFromStart(name) || hasStoppedReading(watched) ? watched.lastRead : undefined;
+    return this.#isKeptFromStart(name) || this.#isKeptFromFirstCalls(name, watched) ? watched.lastRead : undefined;
   }
 
   #isKeptFromStart(name: string): boolean {
@@ -84,14 +88,25 @@ export class ParameterWatch {
     return !startKeepsNothing(sourceOfFactory(this.#create), this.#sources, name);
   }
 
+  #isKeptFromFirstCalls(name: string, { reads, isReadAgain, isReadAfterPause }: Watched): boolean {
+    if (isReadAfterPause) return false;
+    if (!isReadAgain) return [...reads].some(hasStoppedReading);
+    // A strategy may read its entry level only while it is flat, so a pause alone shows no copy.
+    return [...reads].every(hasStoppedReading) && this.#useOf(name) === "stored";
+  }
+
+  #useOf(name: string): SourceUse {
+    return useInSource([...this.#sources].join("\n"), name);
+  }
+
   #badHabit(change: "lease" | "lasting", name: string): string | undefined {
     const watched = this.#watched.get(name);
     if (watched === undefined) return "has set it itself";
     if (this.#isKeptFromStart(name)) return "read it at its start, and what it made of it then would not change";
+    if (this.#isKeptFromFirstCalls(name, watched)) return "has stopped reading it, so it seems to keep a copy";
     if (watched.isReadAgain) return undefined;
-    if (hasStoppedReading(watched)) return "has read it once and not again, so it seems to keep a copy";
 
-    const use = useInSource([...this.#sources].join("\n"), name);
+    const use = this.#useOf(name);
     const wasRead = watched.reads.size > 0;
     if (use === "stored" && (wasRead || change === "lease")) return "seems to keep a copy of it";
     if (wasRead || use !== "absent") return undefined;
@@ -107,6 +122,7 @@ export class ParameterWatch {
       isUnread: false,
       isReadAtStart: false,
       isReadAgain: false,
+      isReadAfterPause: false,
       reads: new Map(),
     };
     this.#watched.set(name, watched);
@@ -127,16 +143,16 @@ function noteRead(watched: Watched, reader: Reader): void {
   watched.lastRead = watched.value;
   watched.isUnread = false;
   if (reader.phase === "start") watched.isReadAtStart = true;
-  if (reader.phase === "start" || watched.isReadAgain) return;
+  if (reader.phase === "start" || watched.isReadAfterPause) return;
 
   // The end of the warm-up undoes a copy in `agent.state`, so reads on both sides of it prove nothing.
-  const earlierNs = watched.reads.get(reader);
-  watched.isReadAgain = earlierNs !== undefined && reader.nowNs > earlierNs;
+  const lastReadNs = watched.reads.get(reader) ?? Infinity;
+  watched.isReadAgain ||= reader.nowNs > lastReadNs;
+  watched.isReadAfterPause = reader.previousNs > lastReadNs;
   watched.reads.set(reader, reader.phase === "warmUp" ? undefined : reader.nowNs);
-  if (watched.isReadAgain) watched.reads.clear();
 }
 
 /** Whether a handler that had read the parameter has since done without it. */
-function hasStoppedReading({ reads }: Watched): boolean {
-  return [...reads].some(([reader, tradingNs]) => reader.phase === "trading" && reader.nowNs !== tradingNs);
+function hasStoppedReading([reader, lastReadNs]: [Reader, Nanos | undefined]): boolean {
+  return reader.phase === "trading" && reader.nowNs !== lastReadNs;
 }

@@ -5,13 +5,13 @@ import { isWarmingUp } from "../guard/checked-strategy.ts";
 import type { AgentHandlers, ConnectedAgent } from "../port.ts";
 import type { ParameterWatch, Reader } from "./parameter-watch.ts";
 
-const AT_START: Reader = { phase: "start", nowNs: 0 };
+const AT_START: Reader = { phase: "start", nowNs: 0, previousNs: 0 };
 
 /** A guard that tells a `ParameterWatch` which code of the agent runs. Backtests change no parameter, and use the plain guard. */
 export class WatchingGuard extends AgentGuard {
   readonly #watch: ParameterWatch;
   /** The readers of the present life, by handler. */
-  readonly #readers = new Map<string, { phase: Reader["phase"]; nowNs: Nanos }>();
+  readonly #readers = new Map<string, { phase: Reader["phase"]; nowNs: Nanos; previousNs: Nanos }>();
 
   constructor(name: string, options: GuardOptions, watch: ParameterWatch) {
     super(name, options);
@@ -45,6 +45,7 @@ export class WatchingGuard extends AgentGuard {
       this.#readers.set(handler, reader);
     }
     reader.phase = isWarmingUp(agent) ? "warmUp" : "trading";
+    reader.previousNs = reader.nowNs;
     reader.nowNs = agent.nowNs;
     return reader;
   }

@@ -69,6 +69,8 @@ export class AgentGroups {
     const isRenewal = running !== undefined && !wasOverruled(running.value);
     const original = isRenewal ? running.original : this.parameter(group, parameter);
     const timer = this.#desk.timers.after(durationNs, () => {
+      if (!wasOverruled(value) && watch?.isUnread(parameter) === true)
+        this.#tellOnce(`the lease on ${group}.${parameter} has had no effect: the strategy did not read it meanwhile`);
       if (!wasOverruled(value)) parameters[parameter] = original;
       leases.delete(parameter);
       if (watch?.keptValue(parameter) !== undefined)
