@@ -291,3 +291,21 @@ test.each([
   );
   expect((await place.run(...command.split(" "))).stderr).toContain(message);
 });
+
+test.each([["backtest", ...DATA], ["run"]])("%s names advisers that were put into bars", async (command, ...flags) => {
+  const place = newPlace();
+  place.write("inside.ts", `export const bars = { advisers: ${ADVISERS} }; export default () => ({ onBar() {} });`);
+  expect((await place.run(command, "inside.ts", ...flags)).stderr).toContain("an export of its own");
+});
+
+test("--against does not call trades at other prices the same", async () => {
+  const place = newPlace();
+  const days = Array.from({ length: 20 }, (_, day) => `2024-01-${day + 10},100,101,90,100,100000`);
+  place.write("ACMEUSD.csv", ["time,open,high,low,close,volume", ...days].join("\n"));
+  const order = "agent.buy(market, { qty: 1, price: 99 - 5 * answer.share });";
+  place.write("limit.ts", FILES["sized.ts"].replace(/agent.target.*;/, order));
+  const { flags } = await servedModel(() => says({ share: 0 }));
+  const command = ["backtest", "limit.ts", ...DATA, ...flags, "--no-check", "--against"];
+  expect((await place.run(...command, "risk.share=0")).stdout).toContain("The model added nothing");
+  expect((await place.run(...command, "risk.share=1")).stdout).toContain("The model did worse");
+});

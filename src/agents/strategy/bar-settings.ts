@@ -49,15 +49,22 @@ export const BAR_SETTINGS = fields<BarSettings>({
   symbols: optional(valueThat("a list of symbols", (list) => Array.isArray(list) && list.length > 0)),
   stateVersion: optional(numberThat("a whole number", Number.isInteger)),
   books: optional(BOOK_SETTINGS),
-  advisers: optional(
-    valueThat("an export of its own", (value) => (value as LoadedAdvisers | null)?.byName instanceof Map),
-  ),
+  advisers: optional(valueThat("an export of its own", areLoadedAdvisers)),
   migrate: optional(valueThat("a function", (value) => typeof value === "function")),
 });
 
 /** The symbols of `watch`, from settings that have not been checked yet. */
 export function watchedSymbols(settings: BarSettings | undefined): string[] {
   return Array.isArray(settings?.watch) ? [...new Set(settings.watch.map(String))] : [];
+}
+
+/** The advisers, from settings that have not been checked yet. */
+export function advisersIn(settings: BarSettings | undefined): LoadedAdvisers | undefined {
+  return areLoadedAdvisers(settings?.advisers) ? settings?.advisers : undefined;
+}
+
+function areLoadedAdvisers(value: unknown): boolean {
+  return (value as LoadedAdvisers | null | undefined)?.byName instanceof Map;
 }
 
 /** For a symbol that a strategy reads and the run lacks. */

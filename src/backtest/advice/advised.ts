@@ -5,6 +5,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { UserError } from "../../core/errors.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { advisersIn } from "../../agents/strategy/bar-settings.ts";
 
 export interface NamedAdviser {
   /** Undefined outside a swarm. */
@@ -14,7 +15,7 @@ export interface NamedAdviser {
 
 export function advisersOf(agent: AgentFactory<never>): NamedAdviser[] {
   const named = (create: AgentFactory<never>, member?: string): NamedAdviser[] =>
-    Array.from(barSettingsOf(create)?.advisers?.byName.values() ?? [], (adviser) => ({ member, adviser }));
+    Array.from(advisersIn(barSettingsOf(create))?.byName.values() ?? [], (adviser) => ({ member, adviser }));
   const modules = swarmOf(agent)?.modules;
   return modules === undefined ? named(agent) : [...modules].flatMap(([member, { create }]) => named(create, member));
 }

@@ -144,10 +144,11 @@ function verdictOf({ rival: { label }, record, fixed, gaps, shifts }: Evidence):
 /** The model's cost lowers the equity, and with it the sizes. */
 function haveSameTrades(record: BacktestRecord, fixed: BacktestRecord): boolean {
   const tolerance = 0.001 + (2 * record.costs.model) / record.startingCash;
-  const isSame = ({ timeMs, instrument, side, qty }: BacktestRecord["fills"][number], at: number): boolean => {
+  const isSame = ({ timeMs, instrument, side, price, qty }: BacktestRecord["fills"][number], at: number): boolean => {
     const other = fixed.fills[at];
     const isSameOrder = timeMs === other.timeMs && instrument === other.instrument && side === other.side;
-    return isSameOrder && Math.abs(qty - other.qty) <= Math.min(tolerance, 0.02) * other.qty;
+    const isSamePrice = Math.abs(price - other.price) <= 1e-6 * Math.abs(other.price);
+    return isSameOrder && isSamePrice && Math.abs(qty - other.qty) <= Math.min(tolerance, 0.02) * other.qty;
   };
   return record.fills.length === fixed.fills.length && record.fills.every(isSame);
 }

@@ -14,6 +14,7 @@ import { checkAdviceOfGroup } from "../../world/own-agent.ts";
 import { reportsOf } from "../../world/scenario/check-desks.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { loadIfItHas } from "./bar-desks.ts";
+import { advisersIn } from "../../agents/strategy/bar-settings.ts";
 
 export interface AdvisedGroup {
   readonly spec: Scenario["agents"][number];
@@ -29,7 +30,7 @@ export async function advisedGroupsOf(scenario: Scenario, file: string, desk?: s
   for (const [path, ofFile] of Map.groupBy(groups, (group) => resolve(dirname(file), group.file))) {
     const create = await loadIfItHas(path, /\badvisers\b/);
     if (create === undefined) continue;
-    const declared = barSettingsOf(create)?.advisers;
+    const declared = advisersIn(barSettingsOf(create));
     remoteOf(create)?.close();
     for (const spec of ofFile) {
       checkAdviceOfGroup(spec, declared);
