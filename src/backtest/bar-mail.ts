@@ -59,7 +59,7 @@ export class BarMail {
     return this.#asked;
   }
 
-  /** Has code run as an answer does that is due at this time. */
+  /** Runs `deliver` at this time, in turn with the answers of services. */
   at(dueNs: Nanos, deliver: () => void): void {
     const place = this.#answers.findLastIndex((each) => each.dueNs <= dueNs) + 1;
     this.#answers.splice(place, 0, { dueNs, deliver });

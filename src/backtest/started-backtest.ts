@@ -31,6 +31,7 @@ export interface Started {
 /** Opens the accounts, and gives the agents their past. @throws {UserError} */
 export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
+  // A fault in a column of text shows before any agent runs.
   for (const request of stage.agents.flatMap(({ texts = [] }) => texts)) stage.columns.openTexts(request);
   const sleeves = openSleeves(stage);
   const { keepsCurve = true, metersMaker = keepsCurve } = stage.options;

@@ -4,7 +4,6 @@ import type { ModelAnswer, ModelRequest } from "../agents/ai/model-protocol.ts";
 import { FAILURES } from "../agents/ai/model-protocol.ts";
 import { tokensOf } from "../agents/ai/prices.ts";
 import { DurableMap } from "../store/durable-map.ts";
-import { modelService } from "./model-service.ts";
 
 /** Tools are half of a request, and the same for thousands of them. */
 const TOOL_HASHES = new WeakMap<object, string>();
@@ -39,17 +38,6 @@ export class AnswerCache {
   }
 
   /** Keeps replies, and refusals or cut replies that were paid for. An outage or a refused key is tried again. */
-  async answer(
-    request: ModelRequest,
-    signal: AbortSignal,
-    ask: (request: ModelRequest, signal: AbortSignal) => ModelAnswer | Promise<ModelAnswer> = modelService,
-  ): Promise<ModelAnswer> {
-    const known = this.get(request);
-    if (known !== undefined) return known;
-    return this.keep(request, await ask(request, signal));
-  }
-
-  /** Takes a new answer, also in place of an earlier one. */
   keep(request: ModelRequest, answer: ModelAnswer): ModelAnswer {
     this.misses++;
     const isKept =

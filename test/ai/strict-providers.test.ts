@@ -151,7 +151,10 @@ test("the cache keeps paid answers around a torn line, and no outage", async () 
   const path = join(folder, "answers.jsonl");
   let asked = 0;
   const { model } = await strictServer("deepseek", () => (asked++ === 0 ? apiError(503) : `answer ${asked}`));
-  const ask = async (request: ModelRequest) => (await AnswerCache.open(path)).answer(request, signal);
+  const ask = async (request: ModelRequest) => {
+    const cache = await AnswerCache.open(path);
+    return cache.get(request) ?? cache.keep(request, await modelService(request, signal));
+  };
   expect(await ask(question(model))).toHaveProperty("failure.kind", "unavailable");
   await ask(question(model));
   appendFileSync(path, '\n["torn');

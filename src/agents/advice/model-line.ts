@@ -1,7 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import type { Bill, ModelBudget } from "../ai/model-budget.ts";
-import { billFor, billOf, dailyShortfall, expenseOf, usdOf } from "../ai/model-budget.ts";
+import { billFor, billOf, dailyShareOf, dailyShortfall, expenseOf, usdOf } from "../ai/model-budget.ts";
 import type { ModelAnswer, ModelFailure, ModelRequest } from "../ai/model-protocol.ts";
 import { NO_USAGE } from "../ai/model-protocol.ts";
 import { bytesOf, requestBytesMax, worstUsage } from "../ai/prices.ts";
@@ -126,8 +126,7 @@ function shortfallOf(payer: Payer, wanted: Expense): ModelFailure | undefined {
 /** What is spent of the tightest bound, from 0 to 1. */
 export function budgetShareOf(payer: Payer): { budgetShare: number; isOfCap: boolean } {
   const { budget } = payer;
-  const { millionths, tokens } = payer.spentToday();
-  const ofDay = Math.max(usdOf(millionths, budget) / budget.usdPerDay || 0, tokens / budget.tokensPerDay || 0);
+  const ofDay = dailyShareOf(payer.spentToday(), budget);
   const ofCap = usdOf(payer.millionthsInAll(), budget) / (budget.usdInAll ?? Infinity) || 0;
   return { budgetShare: Math.min(1, Math.max(ofDay, ofCap)), isOfCap: ofCap > ofDay };
 }

@@ -2,6 +2,7 @@ import { NS_PER_DAY } from "../../core/units.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import type { Rung } from "../decision-event.ts";
 import type { TradingSession } from "./trading-session.ts";
+import { dailyShareOf } from "./model-budget.ts";
 
 /** Shares of the budget: one is released evenly over the day, and one is only for open positions. The rest is free at once. */
 const SPREAD_SHARE = 0.6;
@@ -50,8 +51,7 @@ export class BudgetPace {
     return !isPaced;
   }
 
-  #shareOf({ millionths, tokens }: Expense): number {
-    const { usdPerDay, tokensPerDay, usdRate = 1 } = this.#session.settings.budget;
-    return Math.max(millionths / usdRate / 1e6 / usdPerDay || 0, tokens / tokensPerDay || 0);
+  #shareOf(expense: Expense): number {
+    return dailyShareOf(expense, this.#session.settings.budget);
   }
 }

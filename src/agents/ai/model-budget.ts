@@ -46,6 +46,11 @@ export function usdOf(millionths: number, { usdRate = 1 }: ModelBudget): number 
   return millionths / usdRate / 1e6;
 }
 
+/** The share of a day's dollars or tokens, whichever is larger. */
+export function dailyShareOf({ millionths, tokens }: Expense, budget: ModelBudget): number {
+  return Math.max(usdOf(millionths, budget) / budget.usdPerDay || 0, tokens / budget.tokensPerDay || 0);
+}
+
 /** Why the day's budget has no room for a request; undefined if it has. */
 export function dailyShortfall(budget: ModelBudget, spent: Expense, wanted: Expense): string | undefined {
   const { usdPerDay, tokensPerDay } = budget;

@@ -42,7 +42,7 @@ function answerOf(named: NamedAdviser, stated: ReadonlyMap<string, string>): Ans
   return reading.answer;
 }
 
-/** Text that is not of the field's kind stays text, and is refused by the field's bounds. */
+/** Reads text as a value of the field's kind. The field's bounds then refuse what does not fit. */
 function valueLike(usual: AnswerValues[string], text: string): AnswerValues[string] {
   if (typeof usual === "number" && text.trim() !== "") return Number(text);
   return typeof usual === "boolean" && /^(?:true|false)$/i.test(text) ? text.toLowerCase() === "true" : text;

@@ -7,6 +7,8 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 import { edgesOf, returnsOf } from "../period-returns.ts";
 import { type FixedAnswers, fixedText } from "./fixed-answers.ts";
+import { dayText } from "../../data/time-zones.ts";
+import type { ReportTable } from "../../runs/report/table.ts";
 
 const STEPS_MS = { week: WEEK_MS, day: DAY_MS, hour: HOUR_MS, minute: 60_000 } as const;
 /** A shorter run is divided into shorter steps. */
@@ -58,8 +60,8 @@ export function gapsOf(record: BacktestRecord, fixed: BacktestRecord): Gaps {
     const ends = [edges[0], edges[edges.length - 1]];
     const [withModel, withFixed] = [ours, theirs].map((series) => returnsOf(series, "equity", edges));
     return {
-      from: dayOf(ends[0]),
-      to: dayOf(Math.min(ends[1], record.startMs + lengthMs) - 1),
+      from: dayText(ends[0], "UTC"),
+      to: dayText(Math.min(ends[1], record.startMs + lengthMs) - 1, "UTC"),
       mayBeInTraining: ends[0] < knownUntilMs,
       withModel: returnsOf(ours, "equity", ends)[0],
       withFixed: returnsOf(theirs, "equity", ends)[0],
@@ -98,15 +100,15 @@ export function judgeGaps(evidence: Evidence): ModelWorth {
   const seen = gaps.periods.findLast(({ mayBeInTraining }) => mayBeInTraining);
   const unseen = gaps.periods.find(({ mayBeInTraining }) => !mayBeInTraining);
   const mayBeMemory = verdict === "better" && (unseen === undefined || sideOf(unseen.gap) !== "above");
-  const sentences = [words, `After its cost, the gap is ${gapText(whole.gap, gaps.step)}.`];
+  const isCostUnknown = record.advisers?.some(({ costUsd }) => costUsd === null) === true;
+  const ofCost = isCostUnknown ? "Without its cost, which is unknown" : "After its cost";
+  const sentences = [words, `${ofCost}, the gap is ${gapText(whole.gap, gaps.step)}.`];
   if (seen !== undefined)
     sentences.push(
       `It may have seen ${seen.from} to ${seen.to} in training${mayBeMemory ? ", so this may be memory" : ""}.`,
     );
   if (seen !== undefined && unseen !== undefined)
     sentences.push(`Since then, the gap is ${gapText(unseen.gap, gaps.step)}.`);
-  if (record.advisers?.some(({ costUsd }) => costUsd === null) === true)
-    sentences[1] = `Without its cost, which is unknown, the gap is ${gapText(whole.gap, gaps.step)}.`;
   const sentence = sentences.join(" ");
   return {
     label: rival.label,
@@ -157,14 +159,7 @@ export function worthFinding({ verdict, mayBeMemory, sentence }: ModelWorth): Fi
   return { check: "against", severity: verdict === "better" && !mayBeMemory ? "passed" : "warning", sentence };
 }
 
-export function worthTable({
-  label,
-  verdict,
-  mayBeMemory,
-  fixedAnswers,
-  step,
-  periods,
-}: ModelWorth): NonNullable<BacktestRecord["tables"]>[number] {
+export function worthTable({ label, verdict, mayBeMemory, fixedAnswers, step, periods }: ModelWorth): ReportTable {
   const nameOf = ({ mayBeInTraining }: ComparedPeriod, at: number): string => {
     if (at === 0) return "whole run";
     return mayBeInTraining ? "may be in training" : "after training";
@@ -195,8 +190,4 @@ function intervalText({ low, high, count }: Estimate): string {
 /** A gap may be far below a hundredth of a percent. */
 function change(fraction: number): string {
   return `${(100 * fraction).toLocaleString("en-US", { maximumSignificantDigits: 2, signDisplay: "exceptZero" })}%`;
-}
-
-function dayOf(timeMs: number): string {
-  return new Date(timeMs).toISOString().slice(0, 10);
 }

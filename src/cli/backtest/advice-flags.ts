@@ -3,6 +3,7 @@ import { type Command, Option } from "commander";
 import type { AdviceRequest } from "../../backtest/advice/advised.ts";
 import { UserError } from "../../core/errors.ts";
 import { pairs } from "./backtest-options.ts";
+import { collect } from "../shell/option-values.ts";
 
 export interface AdviceFlags {
   readonly model?: string | undefined;
@@ -12,10 +13,9 @@ export interface AdviceFlags {
   readonly maxTokens?: number | undefined;
 }
 
-const more = (text: string, texts: readonly string[] = []): string[] => [...texts, text];
-
 export function adviceOptions(): Option[] {
-  const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(more);
+  const many = (flags: string, text: string): Option =>
+    new Option(flags, `${text}; may be repeated`).argParser(collect);
   return [
     new Option("--model <name>", "the language model of the strategy's advisers; without one, their otherwise answers"),
     many("--model-option <field=value>", "a setting of that model, such as provider=openai"),

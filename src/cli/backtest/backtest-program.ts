@@ -62,7 +62,7 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .option(
       "--against <other>",
       "compare advisers with a fixed answer, such as risk.share=1, or the AI trader with another scenario, group or setting; may be repeated",
-      (text, texts?: string[]) => collect(text, texts ?? []),
+      collect,
     )
     .option("--anonymise", "compare the AI trader with a copy that sees disguised names, dates and prices")
     .option("--dry-run", "print the AI trader's settings and expected cost, without calling the model")

@@ -37,7 +37,7 @@ export function httpAddress(text: string): string {
 }
 
 /** For options that may be given several times. */
-export function collect(text: string, earlier: readonly string[]): string[] {
+export function collect(text: string, earlier: readonly string[] = []): string[] {
   return [...earlier, text];
 }
 

@@ -71,7 +71,8 @@ const GROUP = "With a strategy's file:";
 export function addStrategyFlags(command: Command): Command {
   const isStress = command.name() === "stress";
   const isSimulated = isStress || command.name() === "run";
-  const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(append);
+  const many = (flags: string, text: string): Option =>
+    new Option(flags, `${text}; may be repeated`).argParser(collect);
   const forEach = (flags: string, text: string, parse: (text: string) => number | string): Option =>
     isStress
       ? new Option(flags, text).argParser(parse)
@@ -104,7 +105,7 @@ export function addStrategyFlags(command: Command): Command {
     new Option(
       "--stress <condition>",
       "crash=10%, rally=10%, dry=10% or outage=15m; sizes are optional, and + combines them",
-    ).argParser(append),
+    ).argParser(collect),
     ...fees,
     new Option("--latency <time>", "one-way latency to the venue; replaces the network model of --market").argParser(
       milliseconds,
@@ -189,10 +190,6 @@ export function isStrategyFile(path: string): boolean {
 export async function isScenarioFile(files: readonly string[]): Promise<boolean> {
   if (files.length > 1 || isStrategyFile(files[0])) return false;
   return !(await import("../../runs/inputs/swarm-file.ts")).isSwarmFile(files[0]);
-}
-
-function append(text: string, earlier: readonly string[] = []): string[] {
-  return collect(text, earlier);
 }
 
 /** In milliseconds, of a bar's notation (3d) or a scenario's (6h30m). */

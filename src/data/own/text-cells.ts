@@ -46,16 +46,8 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     // A row that is still being written has no rows after it.
     if (last === lines.length && isFollowed && !lines.slice(at + 1).some((line) => hasTime(line))) return;
     if (last === lines.length) throw new UserError(`${place}: line ${at + 1}: a quotation mark is not closed`);
-    addRow(
-      splitFields(
-        lines
-          .slice(at, last + 1)
-          .join("\n")
-          .replaceAll("\r\n", "\n"),
-        dialect,
-      ),
-      at + 1,
-    );
+    const row = lines.slice(at, last + 1).join("\n");
+    addRow(splitFields(row.replaceAll("\r\n", "\n"), dialect), at + 1);
     at = last;
   }
 }

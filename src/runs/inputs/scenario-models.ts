@@ -9,6 +9,7 @@ import type { Desk } from "../../trading/desk.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { countText } from "../report/summary-section.ts";
+import { isPriced } from "../../agents/advice/check-payable.ts";
 
 const HALT_LOOK_MS = 1_000;
 
@@ -34,7 +35,7 @@ export function mayPayAdvisers({ agents }: Scenario): boolean {
 }
 
 export function isUnpriced({ model }: TraderSettings): boolean {
-  return knownCostMicroUsd(model, TYPICAL_DECISION) === undefined;
+  return !isPriced(model);
 }
 
 /** Loads the clients, and asks for missing prices, even with --quiet. */

@@ -5,8 +5,9 @@ import { namesText } from "../../../core/names-text.ts";
 import { printable } from "../../../core/printable.ts";
 import type { DecisionTotals } from "../../../trading/decision-log.ts";
 import { moneyText, numberText, plural } from "../figure-text.ts";
-import type { Finding, TrackDetails } from "../track-record.ts";
+import type { Finding } from "../track-record.ts";
 import { modelCaveats } from "./models.ts";
+import type { ReportTable } from "../../report/table.ts";
 
 const CAUSES: Readonly<Record<string, string>> = {
   brokenAnswer: "unreadable or out of bounds",
@@ -99,7 +100,7 @@ function failureFindings({ name, questions, answered, otherwise, lastFailure }: 
   ];
 }
 
-export function advisersTable(advisers: readonly AdviserSummary[]): NonNullable<TrackDetails["tables"]>[number] {
+export function advisersTable(advisers: readonly AdviserSummary[]): ReportTable {
   const worstCases = advisers.reduce((sum, each) => sum + each.worstCases, 0);
   const counting =
     worstCases === 0
