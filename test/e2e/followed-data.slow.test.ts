@@ -50,6 +50,13 @@ class Mood(Strategy):
     def on_fill(self, fill):
         print("filled", fill.side)
 `;
+// These sell once a second file repeats the mood. A time would not do: a slow restart could miss it.
+const ECHO_TS = MOOD_TS.replace("  return {", '  const echo = indicators.column("echo");\n  return {')
+  .replace("mood.value > closeMs", "mood.value > closeMs && echo.value !== mood.value")
+  .replace("mood.value <= closeMs", "echo.value === mood.value");
+const ECHO_PY = MOOD_PY.replace("\n\n    def on_bar", '\n        self.echo = self.indicators.column("echo")$&')
+  .replace("self.mood.value > bar.close_ms", "self.mood.value > bar.close_ms and self.echo.value != self.mood.value")
+  .replace("self.mood.value <= bar.close_ms", "self.echo.value == self.mood.value");
 const HISTORY = "time,mood\n2024-01-01T10:00Z,7\n";
 const FOR_EVER = 9e12;
 
@@ -61,8 +68,8 @@ function placeWithStrategies(): Workplace {
 }
 
 /** The row is dated a minute back, so only its arrival keeps it out of the past. */
-function append(place: Workplace, value: number | string): void {
-  appendFileSync(place.file("mood.csv"), `${new Date(Date.now() - 60_000).toISOString()},${value}\n`);
+function append(place: Workplace, value: number | string, file = "mood.csv"): void {
+  appendFileSync(place.file(file), `${new Date(Date.now() - 60_000).toISOString()},${value}\n`);
 }
 
 function start(place: Workplace, line: string): Started {
@@ -94,27 +101,31 @@ test.concurrent.each([
   ["paper mood.ts --port 0", "ts", "runs/latest"],
   ["live mood.py --exchange local --cash 500 --confirm=mood --no-dashboard", "py", "py/results"],
 ])("%s buys on an appended row, and sells after a restart without the file", async (command, desk, results) => {
-  const place = placeWithStrategies();
-  // Beside the other cases a desk can stand still for a bar of one second, and parity rightly reports the missed close.
-  const line = `${command} --desk ${desk} --interval 3s --extra-data mood.csv --extra-delay 1s`;
+  const place = new Workplace({ within: places });
+  place.write("mood.ts", ECHO_TS);
+  place.write("mood.py", ECHO_PY);
+  // Beside the other cases a desk can stand still for a short bar, and parity rightly reports the missed close.
+  const line = `${command} --desk ${desk} --interval 5s --extra-data mood.csv --extra-data echo.csv --extra-delay 1s`;
   place.write("mood.csv", HISTORY);
+  place.write("echo.csv", "time,echo\n2024-01-01T10:00Z,0\n");
   const first = start(place, line);
   await first.waitForLog("mood.csv: A row counts from its time, plus a delay of 1s");
   await first.waitForLog("ownDataStale");
   await first.waitForLog("sees 7");
-  const untilMs = Date.now() + 40_000;
-  append(place, untilMs);
+  append(place, FOR_EVER);
   await first.waitForLog("filled buy");
   append(place, "oops");
   await first.finds(/ownDataBroken.*mood.csv: line 4/);
   expect(statusText(await askDesk(place, desk, { ask: "status" }))).toMatch(
-    new RegExp(`mood of BTCUSDT +${untilMs}, \\d+s old`),
+    new RegExp(`mood of BTCUSDT +${FOR_EVER}, \\d+s old`),
   );
   const before = await end(first);
   rmSync(place.file("mood.csv"));
 
   const second = start(place, line);
   await second.finds(/ownDataBroken.*there is no file/);
+  await second.waitForLog(`at ${Math.ceil(Date.now() / 5_000) * 5_000} sees ${FOR_EVER}`);
+  append(place, FOR_EVER, "echo.csv");
   await second.waitForLog("filled sell");
   expectOnePast(before + (await end(second)));
   const parity = await place.run(desk === "ts" ? "replay" : "parity", results, "--json");
