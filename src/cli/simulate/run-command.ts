@@ -6,6 +6,7 @@ import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import type { MetricsAddress } from "../../live/metrics/metrics-server.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { deadlineWarnings } from "../../world/deadline-warnings.ts";
 import { unitWarnings } from "../../world/scenario/unit-warnings.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { FaultConsole } from "./fault-console.ts";
@@ -64,7 +65,7 @@ export async function runCommand(
   announceStandIns(scenario, terminal);
   // A paced run shows all of its notes before it starts.
   if (options.pace === undefined)
-    for (const warning of [...unitWarnings(scenario), ...describedWarnings(scenario)])
+    for (const warning of [...unitWarnings(scenario), ...describedWarnings(scenario), ...deadlineWarnings(scenario)])
       terminal.log(`warning: ${warning}`);
   if (options.inject !== undefined && (scenario.contest !== undefined || options.anonymise === true))
     throw new UserError("--inject is for a single run: put the faults of a comparison into the scenario's network");

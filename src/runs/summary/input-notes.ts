@@ -1,5 +1,6 @@
 import { readGmlGraph } from "../../network/gml/gml-graph.ts";
 import { type RecordingChunk, RowKind } from "../../store/columnar/recording-chunk.ts";
+import { deadlineWarnings } from "../../world/deadline-warnings.ts";
 import type { DrivingRecording } from "../../world/driven-books.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { unitWarnings } from "../../world/scenario/unit-warnings.ts";
@@ -18,6 +19,7 @@ export function inputNotes(scenario: Scenario, recording: DrivingRecording | und
   const notes = [
     ...unitWarnings(scenario),
     ...describedWarnings(scenario),
+    ...deadlineWarnings(scenario),
     ...twinWarnings(scenario),
     ...(graph === undefined ? [] : readGmlGraph(graph).assumptions),
   ];
