@@ -1,7 +1,7 @@
 import { errorMessage } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import { RecordKind } from "../model/record.ts";
-import { structuredProblem, structuredRecords } from "../model/structured.ts";
+import { readStructured, structuredProblem, structuredRecords } from "../model/structured.ts";
 import type { Clock } from "./clock.ts";
 import type { AnswerContent, Question } from "./questions.ts";
 
@@ -10,6 +10,9 @@ import type { AnswerContent, Question } from "./questions.ts";
  * question; a replay takes the answers from the journal. The signal ends when the run does.
  */
 export type Service = (request: unknown, signal: AbortSignal) => unknown;
+
+/** A service whose answers depend on its earlier ones. In a fork it is told of those that came from the journal. */
+export type RecallingService = Service & { recall(request: unknown, recorded: AnswerContent): void };
 
 /** By name. */
 export type Services = Readonly<Record<string, Service>>;
@@ -60,6 +63,12 @@ export class Outside {
       found = failed(`${service} failed: ${errorMessage(error)}`.slice(0, 10_000));
     }
     return found;
+  }
+
+  /** Hears of a question whose answer is recorded. */
+  recall({ service, request }: Question, records: Int32Array): void {
+    const known = this.#services[service] as Partial<RecallingService> | undefined;
+    known?.recall?.(structuredClone(request), readStructured(records, 0) as AnswerContent);
   }
 
   /** Ends what is under way. */

@@ -43,9 +43,11 @@ export class VirtualDriver implements Driver {
     this.#inputs = new JoinedInputs(new RecordedInputs(recorded), this.#handed);
     this.#horizonNs = () => kernel.nowNs;
     if (outside !== undefined) {
-      const answered = new Set([...recorded].map(answeredQuestion));
+      const answers = new Map(Array.from(recorded, (input) => [answeredQuestion(input), input]));
       kernel.questions.onAsked = (question) => {
-        if (!answered.has(question.number)) void this.#answer(outside, question);
+        const answer = answers.get(question.number);
+        if (answer === undefined) void this.#answer(outside, question);
+        else if ("records" in answer) outside.recall(question, answer.records);
       };
     }
   }

@@ -2,23 +2,49 @@ import type { RemoteQuestion } from "../../agents/strategy/remote/remote-protoco
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ANSWER_MS_MAX } from "../../kernel/outside.ts";
-import type { Service } from "../../kernel/outside.ts";
+import type { RecallingService, Service } from "../../kernel/outside.ts";
 import { LOAD_MS_MAX, pythonCommand, PythonProcess, showPrinted } from "./python-process.ts";
 
 const LOOK_MS = 50;
 
-/** Answers a desk for the agents of one file. Each has a process of its own, so that one cannot hold up another. */
-export function pythonService(path: string): Service {
+const NO_PAST = "a Python process cannot take over in the middle of a run; a supervised strategy starts anew";
+const OTHER_PAST =
+  "its new Python process has answered the run's earlier events differently, so it cannot take over: draw chance from self.random, and read no clock";
+
+interface Exchange {
+  readonly question: RemoteQuestion;
+  readonly reply: unknown;
+}
+
+/**
+ * Answers a desk for the agents of one file. Each has a process of its own, so that one cannot hold up another.
+ * In a fork, a new process first goes through all that its agent was asked before, which restores its variables.
+ */
+export function pythonService(path: string): RecallingService {
   const processes = new Map<string, TimedProcess>();
-  return (given, signal) => {
-    const question = given as RemoteQuestion;
-    if (question.request.kind === "load") {
-      processes.get(question.agent)?.close();
-      processes.set(question.agent, new TimedProcess(path));
-    }
-    const failure = "a Python process cannot take over in the middle of a replay; a supervised strategy starts anew";
-    return processes.get(question.agent)?.ask(question, signal) ?? { failure };
+  /** By agent: its recorded exchanges since its last start. */
+  const pasts = new Map<string, Exchange[]>();
+  const startAnew = (agent: string): TimedProcess => {
+    const python = new TimedProcess(path);
+    processes.get(agent)?.close();
+    processes.set(agent, python);
+    pasts.delete(agent);
+    return python;
   };
+  const serve: Service = async (given, signal) => {
+    const question = given as RemoteQuestion;
+    const { agent, request } = question;
+    const past = pasts.get(agent);
+    if (request.kind === "load") startAnew(agent);
+    else if (past !== undefined && !(await startAnew(agent).repeat(past, signal))) return { failure: OTHER_PAST };
+    return processes.get(agent)?.ask(question, signal) ?? { failure: NO_PAST };
+  };
+  const recall: RecallingService["recall"] = (given, recorded) => {
+    const question = given as RemoteQuestion;
+    if (question.request.kind === "load") pasts.set(question.agent, []);
+    if ("answer" in recorded) pasts.get(question.agent)?.push({ question, reply: recorded.answer });
+  };
+  return Object.assign(serve, { recall });
 }
 
 class TimedProcess {
@@ -27,6 +53,7 @@ class TimedProcess {
   #signal: AbortSignal | undefined;
   /** Since the handler began. */
   #spentMs = 0;
+  #isRepeating = false;
   readonly #onAbort = (): void => {
     // A question's signal also ends ten minutes after it was asked.
     if ((this.#signal?.reason as Error | undefined)?.name !== "TimeoutError") this.close();
@@ -34,7 +61,20 @@ class TimedProcess {
 
   constructor(path: string) {
     const onReply = (line: string): void => this.#onReply?.(line);
-    this.#python = new PythonProcess(pythonCommand(path), { onReply, onPrint: showPrinted });
+    const onPrint = (line: string): void => (this.#isRepeating ? undefined : showPrinted(line));
+    this.#python = new PythonProcess(pythonCommand(path), { onReply, onPrint });
+  }
+
+  /** What it prints meanwhile has been shown in the original run. @returns whether it has given the same replies */
+  async repeat(past: readonly Exchange[], signal: AbortSignal): Promise<boolean> {
+    this.#isRepeating = true;
+    for (const { question, reply } of past) {
+      if (JSON.stringify(await this.ask(question, signal)) === JSON.stringify(reply)) continue;
+      this.close();
+      return false;
+    }
+    this.#isRepeating = false;
+    return true;
   }
 
   async ask({ request, timeoutMs }: RemoteQuestion, signal: AbortSignal): Promise<unknown> {
