@@ -35,6 +35,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "docs/strategies/portfolios.md", region: "example", render: () => renderExample("strategies/rotation.ts") },
   { path: "docs/reference/indicators.md", region: "indicators", render: renderIndicators },
   { path: "docs/strategies/python.md", region: "example", render: () => renderExample("strategies/dip.py") },
+  { path: "docs/strategies/python.md", region: "relay", render: () => renderExample("swarm/relay.py") },
   { path: "python/src/tradeswarm/strategy/indicators.py", render: renderPythonIndicators },
   { path: "docs/start/tutorial.md", region: "example", render: () => renderExample("strategies/dip.ts") },
   { path: "docs/start/modes.md", region: "differences", render: renderDifferences },

@@ -117,7 +117,8 @@ test.for([
 test.for([
   ["    books = Books(levels=5)", "a book can change hundreds of times a second"],
   ["    def on_book(self): pass", "on_book needs order books"],
-  ["    def on_quote(self, quote): pass", "read self.book(market) in on_book"],
+  ["    def on_depth(self, depth): pass", "read self.book(market) in on_book"],
+  ["    def on_quote(self, quote): pass", "on_quote needs self.subscribe(market) in on_start"],
 ])("%s is refused", ([body, message]) => {
   expect(() => checkPythonFile(strategy(body))).toThrow(message);
 });

@@ -6,6 +6,7 @@ from .engine import EngineError, EngineNotFoundError, engine_command
 from .strategy.advisers import Advice
 from .strategy.base import Strategy
 from .strategy.books import Book, Books, Level
+from .strategy.events import Note, PeerMessage, Quote, Signal
 from .strategy.indicator import Indicator
 from .strategy.models import Model
 from .strategy.texts import KnownText, Texts
@@ -48,8 +49,12 @@ __all__ = [
     "Level",
     "Market",
     "Model",
+    "Note",
     "Order",
     "OrderEvent",
+    "PeerMessage",
+    "Quote",
+    "Signal",
     "Strategy",
     "Target",
     "Texts",

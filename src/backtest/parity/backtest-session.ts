@@ -14,6 +14,7 @@ import { compareTraces, SLACK_NS, type TraceComparison } from "./compare-traces.
 import { SessionMarket } from "./session-market.ts";
 import type { TapeHeader } from "./session-tape.ts";
 import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { TALK_HANDLERS } from "../../agents/strategy/remote/remote-protocol.ts";
 import { originMsOf } from "../../world/scenario/origin-of.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import { startingCashOf } from "../../trading/agents/own-cash.ts";
@@ -48,7 +49,7 @@ export class SessionBacktest {
     return onBarsOf(create, barSettingsOf(factory));
   }
 
-  /** A file in Python holds a strategy on bars alone, so it needs no trace. */
+  /** A file in Python holds a strategy, which is compared on its bars or not at all. So it needs no trace. */
   addRemote(file: { readonly name: string; readonly path: string }): void {
     for (const { name, count } of this.#header.scenario.agents.filter((group) => group.file === file.name))
       for (let number = 1; number <= count; number++) this.#remote.set(agentNameOf(name, number), file.path);
@@ -81,13 +82,19 @@ export class SessionBacktest {
       );
     });
     const remote = [...this.#remote].filter(
-      ([name]) => this.#memberOf(name)?.strategy !== undefined && !this.#isOnBooks(name),
+      ([name]) => this.#memberOf(name)?.strategy !== undefined && !this.#isOnBooks(name) && !this.#talks(name),
     );
     return new Map([...chosen.map(([name, { path }]) => [name, path] as const), ...remote]);
   }
 
   #isOnBooks(name: string): boolean {
     return this.#memberOf(name)?.strategy?.books !== undefined;
+  }
+
+  /** Whether a strategy in Python gets what candles do not hold. */
+  #talks(name: string): boolean {
+    const strategy = this.#memberOf(name)?.strategy;
+    return TALK_HANDLERS.some((handler) => handler !== "onNote" && strategy?.hasHandler(handler) === true);
   }
 
   #memberOf(name: string): HostedAgent | undefined {
@@ -111,6 +118,9 @@ export class SessionBacktest {
           agent,
           skipped: "it reads order books: to compare its fills, run record beside its next session",
         });
+    for (const agent of this.#remote.keys())
+      if (this.#talks(agent) && !this.#isOnBooks(agent))
+        results.push({ agent, skipped: "it is in Python, and also gets messages, signals, quotes or timers" });
     for (const [agent, { path, trace }] of this.#agents) {
       if (onCandles.has(agent) || this.#isOnBooks(agent)) continue;
       try {

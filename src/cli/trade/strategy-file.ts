@@ -156,7 +156,8 @@ export async function openStrategyFile(
   // A backtest only warns, but here a default that was meant to be replaced would trade.
   const doubts = parameterDoubts(parameters, source, file);
   if (doubts.length > 0) throw new UserError(doubts.join("\n"));
-  const lacksInterval = isOnBars && intervalMs === undefined && settings?.books === undefined;
+  const usesBars = isOnBars && settings?.books === undefined && remoteOf(create)?.onlyTalks() !== true;
+  const lacksInterval = usesBars && intervalMs === undefined;
   const warnings = lacksInterval
     ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
     : [];

@@ -2,7 +2,7 @@ import { defineAgent } from "../../agents/define-agent.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { withModels } from "../../agents/models/with-models.ts";
 import type { AgentFactory } from "../../agents/port.ts";
-import { makeRequest } from "../../agents/strategy/remote/remote-protocol.ts";
+import { makeRequest, onlyTalks } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { Loaded, Made, Progress, Remote, RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { StrategyProxy } from "../../agents/strategy/remote/strategy-proxy.ts";
 import { UserError } from "../../core/errors.ts";
@@ -18,11 +18,14 @@ import { loadAdvisers } from "../inputs/load-advisers.ts";
 export function pythonAgent(path: string): { readonly create: AgentFactory; readonly services: Services } {
   let running: LoadedFile | undefined;
   let bars: Loaded["bars"] | undefined;
+  let isTalker = false;
   const plansOf = modelReader(path);
   const start = (): LoadedFile => (running ??= load(path, plansOf));
   const proxied = defineAgent((setup) => {
     const { python, loaded, started } = start();
-    const proxy = new StrategyProxy(setup, python.ask(makeRequest(setup)) as Made);
+    const made = python.ask(makeRequest(setup)) as Made;
+    isTalker = onlyTalks(loaded, made);
+    const proxy = new StrategyProxy(setup, loaded, made);
     // Strategies in one process take turns at each bar, and may share a module's variables.
     proxy.mayRunAhead = () => started.size === 1;
     return proxy.handlers(loaded, (agent, first) => {
@@ -36,6 +39,7 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
     service: `tradeswarm.python ${viewOf(path).original}`,
     plansOf,
     settingsOf,
+    onlyTalks: () => isTalker,
     close: () => {
       running?.python.close();
       running = undefined;

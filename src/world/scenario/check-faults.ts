@@ -140,8 +140,9 @@ class FaultNames {
   }
 
   checkAnyone(who: string, path: Path): Finding[] {
-    if (this.#isAgent(who) || this.#venues.includes(who) || this.#places.includes(who)) return [];
-    const known = [...this.#places, ...this.#venues, ...this.#actors()];
+    const named = [...this.#places, ...this.#venues, ...this.#desks];
+    if (this.#isAgent(who) || named.includes(who)) return [];
+    const known = [...named, ...this.#actors()];
     return [{ path, message: `there is no place, venue, group or agent of that name${hint(who, known)}` }];
   }
 

@@ -26,7 +26,7 @@ export const fault = z
       kind: z.literal("isolate"),
       at,
       for: lasting,
-      who: z.array(name).min(1).describe("Places, groups, agents or venues"),
+      who: z.array(name).min(1).describe("Places, groups, agents, venues or desks"),
     }),
     z.strictObject({
       kind: z.literal("oneWay"),

@@ -2,14 +2,18 @@
 
 import math
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from datetime import datetime
 from functools import cached_property
 from pathlib import PurePath
 from random import Random
-from typing import Any, ClassVar, Literal, SupportsFloat
+from typing import Any, ClassVar, Generic, Literal, SupportsFloat, TypeVar
 
 from .advisers import Advice, advisers_of, plain_facts
 from .books import Book, Books, Levels, level_rows
+from .colleagues import Desk, Peers
+from .content import content_text
+from .events import Duration, Note, PeerMessage, Quote, Signal, duration_text, signal_fields
 from .indicator import number
 from .indicators import Indicators
 from .link import Link
@@ -32,9 +36,24 @@ from .values import (
     Trade,
 )
 
+_Value = TypeVar("_Value")
+
+
+class _Yielding(Generic[_Value]):
+    """A property that leaves a strategy free to keep an attribute of its own under the same name."""
+
+    def __init__(self, read: Callable[[Any], _Value]) -> None:
+        self._read = read
+        self.__doc__ = read.__doc__
+
+    def __get__(self, strategy: object, _kind: type | None = None) -> _Value:
+        if strategy is None:
+            raise AttributeError(self._read.__name__)
+        return self._read(strategy)
+
 
 class Strategy:
-    """A strategy on bars or books. Its parameters are the arguments of `__init__`, where it declares its indicators.
+    """A strategy on bars, books or messages. `__init__` takes its parameters, and declares its indicators.
 
     Each handler is a transaction: if it raises, none of its orders leave and the saved state stays. A call that the
     engine refuses raises ValueError. docs/strategies/bars.md has the rules of each call.
@@ -67,6 +86,21 @@ class Strategy:
 
     def on_answer(self, advice: Advice) -> None:
         """An adviser has answered. Each question gets one answer."""
+
+    def on_peer_message(self, message: PeerMessage) -> None:
+        """Another agent has written to this one, or to one of its groups. Check the content: it may be any JSON."""
+
+    def on_note(self, note: Note) -> None:
+        """Another agent has published on a topic, after `listen`."""
+
+    def on_signal(self, signal: Signal) -> None:
+        """Another agent of the desk has published a signal, after `desk.follow`."""
+
+    def on_quote(self, quote: Quote) -> None:
+        """The best prices of a market, after `subscribe` or `request_quote`."""
+
+    def on_timer(self, tag: int) -> None:
+        """A timer of `set_timer` is due."""
 
     def migrate(self, state: Any, version: int) -> dict[str, Any]:
         """Convert a saved state whose version is not `bars.state_version`."""
@@ -130,6 +164,59 @@ class Strategy:
     def late(self) -> list[str]:
         """The symbols that have had bars, and have none at this close."""
         return list(self._engine_link.call("late"))
+
+    @_Yielding
+    def now_ns(self) -> int:
+        """Nanoseconds since the run's start, by the agent's clock."""
+        return self._engine_link.now_ns()
+
+    @_Yielding
+    def now(self) -> datetime:
+        """The run's present time, in UTC."""
+        return self._engine_link.now()
+
+    @cached_property
+    def peers(self) -> Peers:
+        return Peers(self._engine_link)
+
+    @cached_property
+    def desk(self) -> Desk:
+        return Desk(self._engine_link)
+
+    def send(self, to: str, type: str, content: object = None, *, ttl: Duration | None = None) -> None:
+        """Send JSON over the network to an agent, or to a group's other members. It is dropped if older than `ttl`.
+
+        It leaves at once, even in the warm-up or if the handler raises later.
+        """
+        message = fields(type=type, text=content_text(content, "send: content"), ttl=duration_text(ttl, "send: ttl"))
+        self._engine_link.call("send", to, message)
+
+    def publish(self, topic: int, content: object) -> None:
+        """Send JSON as a note to all other agents that listen to the topic now."""
+        self._engine_link.call("publish", topic, content_text(content, "publish: content"))
+
+    def listen(self, topic: int) -> None:
+        """From now on, notes on the topic come as `on_note`."""
+        self._engine_link.call("listen", topic)
+
+    def set_timer(self, delay: Duration, tag: int = 0) -> int:
+        """Call `on_timer` once, after that time. Return the number by which it can be canceled."""
+        return int(self._engine_link.call("set_timer", duration_text(delay, "set_timer: delay"), tag))
+
+    def cancel_timer(self, timer: int) -> None:
+        self._engine_link.call("cancel_timer", timer)
+
+    def subscribe(self, market: Market | str, *, every: Duration | None = None) -> None:
+        """Call `on_quote` at each change of the best prices, or at most once in `every`."""
+        link = self._engine_link
+        link.call("subscribe", link.name_of(market), duration_text(every, "subscribe: every"))
+
+    def unsubscribe(self, market: Market | str) -> None:
+        self._engine_link.call("unsubscribe", self._engine_link.name_of(market))
+
+    def request_quote(self, market: Market | str) -> None:
+        """Call `on_quote` once."""
+        self._engine_link.call("request_quote", self._engine_link.name_of(market))
 
     def ask(self, adviser: str, facts: object = None, *, tag: str | None = None) -> int:
         """Ask one of the class's `advisers`, and return the question's number. The answer bears both that and `tag`."""
@@ -235,13 +322,17 @@ class Strategy:
         price: Amount | None = None,
         exits: Exits | None = None,
         tag: str | None = None,
+        signal: Signal | None = None,
         **terms: object,
     ) -> int:
         """Send an order, by default a limit order, and return its id.
 
         `terms` are an order's other fields, such as `trigger_price`, `reduce_only`, `expire_after` or `at`.
+        An order that names a `signal` is denied once that has expired, or the market has moved too far since.
         """
         order = fields(side=side, qty=qty, order_type=order_type, price=price, exits=exits, tag=tag, **terms)
+        if signal is not None:
+            order["signal"] = signal_fields(signal)
         return int(self._engine_link.command("submit", self._engine_link.name_of(market), order))
 
     def cancel(self, market: Market | str, order_id: int) -> None:

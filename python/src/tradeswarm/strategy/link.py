@@ -3,6 +3,7 @@
 import json
 import math
 from collections.abc import Iterator
+from datetime import datetime, timedelta, timezone
 from random import Random
 from typing import Any, TypeVar
 
@@ -34,6 +35,7 @@ class Link:
         self._pipe = pipe
         self._stretches = Stretches()
         self._event: Any = None
+        self._origin: datetime | None = None
         self._has_commanded = False
         self._ladders: list[dict[str, object]] = []
         self._state_text = "{}"
@@ -53,6 +55,19 @@ class Link:
 
     def name_of(self, market: Market | str) -> str:
         return name_of(market, self._only_venue)
+
+    def market_of(self, row: int | list[Any]) -> Market:
+        """A market that is not among its own is spelt out."""
+        return self.markets[row] if isinstance(row, int) else Market(*row)
+
+    def now_ns(self) -> int:
+        """Events between bars bring their time along."""
+        return int(self.event["nowNs"] if "nowNs" in self.event else self.call("now"))
+
+    def now(self) -> datetime:
+        if self._origin is None:
+            self._origin = datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=self.call("origin"))
+        return self._origin + timedelta(microseconds=self.now_ns() // 1000)
 
     def check_turn(self) -> None:
         if self.indicators._is_computing:

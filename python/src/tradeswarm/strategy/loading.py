@@ -15,8 +15,12 @@ from .kept_code import KeptCode
 from .pipe import fields
 from .values import Bars
 
-_HANDLERS = ("on_start", "on_bar", "on_bars", "on_book", "on_fill", "on_order", "on_answer")
-_FEED_HANDLERS = ("on_quote", "on_snapshot", "on_tick", "on_depth", "on_order_book")
+BETWEEN_BARS = ("on_peer_message", "on_note", "on_signal", "on_quote", "on_timer")
+"""A strategy with one of these handlers cannot run ahead in a stretch."""
+_HANDLERS = ("on_start", "on_bar", "on_bars", "on_book", "on_fill", "on_order", "on_answer", *BETWEEN_BARS)
+_UNASKED_HANDLERS = {"on_start", "on_bar", "on_bars", "on_book", "on_peer_message"}
+"""All others answer something that the strategy has done."""
+_FEED_HANDLERS = ("on_snapshot", "on_tick", "on_depth", "on_order_book")
 _BOOKS_EXAMPLE = 'books = Books(every="100ms")'
 
 
@@ -78,9 +82,9 @@ def _check_class(kind: type[Strategy]) -> None:
         raise TypeError("advisers need the handler on_answer")
     if "on_answer" in handlers_of(kind) and not has_advisers:
         raise TypeError('on_answer needs advisers = {"risk": {"prompt": ..., "answer": ..., "otherwise": ...}}')
-    # A strategy on bars may have had a method `onBook` before there were books.
+    # A strategy may have had a method such as `onBook` or `onTimer` before there was such a handler.
     squeezed = {name.replace("_", "") for name in _HANDLERS if name != "on_book" or isinstance(kind.books, Books)}
-    squeezed.remove("onanswer")
+    squeezed -= {name.replace("_", "") for name in ("on_answer", *BETWEEN_BARS)}
     for name, member in inspect.getmembers(kind, callable):
         if name in _FEED_HANDLERS:
             raise TypeError(f"there is no handler {name}: add {_BOOKS_EXAMPLE}, and read self.book(market) in on_book")
@@ -88,8 +92,10 @@ def _check_class(kind: type[Strategy]) -> None:
             raise TypeError(f"there is no handler {name}{_hint(name.lower(), _HANDLERS)}")
         if name in _HANDLERS and (inspect.iscoroutinefunction(member) or inspect.isgeneratorfunction(member)):
             raise TypeError(f"{name}: expected a plain method, found an async function or a generator")
-    if not {"on_start", "on_bar", "on_bars", "on_book"} & set(handlers_of(kind)):
-        raise TypeError(f"{kind.__name__} would never be called: expected on_bar, on_bars or on_book, found none")
+    if _UNASKED_HANDLERS.isdisjoint(handlers_of(kind)):
+        expected = "on_start, on_bar, on_bars, on_book or on_peer_message"
+        hint = "; on_quote needs self.subscribe(market) in on_start" if "on_quote" in handlers_of(kind) else ""
+        raise TypeError(f"{kind.__name__} would never be called: expected {expected}, found none{hint}")
 
 
 def _hint(name: str, known: Sequence[str]) -> str:

@@ -6,8 +6,9 @@ from typing import Any
 
 from .advisers import Advice, advisers_of
 from .base import Strategy
+from .events import message_of, note_of, quote_of, signal_of
 from .link import Link
-from .loading import check_parameters, handlers_of, load_strategy, settings_of
+from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_strategy, settings_of
 from .models import bound_models, declarations_of
 from .pipe import Pipe, camel
 from .values import Bar, Fill, OrderEvent
@@ -35,7 +36,7 @@ def serve(path: str) -> bool:
         if advisers := advisers_of(kind):
             # An answer comes between two bars, so such a strategy cannot run ahead.
             declared = {**declared, "advisers": advisers}
-        elif load.get("offersStretches"):
+        elif load.get("offersStretches") and set(BETWEEN_BARS).isdisjoint(handlers_of(kind)):
             declared = {**declared, "takesStretches": True}
         pipe.send({"version": _VERSION, "bars": settings_of(kind), "handlers": handlers, **declared})
         made: list[Strategy] = []
@@ -85,6 +86,16 @@ def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
             strategy.on_order(link.report(OrderEvent, event))
         case "answer":
             strategy.on_answer(Advice._make(event.get(name) for name in Advice._fields))
+        case "peerMessage":
+            strategy.on_peer_message(message_of(event))
+        case "note":
+            strategy.on_note(note_of(event))
+        case "signal":
+            strategy.on_signal(signal_of(event, link.market_of))
+        case "quote":
+            strategy.on_quote(quote_of(event, link.market_of))
+        case "timer":
+            strategy.on_timer(event)
         case "start":
             if "migratesFrom" in event:
                 link.state = strategy.migrate(link.state, event["migratesFrom"])

@@ -18,6 +18,8 @@ export class LaggingView {
   readonly host: AgentHost;
   readonly turns = new Turns();
   isOver = false;
+  /** Whether the strategy's start waits for its markets' prices. */
+  awaitsPrices = true;
   readonly #desk: AgentHost;
   /** At the event that is being handled, and at the last that has come. */
   #held: ReadonlyMap<Market, Held> = new Map();
@@ -25,7 +27,8 @@ export class LaggingView {
   #cash = NaN;
   #valueOfCopies = NaN;
 
-  constructor(desk: AgentHost) {
+  /** @param onPast hears that the strategy's past has arrived, so that all later events find it running */
+  constructor(desk: AgentHost, onPast: () => void) {
     const { port } = desk;
     const { store } = port;
     assert(store !== undefined, "a desk keeps the state of its strategies");
@@ -45,12 +48,19 @@ export class LaggingView {
           if (this.#held.get(market)?.ended === this.#latest.get(market)?.ended) port.age(market, ageMs);
         },
         store: overlaid<StrategyStore>(store, {
-          whenReady: (markets, run) => store.whenReady(markets, () => this.arrive(port.markets, run)),
+          whenReady: (markets, run) => {
+            // Coins that the strategy is to be given come with the prices, as for any agent that does not wait.
+            if (!this.awaitsPrices) store.whenReady(markets, () => undefined);
+            store.whenReady(this.awaitsPrices ? markets : [], () => this.arrive(port.markets, run));
+          },
           after: (delayMs, run) => store.after(delayMs, () => this.arrive([], run)),
         }),
         follow: (request, listener) =>
           port.follow(request, {
-            onPast: (past) => this.arrive(request.markets, () => listener.onPast(past)),
+            onPast: (past) => {
+              this.arrive(request.markets, () => listener.onPast(past));
+              onPast();
+            },
             onBars: (bars, closeMs) => {
               this.turns.latestMs = closeMs;
               this.arrive(request.markets, () => listener.onBars(bars, closeMs));

@@ -1,23 +1,25 @@
 import { INT32_MAX } from "../../../core/units.ts";
+import type { AgentSignal } from "../../agent-desk.ts";
 import type { Bar } from "../../bar.ts";
 import { marketNamed } from "../../guard/market-of.ts";
 import type { Market } from "../../market.ts";
 import type { Model } from "../../models/with-models.ts";
-import type { RunningAgent } from "../../port.ts";
+import type { NewOrder, RunningAgent } from "../../port.ts";
+import { marketSavedAs } from "../plain-numbers.ts";
 import { marketRow } from "./remote-protocol.ts";
 import { bookRow } from "./remote-books.ts";
 
 /** Keeps a page well below the size of a question. */
 const PAGE_BARS = 4_000;
 
-type Calls = Readonly<Record<string, (agent: RunningAgent, ...given: never[]) => unknown>>;
+export type Calls = Readonly<Record<string, (agent: RunningAgent, ...given: never[]) => unknown>>;
 
 /** The calls of a strategy in another process. It names markets by symbol, and the guard checks all arguments. */
 export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Market, number>): Calls {
   /** By symbol and interval: the bars that the other side has. A series makes new objects after an adjustment. */
   const sent = new Map<string, { readonly last: Bar | undefined; readonly count: number }>();
   return {
-    submit: (agent, symbol, order) => agent.submit(marketNamed("submit", symbol, markets), order),
+    submit: (agent, symbol, order) => agent.submit(marketNamed("submit", symbol, markets), withSignal(order, markets)),
     buy: (agent, symbol, order) => agent.buy(marketNamed("buy", symbol, markets), order),
     sell: (agent, symbol, order) => agent.sell(marketNamed("sell", symbol, markets), order),
     cancel: (agent, symbol, id) => agent.cancel(marketNamed("cancel", symbol, markets), id),
@@ -61,6 +63,14 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
       return { keep, rows, count: bars.length, isWhole: from + page.length === bars.length };
     },
   };
+}
+
+/** A desk goes by the prices of a signal only if it has the order's own market, which it tells by the object. */
+function withSignal(order: NewOrder, markets: readonly Market[]): NewOrder {
+  const named = order.signal as (AgentSignal & Pick<Market, "symbol" | "venue">) | undefined;
+  if (named === undefined) return order;
+  const market = marketSavedAs(named, markets);
+  return market === undefined ? order : { ...order, signal: { ...named, market } };
 }
 
 /** In rows and outputs, NaN and the infinities travel as text. */

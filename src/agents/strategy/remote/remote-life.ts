@@ -10,8 +10,9 @@ import { onBarsOf } from "../declared-agent.ts";
 import type { DeclaredAgent } from "../declared-agent.ts";
 import { RunningStrategy } from "../running-strategy.ts";
 import { hosted } from "../with-strategy.ts";
+import { Backlog } from "./backlog.ts";
 import { LaggingView } from "./lagging-view.ts";
-import { makeRequest, RemoteFailure, soundReply } from "./remote-protocol.ts";
+import { makeRequest, onlyTalks, RemoteFailure, soundReply } from "./remote-protocol.ts";
 import type { Loaded, Made, Progress, Remote, RemoteQuestion, RemoteRequest } from "./remote-protocol.ts";
 import { StrategyProxy } from "./strategy-proxy.ts";
 import type { UniverseOptions } from "../universe.ts";
@@ -43,10 +44,21 @@ export function withRemoteStrategy(parts: RemoteParts): AgentHandlers {
   return {
     onStart: (agent) => (life = new RemoteLife(hosted(agent), parts)).start(),
     onAnswer: (_, answer) => life?.onAnswer(answer),
-    onTimer: (_, tag) => life?.onTimer(tag),
+    onTimer: (_, tag) => life?.backlog?.onTimer(tag),
+    onPeerMessage: (_, message) => life?.backlog?.onPeerMessage(message),
+    onNote: (_, note) => life?.backlog?.onBroadcast("onNote", note),
+    onSignal: (_, signal) => life?.backlog?.onBroadcast("onSignal", signal),
+    onQuote: (_, quote) => life?.backlog?.onQuote(quote),
     onFill: (_, fill) => life?.onReport("onFill", fill),
     onOrder: (_, event) => life?.onReport("onOrder", event),
   };
+}
+
+/** A strategy that only talks goes by the desk's present prices, as an agent without bars does. */
+class Talker extends RunningStrategy {
+  override lastClose(): undefined {
+    return undefined;
+  }
 }
 
 /** A handler's transaction stays open until its last answer. The desk goes on meanwhile, and the strategy's events wait. */
@@ -54,6 +66,7 @@ class RemoteLife {
   readonly #parts: RemoteParts;
   readonly #member: HostedAgent;
   readonly #view: LaggingView;
+  readonly #backlog: Backlog;
   readonly #agent: HostedAgent;
   #running: { readonly strategy: RunningStrategy; readonly handlers: AgentHandlers } | undefined;
   /** The markets of the fills of exits that still wait for their turn. */
@@ -64,15 +77,27 @@ class RemoteLife {
   constructor(member: HostedAgent, parts: RemoteParts) {
     this.#parts = parts;
     this.#member = member;
-    this.#view = new LaggingView(member.host);
+    this.#view = new LaggingView(member.host, () => this.#backlog.onStarted());
+    this.#backlog = new Backlog({
+      name: member.name,
+      host: member.host,
+      inTurn: (step) => this.#view.arrive([], step),
+      handle: (handler, event) => this.#running?.strategy.handle(handler, event),
+    });
     this.#agent = new HostedAgent(member.name, member.handlers, this.#view.host);
     Object.defineProperty(this.#agent, "onSight", { get: () => member.onSight });
+  }
+
+  /** Undefined once the strategy has failed. */
+  get backlog(): Backlog | undefined {
+    return this.#view.isOver ? undefined : this.#backlog;
   }
 
   start(): void {
     this.#ask({ kind: "load" }, (reply) => {
       const loaded = reply as Loaded;
       const { setup, venues } = this.#parts;
+      this.#backlog.onLoaded(loaded);
       const { whole, ofCopy } = chooseMarkets(loaded.bars, setup, { venues });
       this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (made) =>
         this.#run(loaded, made as Made),
@@ -88,11 +113,6 @@ class RemoteLife {
       if (isExit) this.#untoldExits.shift();
       this.#running?.strategy.handle(handler, report);
     });
-  }
-
-  /** Models of the book take their rows by the clock. */
-  onTimer(tag: number): void {
-    this.#view.arrive([], () => this.#running?.strategy.handle("onTimer", tag));
   }
 
   onAnswer({ answer, error }: Answer): void {
@@ -122,12 +142,13 @@ class RemoteLife {
   #run(loaded: Loaded, made: Made): void {
     let proxy: StrategyProxy;
     let beganNs = 0;
+    const isTalker = onlyTalks(loaded, made);
     const create = defineAgent((setup) => {
-      proxy = new StrategyProxy(setup, made);
+      proxy = new StrategyProxy(setup, loaded, made);
       const handlers = proxy.handlers(loaded, (agent, request) => {
         this.#handlerBeganNs = agent.nowNs;
         beganNs = request["name"] === "bars" && !agent.isWarmingUp ? agent.nowNs : Infinity;
-        if (request["name"] === "start" && intervalMs > PING_MS) this.#pingLater();
+        if (request["name"] === "start" && (isTalker || intervalMs > PING_MS)) this.#pingLater();
         this.#converse(request);
       });
       return {
@@ -145,10 +166,16 @@ class RemoteLife {
       proxy.migratesFrom = version;
       return state;
     };
-    const bars = { ...this.#parts.remote.settingsOf(loaded), ...(loaded.handlers.includes("migrate") && { migrate }) };
+    const bars = {
+      ...this.#parts.remote.settingsOf(loaded),
+      ...(loaded.handlers.includes("migrate") && { migrate }),
+      ...(isTalker && { preload: 0 }),
+    };
     const plans = this.#parts.remote.plansOf(loaded);
     const { declared, intervalMs } = this.#parts.declare(onBarsOf(withModels(create, plans), bars));
-    const strategy = new RunningStrategy(this.#agent, declared, declared.universe(intervalMs, this.#parts.traitsOf));
+    const universe = declared.universe(intervalMs, this.#parts.traitsOf);
+    const strategy: RunningStrategy = new (isTalker ? Talker : RunningStrategy)(this.#agent, declared, universe);
+    this.#view.awaitsPrices = !isTalker;
     strategy.turns = this.#view.turns;
     this.#running = { strategy, handlers: declared.handlers };
     this.#member.layer = this.#member.strategy = strategy;

@@ -40,11 +40,16 @@ export interface RemoteQuestion {
   readonly request: RemoteRequest;
 }
 
+/** The handlers of what comes between bars. */
+export const TALK_HANDLERS = ["onPeerMessage", "onNote", "onSignal", "onQuote", "onTimer"] as const;
+export type TalkHandler = (typeof TALK_HANDLERS)[number];
+type StrategyHandler = "onStart" | "onBar" | "onBars" | "onBook" | "onFill" | "onOrder" | "onAnswer" | "migrate";
+
 /** The reply to `load`. */
 export interface Loaded {
   readonly version: number;
   readonly bars: BarSettings;
-  readonly handlers: readonly ("onBar" | "onBars" | "onBook" | "onFill" | "onOrder" | "onAnswer" | "migrate")[];
+  readonly handlers: readonly (StrategyHandler | TalkHandler)[];
   /** As a file in TypeScript exports them. */
   readonly models?: unknown;
   readonly features?: unknown;
@@ -94,12 +99,21 @@ export interface Remote {
   readonly plansOf: (loaded: Loaded) => Readonly<Record<string, ModelPlan>>;
   /** Its `bars`, with its advisers. @throws {UserError} */
   readonly settingsOf: (loaded: Loaded) => BarSettings;
+  /** Whether the agent that the factory has made last only talks. See `onlyTalks`. */
+  readonly onlyTalks: () => boolean;
   /** Ends the process of the factory's agents. */
   readonly close: () => void;
 }
 
 export function remoteOf(create: AgentFactory<never> | undefined): Remote | undefined {
   return (create as { readonly remote?: Remote } | undefined)?.remote;
+}
+
+/** Whether a strategy lives on what comes between bars, and has declared nothing that needs bars or books. */
+export function onlyTalks({ handlers, bars, models, advisers }: Loaded, { indicators }: Made): boolean {
+  const hasDeclared = Object.keys(bars).length + indicators.length > 0 || (models ?? advisers) !== undefined;
+  const hasBarHandler = handlers.includes("onBar") || handlers.includes("onBars");
+  return !hasDeclared && !hasBarHandler && TALK_HANDLERS.some((name) => handlers.includes(name));
 }
 
 /** Our own frames would only bury the other side's traceback. */

@@ -9,6 +9,7 @@ import { barRow, finite, holdingRow, modelCalls, remoteCalls } from "./remote-ca
 import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts";
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
+import { RemoteTalk } from "./remote-talk.ts";
 import { Stretches } from "./stretches.ts";
 import { spansVenues } from "../../find-markets.ts";
 import { fullName } from "../../market-name.ts";
@@ -33,6 +34,8 @@ export class StrategyProxy {
   readonly #nameOf: (market: Market) => string;
   readonly #calls: ReturnType<typeof remoteCalls>;
   readonly #series: RemoteSeries;
+  readonly #talk: RemoteTalk;
+  readonly #market: Market;
   /** Each bar gives a series a new `previous`, so the one that was sent tells whether the other side is up to date. */
   readonly #sent: object[] = [];
   readonly #computed = new LaterValue();
@@ -43,7 +46,7 @@ export class StrategyProxy {
   /** As the other side has it. */
   #state = "{}";
 
-  constructor({ markets, indicators, models }: OwnSetup<unknown>, made: Made) {
+  constructor({ market: own, markets, indicators, models }: OwnSetup<unknown>, { handlers }: Loaded, made: Made) {
     this.#instance = made.instance;
     this.#made = made;
     this.#places = new Map(markets.map((market, at) => [market, at]));
@@ -52,10 +55,13 @@ export class StrategyProxy {
       this.#begin?.({ kind: "series", instance: this.#instance, at, bar: barRow(bar, this.#places) });
       return this.#computed;
     });
+    this.#market = own;
+    this.#talk = new RemoteTalk(handlers, this.#places);
     const texts: Texts[] = [];
     this.#calls = {
       ...remoteCalls(markets, this.#places),
       ...modelCalls(models),
+      ...this.#talk.calls(),
       texts: (_, at: number, count, options) => texts[at].last(count, options),
       series: (_, name, question, term) => this.#series.ask(name, question, term).map((value) => finite(value)),
     };
@@ -94,8 +100,13 @@ export class StrategyProxy {
       const fields = Object.entries({ ...report, market }).filter(([, value]) => !Number.isNaN(value));
       begin(agent, this.#event(agent, "status" in report ? "order" : "fill", Object.fromEntries(fields), [report]));
     };
+    const about = [{ market: this.#market }];
     return {
+      ...this.#talk.handlers((agent, name, event) =>
+        begin(agent, { ...this.#event(agent, name, event, about), nowNs: agent.nowNs }),
+      ),
       onStart: (agent) => {
+        this.#talk.onStart(agent);
         this.#begin = (request) => begin(agent, request);
         const inner = (agent as RunningAgent & Record<typeof INNER, () => HostedAgent>)[INNER]();
         if (settings.books !== undefined && inner.strategy instanceof RunningStrategy)

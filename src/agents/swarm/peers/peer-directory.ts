@@ -16,6 +16,10 @@ export class PeerDirectory {
     this.#lists = new Map(Object.entries(lists));
   }
 
+  get groupNames(): string[] {
+    return [...this.#groups.keys(), ...this.#lists.keys()];
+  }
+
   /** The agents that a name stands for; none if it is unknown. */
   members(name: string): string[] {
     if (this.hostOf(name) !== undefined) return [name];

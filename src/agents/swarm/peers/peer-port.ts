@@ -1,4 +1,5 @@
 import type { Nanos } from "../../../core/units.ts";
+import type { PeerDropCause } from "./peer-counts.ts";
 
 /** A message as an agent sends it. */
 export interface NewPeerMessage<Content = unknown> {
@@ -57,6 +58,17 @@ export interface Clearing {
 /** One agent's access to its peers. */
 export interface PeerPort extends AgentPeers {
   send(to: string, message: NewPeerMessage): void;
+  readonly inbox?: OwnInbox;
+  /** For an error about an unknown one. */
+  readonly groupNames?: () => readonly string[];
+}
+
+/** For an agent whose messages wait once more after their delivery, since its handlers run in another process. */
+export interface OwnInbox {
+  /** How many may wait. */
+  readonly max: number;
+  /** Counts a delivered message as dropped instead. */
+  drop(message: PeerMessage, cause: PeerDropCause, detail: string): void;
 }
 
 /** For an agent that is alone, as in a backtest. */

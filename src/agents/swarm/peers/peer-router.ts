@@ -10,7 +10,7 @@ import { PeerCounts, paidFigure } from "./peer-counts.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
 import type { InboxLimits } from "./peer-inbox.ts";
 import { PeerInbox } from "./peer-inbox.ts";
-import type { Clearing, PeerMessage, PeerPort } from "./peer-port.ts";
+import type { Clearing, OwnInbox, PeerMessage, PeerPort } from "./peer-port.ts";
 import { NEVER_NS } from "../../../core/instants.ts";
 
 export interface PeerLimits extends InboxLimits {
@@ -68,6 +68,8 @@ export class PeerRouter {
   readonly #limits: PeerLimits;
   readonly #actors: PeerActors;
   readonly #bank: PeerBank;
+  readonly #ownInbox: OwnInbox;
+  readonly #groupNames = (): string[] => this.#directory.groupNames;
   readonly #addresses = new Map<string, Address>();
   readonly #inboxes = new Map<number, PeerInbox>();
   /** The message being sent; all zeros in between. */
@@ -79,6 +81,13 @@ export class PeerRouter {
     this.#limits = limits;
     this.#actors = actors;
     this.#bank = bank;
+    this.#ownInbox = {
+      max: limits.inboxMax,
+      drop: ({ from }, cause, detail) => {
+        this.counts.delivered--;
+        this.counts.drop(from, cause, detail);
+      },
+    };
   }
 
   /** The port of one agent. It fills in the sender, so an agent cannot write under another name. */
@@ -99,6 +108,8 @@ export class PeerRouter {
       distrust: (peer, reason) => {
         if (this.#resolve(peer) !== undefined) this.witness?.onDistrust({ agent: from, peer, reason });
       },
+      inbox: this.#ownInbox,
+      groupNames: this.#groupNames,
       clearing: this.#bank.clearingOf?.(from, (reason) => this.counts.drop(from, "unpaid", reason)),
       pay: (to, tickLots) => {
         const refusal = this.#bank.pay(from, to, tickLots);
