@@ -4,6 +4,7 @@ import type { LiveSource } from "./feeds/live-source.ts";
 import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { MarketEvent, PriceLevel } from "../desk/model/market-event.ts";
 import type { ExchangeClosing } from "../desk/model/venue-fill.ts";
+import type { SwapOwner } from "../desk/model/venue-port.ts";
 import type { Instrument } from "../model/instrument.ts";
 import type { Side } from "../model/side.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
@@ -97,8 +98,11 @@ export interface Exchange {
   instruments?(): Promise<readonly InstrumentFilters[]>;
   /** All that it lists, to suggest one. Left out where `instruments` does that itself. */
   symbols?(): Promise<readonly string[]>;
-  /** The finished candles that open in a span, oldest first and of all pages, read without a key. */
-  candles?(symbol: string, span: CandleSpan): Promise<readonly ExchangeCandle[]>;
+  /**
+   * The finished candles that open in a span, oldest first and of all pages, read without a key.
+   * @param onCut hears why the oldest ones were left out
+   */
+  candles?(symbol: string, span: CandleSpan, onCut?: (why: string) => void): Promise<readonly ExchangeCandle[]>;
   /** The rates that a perpetual has paid from one time to another, read without a key. Left out for spot markets. */
   readonly fundingRates?: ((symbol: string, fromMs: number, toMs: number) => Promise<readonly PaidRate[]>) | undefined;
   /** How many orders an account may send, as of the last read of the exchange's rules. */
@@ -183,6 +187,8 @@ export interface AccountFacts {
   readonly withdrawalRights: readonly string[];
   /** What cannot be checked or done there, for the operator. */
   readonly caveats?: readonly string[];
+  /** Why no desk could place an order with it. */
+  readonly whyUnfit?: string;
   /** Those of the spec's instruments that the exchange lists. */
   readonly instruments: readonly InstrumentFilters[];
 }
@@ -271,6 +277,8 @@ export interface ExchangeOrderRequest {
   readonly slides?: true;
   /** It closes or protects a position, and may use the reserve of the rate limits. */
   readonly isExit?: true;
+  /** Set only at a pool. */
+  readonly owner?: SwapOwner;
   /** Set only for a contract. */
   readonly reduceOnly?: true;
   /**
@@ -305,6 +313,8 @@ export interface ExchangeOrder {
   readonly filledQty: string;
   readonly status: "open" | "filled" | "canceled" | "expired";
   readonly isStop?: boolean | undefined;
+  /** Why it has ended unfilled, if the venue says. */
+  readonly reason?: string | undefined;
 }
 
 export interface ExchangeFee {
@@ -330,6 +340,8 @@ export interface ExchangeFill extends ExchangeFee {
   readonly byExchange?: ExchangeClosing | undefined;
   /** See `AccountListener.onFinality`. */
   readonly isProvisional?: true;
+  /** See `VenueFill`. */
+  readonly isRevived?: true;
   /** The broker may cancel it later, by an opposite fill whose `bustOf` is this one's `clientOrderId`. */
   readonly isBustable?: true;
   readonly bustOf?: string | undefined;

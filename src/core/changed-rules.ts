@@ -279,6 +279,11 @@ export const CHANGED_RULES = {
     3,
     "in a backtest, a gap in a recorded book ends the orders that rest in it, and a folder's books are read",
   ),
+  "pool-orders": kept(
+    3,
+    "at a pool, a desk prices exits and values positions for their size, keeps take-profits and limit orders until their price is there, and makes bars of the pool's price",
+  ),
+  "able-strategies": kept(3, "a strategy that could never get a bar or place an order is refused at the start"),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -109,6 +109,8 @@ const table = {
   swapReverted: [161, "The swap was mined, but the price had moved beyond its limit."],
   gas: [162, "The gas of a transaction that did not trade: a revert, a cancel, or a change of liquidity."],
   poolFees: [163, "What a range order earned in its pool, if it ended without a fill."],
+  gasTooDear: [164, "The base fee is beyond the wallet's `feeGweiMax`. The swap was not sent."],
+  awaitsFinality: [165, "A reorganisation could still revive a failed exit, and this swap could then trade as well."],
 } as const satisfies Record<string, readonly [number, string]>;
 
 export type ReasonName = keyof typeof table;

@@ -126,10 +126,11 @@ export class DeskFeed implements FeedSink {
     return this.#dependencies.options.whyNoBook?.[this.#venueOf(market)];
   }
 
-  /** Subscribes to the books that limits need to estimate an order's cost beyond the mid. */
+  /** Subscribes to the books that limits and swaps need to estimate an order's cost beyond the mid. */
   followFor({ all }: Scopes): void {
-    if (!all.some(({ limits }) => limits.slippageMax !== undefined)) return;
-    for (const market of this.#markets.keys()) this.follow(market, "levels");
+    const limitsSlippage = all.some(({ limits }) => limits.slippageMax !== undefined);
+    for (const { number, swaps } of this.#dependencies.options.listing.markets)
+      if (limitsSlippage || swaps !== undefined) this.follow(number, "levels");
   }
 
   viewOf(market: number, nowNs: Nanos): MarketView {

@@ -43,6 +43,8 @@ export interface AgentMakerOptions extends Partial<
   readonly isUnguarded?: boolean | undefined;
   /** Lets the population follow any quote, to repeat a run that was recorded so. */
   readonly trustsLoneQuotes?: boolean | undefined;
+  /** Admits strategies that could never trade, to repeat a run that was recorded with one. */
+  readonly admitsUnable?: boolean | undefined;
   /** Left out for a run in simulated time. */
   readonly mode?: "paper" | "live";
   readonly markets: readonly Market[];
@@ -119,6 +121,8 @@ export class AgentMaker {
             guarding,
             watch,
             onLookAhead: this.#options.onLookAhead,
+            admitsUnable: this.#options.admitsUnable === true,
+            isWholeMarket: this.#options.mode === undefined,
           }),
         };
       const makeAnew = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: true });

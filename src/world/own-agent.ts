@@ -18,6 +18,7 @@ import { withRemoteStrategy, type RemoteParts } from "../agents/strategy/remote/
 import type { Market } from "../agents/market.ts";
 import { ownDaysOf } from "./instrument-terms.ts";
 import { whyNoBookAt } from "./scenario/exchange-venues.ts";
+import { refuseUnableStrategy } from "./unable-strategy.ts";
 import { historyOf } from "./scenario/history-of.ts";
 import type { LoadedAdvisers } from "../agents/advice/adviser.ts";
 
@@ -27,13 +28,16 @@ interface Surroundings {
   readonly guarding: GuardOptions;
   readonly watch: ParameterWatch | undefined;
   readonly onLookAhead: ((agent: string) => void) | undefined;
+  readonly admitsUnable: boolean;
+  /** False for a desk in a process of its own, which may meet traders that its scenario does not have. */
+  readonly isWholeMarket: boolean;
 }
 
 /** Makes a user's agent behind its guard, and with bars if it wants them. @throws {UserError} if it cannot be made */
 export function makeOwnAgent(
   create: AgentFactory,
   setup: AgentSetup,
-  { scenario, spec, guarding, watch, onLookAhead }: Surroundings,
+  { scenario, spec, guarding, watch, onLookAhead, admitsUnable, isWholeMarket }: Surroundings,
 ): MadeAgent {
   const { name, market } = setup;
   const { file: origin, barInterval: intervalNs, capital, leverage, venues } = spec;
@@ -59,6 +63,8 @@ export function makeOwnAgent(
     const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules, venues });
     checkAdviceOfGroup(spec, declared.settings.advisers);
     if (declared.settings.books !== undefined) refuseWithoutBooks(origin, declared.markets, scenario);
+    if (declared.isStrategy && !admitsUnable)
+      refuseUnableStrategy(origin, declared.markets, { scenario, isWholeMarket });
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };

@@ -186,6 +186,7 @@ export class World {
       factories: options.factories,
       isUnguarded: options.isUnguarded,
       trustsLoneQuotes: options.trustsLoneQuotes,
+      admitsUnable: options.rules?.["able-strategies"] === false,
       ...this.failures.connect(this, options.isolation),
     });
     const own = scenario.agents.filter(isHere).map((spec) => this.#addGroup(spec, maker.make(spec)));

@@ -1,7 +1,7 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--pools] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
 // Each seed draws one strategy each for the judges of positions, of orders and of slots, members on both
-// sides of a contract, a hedged pair and a maker, unless an option picks one.
+// sides of a contract, a hedged pair, a maker and positions in a pool, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
 import { tryMemberCase, tryMemberSeed } from "./members/member-trial.ts";
@@ -13,6 +13,8 @@ import { tryPairCase } from "./pairs/pair-trial.ts";
 import { pairCaseOf } from "./pairs/random-pairs.ts";
 import { tryMakerCase } from "./makers/maker-trial.ts";
 import { makerCaseOf } from "./makers/random-makers.ts";
+import { tryPoolCase } from "./pools/pool-trial.ts";
+import { poolCaseOf } from "./pools/random-pools.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -23,6 +25,7 @@ const { values, positionals } = parseArgs({
     members: { type: "boolean", default: false },
     pairs: { type: "boolean", default: false },
     makers: { type: "boolean", default: false },
+    pools: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     examples: { type: "string", default: "1" },
@@ -31,7 +34,8 @@ const { values, positionals } = parseArgs({
 const [first = 1, count = 1] = positionals.map(Number);
 const picksPositions = values.positions || values.basic || values.shared;
 const picksAll =
-  !picksPositions && !values.orders && !values.slots && !values.members && !values.pairs && !values.makers;
+  !picksPositions &&
+  !(values.orders || values.slots || values.members || values.pairs || values.makers || values.pools);
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
@@ -64,6 +68,11 @@ for (let seed = first; seed < first + count; seed++) {
     const outcome = await tryMakerCase(makerCaseOf(seed));
     trades += outcome.fills;
     await report(seed, outcome, tryMakerCase);
+  }
+  if (values.pools || picksAll) {
+    const outcome = await tryPoolCase(poolCaseOf(seed));
+    trades += outcome.exits.length;
+    await report(seed, outcome, tryPoolCase);
   }
   if (values.slots || picksAll)
     await report(seed, trySlotCase(slotCaseOf(seed)), async (played) => trySlotCase(played));

@@ -32,6 +32,8 @@ export interface BarFeedHost {
   readonly ask?: ((question: CandleQuestion, onAnswer: (answer: CandleAnswer | string) => void) => void) | undefined;
   /** @returns from when on `onTrade` gets all of them */
   followTrades(market: Market): number;
+  /** A pool has a price even while nobody trades, and its bars are made of that. 0 for any other market. */
+  poolTicks?(market: Market): number;
   /** Empty for a real market, or while no price is known. */
   madeUpPast(market: Market, request: BarRequest, endMs: number, price?: number): readonly Bar[];
   /** Whether an order in one of these markets would be denied for now, for want of a known account or of sound data. */
@@ -248,7 +250,7 @@ export class BarFeed {
     this.#awaitClose();
     for (const source of this.#sources.values()) {
       const { startMs, endMs } = source.calendar.periodOf(closeMs - 1, this.#intervalMs);
-      if (source.trades !== undefined) source.trades.closeBy(closeMs);
+      if (source.trades !== undefined) this.#closeGathered(source.market, source.trades, closeMs);
       else if (this.#host.isSuspended?.(source.market) === true) this.#awaited.delete(source);
       else if (this.#apart.has(source.market) && this.#isBehind(source)) this.#awaited.add(source);
       else if (endMs === closeMs && source.calendar.openFrom(startMs) < closeMs) this.#awaited.add(source);
@@ -256,6 +258,12 @@ export class BarFeed {
     }
     if (this.#awaited.size === 0) return this.#deliver();
     for (const source of this.#awaited) this.#poll(source, this.settlingMs);
+  }
+
+  #closeGathered(market: Market, trades: BarGatherer, closeMs: number): void {
+    trades.closeBy(closeMs);
+    const openTicks = this.#host.poolTicks?.(market) ?? 0;
+    if (openTicks > 0) this.onTrade(market, openTicks, 0);
   }
 
   /** The grace begins with the first bar of a close: without any, there is nothing to decide on. */
@@ -349,6 +357,8 @@ export class BarFeed {
       }
       if (answer.fundingProblem !== undefined)
         this.#host.notice(`bars of ${this.#nameOf(market)} came without a funding rate: ${answer.fundingProblem}`);
+      if (answer.cut !== undefined)
+        this.#host.notice(`older bars of ${this.#nameOf(market)} are missing: ${answer.cut}`);
       const bars = barsOfAnswer(answer, market, intervalMs);
       if (!isGathered) return onPage(bars, toMs);
       const gathered: Bar[] = [];

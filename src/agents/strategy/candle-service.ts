@@ -29,6 +29,8 @@ export type CandleAnswer =
       /** For a perpetual, by row: the last rate paid before its close. */
       readonly fundingRates?: readonly (number | null)[];
       readonly fundingProblem?: string;
+      /** Why the oldest rows are missing. */
+      readonly cut?: string;
     }
   /** Why the exchange will never have them. */
   | { readonly unsupported: string };

@@ -22,7 +22,9 @@ export function isUnreachable(error: unknown): boolean {
 export function waitMsOf(error: unknown): number | undefined {
   const { status, code, details = "", headers } = answerOf(error);
   const saysSo = /rate.?limit|too many requests|request limit|per second/i.test(details) && !/revert/i.test(details);
-  if (status !== 429 && code !== 429 && code !== -32_005 && !saysSo) return undefined;
+  // The same code refuses a request for too many logs, and waiting does not help there.
+  const isLimit = code === -32_005 && !/results|block range|response size/i.test(details);
+  if (status !== 429 && code !== 429 && !isLimit && !saysSo) return undefined;
   const after = headers?.get("retry-after") ?? "";
   const waitMs = /^[\d.]+$/.test(after) ? 1000 * Number(after) : Date.parse(after) - Date.now();
   return waitMs > 0 ? Math.min(waitMs, WAIT_MS_MAX) : WAIT_MS_DEFAULT;

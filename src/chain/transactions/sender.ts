@@ -131,10 +131,22 @@ export class TransactionSender {
     );
   }
 
-  /** Replaces the pending transactions of these requests with empty ones, which may lose the race. */
-  cancel(ids: readonly string[]): Promise<void> {
+  /** The calls that were signed after a request, as far as they are not final. */
+  callsAfter(id: string): Call[] {
+    const { journal } = this.#options;
+    const lastNonce = journal.of(id).at(-1)?.nonce ?? Infinity;
+    return journal.open().flatMap(({ nonce, call }) => (nonce > lastNonce ? [call] : []));
+  }
+
+  /**
+   * Replaces the pending transactions of these requests with empty ones, which may lose the race.
+   * @param options `onlyLastOf`: the requests among them whose earlier calls go on
+   */
+  cancel(ids: readonly string[], { onlyLastOf = [] }: { readonly onlyLastOf?: readonly string[] } = {}): Promise<void> {
     return this.#inTurn(async (view) => {
-      const slots = this.pending.filter(({ id, isCanceling }) => ids.includes(id) && isCanceling !== true);
+      const { pending } = this;
+      const goesOn = ({ id }: Slot, at: number): boolean => onlyLastOf.includes(id) && pending.at(at + 1)?.id === id;
+      const slots = pending.filter((slot, at) => ids.includes(slot.id) && !slot.isCanceling && !goesOn(slot, at));
       this.#options.journal.update(slots, () => ({ isCanceling: true }));
       if (slots.length > 0) await this.#push(view);
     });

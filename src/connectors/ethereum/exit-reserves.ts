@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { formatGwei, parseUnits } from "viem";
 import type { Call } from "../../chain/call.ts";
-import { approveCall, smallest, type Token } from "../../chain/erc20.ts";
+import { smallest, type Token } from "../../chain/erc20.ts";
 import { TransactionRefused } from "../../chain/errors.ts";
 import { checkPolicy } from "../../chain/keys/policy.ts";
 import type { Header } from "../../chain/rpc/endpoints.ts";
@@ -14,15 +14,12 @@ import type { PoolMarket } from "./pool-market.ts";
 import type { SwapBook } from "./swap-book.ts";
 import type { SwapFollower } from "./swap-follower.ts";
 
-type Side = ExchangeOrderRequest["side"];
-
 /** Gas limits: an allowance with its reset, each pool of a swap, and the withdrawal of a range order. */
 const [ALLOWANCE_GAS, HOP_GAS, WITHDRAWAL_GAS] = [200_000n, 300_000n, 450_000n];
 /** Gas is reserved at this multiple of the going fee, up to `feeGweiMax`. */
 const FEE_RISE = 10n;
 /** Buying back what was sold may cost this share of today's price. */
 const BUYBACK_PERCENT = 125n;
-const NO_DEADLINE = 1n << 40n;
 const ID_PREFIX = "the exit from ";
 
 /** What a market's exits must cover if its open orders fill, in the base token's smallest unit. */
@@ -61,12 +58,13 @@ export class ExitReserves {
     const { sender, settings, address } = this.#wallet;
     const { policy, chainId, reservesExits } = settings;
     if (!reservesExits) return;
-    const { base } = this.#markets[symbol];
+    const market = this.#markets[symbol];
+    const { base } = market;
     const { head } = sender.view ?? (await sender.refresh());
     const refuse = (reason: string): never => {
       throw new TransactionRefused(`${ID_PREFIX}${symbol} would fail: ${reason}`);
     };
-    const exit = this.#exitCalls(symbol, side === "buy" ? "sell" : "buy", parseUnits(qty, base.decimals));
+    const exit = market.sampleCalls(side === "buy" ? "sell" : "buy", parseUnits(qty, base.decimals), address);
     try {
       for (const call of exit) checkPolicy(policy, address, { ...call, chainId });
     } catch (error) {
@@ -132,7 +130,7 @@ export class ExitReserves {
   async #reservation(symbol: string, { toSell, toBuy, ranges }: Exposure, head: Header): Promise<Reservation> {
     const { sender, endpoints, settings } = this.#wallet;
     const market = this.#markets[symbol];
-    const calls = this.#exitCalls(symbol, "sell", toSell + toBuy);
+    const calls = market.sampleCalls("sell", toSell + toBuy, this.#wallet.address);
     const [tipWei, { dataGas, dataFeeWei }] = await Promise.all([
       sender.fees.tipWei(head),
       sender.fees.dataCost(calls),
@@ -147,15 +145,5 @@ export class ExitReserves {
       [market.quote.symbol]: cost === undefined ? this.#balanceOf(market.quote) : (cost * BUYBACK_PERCENT) / 100n,
     };
     return { id: ID_PREFIX + symbol, amounts };
-  }
-
-  /** For checks only: their limit is a placeholder. */
-  #exitCalls(symbol: string, side: Side, amount: bigint): Call[] {
-    const market = this.#markets[symbol];
-    const [paid, most] = side === "sell" ? [market.base, amount] : [market.quote, 1n];
-    return [
-      ...[0n, most].map((allowed) => approveCall(paid, market.router, allowed)),
-      market.swapCall(side, { amount, limit: 1n, recipient: this.#wallet.address, deadline: NO_DEADLINE }),
-    ];
   }
 }

@@ -6,6 +6,7 @@ import { identifyRouter } from "../../chain/uniswap/routers.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Exchange, ExchangeSpec } from "../connector.ts";
 import { EtherPrices } from "./ether-prices.ts";
+import { PoolCandles } from "./pool-candles.ts";
 import { poolFeed } from "./pool-feed.ts";
 import { PoolMarket } from "./pool-market.ts";
 import { SwapConnector } from "./swap-connector.ts";
@@ -89,8 +90,10 @@ export async function openUniswap({
       problem = `${name}: gas cannot be valued in ${quote}, so list an instrument from ${wrapped} to it: ${(error as Error).message}`;
     }
   }
+  const candles = new PoolCandles(endpointsOf({ ...settings, isBackground: true }, () => undefined));
   return {
     feed: poolFeed(settings, markets),
+    candles: (symbol, span, onCut) => candles.read(markets[symbol], span, onCut),
     connector: () => {
       // Only now, because a paper market pays no gas and calls no router.
       if (problem !== undefined) throw new UserError(problem);

@@ -5,29 +5,39 @@ import { covers, type RangePosition } from "../../chain/uniswap/range-order.ts";
 import { divideUp } from "../../chain/uniswap/tick-math.ts";
 import type { ExchangeFill, ExchangeOrderRequest } from "../connector.ts";
 import { decimalSum, FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
+import { endsEarly } from "./failed-exits.ts";
 import type { PoolMarket } from "./pool-market.ts";
 import { hasSucceeded, type MinedStatus } from "./range-keeper.ts";
-import type { Swap } from "./swap-book.ts";
+import { sentQtyOf, type Swap } from "./swap-book.ts";
 
 /** An order after its swap was mined, or its deposit has failed. */
 export function afterMining(swap: Swap, mined: MinedStatus, market: PoolMarket): Swap {
-  const { order } = swap;
+  const { order, repeat } = swap;
   const { state, result, hash, received } = mined;
   const isFinal = state === "final";
   if (result !== "succeeded") {
     const end = result === "canceled" ? "canceled" : "expired";
     // Until the failure is final, a reorganisation can still turn it into a fill.
-    return { order, isFinal, status: isFinal || swap.status !== "open" ? end : "open", excess: "0" };
+    const hasEnded = isFinal || swap.status !== "open" || endsEarly(order);
+    return { order, repeat, isFinal, status: hasEnded ? end : "open", excess: "0" };
   }
+  const qty = sentQtyOf(swap);
   const value = magnitude(received[market.quote.address] ?? 0n);
   const fill = swap.fill ?? {
-    ...fillOf(order, mined, market),
+    ...fillOf({ ...order, qty }, mined, market),
     // A reversed fill that a second reorganisation brings back must not pass for a duplicate.
     fillId: swap.status === "open" ? hash : `${hash}-${Date.now()}`,
-    price: market.priceOf({ amount: parseUnits(order.qty, market.base.decimals), value }),
+    price: market.priceOf({ amount: parseUnits(qty, market.base.decimals), value }),
     isProvisional: true,
+    ...(swap.status !== "open" && endsEarly(order) && { isRevived: true }),
   };
-  return withRemainders({ order, isFinal, status: "filled", fill, excess: "0" }, [mined], market);
+  const status = qty === order.qty ? "filled" : "expired";
+  return withRemainders({ order, repeat, isFinal, status, fill, excess: "0" }, [mined], market);
+}
+
+/** A repeat whose swap a reorganisation has removed, after the exit that it stood for has taken their allowance. */
+export function afterLosingAllowance({ order, repeat }: Swap): Swap {
+  return { order, repeat, isFinal: false, status: "expired", excess: "0" };
 }
 
 /** A range order after its final withdrawal. The lots that it has converted are a fill at their average price. */

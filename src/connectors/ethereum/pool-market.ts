@@ -1,6 +1,6 @@
 import { type Address, formatUnits, type Hash, parseUnits } from "viem";
 import type { Call } from "../../chain/call.ts";
-import { amountText, type Asset, balanceCall, parseAmount, type Token } from "../../chain/erc20.ts";
+import { amountText, approveCall, type Asset, balanceCall, parseAmount, type Token } from "../../chain/erc20.ts";
 import type { Endpoints, Header } from "../../chain/rpc/endpoints.ts";
 import type { ExpectedChange } from "../../chain/transactions/simulation.ts";
 import { type Pool, reversed, type Route } from "../../chain/uniswap/pool.ts";
@@ -10,8 +10,11 @@ import { tradeInTwins } from "../../chain/uniswap/twin.ts";
 import type { Wallet } from "../../chain/wallet/wallet.ts";
 import { ConnectorError, type ExchangeOrderRequest } from "../connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
+import type { Swap } from "./swap-book.ts";
 
 type Side = ExchangeOrderRequest["side"];
+
+const NO_DEADLINE = 1n << 40n;
 
 /** A route through pools, or a V2 pool's shares, as an instrument. The base amount is always the exact one, so that fills are whole lots. */
 export class PoolMarket {
@@ -53,6 +56,10 @@ export class PoolMarket {
     this.lotAmount = parseUnits(lot, base.decimals);
   }
 
+  get isShares(): boolean {
+    return this.base.address === this.keys[0].address;
+  }
+
   /** Up to this much of the base token counts as rounding, of which each range order loses a few units. */
   get dust(): bigint {
     return this.lotAmount / 100n;
@@ -69,7 +76,7 @@ export class PoolMarket {
 
   async stateAt(endpoints: Endpoints, { hash }: Header): Promise<readonly Pool[]> {
     if (this.#last?.hash === hash) return this.#last.pools;
-    const shareRouter = this.base.address === this.keys[0].address ? this.router : undefined;
+    const shareRouter = this.isShares ? this.router : undefined;
     const pools = await Promise.all(
       this.keys.map((key) =>
         endpoints.agreed(`the pool ${key.address}`, (client) =>
@@ -115,11 +122,22 @@ export class PoolMarket {
     );
   }
 
+  /** An allowance and a swap for checks only: their limit is a placeholder. */
+  sampleCalls(side: Side, amount: bigint, recipient: Address): Call[] {
+    const [paid, most] = side === "sell" ? [this.base, amount] : [this.quote, 1n];
+    return [
+      ...[0n, most].map((allowed) => approveCall(paid, this.router, allowed)),
+      this.swapCall(side, { amount, limit: 1n, recipient, deadline: NO_DEADLINE }),
+    ];
+  }
+
   /**
-   * The allowance and the swap for an order, bounded by the tighter of its limit and the quote plus slippage.
+   * The allowance and the swap for an order, bounded by the tighter of its limit and the quote plus slippage. A repeat
+   * gets no allowance.
    * @throws {ConnectorError} if the pool cannot fill it within its limit
    */
-  async plan(wallet: Wallet, order: ExchangeOrderRequest): Promise<{ calls: Call[]; changes: ExpectedChange[] }> {
+  async plan(wallet: Wallet, { order: whole, repeat }: Swap): Promise<{ calls: Call[]; changes: ExpectedChange[] }> {
+    const order = { ...whole, qty: repeat?.qty ?? whole.qty };
     const { side, price, qty } = order;
     const { base, quote, router } = this;
     const { address: holder, settings } = wallet;
@@ -139,13 +157,15 @@ export class PoolMarket {
         `the pool quotes ${amountText(quote, quoted)} to ${side} ${qty} ${base.symbol}, and the limit is ${amountText(quote, worst)}`,
         { reason: "fokNotFillable" },
       );
-    const slippage = (quoted * BigInt(settings.slippageBps)) / 10_000n;
+    const exitMillionths = order.isExit === true ? order.owner?.exitSlippageMillionths : undefined;
+    const slippage = (quoted * BigInt(exitMillionths ?? 100 * settings.slippageBps)) / 1_000_000n;
     const limit = quoted + sign * (slippage < room ? slippage : room);
     const [paid, got, mostIn, leastOut] = isBuy ? [quote, base, limit, amount] : [base, quote, amount, limit];
     const deadline = head.timestamp + BigInt(settings.deadlineSeconds);
     const swap = this.swapCall(side, { amount, limit, recipient: holder, deadline });
+    const approvals = repeat === undefined ? await wallet.approvalCalls(paid, router, mostIn) : [];
     return {
-      calls: [...(await wallet.approvalCalls(paid, router, mostIn)), swap],
+      calls: [...approvals, swap],
       changes: [
         { token: got, holder, least: leastOut },
         { token: paid, holder, least: -mostIn },

@@ -8,6 +8,7 @@ import type { ExchangeFill, ExchangeOrder, ExchangeOrderRequest } from "../conne
 export interface Swap {
   readonly order: ExchangeOrderRequest;
   readonly range?: RangePosition;
+  readonly repeat?: Repeat | undefined;
   readonly status: ExchangeOrder["status"];
   readonly isFinal: boolean;
   /** Undefined until the swap is mined, and after a reversal. */
@@ -18,6 +19,14 @@ export interface Swap {
   readonly surplus?: { readonly asset: string; readonly qty: string; readonly value: string };
   /** Gas that the fill does not show, which is all of it if the swap failed. `value` is in the quote asset. */
   readonly gas?: { readonly ether: string; readonly value: string } | undefined;
+}
+
+/** A sale that draws on the allowance of failed exits, and has none of its own. */
+export interface Repeat {
+  /** Their ids. */
+  readonly of: readonly string[];
+  /** The order's quantity, or as much of it as the allowance covers. */
+  readonly qty: string;
 }
 
 const TABLES = `
@@ -81,7 +90,14 @@ export class SwapBook {
   }
 }
 
+export function sentQtyOf({ order, repeat }: Swap): string {
+  return repeat?.qty ?? order.qty;
+}
+
 export function orderOf({ order, status, fill }: Swap): ExchangeOrder {
   const { symbol, clientOrderId, side, price, qty } = order;
-  return { symbol, orderId: clientOrderId, clientOrderId, side, price, qty, filledQty: fill?.qty ?? "0", status };
+  const filledQty = fill?.qty ?? "0";
+  const hasReverted = status === "expired" && fill === undefined && order.owner !== undefined;
+  const reason = hasReverted ? "swapReverted" : undefined;
+  return { symbol, orderId: clientOrderId, clientOrderId, side, price, qty, filledQty, status, reason };
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { TransactionRefused } from "../../chain/errors.ts";
+import { SETTINGS_FILE } from "../../chain/wallet/settings.ts";
 import { databasePath, POLL_MS, Wallet, type OpenSettings } from "../../chain/wallet/wallet.ts";
 import { assert } from "../../core/assert.ts";
 import type {
@@ -15,13 +16,20 @@ import type {
 import { ConnectorError } from "../connector.ts";
 import type { EtherPrices } from "./ether-prices.ts";
 import { ExitReserves } from "./exit-reserves.ts";
+import { keepsAllowance, repeatOf } from "./failed-exits.ts";
 import type { PoolMarket } from "./pool-market.ts";
 import { RangeKeeper } from "./range-keeper.ts";
 import { orderOf, type Swap, SwapBook } from "./swap-book.ts";
 import { readBalances, SwapFollower } from "./swap-follower.ts";
+import { whyNoEntry } from "./wallet-fitness.ts";
 
 /** A single poll may fail because a block was replaced while it was read. */
 const FAILURES_MAX = 3;
+
+const REFUSALS = [
+  [/perDay|reserve|gas need/, "insufficientFunds"],
+  [/the base fee of/, "gasTooDear"],
+] as const;
 
 interface Account {
   readonly wallet: Wallet;
@@ -42,6 +50,7 @@ export class SwapConnector implements Connector {
   #follower: SwapFollower | undefined;
   #reserves: ExitReserves | undefined;
   #following: Promise<void> | undefined;
+  #lastSent: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
   constructor(settings: OpenSettings, markets: Readonly<Record<string, PoolMarket>>, etherPrices: EtherPrices) {
@@ -69,13 +78,21 @@ export class SwapConnector implements Connector {
   }
 
   async describe(): Promise<AccountFacts> {
-    const { address, endpoints } = this.#account.wallet;
+    const { wallet, book } = this.#account;
+    const { address, endpoints } = wallet;
+    const unfit = Object.entries(this.#markets).flatMap(([symbol, market]) => {
+      const why = whyNoEntry(wallet, market);
+      return why === undefined ? [] : `${SETTINGS_FILE} allows no entry in ${symbol}: ${why}`;
+    });
+    // A wallet that has traded may still have a position to close.
+    const isUseless = unfit.length === Object.keys(this.#markets).length && book.all().length === 0;
     // Local chains share an id.
     const genesis = await endpoints.header(0n);
     return {
       account: `${address} on chain ${this.#settings.chainId}, genesis ${genesis.hash.slice(0, 10)}`,
       // The signer's policy decides who may be paid.
       withdrawalRights: [],
+      ...(isUseless ? { whyUnfit: unfit.join("; ") } : { caveats: unfit }),
       instruments: Object.entries(this.#markets).map(([symbol, { base, quote }]) => ({
         symbol,
         base: base.symbol,
@@ -96,7 +113,14 @@ export class SwapConnector implements Connector {
     this.#following = this.#follow(this.#follower, listener);
   }
 
-  async submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
+  /** Orders are planned one at a time, since each must know the allowances of those before it. */
+  submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
+    const sent = this.#lastSent.then(() => this.#send(order));
+    this.#lastSent = sent.catch(() => undefined);
+    return sent;
+  }
+
+  async #send(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
     const { wallet, book, keeper } = this.#account;
     const { clientOrderId: id, symbol, timeInForce } = order;
     if (timeInForce === "GTC")
@@ -105,9 +129,11 @@ export class SwapConnector implements Connector {
       });
     if (book.find(id) !== undefined) throw new ConnectorError("unknown", `${id} was sent before`);
     try {
-      const swap: Swap = { order, status: "open", isFinal: false, excess: "0" };
+      const market = this.#markets[symbol];
+      const repeat = await repeatOf(order, { wallet, book, market });
+      const swap: Swap = { order, repeat, status: "open", isFinal: false, excess: "0" };
       book.save(swap);
-      const plan = timeInForce === "postOnly" ? undefined : await this.#markets[symbol].plan(wallet, order);
+      const plan = timeInForce === "postOnly" ? undefined : await market.plan(wallet, swap);
       // A range order may be canceled, and would then have used up the reserve for nothing.
       const isWayOut = plan !== undefined && (order.isExit === true || this.#reserves?.closes(order) === true);
       if (!isWayOut) await this.#reserves?.secure(order, plan?.calls);
@@ -186,9 +212,11 @@ export class SwapConnector implements Connector {
 
   async #cancel(ids: readonly string[]): Promise<void> {
     const { wallet, book, keeper } = this.#account;
-    const ranges = ids.flatMap((id) => book.find(id) ?? []).filter(({ range }) => range !== undefined);
+    const swaps = ids.flatMap((id) => book.find(id) ?? []);
+    const ranges = swaps.filter(({ range }) => range !== undefined);
+    const exits = swaps.filter(keepsAllowance).map(({ order }) => order.clientOrderId);
     for (const { order } of ranges) book.requestCancel(order.clientOrderId);
-    await wallet.sender.cancel(ids);
+    await wallet.sender.cancel(ids, { onlyLastOf: exits });
     if (ranges.length === 0) return;
     const { head } = await wallet.sender.poll();
     // One withdrawal that is refused must not hold up the others.
@@ -212,10 +240,14 @@ export class SwapConnector implements Connector {
 
   /** A purchase leaves its unused slippage approved, and a failed swap or deposit its whole amount. */
   async #revokeAllowances(): Promise<void> {
-    const { wallet } = this.#account;
+    const { wallet, book } = this.#account;
     const { contracts } = this.#settings;
+    // The next start may have to repeat a failed exit.
+    const failed = book.unsettled().filter(keepsAllowance);
+    const kept = new Set(failed.map(({ order }) => this.#markets[order.symbol]?.base.symbol));
     for (const { base, quote, router } of this.#traded) {
-      await wallet.revoke([base, quote], router);
+      const tokens = [base, quote].filter(({ symbol }) => !kept.has(symbol));
+      await wallet.revoke(tokens, router);
       if ("v3Positions" in contracts) await wallet.revoke([base, quote], contracts["v3Positions"].address);
     }
   }
@@ -229,6 +261,6 @@ export class SwapConnector implements Connector {
 /** The wallet's own refusals get a reason. Without one they would count against the venue, which exits still need. */
 function refusalOf(error: Error): ConnectorError {
   if (error instanceof ConnectorError) return error;
-  const reason = /perDay|reserve|gas need/.test(error.message) ? "insufficientFunds" : "notPermitted";
+  const [, reason = "notPermitted"] = REFUSALS.find(([words]) => words.test(error.message)) ?? [];
   return new ConnectorError("refused", error.message, error instanceof TransactionRefused ? { reason } : {});
 }

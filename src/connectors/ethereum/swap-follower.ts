@@ -7,10 +7,16 @@ import type { Wallet } from "../../chain/wallet/wallet.ts";
 import type { AccountListener, ExchangeHoldings } from "../connector.ts";
 import { decimalSum } from "../remote/exchange-amounts.ts";
 import type { EtherPrices } from "./ether-prices.ts";
-import { afterMining, afterWithdrawal, product, unbooked } from "./order-outcome.ts";
+import { afterLosingAllowance, afterMining, afterWithdrawal, product, unbooked } from "./order-outcome.ts";
 import type { PoolMarket } from "./pool-market.ts";
 import { hasSucceeded, type MinedStatus, RangeKeeper } from "./range-keeper.ts";
 import { orderOf, type Swap, type SwapBook } from "./swap-book.ts";
+
+interface Change {
+  readonly swap: Swap;
+  readonly next: Swap;
+  readonly mined: readonly MinedStatus[];
+}
 
 /**
  * Turns transactions into fills and reversals, block by block.
@@ -54,17 +60,18 @@ export class SwapFollower {
     const swaps = this.#book
       .unsettled()
       .filter(({ order }) => order.symbol in this.#markets)
-      .map((swap) => ({ swap, statuses: this.#keeper.statusesOf(swap) }));
+      .map((swap) => ({ swap, statuses: this.#keeper.statusesOf(swap), isOvertaken: this.#isOvertaken(swap) }));
     const balances = await readBalances(this.#wallet, this.#markets, head.hash);
-    const changes: { swap: Swap; next: Swap; mined: MinedStatus[] }[] = [];
-    for (const { swap, statuses } of swaps) {
+    const changes: Change[] = [];
+    for (const { swap, statuses, isOvertaken } of swaps) {
       const mined = statuses.filter((status) => status.state !== "pending");
-      changes.push({ swap, mined, next: mined.length === 0 ? swap : await this.#next(swap, statuses, head) });
+      const unmined = isOvertaken && swap.fill !== undefined ? afterLosingAllowance(swap) : swap;
+      changes.push({ swap, mined, next: mined.length === 0 ? unmined : await this.#next(swap, statuses, head) });
     }
 
     // Nothing is awaited until the holdings are set, so that they change together with the fills.
+    this.#report(changes, listener);
     for (const { swap, next, mined } of changes) {
-      if (!isDeepStrictEqual(next, swap)) this.#onChanged(swap, next, mined[0], listener);
       // This adds a deposit that is in its pool, and a fill whose swap is waiting to be mined again.
       const market = this.#markets[swap.order.symbol];
       const [base, quote] = unbooked(next, mined, market);
@@ -87,6 +94,21 @@ export class SwapFollower {
         .catch((error: unknown) =>
           listener.onNotice?.(`order ${next.order.clientOrderId} cannot be withdrawn yet: ${(error as Error).message}`),
         );
+  }
+
+  /** Whether one of the exits that a swap repeats has succeeded after all. */
+  #isOvertaken({ repeat }: Swap): boolean {
+    const statuses = repeat?.of.flatMap((id) => this.#wallet.sender.status(id) ?? []) ?? [];
+    return statuses.some((status) => status.state !== "pending" && hasSucceeded(status));
+  }
+
+  /** A repeat's fill is taken back before that of the revived exit is reported, so that the desk never counts both. */
+  #report(changes: readonly Change[], listener: AccountListener): void {
+    const changed = changes.filter(({ swap, next }) => !isDeepStrictEqual(next, swap));
+    const revived = changed.filter(({ swap, next }) => swap.fill === undefined && next.fill?.isRevived === true);
+    for (const change of changed) if (!revived.includes(change)) this.#onChanged(change, listener);
+    if (revived.length > 0) this.#reportFinality(listener);
+    for (const change of revived) this.#onChanged(change, listener);
   }
 
   /** An order whose first transaction is mined, as it stands now. */
@@ -125,7 +147,7 @@ export class SwapFollower {
     add(this.#surplus, surplus.asset, product(sign, surplus.qty));
   }
 
-  #onChanged(swap: Swap, next: Swap, first: MinedStatus, listener: AccountListener): void {
+  #onChanged({ swap, next, mined: [first] }: Change, listener: AccountListener): void {
     this.#book.save(next);
     this.#count(swap, "-1");
     this.#count(next, "1");

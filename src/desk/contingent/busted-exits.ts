@@ -1,3 +1,4 @@
+import { isImmediate } from "../../model/order-flags.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import { copyOf } from "../model/contingent-order.ts";
 import type { DeskObservers } from "../model/desk-observer.ts";
@@ -20,7 +21,7 @@ interface Host extends Pick<ContingentOrdersHost, "path" | "write"> {
   readonly observers: DeskObservers;
 }
 
-/** When a broker cancels a trade that closed a position, gives the lots back to their agent, with the exit that they had. */
+/** When a broker or a reorganisation undoes a trade that closed a position, the lots get back the exit that they had. */
 export class BustedExits implements DurableStage {
   readonly #orders: ContingentOrders;
   readonly #host: Host;
@@ -32,7 +33,10 @@ export class BustedExits implements DurableStage {
     this.#host = host;
     host.observers.add({
       onFill: (fill, order, { kind }) => {
-        if (fill.isBustable && kind === "booked" && order !== undefined) this.#remember(fill, order.plan);
+        if (kind !== "booked" || order === undefined) return;
+        const isSwap = fill.isProvisional === true && host.path.portfolio.listing.markets[fill.market].swaps;
+        if (isSwap) this.#rememberSwap(fill, order.plan);
+        else if (fill.isBustable) this.#remember(fill, order.plan);
       },
     });
     // By then the bust has closed whatever was held on the other side, and the house has the rest.
@@ -40,6 +44,10 @@ export class BustedExits implements DurableStage {
       onFill: (fill, _order, { kind }) => {
         const spent = fill.bustOf === undefined ? undefined : this.#spent.get(fill.bustOf);
         if (spent !== undefined && kind === "booked") this.#restore(fill, spent);
+      },
+      onFillReverted: (fill) => {
+        const spent = this.#spent.get(fill.clientOrderId);
+        if (spent !== undefined) this.#restoreSwap(fill, spent);
       },
     });
   }
@@ -55,17 +63,36 @@ export class BustedExits implements DurableStage {
     return this.#spent.values();
   }
 
+  #rememberSwap(fill: VenueFill, plan: OrderPlan): void {
+    const { agent, market, part, cancelsOwn, timeInForce, label } = plan;
+    const isAtMarket = part !== undefined && cancelsOwn === true && isImmediate(timeInForce);
+    if (!isAtMarket) return this.#remember(fill, plan);
+    const fired = part.stopReason ?? (label === undefined ? "stop" : "close");
+    this.#keep({ kind: "exitSpent", clientOrderId: fill.clientOrderId, agent, market, legs: [], fired });
+  }
+
   /** Keeps the exit that has traded, or else the one with the nearest stop. */
   #remember({ clientOrderId }: VenueFill, { agent, market, side, part }: OrderPlan): void {
     if (this.#spent.has(clientOrderId)) return;
     const stops = [...this.#orders.exitsOf(agent, market)]
       .filter((each) => each.legs[0].side === side && pricesOf(each).stopTicks !== undefined)
       .sort((a, b) => reachAt(side, pricesOf(a).stopTicks) - reachAt(side, pricesOf(b).stopTicks));
-    const exit = stops.find(({ number }) => number === part?.number) ?? stops.at(0);
-    if (exit === undefined) return;
-    const entry: SpentExit = { kind: "exitSpent", clientOrderId, agent, market, legs: copyOf(exit).legs };
+    const isSwap = this.#host.path.portfolio.listing.markets[market].swaps !== undefined;
+    // A pool's take-profit waits at the desk, so it can come back even without a stop.
+    const own = isSwap && part !== undefined ? this.#orders.find(part.number) : undefined;
+    const exit = own?.isExit === true ? own : (stops.find(({ number }) => number === part?.number) ?? stops.at(0));
+    if (exit !== undefined) this.#keep({ kind: "exitSpent", clientOrderId, agent, market, legs: copyOf(exit).legs });
+  }
+
+  #keep(entry: SpentExit): void {
     this.#host.write(entry);
     this.follow(entry);
+  }
+
+  /** The reversal has given the lots back to their agent already. */
+  #restoreSwap({ market, side, qtyLots }: VenueFill, spent: SpentExit): void {
+    const lots = Math.min(qtyLots, this.#host.path.risk.desk.exposure.closable(spent.agent, market, side));
+    if (lots > 0) this.#orders.plans.restoreSwapped(spent, lots);
   }
 
   #restore({ market, side, qtyLots: bustedLots, priceTicks }: VenueFill, { agent, legs }: SpentExit): void {

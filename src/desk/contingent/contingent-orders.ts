@@ -20,11 +20,13 @@ import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import { isWorthRepeating } from "../model/swap-terms.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { clearWay, clearWayForTarget, isAtTarget, mustStandBack, recallCopies } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import {
+  awaitsPoolPrice,
   heirOf,
   heldLots,
   isCurrent,
@@ -32,6 +34,7 @@ import {
   isRefusedAsDust,
   isSpent,
   isTooSmall,
+  isWorkedAsSwaps,
   leavesOf,
   partTerms,
   wantedLots,
@@ -114,6 +117,11 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#watch(order);
     if (order.isExit && order.active !== undefined) this.#exitsMayChange(order.agent, order.market);
     return order;
+  }
+
+  /** Sends an order that was just held, whatever the price. */
+  release(order: ContingentOrder): void {
+    this.#trigger(order, 0);
   }
 
   #watch(order: ContingentOrder): void {
@@ -291,11 +299,14 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const order = this.#book.find(number);
     if (order === undefined) return;
     // An entry that its own stop has canceled must not be sent again.
-    const isOver = isCurrent(record, order) && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
+    const { desk } = this.#host.path.risk;
+    const isOver =
+      isCurrent(record, order, desk) && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
+    const swapsOn = isWorkedAsSwaps(order, desk) && !record.isUnwanted && isWorthRepeating(record);
     // A strategy repeats its stop entry after a refusal that passes.
     const isRefused = order.label?.joins !== undefined && (record.status === "rejected" || record.reason === "tooLate");
     const refusal = record.reason === "none" ? "notConnected" : record.reason;
-    if (isOver && !isRetried(order)) this.#end(order, isRefused ? refusal : "none");
+    if (isOver && !isRetried(order) && !swapsOn) this.#end(order, isRefused ? refusal : "none");
     else if (isOver && isRefusedAsDust(order, record, this.#host.path) && this.#mayGiveUp(order))
       this.#end(order, record.reason);
     else if (isOver && record.filledLots === 0) this.#pauses.begin(order);
@@ -319,7 +330,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const { number, active } = order;
     if (this.#book.find(number) !== order) return;
     const parts = this.#parts.of(number);
-    const others = [...parts].filter((part) => !isCurrent(part, order));
+    const others = [...parts].filter((part) => !isCurrent(part, order, this.#host.path.risk.desk));
     this.#cancel(others);
     if (others.length > 0) return;
     const offeredLots = Math.min(shareLots, wantedLots(order, parts, this.#host.path));
@@ -333,6 +344,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (parts.size === 0 && isTooSmall(order, this.#host.path) && this.#handOver(order)) return;
     const leaves = leavesOf(parts);
     if (leaves > open) this.#cancel(parts);
+    else if (leaves < open && awaitsPoolPrice(order, open - leaves, this.#host.path))
+      this.stops.heldTargets[order.market].add(order);
     else if (leaves < open && !this.#pauses.isPaused(order)) {
       // No event signals when it may be sent again.
       if (mustStandBack(order, this.#book, this.#host)) this.#pauses.begin(order);

@@ -7,18 +7,16 @@ import { partialSaleLots } from "../model/dust.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { IntentTerms } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
+import { reachAt } from "../model/right-of-way.ts";
+import type { PricedSwap, WantedSwap } from "../order-path/pool-swaps.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 
 /** The next order to send for a leg; undefined if an exit finds no price. */
-export function partTerms(
-  order: ContingentOrder,
-  leg: number,
-  lots: Lots,
-  { exits, portfolio, risk, execution }: OrderPath,
-): IntentTerms | undefined {
+export function partTerms(order: ContingentOrder, leg: number, lots: Lots, path: OrderPath): IntentTerms | undefined {
+  const { portfolio, risk, execution } = path;
   const { agent, market, isExit, legs } = order;
   const { side, limitTicks } = legs[leg];
   // An order at a stale price is worse than the stop that it would displace.
@@ -28,20 +26,48 @@ export function partTerms(
     execution.orders.stopsOf(agent, market).some(({ plan }) => isPartOf(plan.part, order))
   )
     return undefined;
-  const worstTicks = limitTicks ?? (isExit ? exits.attempt({ agent, market, side }) : undefined);
-  if (isExit && worstTicks === undefined) return undefined;
   const timeInForce = isTriggered(order) ? order.timeInForce : undefined;
   const { qtyLotsMax } = portfolio.listing.markets[market].listed.instrument;
+  const qtyLots = timeInForce === TimeInForce.FOK ? order.lots : Math.min(lots, qtyLotsMax);
+  const wanted = { agent, market, side, qtyLots, limitTicks };
+  const isPricedHere = isWorkedAsSwaps(order, risk.desk) || (isExit && limitTicks === undefined);
+  const next = isPricedHere ? pricedPart(order, wanted, path) : wanted;
+  if (next === undefined) return undefined;
   return {
     side,
-    qtyLots: timeInForce === TimeInForce.FOK ? order.lots : Math.min(lots, qtyLotsMax),
-    limitTicks: worstTicks,
+    qtyLots: next.qtyLots,
+    limitTicks: next.limitTicks,
+    handling: order.handling,
     timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
     isExit,
     exits: order.exits,
     label: order.label,
     part: partOf(order, leg),
   };
+}
+
+function pricedPart(order: ContingentOrder, wanted: WantedSwap, { exits }: OrderPath): PricedSwap | undefined {
+  if (!order.isExit) {
+    const swap = exits.swaps.priced(wanted);
+    return exits.swaps.mustWait(wanted, swap) ? undefined : swap;
+  }
+  const next = exits.next(wanted);
+  // A fill-or-kill order keeps its size, even if a pool must then refuse it.
+  return next && order.timeInForce === TimeInForce.FOK ? { ...next, qtyLots: wanted.qtyLots } : next;
+}
+
+/** Whether an order is at a pool, where the desk waits for its price and repeats its swaps until it is done. */
+export function isWorkedAsSwaps(order: ContingentOrder, { listing }: RiskDesk): boolean {
+  if (listing.markets[order.market].swaps === undefined || order.active === undefined) return false;
+  const hasOneAttempt = isTriggered(order) && order.timeInForce !== undefined;
+  return !hasOneAttempt && (order.isExit || activeLeg(order).limitTicks !== undefined);
+}
+
+/** Whether an order waits because a pool's price for its size has not reached its limit. */
+export function awaitsPoolPrice(order: ContingentOrder, qtyLots: Lots, { risk, exits }: OrderPath): boolean {
+  const { side, limitTicks } = activeLeg(order);
+  if (!isWorkedAsSwaps(order, risk.desk) || limitTicks === undefined) return false;
+  return exits.swaps.priced({ agent: order.agent, market: order.market, side, qtyLots, limitTicks }) === undefined;
 }
 
 /** The lots that may be at the venue. An exit gets the position, less the agent's other closing orders unless they must yield. */
@@ -62,10 +88,14 @@ export function targetLots({ slice, lots, market }: ContingentOrder, desk: RiskD
 }
 
 /** Whether a part at the venue still is what its order asks for. A slice's legs change with its plan. */
-export function isCurrent({ plan }: OrderRecord, order: ContingentOrder): boolean {
+export function isCurrent({ plan }: OrderRecord, order: ContingentOrder, desk: RiskDesk): boolean {
   if (order.slice === undefined) return plan.part?.leg === order.active;
   if (isTriggered(order)) return isImmediate(plan.timeInForce);
-  return !isImmediate(plan.timeInForce) && plan.limitTicks === order.slice.target?.ticks;
+  const targetTicks = order.slice.target?.ticks;
+  if (isImmediate(plan.timeInForce) || targetTicks === undefined) return false;
+  // A swap's limit is tighter than its target if the price has jumped past that.
+  if (isWorkedAsSwaps(order, desk)) return reachAt(plan.side, plan.limitTicks) <= reachAt(plan.side, targetTicks);
+  return plan.limitTicks === targetTicks;
 }
 
 /** Exits are over when there is nothing to close; those that stand alone may wait for a position until their trigger. */

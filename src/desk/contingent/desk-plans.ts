@@ -3,7 +3,7 @@ import { isImmediate } from "../../model/order-flags.ts";
 import { isBracket, isStopFill, restingStopOf, standsFor } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { leastSaleLots, saleRulesOf } from "../model/dust.ts";
-import type { PlanEntry } from "../model/entries/contingent-entry.ts";
+import type { PlanEntry, SpentExit } from "../model/entries/contingent-entry.ts";
 import { exitsOfLegs } from "../model/exit-prices.ts";
 import { isTrailing } from "../model/exits.ts";
 import type { ExitReason } from "../model/order-label.ts";
@@ -88,6 +88,15 @@ export class DeskPlans {
   /** Gives lots that an agent has just got back the exits that they had. */
   restore(holder: Holder, { legs, lots }: Pick<ContingentOrder, "legs" | "lots">): void {
     this.set(holder, { exits: {} }, [{ legs, lots }]);
+  }
+
+  /** The same for lots whose swap has been undone. Those that were being closed are offered at the market again. */
+  restoreSwapped({ agent, market, legs, fired }: SpentExit, lots: Lots): void {
+    const holder = { agent, market };
+    const plan = this.open(holder);
+    const slice = newSlice(this.#newId(), { lots, entryTicks: this.#averageTicks(holder), exits: exitsOfLegs(legs) });
+    plan.cover({ ...slice, fired });
+    this.#publish(holder, plan);
   }
 
   /** Offers the whole position at the market, until it is gone. */

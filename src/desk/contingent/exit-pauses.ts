@@ -42,7 +42,10 @@ export class ExitPauses {
   }
 
   #longestNs(order: ContingentOrder): Nanos {
-    const isReal = this.#host.path.risk.desk.rules[order.market] !== undefined;
+    const { rules, listing } = this.#host.path.risk.desk;
+    // `PoolSwaps` paces these.
+    if (listing.markets[order.market].swaps !== undefined) return URGENT_PAUSE_NS_MAX;
+    const isReal = rules[order.market] !== undefined;
     if (isStopped(order)) return isReal ? URGENT_PAUSE_NS_MAX : PAUSE_NS_MAX;
     if (order.slice?.fired === undefined) return PAUSE_NS_MAX;
     return isReal ? CLOSE_PAUSE_NS_MAX : URGENT_PAUSE_NS_MAX;

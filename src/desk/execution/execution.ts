@@ -4,12 +4,12 @@ import type { DeskListing } from "../model/listing.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { VenueHealth } from "../model/venue-health.ts";
-import type { VenueOrderEvent, VenuePort } from "../model/venue-port.ts";
+import type { OutgoingOrder, VenueOrderEvent, VenuePort } from "../model/venue-port.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { ExecutionPolicy } from "./execution-policy.ts";
 import type { OrderPlan, OrderRecord, PlannedReplace } from "../model/order-record.ts";
-import { isOvertaken, outgoingOf, queryAt } from "./outgoing-order.ts";
+import { asSwap, isOvertaken, outgoingOf, queryAt } from "./outgoing-order.ts";
 import { isSettled } from "../model/order-status.ts";
 import { OrderTracker } from "./order-tracker.ts";
 import type { Outgoing } from "./outbox.ts";
@@ -337,9 +337,15 @@ export class Execution {
       case "submit":
         if (this.#isOvertaken(order, order.plan.worstTicks)) return this.#tracker.close(order, "canceled", "selfCross");
         this.#tracker.markSent(order);
-        port.submit(outgoingOf(order, this.orders.carriedBy(order)));
+        port.submit(this.#outgoingOf(order));
         host.onSent(order);
     }
+  }
+
+  #outgoingOf(order: OrderRecord): OutgoingOrder {
+    const outgoing = outgoingOf(order, this.orders.carriedBy(order));
+    const { swaps } = this.#options.listing.markets[order.plan.market];
+    return swaps === undefined ? outgoing : asSwap(outgoing, order.plan, swaps);
   }
 
   #isOvertaken(order: OrderRecord, priceTicks: Ticks): boolean {

@@ -3,7 +3,8 @@ import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { isImmediate, TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { OutgoingOrder } from "../model/venue-port.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import type { SwapTerms } from "../model/swap-terms.ts";
 
 /** A query's id is its time in milliseconds, because answers to an earlier epoch's queries may still arrive. */
 export function queryAt(nowNs: Nanos): number {
@@ -37,6 +38,17 @@ export function outgoingOf({ plan, clientOrderId, earlierLots }: OrderRecord, ca
     return { ...order, carries: { clientOrderId: carried.clientOrderId, triggerTicks } };
   }
   return reducesAccount === undefined ? order : { ...order, reducesAccount, stop, supersedes };
+}
+
+/** The order as a pool gets it. One that has waited at the desk for its price trades at once, or not at all. */
+export function asSwap(order: OutgoingOrder, { agent, part }: OrderPlan, terms: SwapTerms): OutgoingOrder {
+  const { mayReorganise, exitSlippageMillionths } = terms;
+  const hasWaited = part !== undefined && !isImmediate(order.timeInForce);
+  return {
+    ...order,
+    ...(hasWaited && { timeInForce: TimeInForce.IOC }),
+    ...(mayReorganise && { swap: { agent, exitSlippageMillionths } }),
+  };
 }
 
 /** Whether an order would trade with a closing order of the desk's that has left ahead of it, and so could not cancel it. */

@@ -8,6 +8,7 @@ import { FOR_HEDGE, FOR_UNWINDING, isOfHedgeRule } from "../model/order-label.ts
 import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import { mayRest } from "../model/right-of-way.ts";
+import type { PricedSwap } from "../order-path/pool-swaps.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 import { exitTicks, isTaking } from "../risk/exit-price.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
@@ -142,21 +143,21 @@ export class PairWorker {
     const { leg, side, opens } = step;
     const { agent, [leg]: market } = this.pair;
     const nowNs = this.#host.nowNs();
-    const limitTicks = this.#limitOf(gap, step);
-    if (limitTicks === undefined) {
+    const next = this.#nextOrder(gap, step);
+    if (next === undefined) {
       // Nothing was sent, so the next look need not pause.
       gap.failedLeg = leg;
       gap.failure = "the price has moved further than `slippage` allows";
       return;
     }
-    const qtyLots: Lots = Math.min(step.lots, listing.markets[market].listed.instrument.qtyLotsMax);
+    const qtyLots: Lots = Math.min(next.qtyLots, listing.markets[market].listed.instrument.qtyLotsMax);
     const outcome = this.#host.send({
       number: this.#host.path.risk.nextIntent(agent),
       agent,
       market,
       side,
       qtyLots,
-      limitTicks,
+      limitTicks: next.limitTicks,
       timeInForce: TimeInForce.IOC,
       reduceOnly: !opens,
       // Resting orders that hold the lots give way to a reduce-only order, while an exit would be cut to what they leave.
@@ -172,10 +173,10 @@ export class PairWorker {
   }
 
   /** Undefined if the order could not trade. What must be closed goes at the market once it is late. */
-  #limitOf(gap: Gap, { leg, side, opens, lots }: HedgeStep): Ticks | undefined {
+  #nextOrder(gap: Gap, { leg, side, opens, lots }: HedgeStep): PricedSwap | undefined {
     const { pair } = this;
     const order = { agent: pair.agent, market: pair[leg], side, qtyLots: lots };
-    if (leg === "lead" || (pair.isLate && !opens)) return this.#host.path.exits.attempt(order);
+    if (leg === "lead" || (pair.isLate && !opens)) return this.#host.path.exits.next(order, lots);
     const { bidTicks, askTicks } = this.#desk.references[order.market];
     const touchTicks = side === Side.buy ? askTicks : bidTicks;
     if (touchTicks === 0 || (opens && this.#obstacle(leg) !== undefined)) return undefined;
@@ -186,7 +187,7 @@ export class PairWorker {
       exitTicks(this.#desk, order) ?? touchTicks,
     ];
     const limitTicks = side === Side.buy ? Math.min(...bounds) : Math.max(...bounds);
-    return isTaking({ ...order, limitTicks }, this.#desk) ? limitTicks : undefined;
+    return isTaking({ ...order, limitTicks }, this.#desk) ? { qtyLots: lots, limitTicks } : undefined;
   }
 
   #fail(gap: Gap, leg: HedgeStep["leg"], failure: string): void {

@@ -6,7 +6,7 @@ import type { Leg } from "./order-leg.ts";
 import { reachAt } from "./right-of-way.ts";
 import type { Closer } from "./right-of-way.ts";
 import type { Level, TargetLevel } from "./slice.ts";
-import type { OutgoingOrder, RestingStop } from "./venue-port.ts";
+import type { OrderHandling, OutgoingOrder, RestingStop } from "./venue-port.ts";
 import type { ExitReason, OrderLabel } from "./order-label.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
@@ -51,6 +51,8 @@ export interface ContingentOrder {
   readonly label?: OrderLabel | undefined;
   /** IOC or FOK for a triggered leg that gets one attempt only. */
   readonly timeInForce?: TimeInForce | undefined;
+  /** At a pool: how its swaps are to be sent. */
+  readonly handling?: OrderHandling | undefined;
   /** When it ends by itself; never if left out. */
   readonly expiresNs?: Nanos | undefined;
   /** Whether it protects the present position only. Other exits that stand alone wait for the next one. */

@@ -3,6 +3,7 @@ import type { Instrument } from "../../model/instrument.ts";
 import type { Listed } from "../../model/listing.ts";
 import { AssetTable } from "../../model/listing.ts";
 import type { InstrumentTerms } from "./instrument-terms.ts";
+import type { SwapTerms } from "./swap-terms.ts";
 
 /** An instrument at a venue, as the desk names it. */
 export interface DeskMarket {
@@ -16,6 +17,8 @@ export interface DeskMarket {
   readonly terms?: InstrumentTerms | undefined;
   /** Its venue's highest fee rate, if known. */
   readonly feeMillionthsMax?: number | undefined;
+  /** Set if it is a pool. */
+  readonly swaps?: SwapTerms | undefined;
 }
 
 export interface DeskVenue {
@@ -25,6 +28,8 @@ export interface DeskVenue {
   /** How long a cancel takes by the venue's design, such as the wait for a block. */
   readonly cancelNs?: Nanos | undefined;
   readonly feeMillionthsMax?: number | undefined;
+  /** Set if its instruments are pools. */
+  readonly swaps?: SwapTerms | undefined;
   readonly termsOf?: (listed: Listed) => InstrumentTerms | undefined;
 }
 
@@ -42,10 +47,10 @@ export class DeskListing {
     this.cancelNs = venues.map(({ cancelNs = 0 }) => cancelNs);
     this.assets = new AssetTable(venues.flatMap(({ instruments }) => instruments));
     const markets: DeskMarket[] = [];
-    for (const [venue, { instruments, termsOf, feeMillionthsMax }] of venues.entries()) {
+    for (const [venue, { instruments, termsOf, feeMillionthsMax, swaps }] of venues.entries()) {
       for (const [index, instrument] of instruments.entries()) {
         const listed = this.assets.list(instrument, index);
-        markets.push({ number: markets.length, venue, listed, terms: termsOf?.(listed), feeMillionthsMax });
+        markets.push({ number: markets.length, venue, listed, terms: termsOf?.(listed), feeMillionthsMax, swaps });
       }
     }
     this.markets = markets;

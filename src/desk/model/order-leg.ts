@@ -1,4 +1,5 @@
 import type { Ticks } from "../../core/units.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import { trailedStop } from "./exits.ts";
 
@@ -20,4 +21,9 @@ export function trailedTrigger(leg: Leg, bestTicks: Ticks): Ticks | undefined {
   return side === Side.sell
     ? Math.max(triggerTicks, trailedStop(1, bestTicks, leg))
     : Math.min(triggerTicks, trailedStop(-1, bestTicks, leg));
+}
+
+/** A stop at the market that every price reaches. */
+export function reachedLeg(side: Side): Leg {
+  return { side, limitTicks: undefined, triggerTicks: side === Side.buy ? 1 : PRICE_TICKS_MAX };
 }

@@ -136,6 +136,12 @@ export class PositionPlan {
     this.#keep(this.#reduced(slice.lots, {}));
   }
 
+  /** Makes a slice of lots that have just come back without exits. */
+  cover(slice: Slice): void {
+    this.#state = { ...this.#state, slices: [...this.slices, slice] };
+    this.#keep(this.#reduced(slice.lots, { slices: [BARE] }));
+  }
+
   /** Lets the trailing stops, or that of one slice, follow a price. @returns whether any has moved */
   trail(bestTicks: Ticks, id?: number): boolean {
     let next: Slice[] | undefined;

@@ -30,6 +30,8 @@ export interface VenueFill extends VenueFee {
   readonly venueTimeNs: Nanos;
   /** The venue may still revert it, as a chain does in a reorganisation. A `FinalityEvent` follows. */
   readonly isProvisional?: boolean | undefined;
+  /** A reorganisation has brought it back after its order had ended. Any earlier fill of that order was reverted. */
+  readonly isRevived?: true;
   /** The exchange made this trade by itself. The fees of a liquidation include its charge. */
   readonly byExchange?: ExchangeClosing;
   /** Set by the desk: it sent no such order. The owner traded by hand, or the exchange did. */

@@ -27,6 +27,13 @@ export interface RestingStop {
   readonly targetTicks?: Ticks | undefined;
 }
 
+/** Whose a swap is. A wallet may end a failed exit before that is final, because it guards the same agent's next swaps. */
+export interface SwapOwner {
+  readonly agent: number;
+  /** How much worse than its quote it may trade, if it is an exit. */
+  readonly exitSlippageMillionths: number;
+}
+
 /** An order as it leaves the desk. */
 export interface OutgoingOrder {
   readonly market: number;
@@ -56,6 +63,8 @@ export interface OutgoingOrder {
    * coins are locked, and canceling either order cancels both. A refusal is of both.
    */
   readonly carries?: { readonly clientOrderId: string; readonly triggerTicks: Ticks } | undefined;
+  /** Set at a pool on a chain that may reorganise. */
+  readonly swap?: SwapOwner | undefined;
 }
 
 /** A working order's new terms. */

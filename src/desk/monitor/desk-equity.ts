@@ -12,6 +12,8 @@ import type { Portfolio } from "../portfolio/portfolio.ts";
 import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
 import { lastMidTicks } from "../risk/risk-desk.ts";
 import { rowsOf } from "../risk/scope.ts";
+import { largestSwap } from "../risk/swap-price.ts";
+import { Side } from "../../model/side.ts";
 import { AssetRates } from "./asset-rates.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
 import type { Position } from "../portfolio/position.ts";
@@ -192,14 +194,23 @@ export class DeskEquity implements DeskObserver {
   }
 
   #takePrices(): void {
-    const { references, rules } = this.#desk;
+    const { references, rules, listing } = this.#desk;
     for (let market = 0; market < references.length; market++) {
       const { bidTicks, askTicks } = references[market];
       if (bidTicks !== 0) this.#exits.long[market] = bidTicks;
       if (askTicks !== 0) this.#exits.short[market] = askTicks;
       if (rules[market] !== undefined) this.#keepLastPrice(market);
+      if (listing.markets[market].swaps !== undefined) this.#takeSwapPrice(market);
     }
     this.#rates.update(references);
+  }
+
+  /** A position in a pool is worth what a swap of its size would fetch, as far as the book shows the curve. */
+  #takeSwapPrice(market: number): void {
+    const { lots } = this.#portfolio.positions[market];
+    const side = lots > 0 ? Side.sell : Side.buy;
+    const swap = largestSwap(this.#desk.references[market], { side, lots: Math.abs(lots) });
+    if (swap !== undefined) (lots > 0 ? this.#exits.long : this.#exits.short)[market] = swap.averageTicks;
   }
 
   /** A suspended holding counts at its last price. An older journal has none, and then its cost stands in. */

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import { ANN, ASK_TICKS, BID_TICKS, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
+import type { PoolSwaps } from "../order-path/pool-swaps.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { HOUSE } from "../model/roster.ts";
 import { Portfolio } from "../portfolio/portfolio.ts";
@@ -102,7 +103,7 @@ test.each<Case>([
   Object.assign(desk.references[0], reference);
   for (const [side, priceTicks] of own) desk.ownPrices[0].add(side, priceTicks);
   const scope = desk.scopes.find("agent", "ann");
-  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, () => undefined) } as OrderPath;
+  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, {} as PoolSwaps, () => undefined) } as OrderPath;
   const intents = scope === undefined ? [] : [...flattenIntents(scope, path, 0)];
   expect(intents.map(({ side, qtyLots, limitTicks }) => ({ side, qtyLots, limitTicks }))).toEqual(wanted);
   expect(intents.filter((intent) => intent.agent !== ANN || intent.market !== 0)).toEqual([]);
@@ -120,7 +121,7 @@ function deskOfThreePositions(limits: Parameters<typeof riskStage>[0] = []) {
   portfolio.subAccounts[HOUSE].positions[0].trade(5, 100);
   portfolio.subAccounts[ANN].positions[0].trade(30, 100);
   portfolio.subAccounts[ANN].positions[1].trade(-20, 100);
-  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, () => undefined) } as OrderPath;
+  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, {} as PoolSwaps, () => undefined) } as OrderPath;
   const intents = () => [...flattenIntents(desk.scopes.portfolio, path, 0)];
   return { desk, intents, closedLots: () => intents().map(({ qtyLots }) => qtyLots) };
 }

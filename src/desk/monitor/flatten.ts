@@ -1,6 +1,6 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import { HOUSE } from "../model/roster.ts";
@@ -14,16 +14,26 @@ import { legsOf } from "../risk/pair-risk.ts";
  * there is it certain how much is left. Send each before taking the next, which is numbered after it.
  */
 export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): Generator<Intent> {
-  const { roster, listing, scopes, exposure } = path.risk.desk;
+  const { roster, listing, scopes } = path.risk.desk;
   for (const agent of roster.agents.keys()) {
     for (const market of listing.markets.keys()) {
       if (!scopes.of(market, agent).includes(scope)) continue;
-      if (exposure.working(agent, market, Side.buy) + exposure.working(agent, market, Side.sell) > 0) continue;
+      if (awaitsOrders(path.risk.desk, { agent, market })) continue;
       if (followsLead(path.risk.desk, scope, { agent, market })) continue;
       const intent = closingIntent(path, agent, market, nowNs);
       if (intent !== undefined) yield intent;
     }
   }
+}
+
+/** At a pool, an entry that was canceled or has failed stays open until that is final. An exit cannot wait so long. */
+export function awaitsOrders(
+  { exposure, listing }: RiskDesk,
+  { agent, market }: Pick<Intent, "agent" | "market">,
+): boolean {
+  const closingSide = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
+  if (exposure.working(agent, market, closingSide) > 0) return true;
+  return listing.markets[market].swaps === undefined && exposure.working(agent, market, oppositeOf(closingSide)) > 0;
 }
 
 /** Whether a position is a hedge that its rule takes down as the lead is closed. It stays if that cannot be closed. */
@@ -48,16 +58,17 @@ export function closingIntent(
   if (agent === HOUSE && risk.desk.rules[market]?.kind === "spot") return undefined;
   const { lots } = portfolio.subAccounts[agent].positions[market];
   const side = lots > 0 ? Side.sell : Side.buy;
-  const worstTicks = lots === 0 ? undefined : exits.attempt({ agent, market, side });
-  if (worstTicks === undefined) return undefined;
+  if (lots === 0) return undefined;
   const most = Math.min(Math.abs(lots), portfolio.listing.markets[market].listed.instrument.qtyLotsMax);
+  const next = exits.next({ agent, market, side, qtyLots: affordableLots(risk.desk, market, agent, side, most) });
+  if (next === undefined) return undefined;
   return {
     number: risk.nextIntent(agent),
     agent,
     market,
     side,
-    qtyLots: affordableLots(risk.desk, market, agent, side, most),
-    limitTicks: sparingOwn(risk.desk, market, side, worstTicks),
+    qtyLots: next.qtyLots,
+    limitTicks: sparingOwn(risk.desk, market, side, next.limitTicks),
     timeInForce: TimeInForce.IOC,
     isExit: true,
     madeNs: nowNs,

@@ -1,11 +1,13 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
-import { oppositeOf } from "../../model/side.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
+import { awaitsPoolPrice } from "../contingent/contingent-parts.ts";
 import type { ContingentOrders } from "../contingent/contingent-orders.ts";
 import { protectionOf } from "../contingent/protection.ts";
 import type { Protection } from "../contingent/protection.ts";
 import { HEDGED, JUMPED, QUOTED } from "../contingent/resting-stops.ts";
+import { isTriggered } from "../model/contingent-order.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
@@ -16,6 +18,8 @@ import { subjectOf } from "./market-text.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
 const GRACE_NS = 3 * NS_PER_SECOND;
+/** A swap is overdue after so many blocks. */
+const PATIENCE_BLOCKS = 3;
 const CLOSINGS: Readonly<Record<ExchangeClosing, string>> = {
   liquidation: "liquidated by the exchange",
   deleveraging: "closed by the exchange's auto-deleveraging",
@@ -23,11 +27,12 @@ const CLOSINGS: Readonly<Record<ExchangeClosing, string>> = {
   expiry: "settled by the exchange at the contract's expiry",
 };
 
-/** Tells people when a position at a real exchange lacks its stop there, or has been closed without the desk. */
+/** Tells people when a position at a real exchange lacks its stop there or has been closed without the desk, and when an exit at a pool waits. */
 export class PositionAlerts implements DeskObserver {
   readonly #path: OrderPath;
   readonly #contingent: ContingentOrders;
   readonly #raise: (cause: AlertCause) => void;
+  readonly #hasPools: boolean;
   /** By alert and position: since when its cause lasts. */
   #sinceNs = new Map<string, Nanos>();
   /** The agents and markets of which `stopWaits` has told. */
@@ -37,15 +42,16 @@ export class PositionAlerts implements DeskObserver {
     this.#path = path;
     this.#contingent = contingent;
     this.#raise = raise;
+    this.#hasPools = path.portfolio.listing.markets.some(({ swaps }) => swaps !== undefined);
   }
 
   onValued(nowNs: Nanos): void {
-    if (this.#path.accounts.followers.size === 0) return;
+    if (this.#path.accounts.followers.size === 0 && !this.#hasPools) return;
     const before = this.#sinceNs;
     this.#sinceNs = new Map();
     for (const protection of protectionOf(this.#contingent, this.#path)) {
       const subject = subjectOf(this.#path.risk.desk, protection.agent, protection.market);
-      for (const { name, detail } of this.#problemsOf(protection)) {
+      for (const { name, detail } of this.#problemsOf(protection, nowNs)) {
         const key = `${name} ${subject}`;
         const sinceNs = before.get(key) ?? nowNs;
         this.#sinceNs.set(key, sinceNs);
@@ -62,8 +68,16 @@ export class PositionAlerts implements DeskObserver {
     this.#toldWaiting.add(cause.subject);
   }
 
-  *#problemsOf(protection: Protection): Iterable<Pick<AlertCause, "name" | "detail">> {
+  *#problemsOf(protection: Protection, nowNs: Nanos): Iterable<Pick<AlertCause, "name" | "detail">> {
     const { market, lots, problem, stopLots, restingLots, onlyWaits } = protection;
+    const { swaps } = this.#path.portfolio.listing.markets[market];
+    if (swaps !== undefined) {
+      const obstacle = this.#obstacleAtPool(protection, nowNs - PATIENCE_BLOCKS * swaps.blockNs);
+      if (obstacle !== undefined)
+        yield { name: "exitBlocked", detail: `${this.#qtyText(market, lots)} are open: ${obstacle}` };
+      return;
+    }
+    if (this.#path.accounts.followers.size === 0) return;
     if (this.#contingent.stops.isJumped(protection))
       yield { name: "exitBlocked", detail: `${this.#qtyText(market, lots)} are open: ${JUMPED}` };
     else if (problem !== undefined && problem !== HEDGED && problem !== QUOTED)
@@ -79,6 +93,22 @@ export class PositionAlerts implements DeskObserver {
         name: "lotsWithoutStop",
         detail: `${this.#qtyText(market, bareLots)} of ${this.#qtyText(market, Math.abs(lots))} have no stop`,
       };
+  }
+
+  /** What an exit waits for, if that has not ended. Exits that fail are `ExitWatch`'s to report. */
+  #obstacleAtPool({ agent, market, lots }: Protection, overdueNs: Nanos): string | undefined {
+    const { execution, risk, exits } = this.#path;
+    const side = lots > 0 ? Side.sell : Side.buy;
+    const stops = [...this.#contingent.exitsOf(agent, market)].filter(isTriggered);
+    if (stops.some((stop) => stop.lots > 0 && awaitsPoolPrice(stop, stop.lots, this.#path))) return JUMPED;
+    const overdue = execution.orders.working.filter(
+      ({ plan, sentNs = Infinity }) =>
+        plan.agent === agent && plan.market === market && plan.side === side && sentNs < overdueNs,
+    );
+    if (overdue.some(({ plan }) => plan.cancelsOwn === true)) return "its swap has not been mined";
+    const isFlattening = risk.desk.scopes.of(market, agent).some(({ number }) => risk.desk.isFlattening[number]);
+    const isDue = isFlattening || exits.isStopping({ agent, market, side });
+    return isDue && overdue.length > 0 ? "another order holds its lots until its end is final" : undefined;
   }
 
   onInternalFill({ market, side, qtyLots, byExchange }: VenueFill, agent: number, cause: string): void {

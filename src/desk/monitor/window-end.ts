@@ -3,7 +3,7 @@ import { TimeInForce } from "../../model/order-flags.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { isClosing } from "../risk/trading-window.ts";
-import { closingIntent } from "./flatten.ts";
+import { awaitsOrders, closingIntent } from "./flatten.ts";
 import { TermsWatch } from "./terms-watch.ts";
 import type { AlertCause } from "./alert-book.ts";
 
@@ -36,11 +36,13 @@ export class WindowEnd {
   }
 
   #close(agent: number, market: number, nowNs: Nanos): void {
-    const { execution } = this.#path;
+    const { execution, risk } = this.#path;
     const working = execution.orders.working.filter(({ plan }) => plan.agent === agent && plan.market === market);
     // Immediate orders need no cancel.
     for (const { plan } of working) if (plan.timeInForce !== TimeInForce.IOC) execution.cancel(plan.number);
-    const intent = working.length > 0 ? undefined : closingIntent(this.#path, agent, market, nowNs);
+    const isPool = risk.desk.listing.markets[market].swaps !== undefined;
+    const mustWait = isPool ? awaitsOrders(risk.desk, { agent, market }) : working.length > 0;
+    const intent = mustWait ? undefined : closingIntent(this.#path, agent, market, nowNs);
     if (intent !== undefined) this.#path.onIntent(intent);
   }
 }

@@ -7,6 +7,8 @@ import type { OrderRecord } from "../model/order-record.ts";
 import { exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { opensHedge } from "../model/order-label.ts";
+import { hasMissed } from "../model/swap-terms.ts";
+import type { PoolSwaps, PricedSwap, WantedSwap } from "./pool-swaps.ts";
 
 type Exit = Pick<Intent, "agent" | "market" | "side"> & Partial<Pick<Intent, "qtyLots">>;
 
@@ -26,14 +28,40 @@ export class ExitWatch {
   attempts = 0;
   /** Whether a triggered stop needs this side clear of orders. Set by whoever holds the stops. */
   isStopping: (exit: Exit) => boolean = () => false;
+  readonly swaps: PoolSwaps;
   readonly #desk: RiskDesk;
   readonly #alarm: (alarm: ExecutionAlarm) => void;
   readonly #failures = new Map<number, Failures>();
   readonly #earlyAttempts = new Map<number, number>();
 
-  constructor(desk: RiskDesk, alarm: (alarm: ExecutionAlarm) => void) {
+  constructor(desk: RiskDesk, swaps: PoolSwaps, alarm: (alarm: ExecutionAlarm) => void) {
+    this.swaps = swaps;
     this.#desk = desk;
     this.#alarm = alarm;
+  }
+
+  /**
+   * The size and the worst price of the next attempt. Only a pool's may be smaller than the exit.
+   * @param valuedLots those that must be worth an exchange's smallest order at that price; the position if left out
+   */
+  next(exit: WantedSwap, valuedLots = Infinity): PricedSwap | undefined {
+    const { agent, market, side, qtyLots } = exit;
+    if (this.#desk.listing.markets[market].swaps !== undefined) return this.#nextSwap(exit);
+    const limitTicks = this.attempt({ agent, market, side, qtyLots: valuedLots });
+    return limitTicks === undefined ? undefined : { qtyLots, limitTicks };
+  }
+
+  #nextSwap(exit: WantedSwap): PricedSwap | undefined {
+    const swap = this.swaps.priced(exit);
+    if (this.swaps.mustWait(exit, swap)) return undefined;
+    if (this.swaps.isInDoubt(exit.market)) {
+      this.#fail(exit, "a reorganisation has revived an earlier swap, whose fill waits to be claimed");
+      return undefined;
+    }
+    // An exit with a limit of its own only waits for its price.
+    if (swap !== undefined || exit.limitTicks !== undefined || this.#awaitsFirstQuote(exit)) return swap;
+    this.#fail(exit, touchTicks(this.#desk, exit) === 0 ? "the pool has no price" : "its price is beyond collarMax");
+    return undefined;
   }
 
   /** The worst price for the next attempt; undefined, which counts as a failure, if it could not trade. */
@@ -61,12 +89,17 @@ export class ExitWatch {
     // At a real exchange this lasts seconds at most.
     if (reason === "reconciling" && this.#desk.rules[intent.market] !== undefined) return;
     if (this.#desk.exposure.held(intent.agent, intent.market) === 0 || opensHedge(intent)) return;
-    if (intent.isExit === true && isImmediate(intent.timeInForce)) this.#fail(intent, `denied as ${reason}`);
+    const isDue = isImmediate(intent.timeInForce) || this.#desk.listing.markets[intent.market].swaps !== undefined;
+    if (intent.isExit === true && isDue) this.#fail(intent, `denied as ${reason}`);
   }
 
-  onFinal({ plan, status, reason, filledLots }: OrderRecord): void {
+  onFinal(order: OrderRecord): void {
+    const { plan, status, reason, filledLots } = order;
     if (opensHedge(plan)) return;
+    const isSwap = this.#desk.listing.markets[plan.market].swaps !== undefined;
+    if (isSwap) this.swaps.onFinal(order);
     if (filledLots > 0) this.#failures.delete(this.#keyOf(plan));
+    else if (isSwap && plan.cancelsOwn === true) this.#onFailedSwap(order);
     else if (plan.cancelsOwn === true && isImmediate(plan.timeInForce))
       this.#fail(plan, `${status} as ${reason}`).wasRejected ||= status === "rejected";
     // An agent's own close counts if the venue refuses it, but not if it only misses its price.
@@ -77,10 +110,18 @@ export class ExitWatch {
     }
   }
 
-  /** Whether a real exchange's first quote may still come in time. That is no failure. */
+  /** A take-profit that only misses its price has not failed, and neither has a swap that the desk took back. */
+  #onFailedSwap(order: OrderRecord): void {
+    const { plan, status, reason, isUnwanted } = order;
+    const isRefused = status === "rejected" && !hasMissed(order);
+    if (isRefused || (isImmediate(plan.timeInForce) && !isUnwanted)) this.#fail(plan, `${status} as ${reason}`);
+  }
+
+  /** Whether the first quote of a real exchange or a pool may still come in time. That is no failure. */
   #awaitsFirstQuote(exit: Exit): boolean {
-    const { rules, references } = this.#desk;
-    if (rules[exit.market] === undefined || references[exit.market].updatedNs > -Infinity) return false;
+    const { rules, references, listing } = this.#desk;
+    const isRemote = (rules[exit.market] ?? listing.markets[exit.market].swaps) !== undefined;
+    if (!isRemote || references[exit.market].updatedNs > -Infinity) return false;
     const attempts = (this.#earlyAttempts.get(this.#keyOf(exit)) ?? 0) + 1;
     this.#earlyAttempts.set(this.#keyOf(exit), attempts);
     return attempts <= EARLY_ATTEMPTS_MAX;

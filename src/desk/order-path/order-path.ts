@@ -32,6 +32,7 @@ import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
 import { planOf, stopPlanOf } from "./order-plan.ts";
 import type { StopTerms } from "./order-plan.ts";
+import { PoolSwaps } from "./pool-swaps.ts";
 import { PathMemory } from "./path-memory.ts";
 import { openLotsOf, yieldedLots, yieldedUnits, yieldingOrders } from "./yielding-orders.ts";
 
@@ -96,7 +97,13 @@ export class OrderPath {
     });
     const { risk, portfolio } = options;
     const { execution } = this;
-    this.exits = new ExitWatch(risk.desk, (alarm) => options.observers.onAlarm(alarm));
+    const swaps = new PoolSwaps({
+      desk: risk.desk,
+      orders: execution.orders,
+      quarantine: portfolio.quarantine,
+      nowNs: () => options.host.nowNs,
+    });
+    this.exits = new ExitWatch(risk.desk, swaps, (alarm) => options.observers.onAlarm(alarm));
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders });
     this.inner = new InnerTrades({ ...options, execution, books: this.#books });
     this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.inner });

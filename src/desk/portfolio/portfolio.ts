@@ -249,7 +249,8 @@ function whyNotBooked(known: KnownOrder | undefined, fill: VenueFill): Quarantin
   if (known?.expected === undefined) return "unknownOrder";
   const { expected, filledLots } = known;
   if (expected.market !== fill.market || expected.side !== fill.side) return "notAsOrdered";
-  return filledLots + fill.qtyLots > expected.qtyLots ? "moreThanOrdered" : undefined;
+  const standingLots = fill.isRevived === true ? 0 : filledLots;
+  return standingLots + fill.qtyLots > expected.qtyLots ? "moreThanOrdered" : undefined;
 }
 
 /** A fill's unique key within its venue. */

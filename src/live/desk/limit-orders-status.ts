@@ -1,5 +1,8 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import type { Orders } from "../../desk/execution/orders.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
+import { type ContingentOrder, isPartOf, isWaitingLimit } from "../../desk/model/contingent-order.ts";
+import type { OrderPlan } from "../../desk/model/order-record.ts";
 import { mayRest } from "../../desk/model/right-of-way.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
@@ -14,29 +17,55 @@ export interface LimitOrdersStatus extends Pick<HoldingStatus, "agent" | "venue"
   readonly highestPrice: string;
 }
 
-/** The limit orders that the desk has sent, without the positions' take-profits. */
-export function limitOrdersOf(orders: Orders, portfolio: Portfolio): LimitOrdersStatus[] {
+interface LimitOrder extends Pick<OrderPlan, "agent" | "market" | "side"> {
+  readonly priceTicks: Ticks;
+  readonly leavesLots: Lots;
+}
+
+/**
+ * The limit orders that the desk has sent, without the positions' take-profits.
+ * @param waiting the desk's contingent orders, of which the limit orders at pools are listed too
+ */
+export function limitOrdersOf(
+  orders: Orders,
+  portfolio: Portfolio,
+  waiting: readonly ContingentOrder[] = [],
+): LimitOrdersStatus[] {
   const { listing, subAccounts } = portfolio;
-  const limits = orders.working.filter(
-    ({ plan }) => mayRest(plan) && exitReasonOf({ liquidity: "maker" }, plan) === undefined,
-  );
-  const groups = Map.groupBy(limits, ({ plan }) => `${plan.agent} ${plan.market} ${plan.side}`);
+  const kept = waiting.filter((order) => isWaitingLimit(order) && listing.markets[order.market].swaps !== undefined);
+  const sent = orders.working.filter(({ plan }) => {
+    const isKept = kept.some((order) => isPartOf(plan.part, order));
+    return mayRest(plan) && !isKept && exitReasonOf({ liquidity: "maker" }, plan) === undefined;
+  });
+  const limits: LimitOrder[] = [
+    ...sent.map((order) => {
+      const { plan } = order;
+      // Books that are read from a journal count fills only in the portfolio.
+      const filledLots = orders.idsOf(order).reduce((sum, id) => sum + portfolio.filledLots(plan.market, id), 0);
+      return { ...plan, priceTicks: plan.limitTicks ?? plan.worstTicks, leavesLots: plan.qtyLots - filledLots };
+    }),
+    ...kept.map(({ agent, market, legs: [{ side, limitTicks = 0 }], lots }) => ({
+      agent,
+      market,
+      side,
+      priceTicks: limitTicks,
+      leavesLots: lots,
+    })),
+  ];
+  const groups = Map.groupBy(limits, ({ agent, market, side }) => `${agent} ${market} ${side}`);
   return Array.from(groups.values(), (group) => {
-    const { agent, market, side } = group[0].plan;
+    const [{ agent, market, side }] = group;
     const { venue, listed } = listing.markets[market];
     const { symbol, tick, lot } = listed.instrument;
-    const prices = group.map(({ plan }) => plan.limitTicks ?? plan.worstTicks);
-    const sentLots = group.reduce((sum, { plan }) => sum + plan.qtyLots, 0);
-    // Books that are read from a journal count fills only in the portfolio.
-    const ids = group.flatMap((order) => orders.idsOf(order));
-    const filledLots = ids.reduce((sum, id) => sum + portfolio.filledLots(market, id), 0);
+    const prices = group.map(({ priceTicks }) => priceTicks);
+    const leavesLots = group.reduce((sum, order) => sum + order.leavesLots, 0);
     return {
       agent: subAccounts[agent].name,
       venue: listing.venues[venue],
       symbol,
       side: SIDE_NAMES[side],
       count: group.length,
-      qty: formatOnGrid(sentLots - filledLots, lot),
+      qty: formatOnGrid(leavesLots, lot),
       lowestPrice: formatOnGrid(Math.min(...prices), tick),
       highestPrice: formatOnGrid(Math.max(...prices), tick),
     };

@@ -3,6 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
+import type { Services } from "../../kernel/outside.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
+import { publicCandleService } from "../exchange-link/candle-service.ts";
 import { isExchangeMarket } from "../exchange-link/exchange-journal.ts";
 import type { Hello } from "../session/handshake.ts";
 import type { Address, OpenedSession } from "../session/open-session.ts";
@@ -26,12 +30,15 @@ export interface ServedVenuesOptions {
 /** A desk's sessions with the venues of a market that `tradeswarm serve` runs. */
 export class ServedVenues implements DeskVenues {
   readonly endNs: Nanos;
+  readonly services: Services;
   readonly #names: readonly string[];
   readonly #options: ServedVenuesOptions;
   readonly #opened: { readonly identity: Identity; readonly session: OpenedSession }[] = [];
 
-  constructor({ venues, duration }: Scenario, options: ServedVenuesOptions) {
+  constructor(scenario: Scenario, options: ServedVenuesOptions) {
+    const { venues, duration } = scenario;
     this.endNs = duration;
+    this.services = { [CANDLE_SERVICE]: publicCandleService(exchangesOf(scenario)) };
     this.#names = venues.map(({ name }) => name);
     this.#options = options;
   }

@@ -67,6 +67,7 @@ export async function checkAccount(
       throw new UserError(
         `the key may withdraw or transfer funds (${facts.withdrawalRights.join(", ")}): create one that can only read and trade`,
       );
+    if (facts.whyUnfit !== undefined) throw new UserError(facts.whyUnfit);
     const problems = instruments.flatMap((instrument) => differences(instrument, facts));
     if (problems.length > 0) throw new UserError("the scenario's instruments are not the exchange's", { problems });
     return { ...access, connector, facts };

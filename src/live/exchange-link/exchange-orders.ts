@@ -82,7 +82,7 @@ export class ExchangeOrders {
     if (typeof request === "string")
       return this.refuse(clientOrderId, { reason: request, isRetryable: false, isOrdinary: true });
     const reason = REMAINDERS[request.timeInForce];
-    // A swap that fails on a chain has cost gas, and is not sent again.
+    // A swap that fails on a chain has cost gas, so it is no remainder that may simply be sent again.
     if (reason !== undefined && connector.filters !== undefined)
       remember(this.#immediate, clientOrderId, { reason, isClamped: limitTicks !== order.limitTicks });
     const answer = await connector.submit(
@@ -256,7 +256,8 @@ export class ExchangeOrders {
     if (status === "open" || status === "filled") return tell({ kind: "accepted", clientOrderId });
     const immediate = this.#immediate.get(clientOrderId);
     if (immediate?.isClamped === true) bands.doubt(market);
-    tell({ kind: status, clientOrderId, filledLots, ...(immediate && { reason: immediate.reason }) });
+    const reason = immediate?.reason ?? order.reason;
+    tell({ kind: status, clientOrderId, filledLots, ...(reason !== undefined && { reason }) });
   }
 
   async #onFailure(order: OutgoingOrder, error: unknown): Promise<void> {

@@ -170,6 +170,7 @@ export class ExchangeTerms {
       ...(isExit(order) && { isExit: true }),
       ...(this.options.isShared === true && !isExit(order) && { sparesOwn: true }),
       ...(reduces && { reduceOnly: true }),
+      ...(order.swap && { owner: order.swap }),
       ...(carries && {
         carries: {
           clientOrderId: this.exchangeId(carries.clientOrderId),
@@ -207,6 +208,7 @@ export class ExchangeTerms {
       ...(fill.clientOrderId?.startsWith(this.flattenPrefix) === true && { isFlatten: true }),
       ...(byExchange && { byExchange }),
       ...(fill.isProvisional && { isProvisional: true }),
+      ...(fill.isRevived && { isRevived: true }),
       ...(fill.isBustable && { isBustable: true }),
       ...(fill.bustOf !== undefined && { bustOf: this.deskId({ ...fill, clientOrderId: fill.bustOf }) }),
     };

@@ -127,6 +127,7 @@ export function makeOnTrial(scenario: Scenario, spec: Scenario["agents"][number]
     markets,
     factories: new Map([[spec.file, create]]),
     isolation: BACKTEST_ISOLATION,
+    admitsUnable: true,
   });
   return maker.make(spec).agents[0];
 }

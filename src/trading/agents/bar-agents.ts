@@ -18,6 +18,7 @@ import { type BarWitness, DeskPort } from "./desk-port.ts";
 import type { DeskQuestions } from "./desk-questions.ts";
 import type { PurchaseHost } from "./held-purchases.ts";
 import { HeldPurchases } from "./held-purchases.ts";
+import { poolNotices } from "./pool-orders.ts";
 import { StrategyMemory } from "./strategy-memory.ts";
 import { DeskOwnData } from "../own-data/desk-own-data.ts";
 import { DeskSwarm } from "../swarm/desk-swarm.ts";
@@ -161,6 +162,7 @@ export class BarAgents {
     for (const give of this.#lateHolds) give();
     if (this.#strategies.size > 0) this.#desk.record.met("position-exits");
     for (const text of this.#desk.options.notices ?? []) this.#desk.record.notice(text);
+    for (const text of poolNotices(this.#desk.options.listing)) this.#desk.record.notice(text);
     for (const text of this.#venueHints) this.#desk.record.notice(text);
     if (this.#strategies.size < 2 || this.#withoutCapital.length === 0) return;
     if (this.#desk.options.budgetUnits !== undefined) return;

@@ -28,6 +28,7 @@ import { OwnTakers } from "./own-takers.ts";
 import { type FloodWatch, sharedTables } from "./flood-watch.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { NettedOrders } from "./netted-orders.ts";
+import { lotsToKeepAtPool } from "./pool-orders.ts";
 import { Reserves } from "./reserves.ts";
 import { RoomForStops } from "./room-for-stops.ts";
 import { WaitingOrders } from "./waiting-orders.ts";
@@ -234,8 +235,10 @@ export class DeskAgents {
     if (strategies.benched.has(agent)) return this.#direct.start(agent, market, request);
     if (isSound && isPlain && this.#netted.hold(agent, market, request)) return;
     this.#netted.release(agent, market);
+    const keptLots = isSound && isPlain ? lotsToKeepAtPool(this.#dependencies, { agent, market }, request) : 0;
     // An empty or invalid request still becomes an intent, so that its denial is recorded.
     if (!isSound) this.#direct.start(agent, market, { ...request, qtyLots: 0 });
+    else if (keptLots > 0) this.#waiting.startAtPool({ agent, market }, { ...request, qtyLots: keptLots });
     else if (isPlain && this.#room.mustWait({ agent, market }, request))
       this.#waiting.startLimit({ agent, market }, request);
     else if (isPlain) this.#direct.start(agent, market, request);

@@ -40,12 +40,14 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   /** By venue, so that one that is out holds up no other. */
   readonly #queues = new Map<string, QuestionQueue>();
   readonly #funding = new Map<Market, AnnouncedRates>();
+  readonly #hasPools: boolean;
 
   constructor(desk: DeskAgentsDependencies, questions: DeskQuestions) {
     const { bars } = desk.options;
     this.#desk = desk;
     this.#questions = questions;
     this.originMs = bars?.originMs ?? 0;
+    this.#hasPools = desk.options.listing.markets.some(({ swaps }) => swaps !== undefined);
     this.ask = bars?.source === "candles" ? (question, onAnswer) => this.#ask(question, onAnswer) : undefined;
   }
 
@@ -97,9 +99,21 @@ export class DeskBars implements BarFeedHost, DeskObserver {
       this.#funding
         .get(this.#desk.options.markets[event.market])
         ?.announce(this.originMs + event.nextNs / NS_PER_MILLISECOND, event.rate);
-    if (event.kind !== "trade") return;
+    if (event.kind !== "trade" && event.kind !== "quote") return;
     const market = this.#desk.options.markets[event.market];
-    for (const feed of this.#feeds.values()) feed.onTrade(market, event.priceTicks, event.qtyLots);
+    const isTrade = event.kind === "trade";
+    const priceTicks = this.#poolTicksAt(event.market) || (isTrade ? event.priceTicks : 0);
+    if (priceTicks === 0) return;
+    for (const feed of this.#feeds.values()) feed.onTrade(market, priceTicks, isTrade ? event.qtyLots : 0);
+  }
+
+  poolTicks(market: Market): number {
+    return this.#hasPools ? this.#poolTicksAt(this.#desk.options.markets.indexOf(market)) : 0;
+  }
+
+  #poolTicksAt(market: number): number {
+    const { listing, references } = this.#desk.path.risk.desk;
+    return listing.markets[market].swaps === undefined ? 0 : Math.round(midHalfTicks(references[market]) / 2);
   }
 
   nowMs(): number {

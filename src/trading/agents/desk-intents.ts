@@ -37,6 +37,13 @@ export class DeskIntents {
     return this.#dependencies.strategies.preview(this.#intentOf(agent, market, terms, signal));
   }
 
+  /** A preview that counts as the verdict, if it allows any lots: the order will wait at the desk. @returns those lots */
+  vet(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): Lots {
+    const verdict = this.preview(agent, market, terms, signal);
+    if (this.#judged !== undefined && verdict.lots > 0) this.#judged.verdict ??= verdict;
+    return verdict.lots;
+  }
+
   /** The lots that the limits would allow, whatever the cash. */
   lotsWithinCaps(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): Lots {
     const intent = this.#intentOf(agent, market, terms, signal);

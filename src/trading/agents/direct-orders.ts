@@ -5,6 +5,7 @@ import { fillableLots } from "../../desk/execution/replace.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import { type Claim, isQuote } from "../../desk/model/order-label.ts";
 import { type OrderRecord, type ReplaceOutcome, isRestingOfStrategy } from "../../desk/model/order-record.ts";
+import { reachedLeg } from "../../desk/model/order-leg.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
@@ -12,9 +13,7 @@ import { exceedsNet } from "../../desk/order-path/opposite-holders.ts";
 import { closesAtMarket, exitTicks, isTaking, maySendRemainder } from "../../desk/risk/exit-price.ts";
 import { ordersInTheWay } from "../../desk/risk/in-the-way.ts";
 import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
-import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { type DirectOrder, asItRests, pendingOf, reasonOfEnd } from "./direct-order.ts";
@@ -46,12 +45,7 @@ export class DirectOrders implements DeskObserver {
   start(agent: number, market: number, request: OrderRequest, nettedLots = 0): void {
     if (nettedLots === 0 && this.#lacksFundsToClose(agent, market, request)) {
       // A stop that is already reached frees the funds, and waits for them.
-      const leg = {
-        side: request.side,
-        limitTicks: undefined,
-        triggerTicks: request.side === Side.buy ? 1 : PRICE_TICKS_MAX,
-      };
-      return this.#waiting.start(agent, market, { ...request, reduceOnly: true }, [leg]);
+      return this.#waiting.start(agent, market, { ...request, reduceOnly: true }, [reachedLeg(request.side)]);
     }
     const isNetted = nettedLots > 0;
     const terms = isNetted ? { ...request, qtyLots: request.qtyLots - nettedLots } : request;

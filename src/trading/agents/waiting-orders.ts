@@ -9,7 +9,7 @@ import type { ContingentOrder, MergedExit } from "../../desk/model/contingent-or
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
-import type { Leg } from "../../desk/model/order-leg.ts";
+import { type Leg, reachedLeg } from "../../desk/model/order-leg.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import { splitMergedFill } from "../../desk/model/split-fill.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
@@ -36,7 +36,7 @@ const KEPT_STOPS_MAX = 100;
 interface WaitingOrder extends AgentOrder {
   readonly wantedLots: number;
   /** What its agent has been told is left of it, once it has had a fill. */
-  toldLots?: number;
+  toldLots?: number | undefined;
   /** Whether it stands for the exits of an entry order. */
   readonly isBracket: boolean;
 }
@@ -60,12 +60,13 @@ export class WaitingOrders implements DeskObserver {
     dependencies.kill.listeners.add((entry) => this.#onKill(entry));
   }
 
-  /** A kill that ends entries also cancels the strategies' stop entries. One that would close a position stays as long as that does. */
+  /** A kill that ends entries also cancels the strategies' waiting entries. One that would close a position stays as long as that does. */
   #onKill(kill: SwitchEntry): void {
     if (kill.kind !== "killEngaged" || !endsPurchases(kill)) return;
-    const { scopes, exposure } = this.#dependencies.path.risk.desk;
+    const { scopes, exposure, listing } = this.#dependencies.path.risk.desk;
     for (const { number, agent, market, legs, label, isExit, active } of this.contingent.all) {
-      const isStopEntry = label?.joins !== undefined && !isExit && active === undefined;
+      const waits = active === undefined || listing.markets[market].swaps !== undefined;
+      const isStopEntry = label?.joins !== undefined && !isExit && waits;
       const isInScope = scopes.of(market, agent).some(({ kind, name }) => kind === kill.scope && name === kill.name);
       const protects = kill.grade !== "flatten" && legs.some(({ side }) => exposure.closable(agent, market, side) > 0);
       if (!isStopEntry || !isInScope || protects) continue;
@@ -87,19 +88,14 @@ export class WaitingOrders implements DeskObserver {
     return this.of(agent).isFull;
   }
 
-  start(
-    agent: number,
-    market: number,
-    { orderId, qtyLots, reduceOnly = false, timeInForce, exits, label }: OrderRequest,
-    legs: readonly Leg[],
-  ): void {
+  start(agent: number, market: number, request: OrderRequest, legs: readonly Leg[]): void {
+    const { orderId, qtyLots, reduceOnly = false, timeInForce, exits, label } = request;
     const contingent = this.of(agent);
     if (contingent.isFull) {
       const { side, limitTicks } = legs[0];
       this.#reports.denied({ agent, market, side, limitTicks, qtyLots }, orderId, "tooManyWorking");
       return;
     }
-    const { nowNs, options } = this.#dependencies;
     // A stop at the market is immediate anyway, and as an exit it is repeated.
     const isOnce =
       timeInForce === TimeInForce.FOK || (timeInForce === TimeInForce.IOC && legs[0].limitTicks !== undefined);
@@ -112,21 +108,56 @@ export class WaitingOrders implements DeskObserver {
       ...(exits !== undefined && !reduceOnly && { exits }),
       label,
       ...(isOnce && { timeInForce }),
-      ...(timeInForce === TimeInForce.DAY && {
-        expiresNs: nextDayEndNs(nowNs(), options.listing.markets[market].terms?.dayEnd ?? options.dayEndNs),
-      }),
+      ...this.#lastingTerms(market, request),
     });
     this.#agentOrders.add(order.number, { agent, orderId, wantedLots: qtyLots, isBracket: false });
     this.#report(order, "accepted");
   }
 
-  /** An order has fallen short. If it was a `close` at an exchange, the position's plan offers the rest until it is gone. */
+  /** Takes an order of `lotsToKeepAtPool`. One at the market goes as an exit whose stop has been reached. */
+  startAtPool(holder: Holder, request: OrderRequest): void {
+    const { orderId, side, limitTicks, qtyLots: lots, filledLots = 0, exits, label } = request;
+    const contingent = this.of(holder.agent);
+    const isAtMarket = limitTicks === undefined;
+    const isExit = isAtMarket || request.reduceOnly === true;
+    if (contingent.isFull) return this.#reports.denied({ ...request, ...holder }, orderId, "tooManyWorking");
+    const order = contingent.hold({
+      ...holder,
+      legs: [isAtMarket ? reachedLeg(side) : { side, triggerTicks: undefined, limitTicks }],
+      lots,
+      label,
+      isExit,
+      ...(isExit ? { endsWhenFlat: true } : { exits }),
+      ...this.#lastingTerms(holder.market, request),
+    });
+    // Its agent has set no trigger, and so is not told of one.
+    if (isAtMarket) contingent.release(order);
+    const known = { agent: holder.agent, orderId, wantedLots: filledLots + lots, isBracket: false };
+    this.#agentOrders.add(order.number, known);
+    this.#report(order, "accepted");
+  }
+
+  /** When an order ends by itself, and how a pool is to get its swaps. */
+  #lastingTerms(market: number, request: OrderRequest): Pick<ContingentOrder, "expiresNs" | "handling"> {
+    const { nowNs, options } = this.#dependencies;
+    const { terms, swaps } = options.listing.markets[market];
+    const { isHidden, priorityFeeGwei, expireTimeNs } = (swaps && request.handling) ?? {};
+    const isForDay = request.timeInForce === TimeInForce.DAY;
+    const expiresNs = isForDay ? nextDayEndNs(nowNs(), terms?.dayEnd ?? options.dayEndNs) : expireTimeNs;
+    const hasHandling = isHidden === true || priorityFeeGwei !== undefined;
+    return {
+      ...(expiresNs !== undefined && { expiresNs }),
+      ...(hasHandling && { handling: { isHidden, priorityFeeGwei } }),
+    };
+  }
+
+  /** An order has fallen short. If it was a `close` at an exchange or a pool, the position's plan offers the rest until it is gone. */
   finishClose(holder: Holder, { isClose, side }: OrderRequest): void {
     if (isClose !== true) return;
     const { agent, market } = holder;
-    const { rules, exposure } = this.#dependencies.strategies.pathOf(agent).risk.desk;
-    if (rules[market] !== undefined && exposure.closable(agent, market, side) > 0)
-      this.of(agent).plans.close(holder, "close");
+    const { rules, exposure, listing } = this.#dependencies.strategies.pathOf(agent).risk.desk;
+    const mayFallShort = (rules[market] ?? listing.markets[market].swaps) !== undefined;
+    if (mayFallShort && exposure.closable(agent, market, side) > 0) this.of(agent).plans.close(holder, "close");
   }
 
   /** Takes a new limit order whose lots the position's exits need at the exchange. */
@@ -159,7 +190,7 @@ export class WaitingOrders implements DeskObserver {
     if (old === undefined || known === undefined || !isWaitingLimit(old)) return false;
     const { path, record } = this.#dependencies;
     const wantedLots = qtyLots - (known.wantedLots - old.lots);
-    const roomLots = old.mayOpen === true ? Infinity : Math.max(1, heldLots(old, path));
+    const roomLots = old.mayOpen === true || !old.isExit ? Infinity : Math.max(1, heldLots(old, path));
     const isTooSmall = wantedLots > 0 && wantedLots < leastLotsAt(path.risk.desk, old.market, priceTicks);
     if (isTooSmall || wantedLots > roomLots) record.met("checked-replaces");
     if (priceTicks < 1 || qtyLots < 1) this.#reports.refused(old, orderId, "invalidIntent");
@@ -197,7 +228,13 @@ export class WaitingOrders implements DeskObserver {
     const order = { orderId: known.orderId, leavesLots: wanted.leavesLots, filledLots: known.wantedLots - old.lots };
     this.#agentOrders.delete(old.number);
     this.contingent.cancel(old.number);
-    this.keepLimit(terms, order);
+    if (this.#dependencies.options.listing.markets[old.market].swaps === undefined) this.keepLimit(terms, order);
+    else {
+      const { number: _number, active: _active, ...kept } = old;
+      const legs = [{ ...old.legs[0], limitTicks: wanted.priceTicks }];
+      const { number } = this.contingent.hold({ ...kept, legs, lots: order.leavesLots });
+      this.#agentOrders.add(number, { ...known, wantedLots: order.filledLots + order.leavesLots, toldLots: undefined });
+    }
     this.#reports.order(
       terms,
       { status: "replaced", qtyLots: order.filledLots + order.leavesLots, ...order },

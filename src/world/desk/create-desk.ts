@@ -3,7 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import type { Topics } from "../../agents/topics.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
 import type { DeskJournal } from "../../desk/journal/desk-journal.ts";
-import { DeskListing } from "../../desk/model/listing.ts";
+import { DeskListing, type DeskMarket } from "../../desk/model/listing.ts";
 import type { LimitName, LimitSetting } from "../../desk/model/limits.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import { Roster } from "../../desk/model/roster.ts";
@@ -26,7 +26,7 @@ import { ownBudgetsOf, strategySettingOf } from "./strategy-setting.ts";
 import { rateLimitsOf } from "./published-rates.ts";
 import type { PeerRouter } from "../../agents/swarm/peers/peer-router.ts";
 import { ensembleOptionsOf } from "./ensemble-options.ts";
-import { exchangesOf, isSpotExchange, liveBooksOf, whyNoBookAt } from "../scenario/exchange-venues.ts";
+import { exchangesOf, isSpotExchange, liveBooksOf, swapTermsOf, whyNoBookAt } from "../scenario/exchange-venues.ts";
 import { originMsOf } from "../scenario/origin-of.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Rules } from "../../core/rules.ts";
@@ -79,6 +79,7 @@ export function createDesk(
         100 * Math.max(...[fees, ...fees.tiers].flatMap(({ makerBps, takerBps }) => [makerBps, takerBps])),
       ),
       cancelNs: localChain?.blockTime,
+      swaps: rules?.["pool-orders"] === false ? undefined : swapTermsOf(scenario.venues[place]),
       instruments: markets.filter(({ venue }) => venue === name).map(({ instrument }) => instrument),
     })),
   );
@@ -152,7 +153,7 @@ export function createDesk(
         takerMillionths: Math.round(fees.takerBps * 100),
       })),
     },
-    bars: { originMs: originMsOf(scenario), source: barSourceOf(scenario, openVenue), seed: scenario.seed },
+    bars: { originMs: originMsOf(scenario), source: barSourceOf(scenario, openVenue, listing), seed: scenario.seed },
     journal,
     topics,
     peers,
@@ -166,8 +167,16 @@ export function createDesk(
   return desk;
 }
 
-function barSourceOf(scenario: Scenario, openVenue: OpenVenue): "candles" | "trades" | "simulation" {
+function barSourceOf(
+  scenario: Scenario,
+  openVenue: OpenVenue,
+  { markets }: DeskListing,
+): "candles" | "trades" | "simulation" {
   if (exchangesOf(scenario).length > 0 && openVenue !== openSimulatedVenue) return "candles";
+  // A desk on paper trades at a copy of a real pool, and reads the candles itself.
+  const isCopyOfPool = ({ venue, swaps }: DeskMarket): boolean =>
+    swaps !== undefined && scenario.venues[venue].localChain === undefined && exchangesOf(scenario).length === 0;
+  if (markets.some(isCopyOfPool)) return "candles";
   const isReal =
     scenario.recorded !== undefined || liveBooksOf(scenario).length > 0 || scenario.date?.includes("T") === true;
   return isReal ? "trades" : "simulation";

@@ -54,6 +54,7 @@ export function prepareDesk(scenario: Scenario, options: PrepareDeskOptions): De
     factories,
     isolation,
     isSupervised: true,
+    admitsUnable: options.rules?.["able-strategies"] === false,
   });
   for (const { spec: group } of groupsOf(scenario)) {
     if (group.desk !== name) continue;

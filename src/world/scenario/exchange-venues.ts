@@ -2,6 +2,12 @@ import type { Finding } from "./finding.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import type { Scenario } from "./schema.ts";
 import { DECIMAL, TICKER } from "./fields.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { SwapTerms } from "../../desk/model/swap-terms.ts";
+
+const EXIT_SLIPPAGE_BPS = 300;
+/** The slowest among the chains that a wallet knows. */
+const ETHEREUM_BLOCK_NS = 12 * NS_PER_SECOND;
 
 /** The venues that are real exchanges. */
 export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
@@ -22,7 +28,7 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
               base,
               quote,
               ...(described && { described }),
-              ...(fix && { tick, lot }),
+              ...((fix ?? wallet) !== undefined && { tick, lot }),
               ...(via && { via }),
               ...(sharesOf !== undefined && { sharesOf }),
             })),
@@ -47,6 +53,18 @@ export function whyNoBookAt({
   if (wallet !== undefined || localChain !== undefined) return `${name} has pools, and a pool has no order book`;
   if ((fix?.feed ?? exchange) === "databento") return "databento sends only the best prices: use databento-depth";
   return undefined;
+}
+
+/** @returns undefined unless the venue's instruments are pools */
+export function swapTermsOf(venue: Scenario["venues"][number]): SwapTerms | undefined {
+  const { exchange, wallet, localChain, exitSlippageBps = EXIT_SLIPPAGE_BPS } = venue;
+  if (wallet === undefined && localChain === undefined) return undefined;
+  return {
+    exitSlippageMillionths: Math.round(100 * exitSlippageBps),
+    blockNs: localChain?.blockTime ?? ETHEREUM_BLOCK_NS,
+    // On paper a venue keeps its wallet, and loses its exchange.
+    mayReorganise: exchange !== undefined,
+  };
 }
 
 /** The books that follow a real market in paper trading. */
@@ -141,6 +159,8 @@ function checkWallets({ venues }: Scenario): Finding[] {
   return venues.flatMap((venue, index): Finding[] => {
     const { exchange = "", wallet } = venue;
     const at = (field: string, message: string): Finding[] => [{ path: ["venues", index, field], message }];
+    if (venue.exitSlippageBps !== undefined && swapTermsOf(venue) === undefined)
+      return at("exitSlippageBps", "applies only to a Uniswap exchange or a local chain");
     if (!exchange.startsWith("uniswap"))
       return wallet === undefined ? [] : at("wallet", "applies only to a Uniswap exchange");
     if (!/^uniswap-(v2|v3-\d{1,6})$/.test(exchange))

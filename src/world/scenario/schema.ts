@@ -118,6 +118,12 @@ const venue = z
         "Sends orders by FIX: to a futures broker if `exchange` is fix, or to Binance spot or Coinbase Exchange",
       ),
     localChain: localChain.optional(),
+    exitSlippageBps: z
+      .number()
+      .min(0)
+      .max(5_000)
+      .optional()
+      .describe("At pools: how much worse than the price for its size a desk's exit may trade; 300 if left out"),
     computeDelay: duration.prefault("0s").describe("How long the venue is busy with each message"),
     fees: fees.prefault({}),
     rules: venueRules.prefault({}),

@@ -1,5 +1,6 @@
 import type { Lots, Ticks } from "../../../core/units.ts";
 import type { ContingentOrder } from "../contingent-order.ts";
+import type { ExitReason } from "../order-label.ts";
 import type { Leg } from "../order-leg.ts";
 import type { PlanState } from "../position-plan.ts";
 
@@ -29,11 +30,13 @@ export interface PlanEntry {
   readonly state: PlanState;
 }
 
-/** The exit that a position had when an order closed it, in case the broker cancels that trade. */
+/** The exit that a position had when an order closed it, in case the broker or a reorganisation undoes that trade. */
 export interface SpentExit {
   readonly kind: "exitSpent";
   readonly clientOrderId: string;
   readonly agent: number;
   readonly market: number;
   readonly legs: readonly Leg[];
+  /** At a pool: why the lots were being sold at the market. They are then offered again, in place of getting `legs`. */
+  readonly fired?: ExitReason | undefined;
 }
