@@ -37,24 +37,37 @@ export function bothWays(a: number, b: number, spec: LinkSpec): [Edge, Edge] {
 }
 
 /** Names of the places that cannot be reached from the first one, or cannot reach it. */
-export function unreachablePlaces({ places, edges }: Graph): string[] {
+export function unreachablePlaces(graph: Graph): string[] {
+  const first = new Set(partsOf(graph).at(0));
+  return graph.places.filter((_, place) => !first.has(place)).map(({ name }) => name);
+}
+
+/** The numbers of the places, in groups whose members all reach each other. The first place is in the first group. */
+export function partsOf({ places, edges }: Graph): number[][] {
   const size = places.length;
-  if (size === 0) return [];
   const away: number[][] = Array.from({ length: size }, () => []);
   const back: number[][] = Array.from({ length: size }, () => []);
   for (const { from, to } of edges) {
     away[from].push(to);
     back[to].push(from);
   }
-  const [reached, reaching] = [spread(away), spread(back)];
-  return places.filter((_, place) => reached[place] === 0 || reaching[place] === 0).map(({ name }) => name);
+  const parts: number[][] = [];
+  const left = new Set(places.keys());
+  for (const first of left) {
+    const reached = spread(away, first);
+    const reaching = spread(back, first);
+    const part = [...left].filter((place) => reached[place] === 1 && reaching[place] === 1);
+    for (const place of part) left.delete(place);
+    parts.push(part);
+  }
+  return parts;
 }
 
-/** Marks all places that can be reached from the first one. */
-function spread(neighbours: readonly (readonly number[])[]): Uint8Array {
+/** Marks all places that can be reached from `first`. */
+function spread(neighbours: readonly (readonly number[])[], first: number): Uint8Array {
   const reached = new Uint8Array(neighbours.length);
-  reached[0] = 1;
-  const pending = [0];
+  reached[first] = 1;
+  const pending = [first];
   for (let place = pending.pop(); place !== undefined; place = pending.pop()) {
     for (const next of neighbours[place]) {
       if (reached[next] === 1) continue;

@@ -6,6 +6,7 @@ import type { FaultDirective } from "./faults/fault.ts";
 import { FaultEffects } from "./faults/fault-effects.ts";
 import { FaultTimeline } from "./faults/fault-timeline.ts";
 import { FaultLog } from "./faults/fault-log.ts";
+import { NetworkAlerts } from "./faults/network-alerts.ts";
 import { Gossip } from "./gossip/gossip.ts";
 import { Rumours } from "./gossip/rumours.ts";
 import { Hosts } from "./hosts.ts";
@@ -85,10 +86,10 @@ export class Network implements Carrier {
       forgery: this.options.forgery,
     });
     const effects = new FaultEffects({ host, graph, wires, hosts, onCut: (timeNs) => this.#learnLater(timeNs) });
-    const timeline = new FaultTimeline(faults, this.faultLog.around(effects), (atNs) =>
-      host.schedule(atNs, stepOf(FAULT, 0)),
-    );
-    this.#parts = { host, wires, rumours, gossip, routes, hosts, streams, timeline, local };
+    const alerts = new NetworkAlerts(graph, (fault) => effects.linksOf(fault));
+    const schedule = (atNs: Nanos): void => host.schedule(atNs, stepOf(FAULT, 0));
+    const timeline = new FaultTimeline(faults, this.faultLog.around(effects), schedule, alerts);
+    this.#parts = { alerts, host, wires, rumours, gossip, routes, hosts, streams, timeline, local };
   }
 
   join(actor: number, name: string): void {
@@ -145,6 +146,16 @@ export class Network implements Carrier {
   onDirective(directive: unknown, timeNs: Nanos): void {
     this.#with.timeline.take(directive as FaultDirective, timeNs);
     this.faults.push(directive as FaultDirective);
+  }
+
+  get alerts(): NetworkAlerts {
+    return this.#with.alerts;
+  }
+
+  /** The places that packets now pass between two places, both included; undefined if no route is known. */
+  placesBetween(from: number, to: number): number[] | undefined {
+    const path = this.#with.routes.path(from, to);
+    return path && [from, ...path.map((link) => link.to)];
   }
 
   /** Packets in transit. */
@@ -320,6 +331,7 @@ export class Network implements Carrier {
 
 /** The parts that exist once a kernel is attached. */
 interface Parts {
+  readonly alerts: NetworkAlerts;
   readonly host: CarrierHost;
   readonly wires: Wires;
   readonly rumours: Rumours;

@@ -3,6 +3,7 @@ import type { Nanos } from "../../core/units.ts";
 import { FAULTS_MAX } from "../network-limits.ts";
 import type { FaultDirective, NetworkFault } from "./fault.ts";
 import { faultEndNs } from "./fault.ts";
+import type { NetworkAlerts } from "./network-alerts.ts";
 
 /** Applies the beginnings and ends of faults. `whole` is the fault itself, or the flapping fault of which it is one cut. */
 export interface FaultTarget {
@@ -10,12 +11,15 @@ export interface FaultTarget {
   end(fault: NetworkFault, timeNs: Nanos): void;
 }
 
+/** Sees a flapping link as one fault, from its first cut to the end of its last. */
+export type FaultWatcher = Pick<NetworkAlerts, "begin" | "end" | "endAll" | "settle">;
+
 interface Moment {
   readonly timeNs: Nanos;
   readonly does: "begin" | "end" | "heal";
   /** The fault, or one cut of a flapping link; undefined for the end of all faults. */
   readonly fault: NetworkFault | undefined;
-  /** The fault that contains it, and when that began. */
+  /** The fault that contains it, and when that began. An end has `whole` only if that ends with it. */
   readonly whole?: NetworkFault;
   readonly sinceNs: Nanos;
 }
@@ -31,6 +35,7 @@ export class FaultTimeline {
   #moments: Moment[] = [];
   readonly #target: FaultTarget;
   readonly #schedule: (atNs: Nanos) => void;
+  readonly #watcher: FaultWatcher;
   readonly #active = new Set<NetworkFault>();
   #place = 0;
   #faults = 0;
@@ -38,7 +43,13 @@ export class FaultTimeline {
   #scheduledNs: Nanos = Infinity;
 
   /** @param schedule schedules a call of `advance` */
-  constructor(faults: readonly NetworkFault[], target: FaultTarget, schedule: (atNs: Nanos) => void) {
+  constructor(
+    faults: readonly NetworkFault[],
+    target: FaultTarget,
+    schedule: (atNs: Nanos) => void,
+    watcher: FaultWatcher,
+  ) {
+    this.#watcher = watcher;
     this.#target = target;
     this.#schedule = schedule;
     this.#add(faults.flatMap(momentsOfFault));
@@ -65,7 +76,9 @@ export class FaultTimeline {
       if (fault === undefined) this.#heal(timeNs);
       else if (does === "begin") this.#begin(fault, timeNs, whole ?? fault);
       else this.#end(fault, timeNs);
+      if (does === "end" && whole !== undefined) this.#watcher.end(whole);
     }
+    this.#watcher.settle(timeNs);
     this.#awaitNext();
   }
 
@@ -84,6 +97,7 @@ export class FaultTimeline {
   #begin(fault: NetworkFault, timeNs: Nanos, whole: NetworkFault): void {
     this.#active.add(fault);
     this.#target.begin(fault, timeNs, whole);
+    this.#watcher.begin(whole);
   }
 
   #end(fault: NetworkFault, timeNs: Nanos): void {
@@ -96,6 +110,7 @@ export class FaultTimeline {
     const later = this.#moments.slice(this.#place).filter(({ sinceNs }) => sinceNs >= timeNs);
     this.#moments.splice(this.#place, Infinity, ...later);
     for (const fault of this.#active) this.#end(fault, timeNs);
+    this.#watcher.endAll();
   }
 
   #add(moments: readonly Moment[]): void {
@@ -116,7 +131,9 @@ export function cutsOf(fault: FaultDirective): number {
 }
 
 function momentsOfFault(fault: NetworkFault): Moment[] {
-  return withoutFlapping(fault).flatMap((part) => momentsOf(part, fault));
+  const moments = withoutFlapping(fault).flatMap((part) => momentsOf(part, fault));
+  const last = moments.at(-1);
+  return last?.does === "end" ? moments.with(moments.length - 1, { ...last, whole: fault }) : moments;
 }
 
 /** Splits a flapping fault into its cuts. */

@@ -9,13 +9,14 @@ import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
 import type { TextTable } from "./table.ts";
 
-/** Halts and faults, numbered as in the charts. */
+/** Halts and faults, numbered as in the charts, and the alerts of the network. */
 export function incidentSections(summary: Summary): SummarySection[] {
   const { halts = [], faults = [], faultNotes = [] } = summary;
   const notes = faultNotes.length === 0 ? [] : [{ head: [], rows: faultNotes.map((note) => [note]) }];
   return [
     { title: "Halts", tables: incidentTables(summary, halts, "H") },
     { title: "Faults", tables: [...incidentTables(summary, faults, "F"), ...notes] },
+    { title: "Network alerts", tables: networkAlertTables(summary) },
   ].filter(({ tables }) => tables.length > 0);
 }
 
@@ -28,6 +29,17 @@ function incidentTables(summary: Summary, incidents: readonly Incident[], letter
   ]);
   const head = ["when", "cause", "who was hit", "what changed"];
   return rows.length === 0 ? [] : [{ head, rows, align: "left", isProse: true, terminalRows: 10 }];
+}
+
+function networkAlertTables(summary: Summary): TextTable[] {
+  const rows = summary.networkAlerts?.map(({ severity, alert, subject, sinceNs, endedNs }) => [
+    `${severity}: ${alert}`,
+    subject,
+    clockText(summary, sinceNs),
+    endedNs === null ? "not by the end" : `${clockText(summary, endedNs)}, after ${timeText(endedNs - sinceNs)}`,
+  ]);
+  const head = ["alert", "about", "raised", "ended"];
+  return rows === undefined ? [] : [{ head, rows, align: "left", terminalRows: 12 }];
 }
 
 export function auctionSections(summary: Summary): SummarySection[] {

@@ -2,6 +2,7 @@ import { formatDuration } from "../../core/duration.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { LoggedFault } from "../../network/faults/fault-log.ts";
 import { FAULTS_LOGGED_MAX } from "../../network/faults/fault-log.ts";
+import { ALERTS_KEPT_MAX } from "../../network/faults/network-alerts.ts";
 import { drawFaultsBySpec } from "../../network/faults/random-faults.ts";
 import type { Network } from "../../network/network.ts";
 import { randomFaultOf } from "../../world/network-fault.ts";
@@ -67,6 +68,8 @@ export function faultNotes({ network, scenario, twinFlow }: World, endNs: Nanos)
   }
   const { total } = network.faultLog;
   if (total > FAULTS_LOGGED_MAX) notes.push(`only the first ${FAULTS_LOGGED_MAX} of ${total} faults are listed`);
+  const alerts = network.alerts.total;
+  if (alerts > ALERTS_KEPT_MAX) notes.push(`only the first ${ALERTS_KEPT_MAX} of ${alerts} network alerts are listed`);
   return notes;
 }
 

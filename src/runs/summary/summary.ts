@@ -1,6 +1,7 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
+import type { NetworkAlert } from "../../network/faults/network-alerts.ts";
 import type { DropCause, NetworkCounts } from "../../network/network-counts.ts";
 import { DROP_CAUSES } from "../../network/network-counts.ts";
 import type { RecordedFlowCounts } from "../../venues/simulated/recorded-flow.ts";
@@ -62,6 +63,8 @@ export interface Summary {
   readonly faults?: readonly Incident[] | undefined;
   /** Faults that never happened, or are not listed. */
   readonly faultNotes?: readonly string[] | undefined;
+  /** Links that were cut, and places or actors that were cut off, with or without a desk. */
+  readonly networkAlerts?: readonly NetworkAlert[] | undefined;
   readonly auctions?: readonly AuctionSummary[] | undefined;
   readonly headlines?: readonly HeadlineSummary[] | undefined;
   readonly leaders?: readonly LeaderSummary[] | undefined;
@@ -204,6 +207,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     halts: unlessEmpty(summarizeHalts(world, simulatedNs)),
     faults: unlessEmpty(summarizeFaults(world, simulatedNs, leaders)),
     faultNotes: unlessEmpty(faultNotes(world, simulatedNs)),
+    networkAlerts: unlessEmpty(world.network?.alerts.kept.map((alert) => ({ ...alert })) ?? []),
     auctions: unlessEmpty(summarizeAuctions(world)),
     headlines: unlessEmpty(summarizeHeadlines(world.scenario, Math.min(simulatedNs, world.endNs))),
     leaders: unlessEmpty(leaders),
