@@ -246,7 +246,8 @@ test("a link that is cut from the network view shows as cut, beside the ledger's
   expect(await page.locator(".map .down").count()).toBe(0);
   await page.getByLabel("Network fault").fill("cut london frankfurt");
   await page.keyboard.press("Enter");
-  await shows(panel(page, "Links"), /london to frankfurt[^\n]*Cut/);
+  await shows(panel(page, "Links"), /London to Frankfurt[^\n]*Cut/);
+  await shows(page.getByRole("banner"), /1 alert\s+Link cut: Frankfurt–London/);
   expect(await page.locator(".map .down").count()).toBe(1);
   expect(await violations(page)).toEqual([]);
   await page.close();

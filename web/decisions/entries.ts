@@ -94,7 +94,10 @@ export function entryTitle(run: RunInfo, entry: DecisionEntry): string {
 }
 
 export function entryReason({ intents, record }: DecisionEntry): string {
-  if (record === undefined) return labelText(intents[0].rule ?? "");
+  if (record === undefined) {
+    const { rule, heard } = intents[0];
+    return rule === null && heard !== undefined ? `heard: ${heard}` : labelText(rule ?? "");
+  }
   if (record.adviser !== undefined)
     return `${record.adviser}: ${record.status === "unfinished" ? "asked" : record.reason}`;
   return record.status === "unfinished" ? "The model has not concluded." : record.reason;

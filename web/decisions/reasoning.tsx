@@ -43,10 +43,16 @@ function EarlierPrices({ market, timeNs }: { market: number; timeNs: number }): 
   return bars.length > 1 && <SeriesChart label="Price before the decision" data={data} colour="market" />;
 }
 
-function orderInputs(run: RunInfo, { market, midTicks, bidTicks, askTicks, positionLots }: IntentRow): object {
+function orderInputs(run: RunInfo, intent: IntentRow): object {
+  const { market, midTicks, bidTicks, askTicks, positionLots, heard } = intent;
   const [mid, bid, ask] = [midTicks, bidTicks, askTicks].map((ticks) => priceText(run, market, ticks));
   const prices = run.isOnBars === true ? { lastClose: mid } : { bid, mid, ask };
-  return { instrument: marketText(run, market), ...prices, ownPosition: quantityText(run, market, positionLots) };
+  return {
+    ...(heard !== undefined && { heard }),
+    instrument: marketText(run, market),
+    ...prices,
+    ownPosition: quantityText(run, market, positionLots),
+  };
 }
 
 const PURPOSES = {

@@ -40,7 +40,7 @@ export function BookPanel(): ReactNode {
       {state === "auction" && <Empty title="In auction">Its orders stay hidden until it ends.</Empty>}
       {state === "empty" && <Empty title="Empty book">Resting orders appear here.</Empty>}
       {state === "quoted" && (
-        <div className="book">
+        <div className="book scroll" ref={keepSpreadInSight} tabIndex={0}>
           <div className="headings" aria-hidden>
             <small>{desk && "Ours"}</small>
             <small>Price</small>
@@ -53,6 +53,13 @@ export function BookPanel(): ReactNode {
       )}
     </Panel>
   );
+}
+
+/** In a panel that is too low for all levels, the best prices matter most. */
+function keepSpreadInSight(book: HTMLDivElement): () => void {
+  const observer = new ResizeObserver(() => (book.scrollTop = (book.scrollHeight - book.clientHeight) / 2));
+  observer.observe(book);
+  return () => observer.disconnect();
 }
 
 const LevelList = paced(() => {

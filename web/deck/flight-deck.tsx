@@ -1,6 +1,8 @@
 import { paced } from "../session/paced.tsx";
-import { clockText, durationText, labelText, marketText, priceText } from "../format.ts";
+import { durationText, labelText, marketText, priceText } from "../format.ts";
 import { OrdersPanel } from "./orders.tsx";
+import { AlertsPanel } from "./alerts.tsx";
+import { SwarmMapPanel } from "./swarm-map.tsx";
 import { AgentsPanel } from "./agents.tsx";
 import { PriceChart } from "./price-chart.tsx";
 import { MarketPanel } from "./market.tsx";
@@ -8,7 +10,6 @@ import { PositionsPanel } from "./positions.tsx";
 import { BookPanel } from "./book.tsx";
 import { type Tile, Tiles } from "./tiles.tsx";
 import { useFlight } from "../session/flight.ts";
-import { atEvent } from "../session/address.ts";
 import { Empty, Panel, Tabs } from "../parts/panel.tsx";
 import { DecisionList } from "../decisions/decision-list.tsx";
 import { useEntries } from "../decisions/entries.ts";
@@ -26,6 +27,7 @@ const PANELS = {
   alerts: paced(AlertsPanel, 500),
   market: paced(MarketPanel, 500),
   swarm: paced(PeersPanel, 500),
+  map: paced(SwarmMapPanel, 500),
   agents: paced(AgentsPanel, 1_000),
 };
 type Layout = Tile<keyof typeof PANELS>[];
@@ -37,21 +39,33 @@ const WITH_DESK: Layout = [
   tile(102, PRICE_AND_BOOK, AGENTS_AND_ORDERS),
   tile(36, [19, "positions"], [15, "decisions"], [6, "alerts"]),
 ];
+const WITH_DESK_AND_MAP: Layout = [
+  tile(102, tile(17, [80, "price"], [22, "book"]), tile(22, [52, "agents"], tile(50, [20, "map"], [9, "orders"]))),
+  tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"]),
+];
 const ON_BARS: Layout = [tile(102, [37, "price"], AGENTS_AND_ORDERS), tile(36, [7, "positions"], [12, "decisions"])];
 const SWARM_ON_BARS: Layout = [tile(1, [22, "price"], AGENTS_AND_ORDERS)];
-const withoutDesk = (middle: "orders" | "market" | "swarm"): Layout => [
-  tile(1, tile(22, [110, "price"], [28, "book"]), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
+const withoutDesk = (top: Layout, middle: "orders" | "market" | "swarm"): Layout => [
+  tile(1, tile(22, ...top, [28, "book"]), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
+];
+const PRICE: Layout = [[110, "price"]];
+const PRICE_AND_MAP: Layout = [
+  [65, "price"],
+  [45, "map"],
 ];
 
 export function FlightDeck(): ReactNode {
-  const { run, desk, now, history, status } = useFlight();
+  const { run, desk, now, history, status, live } = useFlight();
   if (now.markets.length === 0)
     return (
       <Empty title={status.phase === "loading" ? "Loading the run" : "Nothing to show"}>
         The deck needs the run’s journal.
       </Empty>
     );
-  const onBook = desk ? WITH_DESK : withoutDesk(history.fills.length > 0 ? "orders" : now.swarm ? "swarm" : "market");
+  const hasMap = (live.now.network?.conversations.length ?? 0) > 0;
+  const middle = history.fills.length > 0 ? "orders" : now.swarm ? "swarm" : "market";
+  const withDesk = hasMap ? WITH_DESK_AND_MAP : WITH_DESK;
+  const onBook = desk ? withDesk : withoutDesk(hasMap ? PRICE_AND_MAP : PRICE, middle);
   const onBars = desk ? ON_BARS : SWARM_ON_BARS;
   return <Tiles layout={run.isOnBars === true ? onBars : onBook} panels={PANELS} />;
 }
@@ -90,41 +104,6 @@ function LatestDecisions(): ReactNode {
   return (
     <Panel title="Decisions" note="AI, filled, cut or denied">
       <DecisionList entries={entries} />
-    </Panel>
-  );
-}
-
-const MARKS_SHOWN = 30;
-
-function AlertsPanel(): ReactNode {
-  const { run, desk, history, status, go } = useFlight();
-  const alerts = desk?.alerts ?? [];
-  const marks = history.marks
-    .filter(({ kind, endNs }) => kind !== "alert" || endNs !== null)
-    .slice(-MARKS_SHOWN)
-    .reverse();
-  return (
-    <Panel title="Alerts" note={`${alerts.length + marks.filter(({ endNs }) => endNs === null).length} active`}>
-      {alerts.length + marks.length === 0 && <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>}
-      {alerts.map(({ alert, severity, subject, detail, sinceNs }, index) => (
-        <div className="entry" key={index}>
-          <b className={severity}>
-            {labelText(alert)}: {subject}
-          </b>
-          <p className="muted">
-            {labelText(severity)} since {clockText(run, sinceNs)}: {detail}
-          </p>
-        </div>
-      ))}
-      {marks.map(({ id, kind, label, timeNs, endNs, event }) => (
-        <button className="entry" key={id} disabled={!status.can.includes("seek")} onClick={() => go(atEvent(event))}>
-          {label}
-          <small>
-            {labelText(kind)} {endNs === null ? "since" : "at"} {clockText(run, timeNs)}
-            {endNs !== null && endNs > timeNs && ` for ${durationText(endNs - timeNs)}`}
-          </small>
-        </button>
-      ))}
     </Panel>
   );
 }

@@ -4,7 +4,7 @@ import { ClosePanelContext } from "../parts/panel.tsx";
 import type { ComponentType, ReactNode } from "react";
 import { Plus } from "lucide-react";
 
-/** A share of the room, for a panel or for further tiles. The deck has columns, which have rows, which have panels. */
+/** A share of the room, for a panel or for further tiles. The deck has columns, which have rows, which have panels or stacks of them. */
 export type Tile<Name extends string> = readonly [share: number, content: Name | readonly Tile<Name>[]];
 
 /** Lays out the panels that are open. A closed one costs nothing, and its neighbours take its room. */

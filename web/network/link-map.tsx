@@ -1,32 +1,65 @@
 import { useFlight } from "../session/flight.ts";
-import type { LinkView } from "../../src/runs/dashboard/state.ts";
-import { type ReactNode, useMemo } from "react";
-import { geoEquirectangular, geoPath } from "d3-geo";
-import { feature } from "topojson-client";
-import atlas from "world-atlas/land-110m.json" with { type: "json" };
-import { CITIES } from "../../src/network/geography/cities.ts";
+import { layOut, LINE_PX, type MapLayout, placeLabels, type Size } from "./map-layout.ts";
+import { MessageDot } from "./message-dot.tsx";
+import type { NetworkView } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useLayoutEffect, useMemo, useRef, useState } from "react";
+import { placeText } from "../../src/network/geography/place-text.ts";
 
-const WIDTH = 1_000;
-const HEIGHT = 400;
-const MARGIN = 50;
 const BANDS = [
   [30e6, "under 30 ms"],
   [60e6, "30 to 60"],
   [80e6, "60 to 80"],
   [Infinity, "over 80"],
 ] as const;
+const RESIDENTS_NAMED = 2;
+/** A still map shows the messages of so long a time. */
+const RECENT_NS = 10e9;
 
-type Point = [number, number];
+/** The places and links, with agents' messages on their way, above a line of text. */
+export function LinkMap({ network, children }: { network: NetworkView; children: ReactNode }): ReactNode {
+  const ref = useRef<HTMLDivElement>(null);
+  const [size, setSize] = useState<Size>();
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([{ contentRect }]) => setSize(contentRect));
+    observer.observe(ref.current as HTMLDivElement);
+    return () => observer.disconnect();
+  }, []);
+  return (
+    <div className="chart mapped">
+      <div ref={ref}>{size && <Drawing network={network} size={size} />}</div>
+      {children}
+    </div>
+  );
+}
 
-export function LinkMap({ links }: { links: readonly LinkView[] }): ReactNode {
-  const { run } = useFlight();
+export function MapLegend({ network }: { network: NetworkView }): ReactNode {
+  return (
+    <div className="legend row muted">
+      Delay, one way
+      {BANDS.map(([, label], band) => (
+        <span key={label}>
+          <i style={{ background: `var(--delay-${band + 1})` }} /> {label}
+        </span>
+      ))}
+      <span>Dashed: loss</span>
+      <span className="critical">Dotted: cut or clogged</span>
+      {network.conversations.length > 0 && <span>Dots: agents’ messages, slowed down</span>}
+    </div>
+  );
+}
+
+function Drawing({ network, size }: { network: NetworkView; size: Size }): ReactNode {
+  const { run, now, status, past, address } = useFlight();
+  const { links, conversations } = network;
   // A run's topology never changes.
-  const { land, places, pairs } = useMemo(() => layOut(links), [run]);
+  const layout = useMemo(() => layOut(links, size), [run, size]);
+  const isMoving = past === undefined ? status.phase === "running" : address.play !== undefined;
+  const isStill = !isMoving || matchMedia("(prefers-reduced-motion: reduce)").matches;
   return (
     <>
-      <svg className="chart map" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label="Map of places and links">
-        <path className="land" d={land} />
-        {pairs.map(({ indexes, path }) => {
+      <svg className="map" role="img" aria-label="Map of places and links">
+        <path className="land" d={layout.land} />
+        {layout.pairs.map(({ indexes, path }) => {
           const directions = indexes.map((index) => links[index]);
           const isDown = directions.some(({ state }) => state !== "up");
           const band = BANDS.findIndex(([maxNs]) => directions.every(({ delayNs }) => delayNs < maxNs));
@@ -39,64 +72,39 @@ export function LinkMap({ links }: { links: readonly LinkView[] }): ReactNode {
             />
           );
         })}
-        {places.map(({ name, at: [x, y] }) => {
-          const isCrowded = places.some(({ at }) => at[0] > x && at[0] - x < 80 && Math.abs(at[1] - y) < 16);
-          return (
-            <g key={name}>
-              <circle cx={x} cy={y} r={4} />
-              <text x={x + (isCrowded ? -7 : 7)} y={y - 6} textAnchor={isCrowded ? "end" : "start"}>
-                {name}
-              </text>
-            </g>
-          );
-        })}
+        <Places network={network} layout={layout} size={size} />
       </svg>
-      <div className="legend row muted">
-        Delay, one way
-        {BANDS.map(([, label], band) => (
-          <span key={label}>
-            <i style={{ background: `var(--delay-${band + 1})` }} /> {label}
-          </span>
-        ))}
-        <span>Dashed: loss</span>
-        <span className="critical">Dotted: cut or clogged</span>
-      </div>
+      {conversations.map(({ route, count, lastNs }) => {
+        const points = layout.trace(route);
+        const isOld = isStill && now.timeNs - lastNs > RECENT_NS;
+        if (points.length === 0 || isOld) return undefined;
+        const key = `${route[0]} ${route.at(-1)}`;
+        return <MessageDot key={key} points={points} count={count} isResting={isStill} mapWidth={size.width} />;
+      })}
     </>
   );
 }
 
-interface Layout {
-  readonly land: string;
-  readonly places: readonly { name: string; at: Point }[];
-  /** Both directions between two places share a line. */
-  readonly pairs: readonly { indexes: number[]; path: string }[];
-}
-
-/** Puts places on a world map if all are known cities, and otherwise on a small ring without land. */
-function layOut(links: readonly LinkView[]): Layout {
-  const names = [...new Set(links.flatMap(({ from, to }) => [from, to]))];
-  const isGeographic = names.every((name) => CITIES.has(name));
-  const locate = (name: string): Point => {
-    const city = isGeographic ? CITIES.get(name) : undefined;
-    const angle = (2 * Math.PI * names.indexOf(name)) / names.length;
-    return city ? [city.longitude, city.latitude] : [2 * Math.cos(angle), Math.sin(angle)];
-  };
-  const groups = [...Map.groupBy(links.keys(), (index) => [links[index].from, links[index].to].sort().join()).values()];
-  const lines = groups.map(([index]) => [locate(links[index].from), locate(links[index].to)]);
-  const projection = geoEquirectangular().fitExtent(
-    [
-      [2 * MARGIN, MARGIN],
-      [WIDTH - 2 * MARGIN, HEIGHT - MARGIN],
-    ],
-    { type: "MultiLineString", coordinates: lines },
-  );
-  const draw = geoPath(projection);
-  return {
-    land: isGeographic ? (draw(feature(atlas as unknown as Parameters<typeof feature>[0], "land")) ?? "") : "",
-    places: names.map((name) => ({ name, at: projection(locate(name)) ?? [0, 0] })),
-    pairs: groups.map((indexes, pair) => ({
-      indexes,
-      path: draw({ type: "LineString", coordinates: lines[pair] }) ?? "",
-    })),
-  };
+function Places({ network, layout, size }: { network: NetworkView; layout: MapLayout; size: Size }): ReactNode {
+  const cutOff = new Set(network.alerts.flatMap(({ alert, places }) => (alert === "cutOff" ? places : [])));
+  const residents = Map.groupBy(network.residents, ({ place }) => place);
+  const places = Array.from(layout.places, ([name, at]) => {
+    const here = (residents.get(name) ?? []).map((resident) => resident.name);
+    const more = here.length > RESIDENTS_NAMED ? ` +${here.length - RESIDENTS_NAMED}` : "";
+    const isCutOff = cutOff.has(name);
+    const note = isCutOff ? "Cut off" : here.slice(0, RESIDENTS_NAMED).join(", ") + more;
+    return { name, at, isCutOff, lines: note === "" ? [placeText(name)] : [placeText(name), note] };
+  });
+  const texts = places.map(({ lines }) => lines.join()).join();
+  const labels = useMemo(() => placeLabels(places, layout, size), [texts, layout]);
+  return places.map(({ name, at: [x, y], isCutOff, lines }, index) => (
+    <g key={name} className={isCutOff ? "cut-off" : undefined} textAnchor={labels[index].anchor}>
+      <circle cx={x} cy={y} r={4} />
+      {lines.map((line, row) => (
+        <text key={row} x={labels[index].x} y={labels[index].y + (row + 0.8) * LINE_PX}>
+          {line}
+        </text>
+      ))}
+    </g>
+  ));
 }

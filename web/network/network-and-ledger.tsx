@@ -1,5 +1,7 @@
 import { UNKNOWN, countText, durationText, labelText, numberText } from "../format.ts";
-import { LinkMap } from "./link-map.tsx";
+import { LinkMap, MapLegend } from "./link-map.tsx";
+import { AlertsPanel } from "../deck/alerts.tsx";
+import { placeText } from "../../src/network/geography/place-text.ts";
 import { LedgerPanel } from "./ledger.tsx";
 import { useFlight } from "../session/flight.ts";
 import { useCommand } from "../session/api.ts";
@@ -28,16 +30,18 @@ export function NetworkAndLedger(): ReactNode {
         {links.length === 0 ? (
           <Empty title="One place">This network has no links between places.</Empty>
         ) : (
-          <LinkMap links={links} />
+          <LinkMap network={network}>
+            <MapLegend network={network} />
+          </LinkMap>
         )}
       </Panel>
-      {ledger && <LedgerPanel ledger={ledger} />}
+      {ledger ? <LedgerPanel ledger={ledger} /> : <AlertsPanel />}
       <Panel title="Links" note="Cut and slowest first">
         <Table
           rows={links.toSorted((a, b) => Number(a.state === "up") - Number(b.state === "up") || b.delayNs - a.delayNs)}
           empty={["No links", "Links between places appear here."]}
           columns={[
-            ["Direction", 3, ({ from, to }) => `${from} to ${to}`, "text"],
+            ["Direction", 3, ({ from, to }) => `${placeText(from)} to ${placeText(to)}`, "text"],
             ["Delay", 1, ({ delayNs }) => durationText(delayNs)],
             ["Lost, %", 1, ({ packets, lost }) => (packets === 0 ? UNKNOWN : ((lost / packets) * 100).toFixed(1))],
             [

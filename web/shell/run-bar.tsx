@@ -1,8 +1,9 @@
 import { clockText, countText, labelText, moneyText, numberText, UNKNOWN } from "../format.ts";
+import { activeAlerts } from "../deck/alerts.tsx";
 import { KillSwitch } from "./kill-switch.tsx";
 import { useFlight } from "../session/flight.ts";
 import { Profit } from "../parts/figures.tsx";
-import type { DeskView, Moment } from "../../src/runs/dashboard/state.ts";
+import type { AlertView, DeskView, Moment } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useEffect, useState } from "react";
 
 const MODE_NOTES = {
@@ -66,6 +67,7 @@ export function RunBar(): ReactNode {
         </small>
       </div>
       {desk && <Stakes desk={desk} now={now} />}
+      {(desk ?? now.network) && <AlertCount alerts={activeAlerts(now, desk)} />}
       {desk && status.can.includes("kill") && <KillSwitch key={desk.name} desk={desk} />}
     </header>
   );
@@ -80,7 +82,6 @@ function Stakes({ desk, now }: { desk: DeskView; now: Moment }): ReactNode {
   const equity = run.capital === undefined ? desk.equity : String(run.capital + total);
   const percent = (100 * Number(profit)) / (Number(equity) - Number(profit));
   const limit = desk.limits.find((each) => each.scope === "portfolio" && each.limit === "grossExposureMax");
-  const alert = desk.alerts.find(({ severity }) => severity === "critical") ?? desk.alerts.at(-1);
   return (
     <>
       <div className="equity">
@@ -101,15 +102,21 @@ function Stakes({ desk, now }: { desk: DeskView; now: Moment }): ReactNode {
         <b>{moneyText(desk.grossExposure)}</b>
         {typeof limit?.share === "number" && <small>{Math.round(limit.share * 100)}% of limit with orders</small>}
       </div>
-      <div className="alerts" role="status">
-        <b className={alert?.severity}>{alert ? countText(desk.alerts.length, "alert") : "No alerts"}</b>
-        {alert && (
-          <small className="clip">
-            {labelText(alert.alert)}: {alert.subject}
-          </small>
-        )}
-      </div>
     </>
+  );
+}
+
+function AlertCount({ alerts }: { alerts: readonly AlertView[] }): ReactNode {
+  const alert = alerts.at(0);
+  return (
+    <div className="alerts" role="status">
+      <b className={alert?.severity}>{alert ? countText(alerts.length, "alert") : "No alerts"}</b>
+      {alert && (
+        <small className="clip">
+          {labelText(alert.alert)}: {alert.subject}
+        </small>
+      )}
+    </div>
   );
 }
 

@@ -1,4 +1,5 @@
 import { axisText, clockText } from "../format.ts";
+import { markText } from "../deck/alerts.tsx";
 import { useFlight } from "../session/flight.ts";
 import { NOW, atTime } from "../session/address.ts";
 import { SeriesChart, mainSeries } from "../parts/series-chart.tsx";
@@ -24,7 +25,9 @@ export function Track({ timeNs }: { timeNs: number }): ReactNode {
     const targetNs = (step / STEPS) * spanNs;
     go(targetNs >= live.now.timeNs ? NOW : atTime(targetNs));
   };
-  const current = marks.findLast((mark) => mark.timeNs <= timeNs && timeNs <= (mark.endNs ?? Infinity));
+  const current = marks.findLast(
+    (mark) => mark.hasAlert !== true && mark.timeNs <= timeNs && timeNs <= (mark.endNs ?? Infinity),
+  );
   return (
     <div className="track">
       <div className="curve">
@@ -57,7 +60,7 @@ export function Track({ timeNs }: { timeNs: number }): ReactNode {
       <div className="cursor" style={{ left: percent(timeNs) }} />
       <b className="flag clip" style={{ left: percent(timeNs), translate: percent(-timeNs) }}>
         {clockText(run, timeNs)}
-        {current && ` · ${current.label}`}
+        {current && ` · ${markText(current)}`}
       </b>
       {status.can.includes("seek") && (
         <input

@@ -1,5 +1,6 @@
 import { clockText, countText, numberText, percentText, UNKNOWN } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
+import { SwarmMapPanel } from "../deck/swarm-map.tsx";
 import { Meter, Profit } from "../parts/figures.tsx";
 import { Panel } from "../parts/panel.tsx";
 import { Table, type Column } from "../parts/table.tsx";
@@ -8,11 +9,11 @@ import { type ReactNode, useState } from "react";
 export function SwarmView(): ReactNode {
   const {
     run,
-    now: { swarm },
+    now: { swarm, network },
   } = useFlight();
   const [search, setSearch] = useState("");
   const talks = (swarm?.talks ?? [])
-    .filter(({ from, to, type }) => `${from} ${to} ${type}`.includes(search))
+    .filter(({ from, to, type, text }) => `${from} ${to} ${type} ${text}`.includes(search))
     .sort((a, b) => a.from.localeCompare(b.from) || a.to.localeCompare(b.to));
   return (
     <div className="view swarm">
@@ -22,14 +23,14 @@ export function SwarmView(): ReactNode {
         note={
           swarm?.unlisted
             ? `${countText(swarm.unlisted, "message")} of further agents are not listed`
-            : "The latest of each type"
+            : "The latest of each type, and the orders that its receiver sent in answer"
         }
       >
         <div className="searchable">
           <input
             type="search"
             aria-label="Search messages"
-            placeholder="Agent or type"
+            placeholder="Agent, type or words"
             value={search}
             onChange={({ target }) => setSearch(target.value)}
           />
@@ -38,27 +39,27 @@ export function SwarmView(): ReactNode {
             rowPx={42}
             empty={["No messages", "Messages, notes and signals between agents appear here."]}
             columns={[
-              ["From", 10, ({ from }) => <b>{from}</b>, "text"],
-              ["To", 10, ({ to }) => to, "text"],
+              ["From", 13, ({ from }) => <b>{from}</b>, "text"],
+              ["To", 13, ({ to }) => to, "text"],
               [
                 "What",
                 50,
                 ({ type, text }) => (
                   <>
-                    {type}
-                    <small className="clip" title={text}>
-                      {text}
-                    </small>
+                    <div title={text}>{text}</div>
+                    <small className="clip">{type}</small>
                   </>
                 ),
                 "text",
               ],
               ["Count", 9, ({ count }) => numberText(count)],
-              ["Last", 13, ({ timeNs }) => clockText(run, timeNs)],
+              ["Orders", 9, ({ orders }) => (orders > 0 ? <b>{numberText(orders)}</b> : UNKNOWN)],
+              ["Last", 11, ({ timeNs }) => clockText(run, timeNs)],
             ]}
           />
         </div>
       </Panel>
+      {network !== undefined && network.conversations.length > 0 && <SwarmMapPanel />}
     </div>
   );
 }
@@ -72,7 +73,7 @@ export function PeersPanel(): ReactNode {
     ...shares.map(({ agent }) => agent),
     ...talks.map(({ from }) => from),
   ]);
-  const rows = Array.from(names, (name) => ({
+  const rows = [...names].sort().map((name) => ({
     name,
     doubt: distrusted.find(({ peer }) => peer === name),
     share: shares.find(({ agent }) => agent === name),

@@ -12,12 +12,14 @@ import { ReportWord } from "../../model/report.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Draft, HistoryTables } from "./history-tables.ts";
 import type { FillRow, IntentRow, Row } from "./state.ts";
+import type { SwarmLog } from "./swarm-log.ts";
 
 const MEANINGS = new Map(REASONS.map(({ name, meaning }) => [name, meaning]));
 
 interface Output {
   readonly markets: readonly Market[];
   readonly intents: HistoryTables["intents"];
+  readonly swarm: Pick<SwarmLog, "onOrder">;
   readonly addFill: (fill: Omit<FillRow, keyof Row>, report: Fill) => void;
 }
 
@@ -36,7 +38,7 @@ export class AgentRows implements AgentObserver {
   }
 
   onSent(to: Market, words: Int32Array, at: number): void {
-    const { markets, intents } = this.#output;
+    const { markets, intents, swarm } = this.#output;
     const market = markets.findIndex(({ venueActor, index }) => venueActor === to.venueActor && index === to.index);
     const orderId = words[at + CommandWord.orderId];
     const rows = this.#orders.get(orderId) ?? [];
@@ -56,6 +58,7 @@ export class AgentRows implements AgentObserver {
       bidTicks: bidTicks || null,
       askTicks: askTicks || null,
       positionLots: this.#agent.position(markets[market]),
+      heard: swarm.onOrder(this.#agent.name),
       purpose: isReplace ? "replace" : "new",
       verdict: "allowed",
       allowedLots: lots,

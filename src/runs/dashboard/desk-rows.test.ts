@@ -34,7 +34,7 @@ function watch(factory: AgentFactory, positionLotsMax: number) {
   });
   const world = new World(scenario, { journal: discardingJournal, factories: new Map([["trader", factory]]) });
   const tables = new HistoryTables(world.kernel);
-  new DeskRows(world.desks[0], tables).attach(() => undefined);
+  new DeskRows(world.desks[0], tables, { onOrder: () => undefined }).attach(() => undefined);
   return { world, tables };
 }
 

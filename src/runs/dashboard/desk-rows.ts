@@ -11,19 +11,22 @@ import { decisionListener } from "./decision-rows.ts";
 import type { HistoryTables } from "./history-tables.ts";
 import { PackedIntents } from "./packed-intents.ts";
 import type { FillRow, Row } from "./state.ts";
+import type { SwarmLog } from "./swarm-log.ts";
 
 /** Turns a desk's intents, fills and AI decisions into rows. */
 export class DeskRows implements DeskObserver {
   readonly #desk: Desk;
   readonly #intents: PackedIntents;
   readonly #tables: HistoryTables;
+  readonly #swarm: Pick<SwarmLog, "onOrder">;
   /** By order number: the id of the intent that set its terms, and of the one whose replace is pending. */
   readonly #working = new Map<number, number>();
   readonly #replacing = new Map<number, number>();
   /** The intent of the fill that is being booked. */
   #filled: number | null = null;
 
-  constructor(desk: Desk, tables: HistoryTables, path: Desk["path"] = desk.path) {
+  constructor(desk: Desk, tables: HistoryTables, swarm: Pick<SwarmLog, "onOrder">, path: Desk["path"] = desk.path) {
+    this.#swarm = swarm;
     this.#intents = new PackedIntents(desk, path, tables);
     this.#desk = desk;
     this.#tables = tables;
@@ -32,7 +35,8 @@ export class DeskRows implements DeskObserver {
   attach(addFill: (fill: Omit<FillRow, keyof Row>) => void): void {
     const desk = this.#desk;
     desk.observers.add(this);
-    desk.strategies.onShadow = ({ observers, path }): void => observers.add(new DeskRows(desk, this.#tables, path));
+    desk.strategies.onShadow = ({ observers, path }): void =>
+      observers.add(new DeskRows(desk, this.#tables, this.#swarm, path));
     desk.decisions.listeners.add(decisionListener(desk.name, this.#tables));
     watchFills(desk, ({ market, side, priceTicks, qtyLots: lots }, number, cause) => {
       if (cause === "fee" || cause === "dust") return;
@@ -45,7 +49,7 @@ export class DeskRows implements DeskObserver {
   onDecided(intent: Intent, outcome: IntentOutcome): void {
     // An agent may name a market that does not exist. Its denial is still counted by reason.
     if (this.#desk.options.listing.markets[intent.market] === undefined) return;
-    const id = this.#intents.add(intent, outcome);
+    const id = this.#intents.add(intent, outcome, this.#swarm.onOrder(this.#desk.roster.agents[intent.agent]));
     if (outcome.kind === "denied") return;
     const { plan, closedNs, status } = outcome.order;
     if (closedNs < Infinity) this.#intents.setStatus(id, status);

@@ -60,13 +60,10 @@ export class DashboardFeed {
     this.#subject = subject;
     this.#tables = new HistoryTables(subject.kernel);
     this.#marks = new Marks(this.#tables);
-    this.#swarm = new SwarmLog(subject.kernel);
     if (subject instanceof World) {
       this.trades = new WorldTrades(subject);
-      this.#swarm.watch(subject.peers);
       this.#world = subject;
       this.#run = runInfo(subject.scenario, subject.groups);
-      this.#watchWorld(subject);
     } else {
       // In real time, wide bars would leave the chart empty for minutes.
       const { scenario, mode, capital } = subject;
@@ -74,6 +71,8 @@ export class DashboardFeed {
       const day = { ...scenario, duration: Math.min(scenario.duration, NS_PER_DAY) };
       this.#run = { ...runInfo(day, [], ROWS_MAX.bars), durationNs: scenario.duration, mode, capital, isRehearsal };
     }
+    this.#swarm = new SwarmLog(subject.kernel, subject.scenario, this.#run.markets);
+    if (this.#world !== undefined) this.#watchWorld(this.#world);
     for (const desk of subject.desks) this.watch(desk);
   }
 
@@ -82,7 +81,7 @@ export class DashboardFeed {
     for (const { name, fills } of replaced ? this.#agentsOf(replaced, new Set()) : [])
       this.#earlierFills.set(name, fills ?? 0);
     if (this.#world === undefined) this.#watchFeeds(desk);
-    new DeskRows(desk, this.#tables).attach((fill) => this.#addFill(fill));
+    new DeskRows(desk, this.#tables, this.#swarm).attach((fill) => this.#addFill(fill));
     this.#marks.watch(desk);
     this.#swarm.watch(desk.options.peers);
   }
@@ -102,6 +101,7 @@ export class DashboardFeed {
 
   #moment(): Moment {
     const { kernel, desks } = this.#subject;
+    const swarm = this.#swarm.view();
     return {
       timeNs: kernel.nowNs,
       event: kernel.events,
@@ -112,8 +112,8 @@ export class DashboardFeed {
           ),
       desks: desks.map((desk) => deskView(desk, kernel.nowNs)),
       agents: this.#agents(),
-      ...this.#swarm.view(),
-      ...(this.#world && networkAndLedger(this.#world)),
+      ...swarm,
+      ...(this.#world && networkAndLedger(this.#world, swarm?.swarm.talks ?? [])),
     };
   }
 
@@ -145,10 +145,13 @@ export class DashboardFeed {
 
   #watchWorld(world: World): void {
     const { venues, markets, scenario, observer, network } = world;
+    this.#swarm.watch(world.peers);
+    if (network !== undefined) this.#marks.watchNetwork(network.alerts);
     for (const agent of scenario.agents.flatMap((group) => world.actorsOf(group)))
       agent.observer = new AgentRows(agent, {
         markets,
         intents: this.#tables.intents,
+        swarm: this.#swarm,
         addFill: (fill, report) => {
           this.#addFill(fill);
           this.trades?.addFill(fill.agent, report);
@@ -173,6 +176,7 @@ export class DashboardFeed {
     observer.listeners.add(() => {
       this.#marks.followStresses(stresses);
       if (network !== undefined) this.#marks.followFaults(network.faults);
+      this.#marks.followAlerts();
       this.#sample();
     });
   }

@@ -2,6 +2,7 @@ import type { Alert } from "../../desk/monitor/alert-book.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { FaultDirective } from "../../network/faults/fault.ts";
 import { faultEndNs } from "../../network/faults/fault.ts";
+import { type NetworkAlert, type NetworkAlerts, raisesAlert } from "../../network/faults/network-alerts.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { TwinStress } from "../summary/twin-stresses.ts";
 import type { Draft, HistoryTables } from "./history-tables.ts";
@@ -17,6 +18,8 @@ export class Marks {
   #faultsSeen = 0;
   readonly #faultEnds = new Map<Draft<MarkRow>, number>();
   readonly #stresses = new Map<TwinStress, Draft<MarkRow>>();
+  readonly #changedAlerts = new Set<NetworkAlert>();
+  readonly #alertRows = new Map<NetworkAlert, Draft<MarkRow>>();
 
   constructor({ marks, kernel }: HistoryTables) {
     this.#table = marks;
@@ -47,6 +50,24 @@ export class Marks {
     });
   }
 
+  /** A network's alerts change between two events. Their marks wait for `followAlerts`, so that an event shows them. */
+  watchNetwork({ listeners }: NetworkAlerts): void {
+    listeners.add((alert) => void this.#changedAlerts.add(alert));
+  }
+
+  followAlerts(): void {
+    if (this.#changedAlerts.size === 0) return;
+    for (const alert of this.#changedAlerts) {
+      const row = this.#alertRows.get(alert) ?? this.#begin("alert", `${alert.alert} ${alert.subject}`, alert.sinceNs);
+      if (alert.endedNs === null) this.#alertRows.set(alert, row);
+      else {
+        this.#alertRows.delete(alert);
+        this.#end(row, alert.endedNs);
+      }
+    }
+    this.#changedAlerts.clear();
+  }
+
   onPhase(market: string, phase: string): void {
     const row = this.#halts.get(market);
     if (phase === "halted") this.#halts.set(market, row ?? this.#begin("halt", `${market} halted`));
@@ -64,7 +85,10 @@ export class Marks {
     for (let fault = this.#planned.at(-1); fault !== undefined && fault.atNs <= nowNs; fault = this.#planned.at(-1)) {
       this.#planned.pop();
       if (fault.kind === "heal") for (const [row, endNs] of ends) ends.set(row, Math.min(endNs, fault.atNs));
-      else ends.set(this.#begin("fault", faultLabel(fault), fault.atNs), faultEndNs(fault));
+      else {
+        const mark = { kind: "fault", label: faultLabel(fault), endNs: null, hasAlert: raisesAlert(fault) } as const;
+        ends.set(this.#table.add(mark, fault.atNs), faultEndNs(fault));
+      }
     }
     for (const [row, endNs] of ends) if (endNs <= nowNs && ends.delete(row)) this.#end(row, endNs);
   }

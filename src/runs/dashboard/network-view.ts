@@ -5,19 +5,55 @@ import type { ReplicatedLedger } from "../../world/settlement/replicated-ledger.
 import type { World } from "../../world/world.ts";
 import { summarizeNetwork } from "../summary/summary.ts";
 import { latestBlocks } from "./chain-view.ts";
-import type { LedgerView, Moment, NetworkView } from "./state.ts";
+import type { Draft } from "./history-tables.ts";
+import type { ConversationView, LedgerView, Moment, NetworkView } from "./state.ts";
+import type { Talk } from "./swarm-state.ts";
 
 /** Keeps the updates of a large topology small. */
 const LINKS_MAX = 400;
 
-export function networkAndLedger({ network, replicated, kernel, assets }: World): Pick<Moment, "network" | "ledger"> {
+export function networkAndLedger(world: World, talks: readonly Talk[]): Pick<Moment, "network" | "ledger"> {
+  const { network, replicated, kernel, assets } = world;
   return {
-    ...(network && { network: networkView(network) }),
+    ...(network && { network: { ...networkView(network), ...talkView(world, network, talks) } }),
     ...(replicated && { ledger: ledgerView(replicated, assets, kernel.nowNs) }),
   };
 }
 
-function networkView({ options, links, counts }: Network): NetworkView {
+type TalkView = Pick<NetworkView, "residents" | "conversations">;
+
+function talkView({ scenario, peers }: World, network: Network, talks: readonly Talk[]): TalkView {
+  const { graph, locate } = network.options;
+  const nameOf = (place: number): string => graph.places[place].name;
+  const places = new Map([...scenario.venues, ...scenario.desks].map(({ name }) => [name, locate(name).place]));
+  const placeOf = (agent: string): number | undefined => {
+    // An agent of a desk is where its desk is. Topics and the pool of signals are nowhere.
+    const host = peers.hostOf(agent);
+    if (host !== undefined && !places.has(host)) places.set(host, locate(host).place);
+    return host === undefined ? undefined : places.get(host);
+  };
+  const conversations = new Map<number, Draft<ConversationView>>();
+  for (const { from, to, count, timeNs } of talks) {
+    const start = placeOf(from);
+    const goal = placeOf(to);
+    if (start === undefined || goal === undefined || start === goal) continue;
+    const key = start * graph.places.length + goal;
+    const conversation = conversations.get(key) ?? {
+      route: network.placesBetween(start, goal)?.map(nameOf) ?? [],
+      count: 0,
+      lastNs: 0,
+    };
+    conversation.count += count;
+    conversation.lastNs = Math.max(conversation.lastNs, timeNs);
+    conversations.set(key, conversation);
+  }
+  return {
+    residents: Array.from(places, ([name, place]) => ({ name, place: nameOf(place) })),
+    conversations: [...conversations.values()],
+  };
+}
+
+function networkView({ options, links, counts, alerts }: Network): Omit<NetworkView, keyof TalkView> {
   const { places, edges } = options.graph;
   const { messages, delivered, repeated, dropped } = summarizeNetwork(counts);
   return {
@@ -31,6 +67,7 @@ function networkView({ options, links, counts }: Network): NetworkView {
       return { from: places[from].name, to: places[to].name, delayNs: spec.delayNs, packets, lost, state };
     }),
     linkCount: edges.length,
+    alerts: alerts.active,
     messages,
     delivered,
     repeated,

@@ -41,6 +41,7 @@ export class PackedIntents implements RowSource<IntentRow> {
   readonly #numbers = new Float64Array(CAPACITY * FIELDS);
   readonly #purposes = new Array<IntentRow["purpose"]>(CAPACITY).fill("new");
   readonly #objections = new Array<Objection | null>(CAPACITY).fill(null);
+  readonly #heard = new Array<string | undefined>(CAPACITY).fill(undefined);
   readonly #statuses = new Array<string>(CAPACITY).fill("");
 
   constructor(desk: Desk, path: Desk["path"], tables: HistoryTables) {
@@ -50,7 +51,7 @@ export class PackedIntents implements RowSource<IntentRow> {
   }
 
   /** @returns the row's id */
-  add(intent: Intent, outcome: IntentOutcome): number {
+  add(intent: Intent, outcome: IntentOutcome, heard: IntentRow["heard"]): number {
     const { risk, portfolio } = this.#path;
     const { kernel, intents } = this.#tables;
     const { bidTicks, askTicks } = risk.desk.references[intent.market];
@@ -73,6 +74,7 @@ export class PackedIntents implements RowSource<IntentRow> {
       outcome.kind === "denied" ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
     numbers[at + Field.filledLots] = 0;
     numbers[at + Field.orderId] = intent.label?.orderId ?? 0;
+    this.#heard[place] = heard;
     this.#purposes[place] = purposeOf(intent);
     this.#objections[place] = this.#objectionIn(outcome);
     this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
@@ -109,6 +111,7 @@ export class PackedIntents implements RowSource<IntentRow> {
       positionLots: numbers[at + Field.positionLots],
       isShadow: this.#path !== this.#desk.path,
       orderId: numbers[at + Field.orderId] || undefined,
+      heard: this.#heard[place],
       purpose: this.#purposes[place],
       verdict: objection?.verdict ?? "allowed",
       allowedLots: numbers[at + Field.allowedLots],

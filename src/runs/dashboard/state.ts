@@ -91,11 +91,24 @@ export interface NetworkView {
   /** The first few hundred of `linkCount` links between places, one for each direction. */
   readonly links: readonly LinkView[];
   readonly linkCount: number;
+  /** Active alerts. Ended ones remain as marks. */
+  readonly alerts: readonly (AlertView & { readonly places: readonly string[] })[];
+  /** Where the venues, the desks and the agents that talk are. */
+  readonly residents: readonly { readonly name: string; readonly place: string }[];
+  readonly conversations: readonly ConversationView[];
   readonly messages: number;
   readonly delivered: number;
   /** Packets sent again, and packets dropped by cause. */
   readonly repeated: number;
   readonly dropped: Readonly<Record<string, number>>;
+}
+
+/** The messages that agents at one place have received from agents at another. */
+export interface ConversationView {
+  /** The places of the present route, from the sender's to the receiver's; none if there is no route. */
+  readonly route: readonly string[];
+  readonly count: number;
+  readonly lastNs: number;
 }
 
 export interface LinkView {
@@ -330,6 +343,8 @@ export interface IntentRow extends Row {
   readonly isShadow?: boolean;
   /** The id under which a strategy knows the order. */
   readonly orderId?: number | undefined;
+  /** The message or signal that the agent was handling when it sent the order, as a sentence. */
+  readonly heard?: string | undefined;
   readonly purpose: "new" | "replace" | "exit" | "slice";
   readonly verdict: "allowed" | "cut" | "denied" | "rejected";
   readonly allowedLots: number;
@@ -349,7 +364,10 @@ export interface DecisionRow extends Row {
 
 export interface MarkRow extends Row {
   readonly kind: "fault" | "halt" | "kill" | "alert";
+  /** Of an alert: its name, a space, and its subject. */
   readonly label: string;
+  /** Whether it is a fault that an alert tells of as well. */
+  readonly hasAlert?: boolean;
   /** Null while it lasts. */
   readonly endNs: number | null;
 }

@@ -1,6 +1,6 @@
 /** What the agents of a run have told and think of each other. */
 export interface SwarmView {
-  /** For each sender, receiver and type: how many messages, and the start of the last one as JSON. */
+  /** For each sender, receiver and type: how many messages, and the last one as a sentence. */
   readonly talks: readonly Talk[];
   /** Messages for which `talks` has no room. */
   readonly unlisted: number;
@@ -12,5 +12,7 @@ export interface SwarmView {
 
 export interface Talk extends Readonly<Record<"from" | "to" | "type" | "text", string>> {
   readonly count: number;
+  /** Orders that the receiver sent while it handled these messages. */
+  readonly orders: number;
   readonly timeNs: number;
 }

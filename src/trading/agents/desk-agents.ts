@@ -323,6 +323,7 @@ export class DeskAgents {
     const port = this.onBars.portOf(agent, made, account);
     const pooled = signals.deskOf(name, (signal) => {
       const recipient = this.members[agent];
+      options.peers.witness?.onSignal({ from: signal.from, to: name, signal });
       recipient?.handlers.onSignal?.(recipient, signal);
     });
     const streams = new Map<string, RandomStream>();
@@ -338,12 +339,7 @@ export class DeskAgents {
         publish: (signal) => {
           if (strategies.benched.has(agent)) return;
           pooled.publish(signal);
-          options.peers.witness?.onTold({
-            from: name,
-            to: "signal pool",
-            type: signal.name,
-            content: { ...signal, name: undefined, market: signal.market.symbol },
-          });
+          options.peers.witness?.onSignal({ from: name, to: "signal pool", signal });
         },
       },
       port,

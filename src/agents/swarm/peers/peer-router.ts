@@ -5,6 +5,7 @@ import { NS_PER_SECOND } from "../../../core/units.ts";
 import type { ActorContext } from "../../../kernel/actor.ts";
 import { RECORD_WORDS, RecordKind } from "../../../model/record.ts";
 import { StructuredWord, notJsonProblem, structuredLength } from "../../../model/structured.ts";
+import type { AgentSignal, NewSignal } from "../../agent-desk.ts";
 import { PEER_MESSAGE_BYTES_MAX, decodePeerMessage } from "./peer-codec.ts";
 import { PeerCounts, paidFigure } from "./peer-counts.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
@@ -42,8 +43,10 @@ export interface PeerRecipient {
 
 /** Sees what agents tell and think of each other. */
 export interface SwarmWitness {
-  /** Also called for notes and signals. The content is valid during the call only. */
+  /** Also called for notes. The content is valid during the call only. */
   onTold(message: Pick<PeerMessage, "from" | "to" | "type" | "content">): void;
+  /** Called when a signal is published, and before each follower gets it. */
+  onSignal(told: { readonly from: string; readonly to: string; readonly signal: NewSignal | AgentSignal }): void;
   onDistrust(opinion: { readonly agent: string; readonly peer: string; readonly reason: string | undefined }): void;
 }
 
@@ -118,6 +121,11 @@ export class PeerRouter {
         return refusal === undefined;
       },
     };
+  }
+
+  /** The name of the actor that carries an agent: its desk's or its own. Undefined for a name that is no agent's. */
+  hostOf(agent: string): string | undefined {
+    return this.#resolve(agent)?.actor === undefined ? undefined : (this.#directory.hostOf(agent) ?? agent);
   }
 
   /** For a gateway: sends on what its process wrote. That process has served its own agents already. */
