@@ -29,12 +29,18 @@ try {
   // The kill switch is there only while a run goes on.
   const { url } = await harness.fly("scenarios/start.yaml", 100);
   const client = new DashboardClient(url);
-  await client.until(
-    ({ now }) =>
-      now.timeNs > 1_200e9 && now.desks[0].holdings?.some(({ targetTicks }) => targetTicks !== null) === true,
-  );
-  await client.perform({ kind: "pace", pace: 1 });
-  await (await harness.open(url)).screenshot({ path: pathOf("start") });
+  await client.until(({ now }) => now.timeNs > 960e9);
+  await client.perform({ kind: "pace", pace: 10 });
+  const page = await harness.open(url);
+  // A link is cut, and the follower has just traded on a message. The dots stand still in a pause.
+  await client.until(({ now, history }) => {
+    const latest = history.intents.findLast(({ filledLots }) => filledLots > 0);
+    return now.network?.alerts.length === 1 && latest?.heard !== undefined;
+  });
+  await client.perform({ kind: "pause" });
+  await page.reload();
+  await settled(page);
+  await page.screenshot({ path: pathOf("start") });
 } finally {
   await harness.close();
 }

@@ -1,9 +1,9 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
 import type { TradeChart, TradeList } from "../../src/runs/dashboard/trades/trade-views.ts";
 import { DashboardClient } from "../../src/testing/dashboard-client.ts";
-import { Harness, settled, violations } from "./harness.ts";
+import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
 import { button, panel, shows } from "./page.ts";
 
 const DATA = "examples/synthetic-1d.csv";
@@ -67,7 +67,8 @@ test("the first screen has stops and limits, and one position is closed with the
     join(harness.folder, "far.mjs"),
     STRATEGY.replace("&& close > mean.value", "&& (agent.state.n = (agent.state.n ?? 0) + 1) === 1"),
   );
-  writeFileSync(scenario, readFileSync("scenarios/start.yaml", "utf8").replace(/file: .*/, "file: far.mjs"));
+  const text = readFileSync("scenarios/start.yaml", "utf8").replace(/file: .*/, "file: far.mjs");
+  writeFileSync(scenario, text.replace("../examples", resolve("examples")));
   const { url, stop } = await harness.fly(scenario, 10);
   const page = await harness.open(url);
   await shows(panel(page, "Positions"), /dip-1 long 1 ACME.*\s+Stop [\d.]+ waits at the desk · Target/);
@@ -87,6 +88,32 @@ test("the first screen has stops and limits, and one position is closed with the
   await shows(replay.getByRole("main"), /10 s bars of the strategy.*Closed by the operator/s);
 });
 
+test("the first minute of npm start has messages on the map, an order that answers one, and an alert that ends", async () => {
+  const { url, stop } = await harness.fly("scenarios/start.yaml", 10);
+  const page = await harness.open(url);
+  const travels = "[...document.querySelectorAll('.message-dot')].some((dot) => dot.getAnimations().length > 0)";
+  await expect.poll(() => page.evaluate(travels), { timeout: WAIT_MS }).toBe(true);
+  await page.goto("about:blank");
+  const client = new DashboardClient(url);
+  await client.perform({ kind: "pace", pace: 1_000 });
+  // On a terminal the run skips 15 minutes, and the next minute shows ten.
+  const { history } = await client.until(({ now }) => now.timeNs > 25 * 60e9);
+  await client.post({ key: "pause", kind: "pause" });
+  const isInFirstMinute = ({ timeNs }: { timeNs: number }) => timeNs > 16 * 60e9 && timeNs < 25 * 60e9;
+  const answer = history.intents.find((row) => isInFirstMinute(row) && row.heard !== undefined && row.filledLots > 0);
+  expect(answer).toMatchObject({ agent: "follower-1", desk: "alpha" });
+
+  await page.goto(`${url}&view=decisions&event=${answer?.event}&decision=order-${answer?.id}`);
+  await shows(panel(page, "What it saw"), /Heard\s+scout-\d values ACME at/);
+  await page.goto(`${url}&time=${23 * 60e9}`);
+  await shows(panel(page, "Alerts"), /Cut off: Sydney.*Link cut: London–Tokyo\s+Alert ended at 09:49:00/s);
+  await shows(panel(page, "Map"), /New York.*Sydney\s*Cut off.*scout-\d values ACME at 7\d\d\.\d\d\./s);
+  expect(await page.locator(".map .down").count()).toBe(1);
+  expect(await violations(page)).toEqual([]);
+  await page.close();
+  await stop();
+});
+
 test("a swarm's run shows messages, distrust and shares", async () => {
   const scenario = join(harness.folder, "swarm.yaml");
   const text = readFileSync("scenarios/swarm/coalition.yaml", "utf8");
@@ -100,7 +127,7 @@ test("a swarm's run shows messages, distrust and shares", async () => {
   const page = await harness.open((await harness.serve(["dashboard", harness.record(scenario)])).url);
   await shows(panel(page, "Coalition"), /fra-1\s+Distrusted by .*owes the report.*ny-1\s+Trusted\s+[\d.]+%/s);
   await button(page, "Swarm").click();
-  await shows(panel(page, "Messages"), /chi-1\s+fra-1\s+coalition\.offer\s+\[/);
+  await shows(panel(page, "Messages"), /chi-1\s+fra-1\s+chi-1 can buy \d+ ACME at [\d,.]+ and sell/);
   expect(await violations(page)).toEqual([]);
 });
 

@@ -34,7 +34,7 @@ export class RunDashboard {
     const source = new SimulationSource(world, journal);
     this.#server = await DashboardServer.open(source, this.#address, this.#runs);
     if (this.demo !== undefined)
-      this.#output.write("open this address to watch the desk trade; Ctrl-C ends the run:\n");
+      this.#output.write("open this address to watch the agents trade; Ctrl-C ends the run:\n");
     this.#output.write(`${this.#server.url}\n`);
     return source;
   }
