@@ -4,6 +4,7 @@ import { activeLeg, claimOf, isPartOf, isTakeProfit, isTriggered, isWaitingLimit
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { hasReduceOnly } from "../model/market-rules.ts";
 import type { OrderPlan } from "../model/order-record.ts";
+import { isExitSwap } from "../model/swap-terms.ts";
 import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../model/right-of-way.ts";
 import type { Closer } from "../model/right-of-way.ts";
 import { displace } from "../order-path/closing-orders.ts";
@@ -68,6 +69,7 @@ export function clearWay(
   for (const order of inTheWay) {
     // A hedged leg's stop may be waiting for that very order to make the legs equal.
     if (isOfHedgeRule(order.plan) || !givesWay(claimOfWorking(order.plan, book), claim)) continue;
+    if (isExitSwap(order.plan, path.portfolio.listing)) continue;
     const laterExits = pending.find(({ orderId }) => orderId === order.plan.label?.orderId)?.exits;
     displace(order, path.execution, path.risk.desk, laterExits);
   }

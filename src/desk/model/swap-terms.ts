@@ -19,6 +19,14 @@ const MISSES: ReadonlySet<string> = new Set(["swapWouldRevert", "swapReverted", 
 /** Refusals of a wallet that go away by themselves. */
 const WAITS: ReadonlySet<string> = new Set(["gasTooDear", "awaitsFinality"]);
 
+/** Whether an order is an exit at a pool. To cancel it for another exit would only cost a block, and gas. */
+export function isExitSwap(
+  { market, cancelsOwn }: { readonly market: number; readonly cancelsOwn?: boolean | undefined },
+  { markets }: { readonly markets: readonly { readonly swaps?: SwapTerms | undefined }[] },
+): boolean {
+  return cancelsOwn === true && markets[market].swaps !== undefined;
+}
+
 /** Whether a swap was sent or simulated, and has traded nothing because it was too late for its price. */
 export function hasMissed({ status, reason }: { readonly status: string; readonly reason: string }): boolean {
   return MISSES.has(reason) || status === "expired";

@@ -6,6 +6,7 @@ import type { DurableStage } from "../model/durable-stage.ts";
 import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { Scope } from "../model/scope.ts";
+import { isExitSwap } from "../model/swap-terms.ts";
 import type { TradingState } from "../model/trading-state.ts";
 import { stricter } from "../model/trading-state.ts";
 import { flattenIntents } from "./flatten.ts";
@@ -123,10 +124,12 @@ export class KillSwitch implements DurableStage {
   /** Engages a kill, and cancels the orders that its grade covers. */
   engage(scope: Scope, grade: KillGrade, { by, nowNs }: { readonly by: string; readonly nowNs: Nanos }): Kill {
     const { orders } = this.#path.execution;
+    const letsExitsGo = grade === "flatten" || isAutomatic(by);
+    const goesOn = ({ plan }: OrderRecord): boolean => letsExitsGo && isExitSwap(plan, this.#path.portfolio.listing);
     const inScope =
       grade === "reduceOnly"
         ? openingOrders(scope, this.#path)
-        : orders.working.filter((order) => this.#isIn(scope, order));
+        : orders.working.filter((order) => this.#isIn(scope, order) && !goesOn(order));
     const kill: Kill = { scope, grade, by, atNs: nowNs, orders: inScope.map(({ plan }) => plan.number) };
     // Each write and each cancel lets the outbox send what is due.
     for (const order of inScope) this.#path.execution.withhold(order);

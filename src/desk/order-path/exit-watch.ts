@@ -7,7 +7,7 @@ import type { OrderRecord } from "../model/order-record.ts";
 import { exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { opensHedge } from "../model/order-label.ts";
-import { hasMissed } from "../model/swap-terms.ts";
+import { hasMissed, isExitSwap } from "../model/swap-terms.ts";
 import type { PoolSwaps, PricedSwap, WantedSwap } from "./pool-swaps.ts";
 
 type Exit = Pick<Intent, "agent" | "market" | "side"> & Partial<Pick<Intent, "qtyLots">>;
@@ -96,10 +96,9 @@ export class ExitWatch {
   onFinal(order: OrderRecord): void {
     const { plan, status, reason, filledLots } = order;
     if (opensHedge(plan)) return;
-    const isSwap = this.#desk.listing.markets[plan.market].swaps !== undefined;
-    if (isSwap) this.swaps.onFinal(order);
+    if (this.#desk.listing.markets[plan.market].swaps !== undefined) this.swaps.onFinal(order);
     if (filledLots > 0) this.#failures.delete(this.#keyOf(plan));
-    else if (isSwap && plan.cancelsOwn === true) this.#onFailedSwap(order);
+    else if (isExitSwap(plan, this.#desk.listing)) this.#onFailedSwap(order);
     else if (plan.cancelsOwn === true && isImmediate(plan.timeInForce))
       this.#fail(plan, `${status} as ${reason}`).wasRejected ||= status === "rejected";
     // An agent's own close counts if the venue refuses it, but not if it only misses its price.

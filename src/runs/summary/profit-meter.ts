@@ -5,6 +5,7 @@ import { groupsOf } from "../../world/scenario/groups.ts";
 import { wholeUnits } from "../../world/scenario/amounts.ts";
 import type { Group, World } from "../../world/world.ts";
 import { ownImpactTicks } from "./own-impact.ts";
+import { poolExitTicks } from "./pool-value.ts";
 
 /** @param held returns the units of an asset that the group holds in all */
 export type ProfitMeter = (held: (asset: number) => bigint) => string;
@@ -30,13 +31,17 @@ export function profitMeter(world: World, group: Group): ProfitMeter {
   };
 }
 
-/** What an amount is worth at the last price, or at the bid where there was no trade; 0 where no market has the pair. */
+/**
+ * What an amount is worth at the last price, or at the bid where there was no trade; 0 where no market has the pair. At a
+ * pool it is worth what it would fetch.
+ */
 function valueOf(world: World, group: Group, amount: { units: bigint; asset: number; quoteAsset: number }): bigint {
   for (const [place, market] of world.markets.entries()) {
     const { actor, listed } = world.listing(market);
     if (listed.baseAsset !== amount.asset || listed.quoteAsset !== amount.quoteAsset) continue;
     const book = actor.venue.books[market.index];
-    const markTicks = book.lastPriceTicks || book.bestPriceTicks(Side.buy);
+    const poolTicks = poolExitTicks(world, market, Number(amount.units / BigInt(listed.lotUnits)));
+    const markTicks = poolTicks ?? (book.lastPriceTicks || book.bestPriceTicks(Side.buy));
     const priceTicks = BigInt(markTicks - ownImpactTicks(world, group.accounts, place, markTicks));
     if (priceTicks !== 0n) return (amount.units * priceTicks * BigInt(listed.tickLotUnits)) / BigInt(listed.lotUnits);
   }

@@ -85,6 +85,8 @@ export class LiveDesk {
   readonly feeUnits: number[] = [];
   readonly log: string[] = [];
   scenario: string;
+  /** Takes the place of the agent that sends `wanted`. */
+  agent: AgentFactory | undefined;
   #process: DeskProcess | undefined;
   #exchanges: ExchangeDesk | undefined;
   #stop = (): Promise<void> => Promise.resolve();
@@ -112,7 +114,7 @@ export class LiveDesk {
       log,
     );
     const ended = new AbortController();
-    const factories = new Map([["agent.ts", this.#agent]]);
+    const factories = new Map([["agent.ts", this.agent ?? this.#agent]]);
     this.#process = await DeskProcess.start(
       {
         scenario: exchanges.scenario,
@@ -165,10 +167,17 @@ export class LiveDesk {
   }
 
   flatten(): void {
-    const keeper = new LatchKeeper(new KillLatch(this.folder), this.desk, (operation) =>
+    this.#keeper().engage({ ...haltOfEverything("test"), grade: "flatten" });
+  }
+
+  release(): void {
+    this.#keeper().release(haltOfEverything("test"));
+  }
+
+  #keeper(): LatchKeeper {
+    return new LatchKeeper(new KillLatch(this.folder), this.desk, (operation) =>
       this.#process?.hand(this.#process.standalone.actor, operation),
     );
-    keeper.engage({ ...haltOfEverything("test"), grade: "flatten" });
   }
 
   stop(): Promise<void> {

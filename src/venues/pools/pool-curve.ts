@@ -112,6 +112,22 @@ export class PoolCurve {
       : undefined;
   }
 
+  /** As much of a trade as the pools can fill, which may be nothing. */
+  largestQuote(
+    pools: readonly Pool[],
+    { side, qtyLots }: Trade,
+  ): { readonly qtyLots: Lots; readonly tickLots: number } {
+    let largest = { qtyLots: 0, tickLots: 0 };
+    let tooManyLots = qtyLots + 1;
+    for (let triedLots = qtyLots; triedLots > largest.qtyLots;) {
+      const quote = this.quote(pools, { side, qtyLots: triedLots });
+      if (quote === undefined) tooManyLots = triedLots;
+      else largest = { qtyLots: triedLots, tickLots: quote.tickLots };
+      triedLots = Math.floor((largest.qtyLots + tooManyLots) / 2);
+    }
+    return largest;
+  }
+
   /** The price without the fee, not rounded. */
   midTicks(pools: readonly Pool[]): number {
     let [base, quote] = [1n, 1n];

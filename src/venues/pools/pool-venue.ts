@@ -4,7 +4,7 @@ import type { MinedBlock, Receipt } from "../../chain/block-plan.ts";
 import type { Address, Pool } from "../../chain/uniswap/pool.ts";
 import { assert } from "../../core/assert.ts";
 import { exactJson } from "../../core/exact-json.ts";
-import type { Nanos } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Admission } from "../../market/book/admission.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
 import type { VenueOptions } from "../../market/venue.ts";
@@ -13,7 +13,7 @@ import { CommandWord, EVERY_INSTRUMENT, MWEI_PER_GWEI } from "../../model/comman
 import { FlagBits, isPriced, isStop, sideOf } from "../../model/order-flags.ts";
 import { Reason } from "../../model/reason.ts";
 import { RecordKind } from "../../model/record.ts";
-import { SIDE_NAMES } from "../../model/side.ts";
+import { SIDE_NAMES, Side } from "../../model/side.ts";
 import type { Included } from "./chain-log.ts";
 import { ChainLog } from "./chain-log.ts";
 import type { RangeOrder, Swap } from "./mempool.ts";
@@ -84,6 +84,20 @@ export class PoolVenue extends Venue {
   override apply(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): void {
     const reason = this.#take(words, doubles, at, nowNs);
     if (reason !== Reason.none) this.refuse(words, at, reason);
+  }
+
+  /**
+   * The average price of a swap that closes a position, rounded against its holder. If the pool cannot take all of it, that
+   * of the largest swap that it can. @param lots negative when short @returns 0 if there is no such swap
+   */
+  exitTicks(instrument: number, lots: Lots): Ticks {
+    if (this.#states.length === 0) return 0;
+    const { curve } = this.pools[instrument];
+    const pools = curve.poolsIn(this.#states);
+    const side = lots < 0 ? Side.buy : Side.sell;
+    const { qtyLots, tickLots } = curve.largestQuote(pools, { side, qtyLots: Math.max(1, Math.abs(lots)) });
+    if (qtyLots === 0) return 0;
+    return side === Side.buy ? Math.ceil(tickLots / qtyLots) : Math.floor(tickLots / qtyLots);
   }
 
   /** Chooses the transactions of the block at this time, and predicts their results. */

@@ -10,7 +10,6 @@ import { makerParts, valuationOf } from "../maker/maker-parts.ts";
 import type { MakerReading } from "../maker/maker-result.ts";
 import { MarketMeter, type MeteredFill } from "../maker/market-meter.ts";
 import { namesOf } from "../../../agents/find-markets.ts";
-import { twinMarketOf } from "../../summary/own-impact.ts";
 
 /** What the run's tracker has counted for the same accounts, in ordinary units. */
 export interface AccountTotals {
@@ -18,8 +17,8 @@ export interface AccountTotals {
   readonly profit: number;
   /** Fees that belong to no fill. */
   readonly charges: number;
-  /** What the profit leaves out as their own impact on a twin. */
-  readonly impact: number;
+  /** By how much the profit values their positions in a market below the last price. */
+  readonly impactIn: (market: number) => number;
   readonly lastPriceOf: (symbol: string) => number;
 }
 
@@ -55,7 +54,7 @@ export class AccountsMeter {
     this.#meters[market].onFill(fill.timeNs, fill);
   }
 
-  read(nowNs: Nanos, { decimals, profit, charges, impact, lastPriceOf }: AccountTotals): MakerReading {
+  read(nowNs: Nanos, { decimals, profit, charges, impactIn, lastPriceOf }: AccountTotals): MakerReading {
     const world = this.#world;
     const scale = powerOfTen(decimals);
     const names = namesOf(world.markets);
@@ -63,7 +62,7 @@ export class AccountsMeter {
       const { tickLotUnits } = world.listing(market).listed;
       const tick = Number(market.instrument.tick.text);
       const state = this.#meters[at].stateAt(nowNs);
-      const impactUnits = at === twinMarketOf(world) ? impact * scale : 0;
+      const impactUnits = impactIn(at) * scale;
       const valuationUnits =
         valuationOf(state, state.sums.lots, lastPriceOf(market.symbol) / tick) * tickLotUnits - impactUnits;
       return { name: names[at], tick, lot: Number(market.instrument.lot.text), tickLotUnits, state, valuationUnits };

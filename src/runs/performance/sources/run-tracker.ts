@@ -9,6 +9,7 @@ import { eventsOf } from "../../events/event-stream.ts";
 import type { RunEvent } from "../../events/run-event.ts";
 import type { RunState } from "../../events/run-state.ts";
 import { deskImpactUnits, ownImpactTicks, twinMarketOf } from "../../summary/own-impact.ts";
+import { isPool, poolExitTicks } from "../../summary/pool-value.ts";
 import type { Summary } from "../../summary/summary.ts";
 import { executionCosts } from "../execution-costs.ts";
 import { moneyText } from "../figure-text.ts";
@@ -55,9 +56,11 @@ export class RunTracker {
   readonly #accounts: ReadonlySet<number | undefined>;
   readonly #held = new Map<string, number>();
   #cash = 0;
-  /** On a twin: the groups of those agents, and what each group holds of the twin's symbol. */
+  /** The groups of those agents, and what each holds of the symbols that are not valued at the last price: a twin's and pools'. */
   readonly #groupOfAgent = new Map<string, Party>();
-  readonly #heldOfTwin = new Map<Party, number>();
+  readonly #heldByGroup = new Map<Party, Map<string, number>>();
+  /** By market. */
+  readonly #isPool: readonly boolean[];
   /** By market, in ordinary units; 0 while unknown. */
   readonly #prices: { bid: number; ask: number; last: number }[];
   readonly #charges = new SpillingList<TrackCharge>(ROWS_IN_MEMORY);
@@ -89,6 +92,7 @@ export class RunTracker {
     this.#accounts = new Set(this.#parties.flatMap(({ desk, accounts }) => (desk === undefined ? accounts : [])));
     this.#deskMeters = this.#desks.map((desk) => new DeskMeter(desk));
     this.#accountsMeter = this.#accounts.size === 0 ? undefined : new AccountsMeter(world, this.#accounts);
+    this.#isPool = world.markets.map((market) => isPool(world, market));
     this.#prices = world.markets.map(() => ({ bid: 0, ask: 0, last: 0 }));
     const { recorded, venues } = world.scenario;
     const instruments = venues.flatMap((venue) => venue.instruments);
@@ -148,7 +152,7 @@ export class RunTracker {
         decimals: this.#opening.assets[this.#asset].decimals,
         profit: this.#cash + heldValue - impact,
         charges: sum(charges.map(({ amount }) => amount)),
-        impact,
+        impactIn: (market) => this.#groupsImpact(market),
         lastPriceOf: (symbol) => this.#lastPrice(symbol),
       });
       readings.set("without a desk", reading);
@@ -159,15 +163,14 @@ export class RunTracker {
   /** Values open trades as their owner's equity does at this moment. */
   #exitPrices(): (entry: TrackFill) => number | undefined {
     const quotesByDesk: ReturnType<typeof exitPrices>[] = [];
-    const twinSymbol = this.#world.scenario.twin?.symbol;
-    const impactByGroup = new Map<Party | undefined, number>();
-    if (twinSymbol !== undefined)
-      for (const group of this.#heldOfTwin.keys()) impactByGroup.set(group, this.#priceImpact(group, twinSymbol));
+    const impacts = new Map<Party | undefined, Map<string, number>>();
+    for (const [group, held] of this.#heldByGroup)
+      impacts.set(group, new Map(Array.from(held, ([symbol, qty]) => [symbol, this.#priceImpact(group, symbol, qty)])));
     return (entry) => {
       const { agent, instrument } = entry;
       const desk = this.#desks.findIndex(({ roster }) => roster.agents.includes(agent));
       if (desk < 0) {
-        const impact = instrument === twinSymbol ? impactByGroup.get(this.#groupOfAgent.get(agent)) : undefined;
+        const impact = impacts.get(this.#groupOfAgent.get(agent))?.get(instrument);
         return this.#lastPrice(instrument) - (impact ?? 0);
       }
       quotesByDesk[desk] ??= exitPrices(this.#desks[desk], (market, ticks) =>
@@ -223,13 +226,14 @@ export class RunTracker {
     const bought = (side === "buy" ? qty : -qty) * (pointValue ?? 1);
     this.#cash -= bought * price + fee;
     this.#held.set(instrument, (this.#held.get(instrument) ?? 0) + bought);
-    if (instrument === this.#world.scenario.twin?.symbol) {
+    if (instrument === this.#world.scenario.twin?.symbol || this.#isPooled(instrument)) {
       const account = isMaker ? trade.counterAccount : trade.account;
       const group =
         this.#groupOfAgent.get(agent) ?? this.#parties.find(({ accounts }) => accounts.some((own) => own === account));
       assert(group !== undefined, "a tracked account belongs to a party");
       this.#groupOfAgent.set(agent, group);
-      this.#heldOfTwin.set(group, (this.#heldOfTwin.get(group) ?? 0) + bought);
+      const held = this.#heldByGroup.get(group) ?? new Map<string, number>();
+      this.#heldByGroup.set(group, held.set(instrument, (held.get(instrument) ?? 0) + bought));
     }
     const lots = (side === "buy" ? 1 : -1) * (trade.qty ?? 0);
     this.#accountsMeter?.onFill(market, {
@@ -261,7 +265,7 @@ export class RunTracker {
 
   #mark(timeNs: number): void {
     this.#recorder?.openTrades.mark(this.#exitPrices());
-    let profit = this.#cash - this.#ownImpact();
+    let profit = this.#cash - this.#groupsImpact() - this.#desksImpact();
     for (const [symbol, qty] of this.#held) profit += qty * this.#lastPrice(symbol);
     for (const { roster, equity } of this.#desks)
       for (const agent of roster.agents.keys()) profit += equity.profitOf(agent) / this.#unitsPerWhole;
@@ -290,27 +294,41 @@ export class RunTracker {
 
   /** How much of the open positions' value their owners have made themselves, by moving a twin's price. */
   #ownImpact(): number {
+    const market = twinMarketOf(this.#world);
+    return market === undefined ? 0 : this.#groupsImpact(market) + this.#desksImpact();
+  }
+
+  #desksImpact(): number {
     if (this.#world.scenario.twin === undefined) return 0;
-    let amount = this.#groupsImpact();
+    let amount = 0;
     for (const desk of this.#desks)
       for (const agent of desk.roster.agents.keys())
         amount += deskImpactUnits(this.#world, desk, agent) / this.#unitsPerWhole;
     return amount;
   }
 
-  /** The part of that of agents without a desk. */
-  #groupsImpact(): number {
-    const { twin } = this.#world.scenario;
-    if (twin === undefined) return 0;
+  /** By how much the positions of agents without a desk are valued below the last price, in one market or in all. */
+  #groupsImpact(market?: number): number {
     let amount = 0;
-    for (const [group, qty] of this.#heldOfTwin) amount += qty * this.#priceImpact(group, twin.symbol);
+    for (const [group, held] of this.#heldByGroup)
+      for (const [symbol, qty] of held)
+        if (market === undefined || market === this.#pricedMarket(symbol))
+          amount += qty * this.#priceImpact(group, symbol, qty);
     return amount;
   }
 
-  #priceImpact(group: Party, symbol: string): number {
+  #priceImpact(group: Party, symbol: string, qty: number): number {
     const market = this.#pricedMarket(symbol);
     const tick = Number(this.#opening.markets[market].tick);
-    return tick * ownImpactTicks(this.#world, group.accounts, market, Math.round(this.#prices[market].last / tick));
+    const lots = Math.round(qty / Number(this.#opening.markets[market].lot));
+    const { last } = this.#prices[market];
+    const poolTicks = poolExitTicks(this.#world, this.#world.markets[market], lots);
+    if (poolTicks !== undefined) return last - tick * poolTicks;
+    return tick * ownImpactTicks(this.#world, group.accounts, market, Math.round(last / tick));
+  }
+
+  #isPooled(symbol: string): boolean {
+    return this.#isPool.some((is, market) => is && this.#opening.markets[market].symbol === symbol);
   }
 
   #begin(): TrackRecorder {
@@ -355,9 +373,11 @@ export class RunTracker {
     return market < 0 ? 0 : this.#prices[market].last;
   }
 
-  /** The first market of a symbol that has a last price; -1 without one. */
+  /** The first market of a symbol that has a last price or is a pool; -1 without one. */
   #pricedMarket(symbol: string): number {
-    return this.#prices.findIndex(({ last }, market) => last > 0 && this.#opening.markets[market].symbol === symbol);
+    return this.#prices.findIndex(
+      ({ last }, market) => (last > 0 || this.#isPool[market]) && this.#opening.markets[market].symbol === symbol,
+    );
   }
 
   #timeMs(timeNs: number): number {
