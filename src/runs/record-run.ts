@@ -20,6 +20,7 @@ import { writeResultTables } from "./report/results/write-results.ts";
 import type { RunDirectory } from "./run-directory.ts";
 import { SERIES_FILE, writeSeries } from "./series.ts";
 import { SessionJournal, surveyJournal } from "./session-journal.ts";
+import { summarizeRivals } from "./summary/rivals.ts";
 import type { Summary } from "./summary/summary.ts";
 import { summarize } from "./summary/summary.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
@@ -113,7 +114,13 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   recorder.end(world.kernel, { reason: ended, failure: failure?.message });
   const totals = summarize(world, ended);
   const results = tracker && resultsOf(tracker.finish(totals));
-  const summary = { ...totals, behaviour: behaviour.summary(), ...(results && resultFigures(results)) };
+  const rivals = results && summarizeRivals(world.scenario, totals, results.record);
+  const summary = {
+    ...totals,
+    behaviour: behaviour.summary(),
+    ...(results && resultFigures(results)),
+    ...(rivals && { rivals }),
+  };
   directory.writeJson("result.json", failure === undefined ? summary : { ...summary, failure: failure.message });
   writeFileSync(directory.report, renderReport(world, summary, manifest, results));
   writeSeries(join(directory.path, SERIES_FILE), world, summary.simulatedNs);

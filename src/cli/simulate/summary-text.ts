@@ -20,7 +20,7 @@ export function summaryText(summary: Summary, wallMs: number, results?: Results)
     `  ${pace}, seed ${summary.seed}${summary.ended === "interrupted" ? styled("yellow", ", interrupted") : ""}`,
     "",
     ...summarySections(summary).flatMap((section) => [sectionText(section), ""]),
-    ...(results === undefined ? [] : [resultsText(results)]),
+    ...(results === undefined || summary.rivals !== undefined ? [] : [resultsText(results)]),
     `journal hash  ${summary.tape}`,
   ].join("\n");
 }

@@ -20,7 +20,7 @@ const UNFINISHED = "it has no result: it was cut off, or is still going";
 
 // Only what is shown, so that the files of all versions fit.
 const values = z.record(z.string(), z.unknown()).default({});
-const RESULT = z.object({ performance: values, failure: z.string().optional() });
+const RESULT = z.object({ performance: values, failure: z.string().optional(), rivals: z.object({}).optional() });
 const BACKTEST = z.object({
   data: z.array(z.object({ name: z.string() })),
   settings: z.object({ parameters: values }),
@@ -90,8 +90,9 @@ export function describeSimulation(folder: string): RunDescription {
   if (deskSummaries(folder).length > 0) return describeDesks(folder);
   const detail = `seed ${readRunJson(folder, "manifest.json", MANIFEST).scenario.seed}`;
   if (!hasFile(folder, "result.json")) return { detail, problem: UNFINISHED };
-  const { performance, failure } = readRunJson(folder, "result.json", RESULT);
-  return { detail, performance, problem: hasFile(folder, "journal.tsj") ? failure : "journal.tsj is missing" };
+  const { performance, failure, rivals } = readRunJson(folder, "result.json", RESULT);
+  const problem = hasFile(folder, "journal.tsj") ? failure : "journal.tsj is missing";
+  return { detail, performance: rivals === undefined ? performance : {}, problem };
 }
 
 export function describeDesks(folder: string): RunDescription {

@@ -28,7 +28,8 @@ export function renderReport(world: World, summary: Summary, manifest: Manifest,
   const require = createRequire(import.meta.url);
   const plotScript = readFileSync(require.resolve("uplot/dist/uPlot.iife.min.js"), "utf8");
   const plotStyle = readFileSync(require.resolve("uplot/dist/uPlot.min.css"), "utf8");
-  const body = `${results === undefined ? "" : resultsHtml(results)}
+  const hasVerdict = results !== undefined && summary.rivals === undefined;
+  const body = `${hasVerdict ? resultsHtml(results) : ""}
 <header>
 <h1>${escape(summary.scenario)}</h1>
 <p>${escape(manifest.scenario.description)}</p>
@@ -38,7 +39,7 @@ ${[...summarySections(summary), ...behaviourSections(summary.behaviour), originS
 <script>${plotScript}</script>
 <script>const SHADES = ${JSON.stringify(shadesOf(summary)).replaceAll("<", "\\u003c")};</script>
 <script>const CHARTS = ${JSON.stringify(charts).replaceAll("<", "\\u003c")};${REPORT_SCRIPT}</script>`;
-  const style = plotStyle + REPORT_STYLE + (results === undefined ? "" : RESULTS_STYLE);
+  const style = plotStyle + REPORT_STYLE + (hasVerdict ? RESULTS_STYLE : "");
   return pageOf({ title: `${summary.scenario}, seed ${summary.seed}`, style, body });
 }
 

@@ -4,6 +4,7 @@ import type { InstrumentSummary, NetworkSummary, Summary } from "../summary/summ
 import { deskSection } from "./desk-section.ts";
 import { ledgerSection } from "./ledger-section.ts";
 import { peersSections } from "./peers-section.ts";
+import { rivalsSection } from "./rivals-section.ts";
 import type { SummarySection } from "./summary-section.ts";
 import { countText } from "./summary-section.ts";
 import { surveillanceSection } from "./surveillance-section.ts";
@@ -36,6 +37,7 @@ export function summarySections(summary: Summary): readonly SummarySection[] {
     ...leaderSections(summary),
     ...(expectations.length === 0 ? [] : [expectationSection(expectations)]),
     moneySection(money),
+    ...(summary.rivals === undefined ? [] : [rivalsSection(summary.rivals)]),
   ];
 }
 

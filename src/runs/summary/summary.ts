@@ -37,6 +37,7 @@ import { type ChainSummary, summarizeChains } from "./chain-summary.ts";
 import type { BenchmarkPerformance } from "../performance/benchmark-performance.ts";
 import type { TradeGroups } from "../performance/trade-groups.ts";
 import { deskImpactUnits } from "./own-impact.ts";
+import type { RivalsSummary } from "./rivals.ts";
 import type { MakerResult } from "../performance/maker/maker-result.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
@@ -77,6 +78,8 @@ export interface Summary {
   readonly benchmarkPerformance?: BenchmarkPerformance;
   readonly tradeGroups?: TradeGroups;
   readonly maker?: MakerResult;
+  /** Given if they trade for different owners. The sums above then judge nobody, and no report shows them. */
+  readonly rivals?: RivalsSummary;
   readonly recorded?: RecordedFlowCounts | undefined;
   /** Where the recording does not match the scenario, and what was assumed about a graph. */
   readonly inputNotes?: readonly string[] | undefined;

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
 import type { AgentFactory } from "../../../agents/port.ts";
@@ -24,7 +23,7 @@ const OPTIONS = { inside: { ann: trader }, outside: { bob: trader, maker }, dura
 
 test("agents with and without a desk get the same trades, and the totals equal the summary's", async () => {
   using folder = new RunsFolder();
-  const { results, summary, directory } = await folder.record(deskScenario(OPTIONS), {
+  const { results, summary } = await folder.record(deskScenario(OPTIONS), {
     factories: { ...OPTIONS.inside, ...OPTIONS.outside },
   });
   const { record } = results ?? expect.unreachable();
@@ -51,7 +50,6 @@ test("agents with and without a desk get the same trades, and the totals equal t
   expect(markets[1].quotedBothSides).toBeCloseTo(0.9, 2);
   expect(record.startingCash).toBe(10e6 + 2 * (100e6 + 100_000 * 1_000));
   expect(summary.performance?.fees).toBeCloseTo(sum(summary.money.map(({ fees }) => Number(fees))), 8);
-  expect(readFileSync(directory.report, "utf8")).toContain("Equity and drawdown");
 
   const untracked = deskWorld(OPTIONS);
   untracked.kernel.run(untracked.endNs);
