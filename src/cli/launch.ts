@@ -17,6 +17,7 @@ const AGENT_FILE = /\.(?:[cm]?[jt]s|py)$/;
 /** The options with which `live` is the desk's process itself. */
 const DESK_PROCESS = /^--(?:terms|venue|standby|peer|paper)(?:=|$)/;
 const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
+const SETS_AGENTS = /^(?:--set=)?agents[=.[]/;
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
 /** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
@@ -47,7 +48,7 @@ function needsSupervisor(args: readonly string[]): boolean {
   if (command === "live" && !rest.some((arg) => DESK_PROCESS.test(arg))) return false;
   // A desk that runs kept code has agents whatever its scenario's file says now.
   if (command === "live" && rest.some((arg) => arg === "--kept-code" || existsSync(join(arg, "code")))) return true;
-  if (command === "run" && rest.some((arg) => AGENT_FILE.test(arg))) return true;
+  if (command === "run" && rest.some((arg) => AGENT_FILE.test(arg) || SETS_AGENTS.test(arg))) return true;
   // The manifest of a stored run is not here yet.
   if (command === "replay" && rest.some((arg) => arg.startsWith("s3://"))) return true;
   return rest.some(

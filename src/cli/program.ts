@@ -42,6 +42,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   run: [
     ["tradeswarm run dip.ts", "a strategy in a simulated market"],
     ["tradeswarm run scenarios/rmsc04.yaml --seed 7", "the same market with another random seed"],
+    ["tradeswarm run scenarios/rmsc04.yaml --set noise.count=500", "with one field changed"],
     ["tradeswarm run scenarios/default.yaml --pace 60", "a simulated minute a second"],
     ["tradeswarm run scenarios/network/cut-cable.yaml --pace 10 --inject -", "type: cut newYork miami for 30s"],
     ["tradeswarm run scenarios/desk/two-strategies.yaml --pace 1 --metrics 9464", "a desk that Prometheus can watch"],

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 
+import type { ScenarioSweepResult } from "../../src/lab/scenario-sweep/sweep-result.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { ROOT, type Started, Workplace } from "../e2e/command-line.ts";
@@ -131,6 +132,24 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     for (const name of ["agents", "worlds"]) rmSync(home.file(name), { recursive: true });
     worker();
     expect(await resultOf(study)).toEqual(expected);
+  });
+
+  test("a scenario's sweep takes the agents of all its values along, and equals a local one", async () => {
+    const { home, local, worker, submit } = await setUp();
+    cpSync(join(ROOT, "examples/touch-maker.ts"), home.file("agents/inner.ts"));
+    home.write("agents/maker.ts", 'export { default } from "./inner.ts";');
+    home.write("agents/idle.ts", "export default () => ({ onStart() {} });");
+    home.write("worlds/s.yaml", scenarioText({ duration: "1m", agents: ["{ file: ../agents/idle.ts, name: own }"] }));
+    const line = "sweep worlds/s.yaml --vary own.file=../agents/idle.ts,../agents/maker.ts --seeds 1 --json";
+    const expected = await local(line);
+    const sweep = submit(line);
+    await sweep.waitForLog("waiting for a worker");
+    for (const name of ["agents", "worlds"]) rmSync(home.file(name), { recursive: true });
+    worker();
+    expect(await resultOf(sweep)).toEqual(expected);
+    const { measures } = expected as ScenarioSweepResult;
+    const profits = measures.find(({ name }) => name === "P&L of own (USD)")?.points.map(({ mean }) => mean !== 0);
+    expect(profits).toEqual([false, true]);
   });
 
   // The next cases wait for outages and lost locks. The others compute, and would starve them.

@@ -99,7 +99,7 @@ const OTHER_READERS = {
   "/proc": ["runs/watchdog/main-thread-time", "runs/watchdog/related-processes", "store/desk-journal/process-identity"],
   "our own child process, or a terminal": [
     "cli/operate/reconcile-command",
-    "cli/simulate/separate-runs",
+    "lab/compare/run-alone",
     "cli/trade/keys-command",
     "cli/shell/supervisor",
     "live/paper/supervised-process",

@@ -1,5 +1,5 @@
 import { parseInterval } from "../../core/bar-interval.ts";
-import { parseDuration } from "../../core/duration.ts";
+import { formatDuration, parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { parsePercentage } from "../../core/percentage.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
@@ -8,7 +8,9 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 export const RUNS_MAX = 100_000;
 const NUMBER = String.raw`(-?\d{1,12}(?:\.\d{1,12})?)`;
 const RANGE = new RegExp(String.raw`^${NUMBER}(?:\.\.|:)${NUMBER}(?::${NUMBER})?$`);
-const PERCENT_RANGE = new RegExp(String.raw`^${NUMBER}%(?:\.\.|:)${NUMBER}%(?::${NUMBER}%)?$`);
+/** The unit at the end of a range such as `2%..6%:2%` or `10ms..90ms:20ms`. */
+const UNIT = /(?<=\d)(?:%|[A-Za-z]{1,4})$/;
+const DURATION_RANGE = /^([\w.]+?)\.\.([\w.]+):([\w.]+)$/;
 
 export type Value = string | number | boolean;
 
@@ -63,26 +65,44 @@ export function sizeOf(value: Value): Value {
   return parseDuration(value, Infinity) ?? value;
 }
 
-function parseAxis(text: string): Axis {
-  const refuse = (expected: string): UserError => new UserError(`--vary: expected ${expected}, found ${text}`);
-  const [, name, list] = /^([^=\s]+)=(.+)$/.exec(text) ?? ["", "", ""];
-  const isPercent = list.endsWith("%");
-  const range = (isPercent ? PERCENT_RANGE : RANGE).exec(list);
-  if (range === null) {
-    const items = list.split(",").map((item) => item.trim());
-    if (items.length < 2 || items.some((item) => item === "" || /\d%?\.\./.test(item)))
-      throw refuse("a range such as fast=5..50:5 or stop=2%..6%:2%, or a list such as fast=5,10,20");
-    return { name, values: [...new Set(items.map((item) => parseValue(item)))] };
+/** The values of a range such as `5..50:5`, `2%..6%` or `500ms..2s:500ms`. Undefined if the text is none. @throws {UserError} */
+export function parseRange(text: string, name: string): Value[] | undefined {
+  const unit = UNIT.exec(text)?.[0] ?? "";
+  const parts = text.split(/\.\.|:/);
+  const range = parts.every((part) => part.endsWith(unit)) ? RANGE.exec(text.replaceAll(unit, "")) : null;
+  if (range !== null) {
+    // Counting in whole units keeps 0.1 + 0.2 from becoming 0.30000000000000004.
+    const written = range.slice(1).filter(Boolean);
+    const scale = 10 ** Math.max(...written.map((each) => each.split(".").at(1)?.length ?? 0));
+    const counts = written.map((each) => Math.round(Number(each) * scale));
+    return stepsOf(counts, `${name}=${text}`).map((count) => (unit === "" ? count / scale : `${count / scale}${unit}`));
   }
-  // Counting in whole units keeps 0.1 + 0.2 from becoming 0.30000000000000004.
-  const written = range.slice(1).filter(Boolean);
-  const scale = 10 ** Math.max(...written.map((each) => each.split(".").at(1)?.length ?? 0));
-  const [from, to, step = 1] = written.map((each) => Math.round(Number(each) * scale));
-  if (step <= 0 || from + step > to) throw refuse("a rising range that holds at least one step");
+  const durations = DURATION_RANGE.exec(text)
+    ?.slice(1)
+    .map((each) => parseDuration(each));
+  if (durations?.every((ns) => ns !== undefined) !== true) return undefined;
+  return stepsOf(durations, `${name}=${text}`).map(formatDuration);
+}
+
+function stepsOf([from, to, step = 1]: readonly number[], axis: string): number[] {
+  if (step <= 0 || from + step > to) throw refusal("a rising range that holds at least one step", axis);
   const length = Math.floor((to - from) / step) + 1;
-  if (length > RUNS_MAX) throw refuse(`at most ${RUNS_MAX} values`);
-  const numbers = Array.from({ length }, (_, i) => (from + i * step) / scale);
-  return { name, values: isPercent ? numbers.map((number) => `${number}%`) : numbers };
+  if (length > RUNS_MAX) throw refusal(`at most ${RUNS_MAX} values`, axis);
+  return Array.from({ length }, (_, i) => from + i * step);
+}
+
+function parseAxis(text: string): Axis {
+  const [, name, list] = /^([^=\s]+)=(.+)$/.exec(text) ?? ["", "", ""];
+  const range = parseRange(list, name);
+  if (range !== undefined) return { name, values: range };
+  const items = list.split(",").map((item) => item.trim());
+  if (items.length < 2 || items.some((item) => item === "" || /\d%?\.\./.test(item)))
+    throw refusal("a range such as fast=5..50:5 or stop=2%..6%:2%, or a list such as fast=5,10,20", text);
+  return { name, values: [...new Set(items.map((item) => parseValue(item)))] };
+}
+
+function refusal(expected: string, axis: string): UserError {
+  return new UserError(`--vary: expected ${expected}, found ${axis}`);
 }
 
 /** As with --set, a value is JSON where it can be. */

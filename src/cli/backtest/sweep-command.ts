@@ -11,7 +11,7 @@ import { rankingRows, sweepHeadline, sweepSubtitle } from "../../backtest/sweep/
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
-import { isYamlOrJson, requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
+import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
@@ -68,10 +68,6 @@ export async function sweepCommand(
   const space = parseSpace(options);
   checkSearch(options, space, Object.keys(given.parameters));
   if (swarm !== undefined) checkSweptSwarm(swarm, space);
-  else if (isYamlOrJson(file))
-    throw new UserError(
-      `expected an agent's .ts, .js or .py file, or a swarm, found ${file}. To sweep a scenario's agents together, name their files, or list them under members in a YAML file`,
-    );
   const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);

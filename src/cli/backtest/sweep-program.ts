@@ -1,6 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Windows } from "../../backtest/sweep/walk-forward.ts";
-import { addBacktestFlags, addCapFlags, weightOption } from "./backtest-options.ts";
+import { addBacktestFlags, addCapFlags, isYamlOrJson, weightOption } from "./backtest-options.ts";
+import { UserError } from "../../core/errors.ts";
+import { isScenarioFile } from "../trade/strategy-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
@@ -18,16 +20,39 @@ export const SWEEP_EXAMPLES = [
     "tradeswarm sweep turtle.ts dip.ts --data btc-1h.csv --vary dip.oversold=25..35:5",
     "one member's, judged by the swarm",
   ],
+  [
+    "tradeswarm sweep my-market.yaml --vary 'network.links[0].delay=10ms,50ms,90ms'",
+    "what a field of a scenario does to each group of agents",
+  ],
 ] as const;
+
+/** The only options that a scenario takes. */
+const SCENARIO_OPTIONS = new Set([
+  "--vary",
+  "--where",
+  "--set",
+  "--seeds",
+  "--seed",
+  "--measure",
+  "--data",
+  "--workers",
+  "--queue",
+  "--no-cache",
+  "--confirm-cost",
+  "--runs",
+  "--json",
+  "--quiet",
+]);
+const SEARCH_OPTIONS = new Set(["--search", "--trials", "--objective", "--walk-forward", "--luck"]);
 
 export function addSweepCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("backtest many parameters and seeds, and report how much of the best result is luck")
-    .argument("<agent...>", "a strategy's file, or a swarm: several files, or a YAML file with members")
+    .description("backtest many parameters and report how much of the best is luck, or vary the fields of a scenario")
+    .argument("<agent...>", "a strategy's file, a swarm (several files, or YAML with members), or a scenario (YAML)")
     .addOption(weightOption())
     .option(
       "--vary <parameter=values>",
-      "a range (5..50), with a step (5..50:5), or a list (5,10,20); may be repeated",
+      "a parameter, or a scenario's field, with a range (5..50), a step (5..50:5) or a list (5,10,20); may be repeated",
       collect,
       [],
     )
@@ -43,7 +68,8 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
         .default("grid"),
     )
     .option("--trials <count>", "number of combinations for a random or direct search (default: 100)", aboveZero)
-    .option("--seeds <count>", "run each combination on this many seeds, and rank by the mean", aboveZero, 1)
+    .option("--seeds <count>", "run each combination on this many seeds (default: 1, or 10 for a scenario)", aboveZero)
+    .option("--measure <text>", "of a scenario, show the measures whose name contains this, instead of the profits")
     .addOption(
       new Option("--objective <figure>", "what to maximise")
         .choices(["sharpe", "sortino", "calmar", "totalReturn"])
@@ -57,12 +83,41 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
     .option("--workers <count>", "number of threads (default and maximum: one per core)", aboveZero)
     .option("--no-cache", "repeat runs that are already in the cache");
   addCapFlags(addAdviceFlags(command));
-  addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search")))).action(
-    async (files: string[], options: SweepCommandOptions) => {
-      const { sweepCommand } = await import("./sweep-command.ts");
-      exitWith(await sweepCommand(files, options, command.parent?.args ?? []));
-    },
-  );
+  addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search"))));
+  // Only a strategy needs data.
+  const data = command.options.find(({ long }) => long === "--data")?.makeOptionMandatory(false);
+  command.action(async (files: string[]) => {
+    const args = command.parent?.args ?? [];
+    if (isYamlOrJson(files[0]) && (await isScenarioFile(files))) {
+      refuseStrategyOptions(command, files[0]);
+      const { scenarioSweepCommand } = await import("../simulate/scenario-sweep-command.ts");
+      return exitWith(await scenarioSweepCommand(files[0], command.opts(), args));
+    }
+    if (command.getOptionValue("data") === undefined)
+      command.error(`error: required option '${data?.flags}' not specified`);
+    if (command.getOptionValue("measure") !== undefined)
+      throw new UserError("--measure is for a scenario: a strategy's variants are ranked by --objective");
+    const { sweepCommand } = await import("./sweep-command.ts");
+    const { seeds = 1 } = command.opts<Partial<SweepCommandOptions>>();
+    exitWith(await sweepCommand(files, { ...command.opts<SweepCommandOptions>(), seeds }, args));
+  });
+}
+
+/** @throws {UserError} with each option that a scenario would ignore */
+function refuseStrategyOptions(command: Command, file: string): void {
+  const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
+  const problems = given
+    .map(({ long = "" }) => long)
+    .filter((flag) => !SCENARIO_OPTIONS.has(flag))
+    .map((flag) => ({
+      path: flag,
+      message: SEARCH_OPTIONS.has(flag)
+        ? "is for the search for a strategy's best variant. A scenario runs every combination, and ranks none"
+        : "is for a backtest. A scenario has its own settings: change them with --set PATH=VALUE",
+    }));
+  if (command.getOptionValue("queue") !== undefined)
+    problems.push({ path: "--queue", message: "expected a redis:// URL: a simulated book needs no queue model" });
+  if (problems.length > 0) throw new UserError(`${file} is a scenario`, { problems });
 }
 
 function windows(text: string): Windows {

@@ -2,7 +2,7 @@ import { formatDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { comparisonTable, conclusionOf, findingsOf } from "../../lab/compare/comparison-text.ts";
 import { compareMeasures } from "../../lab/compare/differences.ts";
-import { type Measures, marketLabel, measuresOf } from "../../lab/compare/measures.ts";
+import { type Measures, marketNaming, measuresOf } from "../../lab/compare/measures.ts";
 import { CONFIDENCE } from "../../runs/performance/statistics/estimate.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
@@ -66,7 +66,7 @@ async function runPairs(
   options: CompareCommandOptions,
 ): Promise<{ a: Measures[]; b: Measures[]; notes: string[] } | undefined> {
   const { seeds, seed, data, measure = "" } = options;
-  const label = marketLabel(scenarios);
+  const naming = marketNaming(scenarios);
   const sides: Measures[][] = [[], []];
   const notes = new Set<string>();
   const commands = Array.from({ length: 2 * seeds }, (_, run) => {
@@ -77,7 +77,7 @@ async function runPairs(
     const [side, pair] = [run % 2, run >> 1];
     for (const { agent } of summary.setAside ?? [])
       notes.add(`In ${"AB"[side]}, ${agent} failed and was set aside in at least one run.`);
-    const all = [...measuresOf(summary, label)];
+    const all = [...measuresOf(summary, naming)];
     sides[side][pair] = new Map(all.filter(([name]) => name.toLowerCase().includes(measure.toLowerCase())));
     if (sides.every((runs) => runs.at(0)?.size === 0))
       throw new UserError(

@@ -1,13 +1,12 @@
 import { resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { readFaultScript } from "../../runs/inputs/fault-script.ts";
-import { readScenario } from "../../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import type { MetricsAddress } from "../../live/metrics/metrics-server.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { deadlineWarnings } from "../../world/deadline-warnings.ts";
-import { unitWarnings } from "../../world/scenario/unit-warnings.ts";
+import { settingText } from "../../world/scenario/set-fields.ts";
+import { repeated } from "../shell/next-step.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { FaultConsole } from "./fault-console.ts";
 import { flyRecorded } from "./recorded-flight.ts";
@@ -20,9 +19,7 @@ import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import type { ContestOptions } from "../../lab/contest/contest.ts";
 import { planContest } from "../../lab/contest/contest.ts";
 import { costText, flyContest } from "./contest-flight.ts";
-import { liveBooksOf } from "../../world/scenario/exchange-venues.ts";
-import { withBarDesks } from "../../runs/inputs/bar-desks.ts";
-import { describedWarnings } from "../../world/scenario/check-described.ts";
+import { openScenario, refuseLiveMarket, scenarioWarnings } from "./open-scenario.ts";
 import { dayEstimates, modelUsersOf, requireModels } from "../../runs/inputs/scenario-models.ts";
 import { earlierAnswers } from "../../runs/paid-answers.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
@@ -31,6 +28,7 @@ import { adviceTerms, advisedGroupsOf, loadClients, requireKeys } from "../../ru
 
 export interface RunCommandOptions extends ContestOptions {
   readonly seed?: number | undefined;
+  readonly set?: readonly string[] | undefined;
   readonly data?: string | undefined;
   readonly dryRun?: boolean | undefined;
   readonly resume?: string | undefined;
@@ -57,16 +55,13 @@ export async function runCommand(
   built?: { readonly scenario: Scenario; readonly args: readonly string[] },
 ): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const scenario = built?.scenario ?? (await withBarDesks(readScenario(file, options.seed), file));
-  if (liveBooksOf(scenario).length > 0)
-    throw new UserError(
-      `${scenario.name} follows a live market, so it goes by the clock: start it with paper or serve`,
-    );
+  const { scenario, settings } = built === undefined ? await openScenario(file, options) : { ...built, settings: [] };
+  refuseLiveMarket(scenario);
+  for (const setting of settings) terminal.log(`set ${settingText(setting)}`);
+  const args = built?.args ?? repeated("--set", options.set ?? []);
   announceStandIns(scenario, terminal);
   // A paced run shows all of its notes before it starts.
-  if (options.pace === undefined)
-    for (const warning of [...unitWarnings(scenario), ...describedWarnings(scenario), ...deadlineWarnings(scenario)])
-      terminal.log(`warning: ${warning}`);
+  if (options.pace === undefined) for (const warning of scenarioWarnings(scenario)) terminal.log(`warning: ${warning}`);
   if (options.inject !== undefined && (scenario.contest !== undefined || options.anonymise === true))
     throw new UserError("--inject is for a single run: put the faults of a comparison into the scenario's network");
   const faults = injected(options.inject, scenario);
@@ -80,7 +75,7 @@ export async function runCommand(
     commit: currentCommit(),
     files: loaded.files,
     guardsAgents: true,
-    command: [commandText(file, scenario.seed, options), ...(built?.args ?? []).map(shellWord)].join(" "),
+    command: [commandText(file, scenario.seed, options), ...args.map(shellWord)].join(" "),
   } as const;
   const contest = planContest(manifest.scenario, options);
   const scenarios = contest?.entrants.map((entrant) => entrant.scenario) ?? [scenario];

@@ -1,19 +1,10 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
-import { UserError } from "../../core/errors.ts";
+import { availableParallelism } from "node:os";
+import { runAlone } from "../../lab/compare/run-alone.ts";
 import { spanText } from "../../runs/performance/figure-text.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
-import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
-
-const LAUNCHER = fileURLToPath(new URL("../../../bin/tradeswarm.js", import.meta.url));
 
 /** The arguments of a command, or a function that makes them once an earlier run of the list has ended. */
 export type SeparateRun = readonly string[] | { readonly after: number; readonly args: () => readonly string[] };
@@ -46,7 +37,7 @@ export async function runSeparately(
   const fly = async (run: number): Promise<void> => {
     const command = commands[run];
     const args = "after" in command ? command.args() : command;
-    await runAlone(args, signal, (summary, folder) => onSummary(summary, run, folder));
+    await runAlone(args, { signal }, (summary, folder) => onSummary(summary, run, folder));
     const done = ended.add(run).size;
     // The first runs end at about the same time.
     const leftMs = ((performance.now() - startMs) / Math.max(done, Math.min(workers, count))) * (count - done);
@@ -72,27 +63,4 @@ export async function runSeparately(
   if (interrupt.signal.aborted) return false;
   failure.signal.throwIfAborted();
   return true;
-}
-
-/** Each run gets a process, so that no state in an agent's module carries over to the next. */
-async function runAlone(
-  args: readonly string[],
-  signal: AbortSignal,
-  onSummary: (summary: Summary, folder: string) => void,
-): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "tradeswarm-"));
-  const child = spawn(process.execPath, [LAUNCHER, ...args, "--runs", folder, "--json", "--quiet"]);
-  const stop = (): void => void child.kill();
-  signal.addEventListener("abort", stop);
-  try {
-    const [out, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
-    // The exit code does not decide: a run that misses its expectations still has a result.
-    const summary =
-      out.startsWith("{") && child.signalCode === null ? (JSON.parse(out) as Summary & { run: string }) : undefined;
-    if (summary?.ended === "time" || summary?.ended === "idle") return onSummary(summary, summary.run);
-    throw new UserError(`tradeswarm ${args.map(shellWord).join(" ")} did not finish:\n${errors.slice(-4_000).trim()}`);
-  } finally {
-    signal.removeEventListener("abort", stop);
-    rmSync(folder, { recursive: true, force: true });
-  }
 }

@@ -53,7 +53,9 @@ export async function runStrategyCommand(files: readonly string[], parsed: RunCo
   const market = options.market === undefined ? undefined : readMarket(options.market);
   if (market === undefined && (options.stress ?? options.latency) !== undefined)
     throw new UserError("--stress and --latency need --market, such as a twin from tradeswarm calibrate");
-  const strategy = await openStrategy(files, options, market?.symbols);
+  const strategy = await openStrategy(files, options, market?.symbols).catch((error: unknown) => {
+    throw withHintOnFields(error, options);
+  });
   const { scenario, yaml, lines } =
     market === undefined
       ? simulatedScenario(strategy, options, await extraDataEndMs(options))
@@ -74,6 +76,16 @@ export async function runStrategyCommand(files: readonly string[], parsed: RunCo
       ),
     );
   return code;
+}
+
+/** A path that was refused as a strategy's parameter may have been meant for the market. */
+function withHintOnFields(error: unknown, { set = [] }: StrategyFlags): unknown {
+  if (!(error instanceof UserError)) return error;
+  const paths = set.map((text) => text.split("=")[0]);
+  if (!paths.some((path) => /[.[]/.test(path) && error.describe().includes(path))) return error;
+  return new UserError(
+    `${error.describe()}\nWith a strategy's file, --set is for its parameters. To change a field of the market, save the output of --print-scenario, and give that file to run --set or sweep --vary`,
+  );
 }
 
 /** The scenario that `paper` or `live` makes of a strategy's file or a swarm. @throws {UserError} */

@@ -65,12 +65,14 @@ const CASH_DEFAULTS: Partial<Record<string, string>> = {
   paper: "default: the scenario's cash, or 10000",
   live: "default: the scenario's cash; required with a strategy's file",
 };
+const SET_PARAMETER = "a parameter of the agent, or member.parameter in a swarm";
 const GROUP = "With a strategy's file:";
 
 /** Adds the options, and refuses them beside a scenario, which would ignore them. */
 export function addStrategyFlags(command: Command): Command {
   const isStress = command.name() === "stress";
-  const isSimulated = isStress || command.name() === "run";
+  const isRun = command.name() === "run";
+  const isSimulated = isStress || isRun;
   const many = (flags: string, text: string): Option =>
     new Option(flags, `${text}; may be repeated`).argParser(collect);
   const forEach = (flags: string, text: string, parse: (text: string) => number | string): Option =>
@@ -121,6 +123,10 @@ export function addStrategyFlags(command: Command): Command {
     `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
   ).argParser(chatServices);
   if (!isSimulated) command.addOption(cash).addOption(notify);
+  if (isRun)
+    command.addOption(
+      many("--set <path=value>", `a field of a scenario, such as network.links[0].delay=10ms; ${SET_PARAMETER}`),
+    );
   const simulatedLength = "that of --market, or 200 bars, at most 3d";
   const options = [
     ...(isSimulated ? simulated : atExchange),
@@ -147,7 +153,7 @@ export function addStrategyFlags(command: Command): Command {
     new Option("--time-zone <zone>", "time zone for --extra-data timestamps that have none (default: UTC)"),
     new Option("--date-order <order>", "how to read 01/02/2024 in --extra-data").choices(["dmy", "mdy"]),
     decimalMarkOption(),
-    many("--set <parameter=value>", "a parameter of the agent, or member.parameter in a swarm"),
+    ...(isRun ? [] : [many("--set <parameter=value>", SET_PARAMETER)]),
     weightOption(),
     ...adviceOptions(),
     ...(isStress

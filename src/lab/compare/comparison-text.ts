@@ -51,11 +51,11 @@ function intervalText({ verdict, low, high, a, b }: Compared): string {
   return low === null ? "too few seeds" : `${signed(low)} to ${signed(high)}`;
 }
 
-function signed(value: Value): string {
+export function signed(value: Value): string {
   return ((value ?? 0) > 0 ? "+" : "") + figure(value);
 }
 
-function figure(value: Value): string {
+export function figure(value: Value): string {
   if (value === null) return "-";
   return grouped(Math.abs(value) >= 1 ? value.toFixed(2) : String(Number(value.toPrecision(3))));
 }

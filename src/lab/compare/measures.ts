@@ -8,17 +8,26 @@ export type Measures = ReadonlyMap<string, Value>;
 type Row = readonly [name: string, value: number | string | null];
 type MarketLabel = (market: { readonly venue: string; readonly symbol: string }) => string;
 
-/** Labels markets as loosely as both scenarios allow, so that a renamed venue still finds its counterpart. */
-export function marketLabel(scenarios: readonly Scenario[]): MarketLabel {
+/** What it takes to tell markets apart in a measure's name. */
+export type MarketNaming = "none" | "symbol" | "venue";
+
+const MARKET_LABELS: Readonly<Record<MarketNaming, MarketLabel>> = {
+  none: () => "",
+  symbol: ({ symbol }) => ` of ${symbol}`,
+  venue: ({ symbol, venue }) => ` of ${symbol} at ${venue}`,
+};
+
+/** Names markets as loosely as all scenarios allow, so that a renamed venue still finds its counterpart. */
+export function marketNaming(scenarios: readonly Scenario[]): MarketNaming {
   const lists = scenarios.map(({ venues }) =>
     venues.flatMap(({ instruments }) => instruments.map(({ symbol }) => symbol)),
   );
-  if (lists.every((symbols) => symbols.length === 1)) return () => "";
-  if (lists.every((symbols) => new Set(symbols).size === symbols.length)) return ({ symbol }) => ` of ${symbol}`;
-  return ({ symbol, venue }) => ` of ${symbol} at ${venue}`;
+  if (lists.every((symbols) => symbols.length === 1)) return "none";
+  return lists.every((symbols) => new Set(symbols).size === symbols.length) ? "symbol" : "venue";
 }
 
-export function measuresOf(summary: Summary, label: MarketLabel): Measures {
+export function measuresOf(summary: Summary, naming: MarketNaming): Measures {
+  const label = MARKET_LABELS[naming];
   const { instruments, groups, desks, places = [], money } = summary;
   const rows: Row[] = [
     ...instruments.flatMap((market) => marketRows(market, label(market))),

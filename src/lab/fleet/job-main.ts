@@ -11,11 +11,13 @@ import { isStoreUrl } from "../../store/s3/store-paths.ts";
 import { loadInputs } from "../../backtest/backtest-inputs.ts";
 import { runChecked } from "../../backtest/checked-backtest.ts";
 import { spooledBars } from "../../data/spooled-bars.ts";
+import { runAlone } from "../compare/run-alone.ts";
+import { figuresOf, runArgs } from "../scenario-sweep/run-figures.ts";
 import { runHere } from "../study/run-study.ts";
 import { importedPackages, packageDifference } from "../../backtest/sweep/imported-packages.ts";
 import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
-import type { AgentWork, Outcome, Results, StudyWork, Task, Work } from "./work.ts";
+import type { AgentWork, Outcome, Results, ScenarioWork, StudyWork, Task, Work } from "./work.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
 
 avoidCompilerFault();
@@ -50,7 +52,7 @@ process.on(
 async function answer({ task, work }: JobRequest): Promise<JobReply> {
   try {
     if (work !== undefined) checkPackages(work);
-    if (work !== undefined) runner = await (work.kind === "study" ? openStudy(work) : openAgent(work));
+    if (work !== undefined) runner = await open(work);
     assert(runner !== undefined, "the first request carries the work");
     return { result: await runner(task) };
   } catch (error) {
@@ -58,6 +60,11 @@ async function answer({ task, work }: JobRequest): Promise<JobReply> {
     const text = withoutFolder(error.describe());
     return runner === undefined ? { fault: text } : { refusal: text };
   }
+}
+
+function open(work: Work): Promise<Runner> {
+  if (work.kind === "study") return openStudy(work);
+  return work.kind === "scenario" ? openScenario(work) : openAgent(work);
 }
 
 function checkPackages({ files, packages: expected = {} }: Work): void {
@@ -96,7 +103,7 @@ async function openAgent({
   const inputs = { ...loaded, name, bars, others, funding, dataFindings };
   const thread = new SweepThread(sweepInputsOf(file, inputs, settings), new AbortController().signal);
   return async (task) => {
-    assert(task.kind !== "study", "a task fits its work");
+    assert(task.kind === "sweep" || task.kind === "backtest", "a task fits its work");
     if (task.kind === "backtest") {
       return runChecked({ ...task, file, settings, inputs });
     }
@@ -113,6 +120,15 @@ async function openStudy({ name, file, data, sha256 }: StudyWork): Promise<Runne
   return (task) => {
     assert(task.kind === "study", "a task fits its work");
     return run({ ...task, input });
+  };
+}
+
+async function openScenario({ file, data, sha256 }: ScenarioWork): Promise<Runner> {
+  const input = { file: resolve(folder, file), data: data && (await localPath(data)) };
+  if (input.data !== undefined && (await hashFile(input.data)) !== sha256) throw changed(input.data);
+  return (task) => {
+    assert(task.kind === "scenario", "a task fits its work");
+    return runAlone(runArgs(input, task), { jobFolder: folder }, (summary) => figuresOf(summary, task));
   };
 }
 

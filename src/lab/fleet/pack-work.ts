@@ -5,6 +5,7 @@ import { UserError } from "../../core/errors.ts";
 import { hashFile } from "../../runs/inputs/load-files.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
@@ -14,7 +15,7 @@ import { chooseFiles } from "../../data/folder-choice.ts";
 import type { StudyInput } from "../study/study.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { importedPackages } from "../../backtest/sweep/imported-packages.ts";
-import type { AgentWork, Parcel, StudyWork, Work } from "./work.ts";
+import type { AgentWork, Parcel, ScenarioWork, StudyWork, Work } from "./work.ts";
 import { placesInCode } from "../../runs/code/kept-code.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
 import { wantedBy } from "../../backtest/backtest-inputs.ts";
@@ -24,6 +25,12 @@ const MIB = 2 ** 20;
 const FILE_BYTES_MAX = 128 * MIB;
 /** Small enough to cross a slow line before it counts as silent. */
 const CHUNK_BYTES = MIB / 4;
+
+interface ReadScenario {
+  readonly scenario: Scenario;
+  /** The files that were read for it, relative to its own. */
+  readonly namedFiles: readonly string[];
+}
 
 /** Packs what a worker needs for a backtest or a sweep. @throws {UserError} */
 export function packAgent(sources: BacktestSources, inputs: BacktestInputs, settings: BacktestSettings): Parcel {
@@ -67,6 +74,21 @@ export async function packStudy(name: string, { file, data }: StudyInput): Promi
   });
 }
 
+/** Packs a scenario's file with all that any of its variants needs. @throws {UserError} */
+export async function packScenario(
+  file: string,
+  variants: readonly ReadScenario[],
+  data: string | undefined,
+): Promise<Parcel> {
+  const packer = new Packer();
+  return packer.finish({
+    kind: "scenario",
+    file: packer.addCode(filesOfScenarios(file, variants)),
+    data: data && packer.addData(data, 0),
+    sha256: data && (await hashFile(data)),
+  });
+}
+
 class Packer {
   readonly #files: Record<string, string[]> = {};
   readonly #blobs = new Map<string, Buffer>();
@@ -89,7 +111,7 @@ class Packer {
     return name;
   }
 
-  finish(work: AgentWork | StudyWork): Parcel {
+  finish(work: AgentWork | StudyWork | ScenarioWork): Parcel {
     const whole: Work = { ...work, files: this.#files, packages: importedPackages(this.#code) };
     return { id: this.#addBlob(Buffer.from(JSON.stringify(whole))), blobs: this.#blobs };
   }
@@ -124,15 +146,22 @@ function checkMembersTravel(file: string): void {
 }
 
 function scenarioFiles(file: string): string[] {
-  const named: string[] = [];
-  const { agents } = readScenarioFile(file, (path) => void named.push(path));
+  const namedFiles: string[] = [];
+  const scenario = readScenarioFile(file, (path) => void namedFiles.push(path));
+  return filesOfScenarios(file, [{ scenario, namedFiles }]);
+}
+
+/** The scenario's own file comes first. */
+function filesOfScenarios(file: string, variants: readonly ReadScenario[]): string[] {
   const locate = (path: string): string => {
     if (isAbsolute(path)) throw new UserError(`${file}: --queue needs paths relative to the scenario, found ${path}`);
     return requireFile(resolve(dirname(file), path));
   };
-  return [
-    ...new Set([resolve(file), ...named.map(locate), ...agents.flatMap((group) => modulesOf(locate(group.file)))]),
-  ];
+  const named = variants.flatMap(({ namedFiles }) => namedFiles);
+  const tables = variants.flatMap(({ scenario }) => scenario.desks.flatMap(({ extraData = [] }) => extraData));
+  const agents = new Set(variants.flatMap(({ scenario }) => scenario.agents.map((group) => group.file)));
+  const modules = [...agents].flatMap((agent) => modulesOf(locate(agent)));
+  return [...new Set([resolve(file), ...named.map(locate), ...tables.map((table) => locate(table.file)), ...modules])];
 }
 
 function requireFile(path: string): string {

@@ -4,11 +4,12 @@ import type { CheckedBacktest, Checks } from "../../backtest/checked-backtest.ts
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { BarFacts, Funding } from "../../data/bar-types.ts";
 import type { ArmRunner, ArmTask } from "../study/run-study.ts";
+import type { RunFigures, VariantTask } from "../scenario-sweep/run-figures.ts";
 import type { Packages } from "../../backtest/sweep/imported-packages.ts";
 import type { RunAnswer, RunTask } from "../../backtest/sweep/run-variant.ts";
 
 /** What all jobs of one command share, as JSON. Paths are relative to a worker's scratch folder, or `s3://` URLs. */
-export type Work = (AgentWork | StudyWork) & {
+export type Work = (AgentWork | StudyWork | ScenarioWork) & {
   /** The hashes of each file's chunks, by its path. */
   readonly files: Readonly<Record<string, readonly string[]>>;
   /** What the code imports. They do not travel, so a worker must have the same. */
@@ -39,6 +40,11 @@ export interface StudyWork {
   readonly sha256: string | undefined;
 }
 
+export interface ScenarioWork extends Omit<StudyWork, "kind" | "name"> {
+  readonly kind: "scenario";
+  readonly file: string;
+}
+
 /** Work and its files, each under its hash. */
 export interface Parcel {
   readonly id: string;
@@ -48,11 +54,13 @@ export interface Parcel {
 export type Task =
   | ({ readonly kind: "sweep" } & RunTask)
   | ({ readonly kind: "study" } & Omit<ArmTask, "input">)
+  | ({ readonly kind: "scenario" } & VariantTask)
   | ({ readonly kind: "backtest" } & Checks);
 
 export interface Results {
   readonly sweep: RunAnswer;
   readonly study: Awaited<ReturnType<ArmRunner>>;
+  readonly scenario: RunFigures;
   readonly backtest: CheckedBacktest;
 }
 

@@ -40,6 +40,7 @@ const CANDLE_STRESS = z.object({
 });
 const TWIN_STRESS = z.object({ command: z.string(), strategy: z.string(), market: z.string() });
 const STUDY = z.object({ command: z.string(), question: z.string() });
+const SCENARIO_SWEEP = z.object({ command: z.string(), scenario: z.string(), varied: z.array(z.string()) });
 const CONTEST = z.object({ ranking: z.array(z.object({ name: z.string() })) });
 const SEARCH = z.object({ trials: z.array(z.unknown()), verdict: z.object({ sentence: z.string() }).optional() });
 
@@ -72,6 +73,11 @@ export function describeTwinStress(folder: string): RunDescription {
 export function describeStudy(folder: string): RunDescription {
   const { command, question } = readRunJson(folder, "result.json", STUDY);
   return { command, detail: question };
+}
+
+export function describeScenarioSweep(folder: string): RunDescription {
+  const { command, scenario, varied } = readRunJson(folder, "result.json", SCENARIO_SWEEP);
+  return { command, detail: `${scenario} by ${varied.join(" and ")}` };
 }
 
 export function describeContest(folder: string): RunDescription {

@@ -12,9 +12,13 @@ export type KindName =
   | "contest"
   | "twin-stress"
   | "study"
+  | "scenario-sweep"
   | "part"
   | "calibration"
   | "training";
 
 /** What the list of runs calls them. */
-export type KindLabel = Exclude<KindName, "candle-stress" | "twin-stress" | "desk-results"> | "stress" | "live";
+export type KindLabel =
+  | Exclude<KindName, "candle-stress" | "twin-stress" | "desk-results" | "scenario-sweep">
+  | "stress"
+  | "live";

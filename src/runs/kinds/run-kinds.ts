@@ -7,6 +7,7 @@ import {
   describeContest,
   describeDesks,
   describeResearch,
+  describeScenarioSweep,
   describeSimulation,
   describeStudy,
   describeSweep,
@@ -158,6 +159,15 @@ const RUN_KINDS: readonly RunKind[] = [
     describe: describeStudy,
     resultFile: "result.json",
     replay: REPEAT_COMMAND,
+  },
+  {
+    name: "scenario-sweep",
+    label: "sweep",
+    noun: "a sweep of a scenario",
+    matches: (path) => hasField(path, "result.json", "varied"),
+    describe: describeScenarioSweep,
+    resultFile: "result.json",
+    replay: { instead: "Record one of its runs with tradeswarm run --set, or repeat its command" },
   },
   {
     name: "contest",

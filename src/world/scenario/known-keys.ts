@@ -19,6 +19,16 @@ export function unknownKeyText(key: string, path: Path, found: unknown): string 
   return names.length > LISTED_MAX ? "unknown key" : `unknown key; expected ${alternatives(names)}`;
 }
 
+/** The keys that the schema allows in the mapping at a path. None where any key may stand. */
+export function keysAt(path: Path, found: unknown): string[] {
+  return [...propertiesAt(path, found).keys()];
+}
+
+/** What a key of the mapping at a path stands for when it is left out, as a file would spell it. */
+export function defaultOf(key: string, path: Path, found: unknown): unknown {
+  return member(propertiesAt(path, found).get(key), "default");
+}
+
 /** Made when it is first needed: most scenarios are right. */
 let jsonSchema: unknown;
 
