@@ -31,6 +31,10 @@ class Frail(Strategy):
 
     def on_start(self):
         print("sees", os.getenv("MAIN_API_SECRET"), os.getenv("MINE"))
+        self.set_timer("1ms")
+
+    def on_timer(self, tag):
+        self.peers.tally("starts")
 
     def on_bar(self, bar):
         held = self.holding(self.market)
@@ -48,7 +52,8 @@ class Frail(Strategy):
   await live.waitForLog("its Python process has ended with SIGKILL");
   await live.waitForLog("back with a stop");
   live.child.kill("SIGINT");
-  const { stderr } = await live.ended;
+  const { stdout, stderr } = await live.ended;
+  expect(stdout).toMatch(/Reported by agents\n.*: starts +2\n/);
   expect(stderr).toContain("sees None shown");
   expect(stderr).toContain("agentFailed");
 });

@@ -3,6 +3,8 @@ import { ExitCode } from "../../core/errors.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { deskSection } from "../../runs/report/desk-section.ts";
+import { peersSections } from "../../runs/report/peers-section.ts";
+import { summarizePeers } from "../../runs/summary/peers-summary.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { attendDesk } from "../../live/desk/attend-desk.ts";
@@ -304,14 +306,15 @@ async function trade({
       about: () => ({ title, chatProblems: watch?.chatProblems }),
     });
     const session = results?.finish();
-    const summary = session ?? summarizeDesk(desk.standalone.desk);
+    const peers = summarizePeers(desk.standalone.desk.options.peers.counts);
+    const summary = { ...(session ?? summarizeDesk(desk.standalone.desk)), peers };
     const report =
       session &&
       (await writeLastReport(options.results ?? "", session, (text) => process.stderr.write(`warning: ${text}\n`)));
     if (options.json === true) terminal.outJson({ ...summary, ...(report && resultFigures(report)) });
     else
       terminal.out(
-        sectionText(deskSection({ ...summary, name: title ?? name })) +
+        [deskSection({ ...summary, name: title ?? name }), ...peersSections(peers)].map(sectionText).join("\n\n") +
           (report === undefined ? "" : `\n\n${withTitle(report.text, scenario)}`),
       );
     // After `failed` a supervisor would start the desk again.
