@@ -275,6 +275,20 @@ test("a backtest gives timers and quotes at its closes as in TypeScript, and say
   expect(JSON.stringify(theirs.findings)).toContain("backtest has no peers");
 });
 
+test("the time is that of each bar, and a timer fires, where bars could be sent ahead", () => {
+  const prices = { closes: { A: Array.from({ length: 40 }, () => 100) }, past: 0 };
+  const plotsOf = (name: string, body: string) =>
+    inBacktest(pythonAgent(python(name, body)).create, prices, { timeoutMs: 600_000 }).plots?.map(({ value }) => value);
+  const clock = ' def on_bar(self, bar): self.plot("lag", (self.now - bar.close_time).total_seconds())';
+  expect(plotsOf("clock", clock)).toEqual(Array.from({ length: 40 }, () => 0));
+  const timed = ` bars_seen = 0
+ def on_bar(self, bar):
+  self.bars_seen += 1
+  if self.bars_seen == 20: self.set_timer("5s")
+ def on_timer(self, tag): self.plot("bars", self.bars_seen)`;
+  expect(plotsOf("timed", timed)).toEqual([22]);
+});
+
 test("a strategy may keep attributes of its own under the new names", () => {
   const body = ` def __init__(self): self.now = self.now_ns = self.peers = self.desk = self.send = 2
  def onTimer(self): pass
