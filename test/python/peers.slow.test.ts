@@ -11,6 +11,7 @@ import { pythonAgent } from "../../src/runs/python/python-agent.ts";
 import { readOutline } from "../../src/runs/replay-run.ts";
 import { manifestOf, replay, RunsFolder } from "../../src/testing/recorded-run.ts";
 import { inBacktest } from "../../src/testing/strategy-hosts.ts";
+import { FaultCommands } from "../../src/world/fault-commands.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 
@@ -140,6 +141,11 @@ test("a fork says so if Python does not repeat itself", async () => {
 test("a fault that names an agent in Python strikes its desk, or is refused", async () => {
   const isolated = await fly(relays("ts", "py", "{ kind: isolate, at: 5s, who: [south] }"), RELAYS);
   expect([isolated.counts.sent, isolated.counts.delivered]).toEqual([4, 2]);
+  const later = new FaultCommands(isolated.world.scenario);
+  const message = "south runs on the desk desk: isolate, pause or slow down desk instead";
+  expect(() => later.read("pause south for 1s")).toThrow(
+    expect.objectContaining({ problems: [{ path: "who[0]", message }] }),
+  );
   await expect(scenarioOf(relays("ts", "py", "{ kind: crash, at: 5s, who: [south] }"))).rejects.toThrow(
     "south is in Python, and so runs on a desk",
   );

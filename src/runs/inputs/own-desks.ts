@@ -54,10 +54,12 @@ export function withOwnDesk(scenario: Scenario, group: Group): Scenario {
  */
 function withDeskInItsPlace(scenario: Scenario, group: Group): Scenario {
   const hosted = withNewDesk(scenario, group);
-  if (hosted === undefined || checkScenario(hosted).length > 0) return scenario;
+  if (hosted === undefined) return scenario;
   const { name } = hosted.desks[hosted.desks.length - 1];
   const moved = { ...hosted, network: withActorRenamed(scenario, group, name) };
-  if (checkScenario(moved).length === 0) return moved;
+  const findings = checkScenario(moved);
+  if (findings.length === 0) return moved;
+  if (findings.some(({ path }) => path[0] !== "network")) return scenario;
   throw new UserError(
     `network: ${group.name} is in Python, and so runs on a desk. A fault can isolate, pause or slow down a desk, but neither crash it nor skew its clock`,
   );

@@ -3,7 +3,7 @@ import { FAULTS_MAX } from "../../network/network-limits.ts";
 import type { Graph } from "../../network/graph.ts";
 import type { FaultSection } from "./fault-schema.ts";
 import type { Finding, Path } from "./finding.ts";
-import { numberedGroupsOf } from "./groups.ts";
+import { groupsOf, numberedGroupsOf } from "./groups.ts";
 import { hint, isAgentOf } from "./name-checks.ts";
 import type { RoutedSection } from "./network-schema.ts";
 import type { Scenario } from "./schema.ts";
@@ -123,7 +123,8 @@ class FaultNames {
   checkActors({ who }: { readonly who: readonly string[] }, path: Path, also?: "and desks"): Finding[] {
     const desks = also === undefined ? [] : this.#desks;
     return who.flatMap((name, i) => {
-      if (this.#isAgent(name) || this.#venues.includes(name) || desks.includes(name)) return [];
+      if (this.#venues.includes(name) || desks.includes(name)) return [];
+      if (this.#isAgent(name)) return this.#checkOwnActor(name, [...path, "who", i]);
       const known = [...this.#venues, ...desks, ...this.#actors()];
       const what = also === undefined ? "venue, group or agent" : "venue, desk, group or agent";
       return [{ path: [...path, "who", i], message: `there is no ${what} of that name${hint(name, known)}` }];
@@ -141,9 +142,18 @@ class FaultNames {
 
   checkAnyone(who: string, path: Path): Finding[] {
     const named = [...this.#places, ...this.#venues, ...this.#desks];
-    if (this.#isAgent(who) || named.includes(who)) return [];
+    if (named.includes(who)) return [];
+    if (this.#isAgent(who)) return this.#checkOwnActor(who, path);
     const known = [...named, ...this.#actors()];
     return [{ path, message: `there is no place, venue, group or agent of that name${hint(who, known)}` }];
+  }
+
+  /** The agents of a desk are no actors of their own. */
+  #checkOwnActor(name: string, path: Path): Finding[] {
+    const group = groupsOf(this.#scenario).find(({ spec }) => spec.name === name || isAgentOf(spec, name));
+    const desk = group?.spec.desk;
+    if (desk === undefined) return [];
+    return [{ path, message: `${name} runs on the desk ${desk}: isolate, pause or slow down ${desk} instead` }];
   }
 
   #isAgent(who: string): boolean {
