@@ -127,7 +127,7 @@ test("a swarm's run shows messages, distrust and shares", async () => {
   const page = await harness.open((await harness.serve(["dashboard", harness.record(scenario)])).url);
   await shows(panel(page, "Coalition"), /fra-1\s+Distrusted by .*owes the report.*ny-1\s+Trusted\s+[\d.]+%/s);
   await button(page, "Swarm").click();
-  await shows(panel(page, "Messages"), /chi-1\s+fra-1\s+chi-1 can buy \d+ ACME at [\d,.]+ and sell/);
+  await shows(panel(page, "Messages"), /chi-1 can buy \d+ ACME at [\d,.]+ and sell .*\s+fra-1\s+coalition\.offer/);
   expect(await violations(page)).toEqual([]);
 });
 

@@ -46,12 +46,16 @@ const WITH_DESK_AND_MAP: Layout = [
 const ON_BARS: Layout = [tile(102, [37, "price"], AGENTS_AND_ORDERS), tile(36, [7, "positions"], [12, "decisions"])];
 const SWARM_ON_BARS: Layout = [tile(1, [22, "price"], AGENTS_AND_ORDERS)];
 const withoutDesk = (top: Layout, middle: "orders" | "market" | "swarm"): Layout => [
-  tile(1, tile(22, ...top, [28, "book"]), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
+  tile(1, tile(22, ...top), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
 ];
-const PRICE: Layout = [[110, "price"]];
+const PRICE: Layout = [
+  [110, "price"],
+  [28, "book"],
+];
 const PRICE_AND_MAP: Layout = [
   [65, "price"],
-  [45, "map"],
+  [22, "book"],
+  [51, "map"],
 ];
 
 export function FlightDeck(): ReactNode {

@@ -79,7 +79,7 @@ function Drawing({ network, size }: { network: NetworkView; size: Size }): React
         const isOld = isStill && now.timeNs - lastNs > RECENT_NS;
         if (points.length === 0 || isOld) return undefined;
         const key = `${route[0]} ${route.at(-1)}`;
-        return <MessageDot key={key} points={points} count={count} isResting={isStill} mapWidth={size.width} />;
+        return <MessageDot key={key} points={points} count={count} isResting={isStill} worldPx={layout.worldPx} />;
       })}
     </>
   );

@@ -18,6 +18,8 @@ export interface Size {
 
 export interface MapLayout {
   readonly land: string;
+  /** The width of the whole world, which may differ from the map's. */
+  readonly worldPx: number;
   readonly places: ReadonlyMap<string, Point>;
   /** Both directions between two places share a line. */
   readonly pairs: readonly { indexes: number[]; path: string; points: readonly Point[] }[];
@@ -48,12 +50,19 @@ export function layOut(links: readonly LinkView[], { width, height }: Size): Map
   const draw = geoPath(projection);
   const project = (point: Point): Point => projection(point) ?? [0, 0];
   const places = new Map(names.map((name) => [name, project(locate(name))]));
+  const traced = new Map<string, Point[]>();
   const along = (from: string, to: string): Point[] => {
+    const key = `${from} ${to}`;
+    const known = traced.get(key);
+    if (known !== undefined) return known;
     const between = geoInterpolate(locate(from), locate(to));
-    return Array.from({ length: POINTS_PER_LINK + 1 }, (_, step) => project(between(step / POINTS_PER_LINK)));
+    const points = Array.from({ length: POINTS_PER_LINK + 1 }, (_, step) => project(between(step / POINTS_PER_LINK)));
+    traced.set(key, points);
+    return points;
   };
   return {
     land: isGeographic ? (draw(feature(atlas as unknown as Parameters<typeof feature>[0], "land")) ?? "") : "",
+    worldPx: 2 * Math.PI * projection.scale(),
     places,
     pairs: groups.map((indexes, pair) => ({
       indexes,

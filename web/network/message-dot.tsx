@@ -11,12 +11,12 @@ export function MessageDot({
   points,
   count,
   isResting,
-  mapWidth,
+  worldPx,
 }: {
   points: readonly Point[];
   count: number;
   isResting: boolean;
-  mapWidth: number;
+  worldPx: number;
 }): ReactNode {
   const ref = useRef<HTMLElement>(null);
   const shown = useRef(count);
@@ -24,18 +24,18 @@ export function MessageDot({
     const isNew = count > shown.current;
     shown.current = count;
     if (isNew && !isResting && ref.current?.getAnimations().length === 0)
-      ref.current.animate(keyframesOf(points, mapWidth), TRAVEL_MS);
+      ref.current.animate(keyframesOf(points, worldPx), TRAVEL_MS);
   }, [count]);
   const rest = points[Math.floor(points.length * RESTS_AT)];
   return <i ref={ref} className="message-dot" style={isResting ? frameAt(rest) : undefined} />;
 }
 
 /** Keeps an even speed. A step across the map's edge takes no time. */
-function keyframesOf(points: readonly Point[], mapWidth: number): Keyframe[] {
+function keyframesOf(points: readonly Point[], worldPx: number): Keyframe[] {
   const distances = [0];
   for (const [index, [x, y]] of points.slice(1).entries()) {
     const step = Math.hypot(x - points[index][0], y - points[index][1]);
-    distances.push(distances[index] + (step > mapWidth / 2 ? 0 : step));
+    distances.push(distances[index] + (step > worldPx / 2 ? 0 : step));
   }
   const whole = distances[distances.length - 1] || 1;
   return points.map((point, index) => ({ ...frameAt(point), offset: distances[index] / whole }));

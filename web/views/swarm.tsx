@@ -39,15 +39,25 @@ export function SwarmView(): ReactNode {
             rowPx={42}
             empty={["No messages", "Messages, notes and signals between agents appear here."]}
             columns={[
-              ["From", 13, ({ from }) => <b>{from}</b>, "text"],
-              ["To", 13, ({ to }) => to, "text"],
               [
                 "What",
-                50,
-                ({ type, text }) => (
+                60,
+                ({ text }) => (
+                  <p className="sentence" title={text}>
+                    {text}
+                  </p>
+                ),
+                "text",
+              ],
+              [
+                "To",
+                18,
+                ({ to, type }) => (
                   <>
-                    <div title={text}>{text}</div>
-                    <small className="clip">{type}</small>
+                    {to}
+                    <small className="clip" title={type}>
+                      {type}
+                    </small>
                   </>
                 ),
                 "text",
