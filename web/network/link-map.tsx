@@ -76,10 +76,19 @@ function Drawing({ network, size }: { network: NetworkView; size: Size }): React
       </svg>
       {conversations.map(({ route, count, lastNs }) => {
         const points = layout.trace(route);
-        const isOld = isStill && now.timeNs - lastNs > RECENT_NS;
-        if (points.length === 0 || isOld) return undefined;
+        const isRecent = now.timeNs - lastNs <= RECENT_NS;
+        if (points.length === 0 || (isStill && !isRecent)) return undefined;
         const key = `${route[0]} ${route.at(-1)}`;
-        return <MessageDot key={key} points={points} count={count} isResting={isStill} worldPx={layout.worldPx} />;
+        return (
+          <MessageDot
+            key={key}
+            points={points}
+            count={count}
+            isRecent={isRecent}
+            isResting={isStill}
+            worldPx={layout.worldPx}
+          />
+        );
       })}
     </>
   );

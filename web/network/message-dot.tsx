@@ -10,16 +10,19 @@ const RESTS_AT = 0.4;
 export function MessageDot({
   points,
   count,
+  isRecent,
   isResting,
   worldPx,
 }: {
   points: readonly Point[];
   count: number;
+  /** Whether the latest message has only just arrived, so that it travels even if it is the first to be shown. */
+  isRecent: boolean;
   isResting: boolean;
   worldPx: number;
 }): ReactNode {
   const ref = useRef<HTMLElement>(null);
-  const shown = useRef(count);
+  const shown = useRef(isRecent ? count - 1 : count);
   useEffect(() => {
     const isNew = count > shown.current;
     shown.current = count;
