@@ -18,7 +18,7 @@ import { withRemoteStrategy, type RemoteParts } from "../agents/strategy/remote/
 import type { Market } from "../agents/market.ts";
 import { ownDaysOf } from "./instrument-terms.ts";
 import { whyNoBookAt } from "./scenario/exchange-venues.ts";
-import { refuseUnableStrategy } from "./unable-strategy.ts";
+import { whyUnable } from "./unable-strategy.ts";
 import { historyOf } from "./scenario/history-of.ts";
 import type { LoadedAdvisers } from "../agents/advice/adviser.ts";
 
@@ -59,12 +59,13 @@ export function makeOwnAgent(
     valueAt: (timeNs: Nanos) => path.valueAt(reach(timeNs)),
     ...(path.timeAfter && { timeAfter: path.timeAfter.bind(path) }),
   };
-  const declare: RemoteParts["declare"] = (factory) => {
+  const declare: RemoteParts["declare"] = (factory, isTalker = false) => {
     const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, rules, venues });
     checkAdviceOfGroup(spec, declared.settings.advisers);
     if (declared.settings.books !== undefined) refuseWithoutBooks(origin, declared.markets, scenario);
-    if (declared.isStrategy && !admitsUnable)
-      refuseUnableStrategy(origin, declared.markets, { scenario, isWholeMarket });
+    const mustTrade = declared.isStrategy && !isTalker && !admitsUnable;
+    const problem = mustTrade ? whyUnable(origin, declared.markets, { scenario, isWholeMarket }) : undefined;
+    if (problem !== undefined) throw new UserError(problem);
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };

@@ -35,6 +35,8 @@ interface PoolOptions {
   readonly base?: string;
   readonly limit?: string;
   readonly hasWeth?: boolean;
+  /** Of the transactions in a block. */
+  readonly order?: "fifo" | "fees";
   /** Runs before the desk starts. */
   readonly prepare?: (bench: PoolChain) => unknown;
 }
@@ -42,7 +44,7 @@ interface PoolOptions {
 /** Pools, a wallet behind a proxy, and a desk that has not started. */
 export async function startPoolChain(
   exchange: string,
-  { base = ETHUSD, limit = "grossExposureMax, value: 6000", hasWeth = true }: PoolOptions = {},
+  { base = ETHUSD, limit = "grossExposureMax, value: 6000", hasWeth = true, order = "fifo" }: PoolOptions = {},
 ): Promise<PoolChain> {
   const rig = new LiveDesk(`
 version: 1
@@ -58,7 +60,7 @@ desks:
   - { name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: ${limit} }] }
 `);
   vi.stubEnv("TRADESWARM_KEY_FILE", rig.folder.file("keys"));
-  const chain = await LocalChain.start();
+  const chain = await LocalChain.start({ order });
   const proxy = await startProxy(chain.url);
   onTestFinished(async ({ task }) => {
     if (task.result?.state === "fail") process.stderr.write(`${[...rig.log, ...rig.statuses].join("\n")}\n`);

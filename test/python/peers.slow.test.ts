@@ -7,6 +7,7 @@ import type { AgentFactory } from "../../src/agents/port.ts";
 import type { ExternalInput } from "../../src/kernel/external-input.ts";
 import { answeredQuestion } from "../../src/kernel/external-input.ts";
 import { withBarDesks } from "../../src/runs/inputs/bar-desks.ts";
+import { refuseUnableRemote } from "../../src/runs/inputs/unable-remote.ts";
 import { pythonAgent } from "../../src/runs/python/python-agent.ts";
 import { readOutline } from "../../src/runs/replay-run.ts";
 import { manifestOf, replay, RunsFolder } from "../../src/testing/recorded-run.ts";
@@ -302,4 +303,18 @@ test("a strategy may keep attributes of its own under the new names", () => {
   const prices = { closes: { A: [100, 101] }, past: 0 };
   const { plots } = inBacktest(pythonAgent(python("names", body)).create, prices, { timeoutMs: 600_000 });
   expect(plots?.map(({ value }) => value)).toEqual([10, 10]);
+});
+
+test("alone in a market, a strategy in Python is refused, and an agent that only talks runs", async () => {
+  const fields = "network: { kind: constant, delay: 1ms }\nagents: [{ name: lone, file: lone.py }]";
+  const refuse = async (file: string): Promise<void> =>
+    refuseUnableRemote(await scenarioOf(fields), new Map([["lone.py", pythonAgent(file).create]]));
+  await expect(refuse(join(ROOT, "examples/strategies/dip.py"))).rejects.toThrow("lone.py could never get a bar");
+  const clock = python(
+    "clock",
+    '  def on_start(self): self.set_timer("1s")\n  def on_timer(self, tag): self.peers.tally("rung", 1)',
+  );
+  await refuse(clock);
+  const { figuresOf } = await fly(fields, { "lone.py": clock });
+  expect(figuresOf("lone-1")).toEqual({ rung: 1 });
 });

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { refuseUnableRemote } from "../../runs/inputs/unable-remote.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { UserError } from "../../core/errors.ts";
@@ -73,6 +74,7 @@ async function checkVariant(
     );
   const { factories, recording, files } = await loadRunFiles(scenario, resolve(file), data);
   try {
+    refuseUnableRemote(scenario, factories);
     void new World(scenario, { journal: discardingJournal, factories, recording, isolation: BACKTEST_ISOLATION });
   } catch (error) {
     throw error instanceof UserError

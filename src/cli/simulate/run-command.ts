@@ -24,6 +24,7 @@ import { dayEstimates, modelUsersOf, requireModels } from "../../runs/inputs/sce
 import { earlierAnswers } from "../../runs/paid-answers.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { loadRunFiles } from "../../data/followed/desk-sources.ts";
+import { refuseUnableRemote } from "../../runs/inputs/unable-remote.ts";
 import { adviceTerms, advisedGroupsOf, loadClients, requireKeys } from "../../runs/inputs/advised-groups.ts";
 
 export interface RunCommandOptions extends ContestOptions {
@@ -66,6 +67,7 @@ export async function runCommand(
     throw new UserError("--inject is for a single run: put the faults of a comparison into the scenario's network");
   const faults = injected(options.inject, scenario);
   const loaded = await loadRunFiles(scenario, resolve(file), options.data);
+  refuseUnableRemote(scenario, loaded.factories);
   const manifest = {
     format: 1,
     scenario: withRecordingDate(scenario, options.data),

@@ -33,7 +33,7 @@ export class PoolCandles {
     const { intervalMs } = span;
     const head = await this.#endpoints.head();
     // A candle is finished once no further block can fall into it.
-    const finishedMs = Math.min(span.toMs, Date.now(), 1000 * (await this.#times.ofNext(head)));
+    const finishedMs = Math.min(span.toMs, 1000 * (await this.#times.ofNext(head)));
     const toMs = periodInUtc(finishedMs, intervalMs).startMs;
     let fromMs = startFrom(span.fromMs, intervalMs);
     if (toMs <= fromMs) return [];

@@ -117,6 +117,7 @@ export function clearWayForTarget(exit: ContingentOrder, offeredLots: Lots, { pa
   const farthest = path.execution.orders.working
     .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.side === side)
     .filter(({ plan }) => plan.label?.joins !== undefined && closerOf(plan).reach < claimOf(exit).reach)
+    .filter(({ plan }) => !isExitSwap(plan, desk.listing))
     .sort((a, b) => closerOf(a.plan).reach - closerOf(b.plan).reach)
     .at(0);
   if (farthest?.isUnwanted === false && isAtTarget(exit, desk)) {

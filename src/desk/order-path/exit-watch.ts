@@ -109,6 +109,11 @@ export class ExitWatch {
     }
   }
 
+  /** The fill may have ended an alert, which the same failure must then raise again. */
+  onFillReverted(holder: Pick<Exit, "agent" | "market">): void {
+    this.#failures.delete(this.#keyOf(holder));
+  }
+
   /** A take-profit that only misses its price has not failed, and neither has a swap that the desk took back. */
   #onFailedSwap(order: OrderRecord): void {
     const { plan, status, reason, isUnwanted } = order;
@@ -137,7 +142,7 @@ export class ExitWatch {
     return failures;
   }
 
-  #keyOf({ agent, market }: Exit): number {
+  #keyOf({ agent, market }: Pick<Exit, "agent" | "market">): number {
     return agent * this.#desk.references.length + market;
   }
 }

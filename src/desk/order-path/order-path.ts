@@ -318,6 +318,7 @@ export class OrderPath {
     host.write(event);
     const reverted = this.#books.resolve(event);
     if (reverted === undefined) return;
+    this.exits.onFillReverted({ agent: reverted.subAccount, market: reverted.fill.market });
     observers.onFillReverted(reverted.fill, reverted.subAccount);
     takeBackClosers(this.execution, this.risk.desk, { agent: reverted.subAccount, market: reverted.fill.market });
   }

@@ -17,6 +17,7 @@ import type { BusInput } from "../../trading/bus-input.ts";
 import { watchRedundancy } from "../standby/pair/redundancy-watch.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import type { Timing } from "./timed-actor.ts";
@@ -91,7 +92,9 @@ export class DeskProcess {
     const { venues, services = {}, tape, log } = options;
     const { originMs } = venues;
     let { scenario } = options;
-    if (desk.options.bars?.source === "trades" && scenario.recorded === undefined) {
+    const source = desk.options.bars?.source;
+    const isAtCopyOfPool = source === "candles" && exchangesOf(scenario).length === 0;
+    if ((source === "trades" || isAtCopyOfPool) && scenario.recorded === undefined) {
       // A served market follows a real one, so its bars go by the real time.
       desk.agents.onBars.bars.originMs = Math.round(Date.now() - (systemClock.nowMs() - originMs));
       scenario = { ...scenario, date: new Date(desk.agents.onBars.bars.originMs).toISOString() };

@@ -151,7 +151,7 @@ export interface GroupSummary {
   readonly name: string;
   readonly kind: string;
   readonly agents: number;
-  /** Change of cash and of inventories, at last prices, of all agents together. */
+  /** Change of cash and of inventories, of all agents together: at last prices, or at what a pool would pay. */
   readonly profit: string;
   readonly asset: string;
 }

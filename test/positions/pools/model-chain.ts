@@ -37,6 +37,8 @@ export class ModelChain extends ModelAccount {
   readonly wrongs: string[] = [];
   revivals = 0;
   readonly #states: State[] = [{ lots: 4e7, value: 1e13, allowance: 0, heldLots: 0 }];
+  /** Before the last block or reorganisation. */
+  #earlier = this.state;
   readonly #swaps: Swap[] = [];
   readonly #listed: Parts[1];
   readonly #host: Parts[2];
@@ -75,6 +77,7 @@ export class ModelChain extends ModelAccount {
   }
 
   mine(move: number): void {
+    this.#earlier = this.state;
     const root = Math.sqrt(1 + move / 100);
     let state = { ...this.state, lots: this.state.lots / root, value: this.state.value * root };
     for (const swap of this.isGasDear ? [] : this.#swaps.filter(({ mined }) => mined === undefined)) {
@@ -98,6 +101,7 @@ export class ModelChain extends ModelAccount {
 
   /** As many empty blocks take their place. */
   reorganise(depth: number): void {
+    this.#earlier = this.state;
     const height = this.#states.length - depth;
     this.#states.fill(this.#states[height - 1], height);
     for (const swap of this.#swaps) if ((swap.mined?.block ?? 0) >= height) swap.mined = undefined;
@@ -161,9 +165,12 @@ export class ModelChain extends ModelAccount {
     const { clientOrderId, side, qtyLots, limitTicks, timeInForce, cancelsOwn } = order;
     if (this.orders.has(clientOrderId)) this.repeated.push(clientOrderId);
     if (!isImmediate(timeInForce)) this.wrongs.push(`${clientOrderId} would rest`);
-    const room = (side === Side.buy ? 1 : -1) * (limitTicks / this.quote(side, qtyLots) - 1);
-    // The desk reads its quote from a book, whose levels are coarser than the curve.
-    if (cancelsOwn === true && room > 0.031) this.wrongs.push(`${clientOrderId} may slip by ${room}`);
+    const roomIn = (state: State): number =>
+      (side === Side.buy ? 1 : -1) * (limitTicks / this.quote(side, qtyLots, state) - 1);
+    const room = roomIn(this.state);
+    // The desk reads its quote from a book, whose levels are coarser than the curve. A block may come while the order travels.
+    if (cancelsOwn === true && [this.#earlier, this.state].every((state) => roomIn(state) > 0.031))
+      this.wrongs.push(`${clientOrderId} may slip by ${room}`);
     if (this.isGasDear) return "gasTooDear";
     const repeat = this.#repeatOf(order);
     if (repeat === "awaitsFinality") return repeat;

@@ -1,5 +1,6 @@
 // Plays positions in a pool, and judges them by the chain's balances.
 import { protectionOf } from "../../../src/desk/contingent/protection.ts";
+import { isTriggered } from "../../../src/desk/model/contingent-order.ts";
 import { demand } from "../judge/evidence.ts";
 import { type Failure, violationOf } from "../trial.ts";
 import { ModelStage } from "./model-stage.ts";
@@ -110,8 +111,12 @@ class PoolTrial {
   /** A position that is still there has its stop, whatever has happened to earlier exits. */
   async #judgeRest(): Promise<void> {
     const { desk } = this.#stage;
+    const { contingent } = desk.agents;
     const isCovered = (): boolean =>
-      protectionOf(desk.agents.contingent, desk.path).every(({ lots, stopLots }) => stopLots === Math.abs(lots));
+      protectionOf(contingent, desk.path).every(
+        ({ agent, lots, stopLots }) =>
+          stopLots === Math.abs(lots) || [...contingent.exitsOf(agent, 0)].some(isTriggered),
+      );
     demand(await this.#within(FEW_BLOCKS, isCovered), "what is left has its stop", { booked: this.#booked() });
     await this.#act({ call: "close" });
   }

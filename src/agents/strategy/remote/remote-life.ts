@@ -32,7 +32,10 @@ export interface RemoteParts {
   readonly venues: readonly string[] | undefined;
   readonly guard: AgentGuard;
   readonly timeoutNs: number | undefined;
-  readonly declare: (create: AgentFactory) => { readonly declared: DeclaredAgent; readonly intervalMs: number };
+  readonly declare: (
+    create: AgentFactory,
+    isTalker?: boolean,
+  ) => { readonly declared: DeclaredAgent; readonly intervalMs: number };
   readonly traitsOf?: UniverseOptions["traitsOf"];
 }
 
@@ -172,7 +175,7 @@ class RemoteLife {
       ...(isTalker && { preload: 0 }),
     };
     const plans = this.#parts.remote.plansOf(loaded);
-    const { declared, intervalMs } = this.#parts.declare(onBarsOf(withModels(create, plans), bars));
+    const { declared, intervalMs } = this.#parts.declare(onBarsOf(withModels(create, plans), bars), isTalker);
     const universe = declared.universe(intervalMs, this.#parts.traitsOf);
     const strategy: RunningStrategy = new (isTalker ? Talker : RunningStrategy)(this.#agent, declared, universe);
     this.#view.awaitsPrices = !isTalker;
