@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { defineAgent } from "../agents/define-agent.ts";
 import { onBarsOf } from "../agents/strategy/declared-agent.ts";
+import { rulesOf } from "../core/rules.ts";
 import { discardingJournal } from "../kernel/journal-port.ts";
 import { type ScenarioSections, scenarioOf, VENUE } from "../testing/scenario-text.ts";
 import { World, type WorldOptions } from "./world.ts";
@@ -31,7 +32,7 @@ test.each([
   [{ population: [] }, "a.ts could never get a bar: nobody else trades at XSIM"],
 ])("a strategy that could do nothing is refused, unless its run was recorded so: %#", (sections, message) => {
   expect(() => start(sections)).toThrow(message);
-  expect(start(sections, { rules: { "able-strategies": false } }).desks).toHaveLength(1);
+  expect(start(sections, { rules: { ...rulesOf({}), "able-strategies": false } }).desks).toHaveLength(1);
 });
 
 test("a strategy in a market with others starts", () => {
@@ -41,8 +42,6 @@ test("a strategy in a market with others starts", () => {
 test("exitSlippageBps is refused at an order book", () => {
   const venues = [VENUE.replace("fees:", "exitSlippageBps: 30, fees:")];
   expect(() => scenarioOf({ venues })).toThrow(
-    expect.objectContaining({
-      problems: [expect.objectContaining({ message: expect.stringContaining("only to a Uniswap") })],
-    }),
+    expect.objectContaining({ problems: [expect.objectContaining({ path: "venues[0].exitSlippageBps" })] }),
   );
 });

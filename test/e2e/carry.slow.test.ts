@@ -49,7 +49,7 @@ test("each of an exchange's candles comes with the last rate that it paid before
   expect(paid.length).toBeGreaterThan(3);
 
   const spec = { name: "X", exchange: "local-usdm", address: local.url, instruments: [] };
-  const serve = candleService([{ ...openBinance(spec), spec, explain: String } as never]);
+  const serve = candleService([{ ...openBinance(spec), spec, explain: String }]);
   const span = { intervalMs: 1_000, fromMs: paid[0].fundingTime, toMs: paid.at(-1)!.fundingTime };
   const { rows, fundingRates } = (await serve({ venue: "X", symbol: "ETHUSDT", ...span }, {} as never)) as Extract<
     CandleAnswer,

@@ -22,7 +22,7 @@ type Script = Record<number, (agent: RunningAgent, market: Market) => unknown>;
  * @param swaps another's WETH in each block, negative for a sale. Its swaps go first
  */
 async function play(script: Script, swaps: number[], { trader = "desk: alpha", venue = "", limits = "" } = {}) {
-  const fills: { block: number; qty: number; price: number; exit?: string }[] = [];
+  const fills: { block: number; qty: number; price: number; exit: string | undefined }[] = [];
   const refusals: string[] = [];
   const scripted = defineAgent(({ market }) => ({
     onStart: (agent) => {

@@ -136,9 +136,17 @@ export class ModelChain extends ModelAccount {
     const { market, clientOrderId, side, qtyLots, cancelsOwn } = swap.order;
     const isRevived = !known.isOpen && cancelsOwn === true;
     const fill = {
-      ...{ market, clientOrderId, side, qtyLots: lots, priceTicks: Math.round(priceTicks) },
-      ...{ fillId: `${clientOrderId}/${this.#host.nowNs()}`, venueTimeNs: this.#host.nowNs(), isProvisional: true },
-      ...{ feeAsset: this.#listed.quoteAsset, feeUnits: 0, liquidity: "taker" as const },
+      market,
+      clientOrderId,
+      side,
+      qtyLots: lots,
+      priceTicks: Math.round(priceTicks),
+      fillId: `${clientOrderId}/${this.#host.nowNs()}`,
+      venueTimeNs: this.#host.nowNs(),
+      isProvisional: true,
+      feeAsset: this.#listed.quoteAsset,
+      feeUnits: 0,
+      liquidity: "taker" as const,
       ...(isRevived && { isRevived }),
     };
     this.revivals += Number(isRevived);
@@ -150,11 +158,13 @@ export class ModelChain extends ModelAccount {
 
   /** Without a fill, it takes the swap's fill back. */
   #book(swap: Swap, fill: VenueFill | undefined): void {
-    const { side, qtyLots, priceTicks } = fill ?? (swap.fill as VenueFill);
-    const boughtLots = (side === Side.buy) === (fill !== undefined) ? qtyLots : -qtyLots;
+    const booked = fill ?? swap.fill;
+    if (booked === undefined) return;
+    const { side, qtyLots, priceTicks } = booked;
+    const boughtLots = (side === Side.buy) === (fill !== undefined) ? qtyLots : 0 - qtyLots;
     this.baseUnits += boughtLots * this.#listed.lotUnits;
     this.quoteUnits -= boughtLots * priceTicks * this.#listed.tickLotUnits;
-    if (fill === undefined) this.fills.splice(this.fills.indexOf(swap.fill as VenueFill), 1);
+    if (fill === undefined) this.fills.splice(this.fills.indexOf(booked), 1);
     else this.fills.push(fill);
     swap.fill = fill;
     swap.known.filledLots = fill?.qtyLots ?? 0;
