@@ -1,5 +1,6 @@
 // The exits of a live desk with a real wallet, judged by the chain's balances.
 import { expect, test } from "vitest";
+import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { OWNER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { AnvilStage } from "../positions/pools/anvil-stage.ts";
@@ -49,7 +50,8 @@ test("a take-profit sends nothing until its whole size gets its price", async ()
   // The sale's own impact is 0.1%.
   await moveBidTo(1.0005 * target);
   await stage.block();
-  expect([await held(), await sent(), stage.puppet.refusals]).toEqual([4, 0, []]);
+  expect([await held(), await sent()]).toEqual([4, 0]);
+  expect(summarizeDesk(stage.desk).agents).toMatchObject([{ intents: 1 }]);
   await moveBidTo(1.003 * target);
   await pooled(2);
   await stage.block();
