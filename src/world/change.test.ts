@@ -79,3 +79,7 @@ test("the docs name the parameters that are read once", () => {
   const documented = [...marked.matchAll(/`(\w+)`/g)].map(([, name]) => name);
   expect(documented.toSorted()).toEqual(POPULATION_KINDS.flatMap(({ readOnce }) => readOnce).toSorted());
 });
+
+test("a field of the scenario is sent to run --set", () => {
+  expect(problemOf("network.links[0].delay", "10ms")).toContain("start a new run with run --set");
+});

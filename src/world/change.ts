@@ -80,6 +80,8 @@ function parameterNames(groupName: string, groups: readonly Group[]): string[] {
 
 function unknownParameter(groups: readonly Group[], path: string): string {
   const possible = groups.flatMap(({ name }) => parameterNames(name, groups));
+  if (/^(?:network|venues|desks|fundamentals|peers)[.[]/.test(path) && !possible.some((each) => path.startsWith(each)))
+    return "a fork changes only the parameters of agents; for any other field, start a new run with run --set";
   if (possible.length === 0) return "the scenario sets no parameter; list this one under its group's `parameters`";
   const whole = possible.find((each) => path.startsWith(`${each}.`));
   if (whole !== undefined) return `a part of a parameter cannot change alone; set all of ${whole}, as JSON`;

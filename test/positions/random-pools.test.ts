@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import { expect, test } from "vitest";
 import { extent } from "../../src/testing/extent.ts";
+import { ModelStage } from "./pools/model-stage.ts";
 import { tryPoolCase } from "./pools/pool-trial.ts";
 import { type PoolCase, poolCaseOf } from "./pools/random-pools.ts";
 import { failureText, shrink } from "./trial.ts";
@@ -38,4 +39,16 @@ test("an exit that was revived and then undone raises its alert again", async ()
   const outcome = await tryPoolCase(played);
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
   expect([outcome.revivals, outcome.waits]).toEqual([1, 1]);
+});
+
+test.each([
+  [true, 0, ["denied as freeBalance"]],
+  [false, -2, []],
+])("with sellsHoldings: false %s, a sale of the wallet's own coins leaves %i", async (isLongOnly, held, refusals) => {
+  const stage = new ModelStage({ agents: 1, isLongOnly });
+  stage.puppet.calls.push((agent, market) => agent.submit(market, { side: "sell", qty: 2, orderType: "market" }));
+  await stage.until(() => stage.puppet.haveAllCalled(1));
+  await stage.block();
+  expect([(await stage.look()).held, stage.puppet.refusals]).toEqual([held, refusals]);
+  expect(stage.said.join().includes("agents may sell them")).toBe(!isLongOnly);
 });

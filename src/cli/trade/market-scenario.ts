@@ -75,6 +75,9 @@ export function scenarioInMarket(
     throw new UserError(
       `${stress[0]} needs a twin, and ${file} is not one: make one with tradeswarm calibrate, or use --stress outage`,
     );
+  const isPool = scenario.venues[0].localChain !== undefined;
+  if (isPool && Object.keys(feesOf(flags)).length > 0)
+    throw new UserError(`--fee and --maker-fee do not apply to a pool: change its feeBps in ${file}`);
   const fees = { ...fields.venues[0].fees, ...feesOf(flags) };
   const layers = [scenario.instruments ?? [], strategy.layers ?? []].flat();
   const credit = traded.map(
@@ -95,10 +98,10 @@ export function scenarioInMarket(
     },
     desk: { credit: Object.fromEntries(credit) },
   });
-  const lines = [
-    ...built.lines,
-    `  market   ${file}; makers pay ${fees.makerBps ?? 0} bp and takers ${fees.takerBps ?? 0} bp (--fee and --maker-fee change that)`,
-  ];
+  const costs = isPool
+    ? "a swap pays the pool's fee in its price, and gas"
+    : `makers pay ${fees.makerBps ?? 0} bp and takers ${fees.takerBps ?? 0} bp (--fee and --maker-fee change that)`;
+  const lines = [...built.lines, `  market   ${file}; ${costs}`];
   const sessionNs = scenario.twin?.model.dayNs ?? NS_PER_DAY;
   if (sessionNs < Math.min(duration, NS_PER_DAY))
     lines.push(

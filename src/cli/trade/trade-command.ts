@@ -184,9 +184,9 @@ function announce(start: Start): string {
     terminal.log(
       `${simulation}, so the market is simulated: it has the scenario's fees and rules, and its accounts begin anew at each start`,
     );
-  for (const { name, exchange } of mode === "paper" ? exchanges.filter((spec) => !isLocal(spec)) : [])
+  for (const { name, exchange, wallet } of mode === "paper" ? exchanges.filter((spec) => !isLocal(spec)) : [])
     terminal.log(
-      `${name}: paper trading on the market data of ${exchange}; no order goes there, and no money is at risk`,
+      `${name}: paper trading on the market data of ${exchange}; no order goes there, and no money is at risk${wallet === undefined ? "" : ". Swaps pay the pool's fee, but no gas"}`,
     );
   const where = made === undefined ? `: ${scenario.name}` : ` at ${made.place}`;
   // The terms of several desks would leave no room for the desks.

@@ -16,6 +16,8 @@ type Exit = Pick<Intent, "agent" | "market" | "side"> & Partial<Pick<Intent, "qt
 const NARROW_BAND = 0.003;
 /** After a start, an exit may be due before the market's first quote. So many attempts take about two seconds. */
 const EARLY_ATTEMPTS_MAX = 5;
+/** It may also be due before a wallet has been read, which takes up to ten seconds. */
+const FIRST_READING_ATTEMPTS_MAX = 25;
 
 /** An exit's failures since its agent last traded in the market. */
 interface Failures {
@@ -89,7 +91,9 @@ export class ExitWatch {
     // At a real exchange this lasts seconds at most.
     if (reason === "reconciling" && this.#desk.rules[intent.market] !== undefined) return;
     if (this.#desk.exposure.held(intent.agent, intent.market) === 0 || opensHedge(intent)) return;
-    const isDue = isImmediate(intent.timeInForce) || this.#desk.listing.markets[intent.market].swaps !== undefined;
+    const isPool = this.#desk.listing.markets[intent.market].swaps !== undefined;
+    if (isPool && reason === "reconciling" && this.#isEarly(intent, FIRST_READING_ATTEMPTS_MAX)) return;
+    const isDue = isImmediate(intent.timeInForce) || isPool;
     if (intent.isExit === true && isDue) this.#fail(intent, `denied as ${reason}`);
   }
 
@@ -126,9 +130,13 @@ export class ExitWatch {
     const { rules, references, listing } = this.#desk;
     const isRemote = (rules[exit.market] ?? listing.markets[exit.market].swaps) !== undefined;
     if (!isRemote || references[exit.market].updatedNs > -Infinity) return false;
+    return this.#isEarly(exit, EARLY_ATTEMPTS_MAX);
+  }
+
+  #isEarly(exit: Exit, attemptsMax: number): boolean {
     const attempts = (this.#earlyAttempts.get(this.#keyOf(exit)) ?? 0) + 1;
     this.#earlyAttempts.set(this.#keyOf(exit), attempts);
-    return attempts <= EARLY_ATTEMPTS_MAX;
+    return attempts <= attemptsMax;
   }
 
   #fail(exit: Exit, reason: string): Failures {

@@ -85,8 +85,8 @@ export interface RiskDesk {
   readonly lastPrices: Ticks[];
   /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
-  /** Whether agents may sell coins of a real spot account that they have not bought. */
-  readonly sellsHoldings: boolean;
+  /** Whether agents may sell coins of a real spot account that they have not bought. Left out, they may only in a pool. */
+  readonly sellsHoldings: boolean | undefined;
   /** Whether it answers only for its own orders, coins and budget on a real account. */
   readonly sharesAccount: boolean;
   /** By scope: whether the kill switch is closing its positions. */
@@ -120,7 +120,7 @@ export function openRiskDesk({
   listing,
   roster,
   reportingAsset,
-  sellsHoldings = false,
+  sellsHoldings,
   sharesAccount = false,
   budgetUnits,
   ownBudgets,
@@ -170,8 +170,10 @@ function openBudget(units: Units | undefined, shares: Budget["shares"]): Budget 
 
 /** Whether an agent can sell no more in a market than it holds. */
 export function sellsOwnCoinsOnly({ rules, sellsHoldings, funds, listing }: RiskDesk, market: number): boolean {
-  const { venue, listed } = listing.markets[market];
-  return rules[market]?.kind === "spot" && !sellsHoldings && funds.credit(venue, listed.baseAsset) === 0;
+  const { venue, listed, swaps } = listing.markets[market];
+  const isForbidden =
+    swaps === undefined ? rules[market]?.kind === "spot" && sellsHoldings !== true : sellsHoldings === false;
+  return isForbidden && funds.credit(venue, listed.baseAsset) === 0;
 }
 
 /** Whether others may hold a market's coins beside the desk. A contract has one position for all, so it cannot be shared. */

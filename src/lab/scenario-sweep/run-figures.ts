@@ -1,4 +1,5 @@
 // One run of a scenario's sweep: its command, and what is kept of its summary. A worker does the same as the submitter.
+import { printable } from "../../core/printable.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
 import { neverAnswered } from "../../trading/decision-log.ts";
@@ -45,7 +46,7 @@ export function figuresOf(summary: Summary, { naming }: Pick<VariantTask, "namin
   // A desk with one group would repeat that group's table.
   const sharedDesks = summary.desks.filter(({ agents }) => new Set(agents.map(groupOf)).size > 1);
   return {
-    measures: new Map([...ofGroups, ...measuresOf(summary, naming), ...perAgent]),
+    measures: new Map([...ofGroups, ...measuresOf(summary, naming), ...perAgent, ...peerMeasures(summary)]),
     profits: [
       ...ofGroups.map(([name]) => name),
       ...sharedDesks.map(({ name, asset }) => `P&L of desk ${name} (${asset})`),
@@ -58,6 +59,31 @@ export function figuresOf(summary: Summary, { naming }: Pick<VariantTask, "namin
 /** The group that a measure is the profit per agent of. Undefined for any other measure. */
 export function groupOfPerAgent(measure: string): string | undefined {
   return /^P&L per agent of (\S+)/.exec(measure)?.[1];
+}
+
+/** Whether a measure is what a group's agents have tallied themselves. */
+export function isTally(measure: string): boolean {
+  return measure.startsWith("tally of ");
+}
+
+/** Whether a run that lacks a measure has counted 0 of it. */
+export function startsAtZero(measure: string): boolean {
+  return isTally(measure) || measure.startsWith("peer messages ");
+}
+
+function peerMeasures({ peers }: Summary): Map<string, number> {
+  if (peers === undefined) return new Map();
+  const measures = new Map([
+    ["peer messages sent", peers.sent],
+    ["peer messages delivered", peers.delivered],
+    ...Object.entries(peers.dropped).map(([cause, count]) => [`peer messages dropped as ${cause}`, count] as const),
+  ]);
+  for (const [name, figures] of Object.entries(peers.figures))
+    for (const [figure, amount] of Object.entries(figures)) {
+      const measure = `tally of ${groupOf({ name })}: ${printable(figure)}`;
+      measures.set(measure, (measures.get(measure) ?? 0) + amount);
+    }
+  return measures;
 }
 
 function perAgentName(group: string, asset: string): string {

@@ -6,7 +6,7 @@ import { quote, scripted } from "../../testing/desk/scripted-agent.ts";
 import { figuresOf } from "./run-figures.ts";
 import { renderSweepReport } from "./sweep-report.ts";
 import { sweepCsv, sweepResultOf } from "./sweep-result.ts";
-import { measureTable } from "./sweep-tables.ts";
+import { chosenMeasures, measureTable } from "./sweep-tables.ts";
 import { variantsOf } from "./variants.ts";
 
 const PROFIT = "P&L of a (USD)";
@@ -88,4 +88,18 @@ test("groups on a desk have profits of their own", () => {
   expect(ann).toBeLessThan(0);
   expect(bob).toBeCloseTo(3 * ann, 3);
   expect(desk).toBeCloseTo(ann + bob, 8);
+});
+
+test("a group's tallies are summed and shown, and count as 0 where nothing was tallied", () => {
+  const world = deskWorld({ inside: { ann: scripted({}) }, duration: "1s" });
+  world.kernel.run(world.endNs);
+  const summary = summarize(world, "time");
+  const figures = { "ping-1": { pongs: 2 }, "ping-2": { pongs: 3 } };
+  const peers = { sent: 7, delivered: 5, dropped: { expired: 2 }, drops: [], figures };
+  const runs = [{ ...summary, peers }, summary].map((each) => figuresOf(each, { naming: "none" }));
+  const facts = { scenario: "s", command: "", notes: [], resizedGroups: new Set<string>() };
+  const result = sweepResultOf({ ...facts, variants: variantsOf(["a=1,2"], []) }, [{ seed: 1, runs }]);
+  const last = (text?: string) => chosenMeasures(result, text).at(-1);
+  expect(last()).toMatchObject({ name: "tally of ping: pongs", points: [{ mean: 5 }, { mean: 0 }] });
+  expect(last("expired")).toMatchObject({ points: [{ mean: 2 }, { mean: 0 }] });
 });

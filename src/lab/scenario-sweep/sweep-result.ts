@@ -3,7 +3,7 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import { CONFIDENCE, estimate, type Value } from "../../runs/performance/statistics/estimate.ts";
 import { csvRow } from "../../runs/report/results/csv-file.ts";
 import { type Compared, compareMeasures } from "../compare/differences.ts";
-import { groupOfPerAgent, type RunFigures } from "./run-figures.ts";
+import { groupOfPerAgent, type RunFigures, startsAtZero } from "./run-figures.ts";
 import { settingsOf, type Variant } from "./variants.ts";
 
 /** What `sweep SCENARIO --json` prints, and `result.json` holds. */
@@ -66,7 +66,10 @@ export function sweepResultOf(facts: SweepFacts, rounds: readonly Round[]): Scen
   const measures = [...names].flatMap((name) => {
     const group = groupOfPerAgent(name);
     if (group !== undefined && !resizedGroups.has(group)) return [];
-    const samples = variants.map((_, variant) => rounds.map((round) => round.runs[variant].measures.get(name) ?? null));
+    const missing = startsAtZero(name) ? 0 : null;
+    const samples = variants.map((_, variant) =>
+      rounds.map((round) => round.runs[variant].measures.get(name) ?? missing),
+    );
     return { name, isProfit: profits.has(name) || group !== undefined, points: pointsOf(samples) };
   });
   return {

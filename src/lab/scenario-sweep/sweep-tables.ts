@@ -1,6 +1,7 @@
 import { plural } from "../../runs/performance/figure-text.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 import { figure, signed } from "../compare/comparison-text.ts";
+import { isTally } from "./run-figures.ts";
 import type { ScenarioSweepResult, SweptMeasure, SweptPoint } from "./sweep-result.ts";
 
 export const HOW_TO_READ =
@@ -12,9 +13,9 @@ export function sweepTitle({ scenario, varied, variants, seeds }: ScenarioSweepR
   return `${scenario}: ${count} of ${varied.join(" and ")}, on ${plural(seeds.length, "seed")}`;
 }
 
-/** The groups' profits, or the measures whose name contains a text. */
+/** The groups' profits and tallies, or the measures whose name contains a text. */
 export function chosenMeasures({ measures }: ScenarioSweepResult, text: string | undefined): SweptMeasure[] {
-  if (text === undefined) return measures.filter(({ isProfit }) => isProfit);
+  if (text === undefined) return measures.filter(({ name, isProfit }) => isProfit || isTally(name));
   return measures.filter(({ name }) => name.toLowerCase().includes(text.toLowerCase()));
 }
 

@@ -7,6 +7,9 @@ import { winRate } from "../performance/statistics/win-rate.ts";
 import type { TrackRecord } from "../performance/track-record.ts";
 import type { DeskSummary } from "./desk-summary.ts";
 
+/** The names that a desk gets if it is made for one group, which its user knows better by the group's name. */
+const OWN_DESK = /^desk[b-z]?$/;
+
 /** Takes the place of a verdict where the user's desks and groups trade for different owners. */
 export interface RivalsSummary {
   readonly parties: readonly Rival[];
@@ -52,7 +55,12 @@ export function summarizeRivals(
   const owners = new Set(own.map((group) => group.owner ?? group));
   if (desks.length + owners.size < 2) return undefined;
 
-  const hosted = desks.map((desk) => ({ ...desk, isDesk: true, names: desk.agents.map(({ name }) => name) }));
+  const hosted = desks.map((desk) => {
+    const guests = scenario.agents.filter((group) => group.desk === desk.name);
+    const isOwnDesk = OWN_DESK.test(desk.name) && guests.length === 1 && guests[0].count === desk.agents.length;
+    const names = desk.agents.map(({ name }) => name);
+    return { ...desk, name: isOwnDesk ? guests[0].name : desk.name, isDesk: !isOwnDesk, names };
+  });
   const fillsByAgent = Map.groupBy(record.fills, ({ agent }) => agent);
   const tradesByAgent = Map.groupBy(withPairsJoined(record).trades, ({ agent }) => agent);
   const tradingOf = (agents: readonly string[]): RivalTrading => {

@@ -161,8 +161,9 @@ export class BarAgents {
     this.holds.start();
     for (const give of this.#lateHolds) give();
     if (this.#strategies.size > 0) this.#desk.record.met("position-exits");
-    for (const text of this.#desk.options.notices ?? []) this.#desk.record.notice(text);
-    for (const text of poolNotices(this.#desk.options.listing)) this.#desk.record.notice(text);
+    const { notices = [], listing, sellsHoldings } = this.#desk.options;
+    for (const text of notices) this.#desk.record.notice(text);
+    for (const text of poolNotices(listing, sellsHoldings)) this.#desk.record.notice(text);
     for (const text of this.#venueHints) this.#desk.record.notice(text);
     if (this.#strategies.size < 2 || this.#withoutCapital.length === 0) return;
     if (this.#desk.options.budgetUnits !== undefined) return;

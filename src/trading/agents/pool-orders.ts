@@ -20,12 +20,16 @@ export function lotsToKeepAtPool(desk: DeskAgentsDependencies, holder: Holder, r
 }
 
 /** What a desk's start says of each venue that has pools. */
-export function poolNotices({ venues, markets }: DeskListing): string[] {
+export function poolNotices({ venues, markets }: DeskListing, sellsHoldings: boolean | undefined): string[] {
   return venues.flatMap((name, venue) => {
     const { swaps } = markets.find((market) => market.venue === venue) ?? {};
     if (swaps === undefined) return [];
     const bound = `${swaps.exitSlippageMillionths / 10_000}%`;
-    return `no stop rests at the pools of ${name}: stops, take-profits and limit orders wait at the desk, and work only while it runs. An exit may trade up to ${bound} worse than the pool's price for its size`;
+    const stops = `no stop rests at the pools of ${name}: stops, take-profits and limit orders wait at the desk, and work only while it runs. An exit may trade up to ${bound} worse than the pool's price for its size`;
+    const sales =
+      sellsHoldings === undefined ? ", and agents may sell them unless the desk has sellsHoldings: false" : "";
+    const coins = `the wallet's own coins count in the loss limits of ${name} and of the portfolio${sales}`;
+    return swaps.mayReorganise ? [stops, coins] : stops;
   });
 }
 

@@ -105,7 +105,9 @@ export function checkScope(
   { scope, of }: Pick<LimitSpec, "scope" | "of">,
 ): string[] {
   const names = namesOf(scenario, desk, scope);
-  return names.includes(of) ? [] : [`there is no ${scope} ${of}${hint(of, names)}`];
+  if (names.includes(of)) return [];
+  const problem = of === "portfolio" ? `is missing: name the ${scope}` : `there is no ${scope} ${of}`;
+  return [`${problem}${hint(of, names)}`];
 }
 
 function checkLimit(

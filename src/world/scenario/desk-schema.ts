@@ -119,7 +119,9 @@ export const desk = z
     sellsHoldings: z
       .boolean()
       .optional()
-      .describe("Whether its agents may sell coins of a live spot account that they have not bought; no if left out"),
+      .describe(
+        "Whether its agents may sell coins of a live spot account that they have not bought; if left out, only in a pool",
+      ),
     sharesAccount: z
       .boolean()
       .optional()

@@ -63,8 +63,9 @@ export class PoolPuppet {
   }
 }
 
-export function poolScenario({ agents, collar }: Omit<PoolCase, "steps">, file: string): string {
+export function poolScenario({ agents, collar, isLongOnly }: Omit<PoolCase, "steps">, file: string): string {
   const limits = collar === undefined ? "" : `{ scope: portfolio, limit: collarMax, value: ${collar}% }`;
+  const holdings = isLongOnly === true ? "sellsHoldings: false," : "";
   return `
 version: 1
 name: pool
@@ -74,6 +75,6 @@ venues:
     wallet: local
     instruments: [{ symbol: ETHUSD, base: WETH, quote: USDC, tick: 0.01, lot: 0.0001, referencePrice: 2500 }]
 agents: [{ name: trader, file: ${file}, desk: alpha, count: ${agents}, timeout: 1m, barInterval: 1s }]
-desks: [{ name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [${limits}] }]
+desks: [{ name: alpha, reconcileEvery: 1s, ${holdings} cash: { USDC: 1 }, limits: [${limits}] }]
 `;
 }

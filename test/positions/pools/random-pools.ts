@@ -25,13 +25,15 @@ export interface PoolCase {
   readonly agents: number;
   /** In per cent. */
   readonly collar?: number;
+  /** Whether the desk has `sellsHoldings: false`. */
+  readonly isLongOnly?: boolean;
   /** Each begins flat, and ends flat. */
   readonly steps: readonly { readonly entry: Entry; readonly acts: readonly PoolAct[] }[];
 }
 
 export function poolCaseOf(seed: number, steps = 4): PoolCase {
   const dice = new Dice(`pool ${seed}`);
-  return {
+  const drawn = {
     agents: dice.pick([1, 1, 2]),
     ...(dice.chance(0.3) && { collar: dice.pick([1, 2]) }),
     steps: Array.from({ length: steps }, () => {
@@ -39,6 +41,7 @@ export function poolCaseOf(seed: number, steps = 4): PoolCase {
       return { entry, acts: Array.from({ length: dice.pick([2, 3, 4]) }, () => actsOf(dice, entry)).flat() };
     }),
   };
+  return { ...drawn, isLongOnly: drawn.steps.every(({ entry }) => entry.side === "buy") && dice.chance(0.7) };
 }
 
 function entryOf(dice: Dice): Entry {

@@ -25,10 +25,10 @@ function freeUnits(request: RiskRequest, desk: RiskDesk, ofLot: Units): Units {
   const { market, side } = request;
   const free = desk.funds.free(market.venue, assetGiven(request)) + request.yieldingUnits;
   const rules = desk.rules[market.number];
-  if (rules === undefined) return free;
+  if (rules === undefined && (side === Side.buy || !sellsOwnCoinsOnly(desk, market.number))) return free;
   const own = reducibleLots(request, desk) * ofLot;
   // What a short future has brought in is no cash that could pay for another one.
-  if (rules.kind === "contract")
+  if (rules?.kind === "contract")
     return Math.max(market.terms?.initial === undefined ? free : 0, own, marginedLots(request, desk) * ofLot);
   if (side === Side.buy) return free;
   // Credit lets an agent sell the account's other coins, but a spot exchange lends none.
