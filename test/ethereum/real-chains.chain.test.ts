@@ -156,12 +156,12 @@ test("without reserves a close can be refused, which raises exitBlocked", async 
     prepare: () => editWallet((text) => `${text.replace("WETH: 400", "WETH: 0.5")}reservesExits: false\n`),
   });
   await buy();
-  for (const qtyLots of [10_000, 9999]) {
-    rig.statuses.length = 0;
-    rig.wanted.push({ ...SELL, qtyLots });
-    await eventually(() => expect(rig.statuses.at(-1)).toBe("rejected insufficientFunds"));
-  }
-  expect(JSON.stringify(summarizeDesk(rig.desk))).toContain("exitBlocked");
+  rig.wanted.push(SELL);
+  await eventually(() =>
+    expect(JSON.stringify(summarizeDesk(rig.desk).alerts)).toMatch(/exitBlocked.*rejected as insufficientFunds/),
+  );
+  // The desk keeps the order, and goes on trying.
+  expect(rig.statuses.at(-1)).toBe("accepted none");
 });
 
 test("a stranger's transfer is a deposit that a reorganisation may undo, and a loss still halts the desk", async () => {

@@ -62,16 +62,18 @@ async function checkVariant(
   { seed, data, ...common }: Common,
 ): Promise<CheckedVariant> {
   const set = [...common.set, ...settingsOf(variant)];
+  // This comes first, since the paths of somebody who means a backtest lead nowhere.
+  const recordings = set.filter((text) => text.startsWith("recorded"));
+  if (data !== undefined && (await openScenario(file, { seed, set: recordings })).scenario.recorded === undefined)
+    throw new UserError(
+      `--data: ${file} has no recorded book. To sweep its agents on candles, name their files, or list them under members in a YAML file`,
+    );
   const opened = await openScenario(file, { seed, set });
   const { scenario, settings } = opened;
   if (settings.some(({ path }) => path[0] === "seed"))
     throw new UserError("a sweep gives each value the same seeds: choose them with --seed and --seeds");
   if (scenario.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   refuseLiveMarket(scenario);
-  if (data !== undefined && scenario.recorded === undefined)
-    throw new UserError(
-      `--data: ${file} has no recorded book. To sweep its agents on candles, name their files, or list them under members in a YAML file`,
-    );
   const { factories, recording, files } = await loadRunFiles(scenario, resolve(file), data);
   try {
     refuseUnableRemote(scenario, factories);

@@ -1,4 +1,4 @@
-import type { Nanos } from "../../core/units.ts";
+import { type Nanos, NS_PER_SECOND } from "../../core/units.ts";
 import type { JournalLag } from "../journal/journal-lag.ts";
 import type { Reconciliation } from "../model/reconciliation.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
@@ -13,6 +13,9 @@ import { scopeText } from "./scope-text.ts";
 import { VOLATILITY_HALT } from "./volatility-halts.ts";
 import { dueSinceNs, venueDueSinceNs } from "./market-pauses.ts";
 import { PriceCoverage } from "./price-coverage.ts";
+
+/** A desk asks for each pool's book at its start. Until that has come, the pool's data is not whole. */
+const FIRST_BOOK_NS: Nanos = 5 * NS_PER_SECOND;
 
 /** Alerts for automatic kills, by the source that engages them. */
 const ALERT_OF: Readonly<Record<string, AlertName>> = {
@@ -42,6 +45,7 @@ export class HealthWatch {
   /** When the desk began, and when it last looked. */
   #startNs: Nanos | undefined;
   #lookedNs: Nanos | undefined;
+  #firstLookNs: Nanos | undefined;
   /** How late the desk came to its last look. */
   lagNs: Nanos = 0;
   /** As of that look. */
@@ -150,13 +154,16 @@ export class HealthWatch {
   #lookAtFeeds(nowNs: Nanos): void {
     const { feedAgeNsMax } = this.#policy;
     const { listing, references } = this.#path.risk.desk;
-    for (const { number, venue, listed } of listing.markets) {
+    this.#firstLookNs ??= nowNs;
+    const isStarting = nowNs < this.#firstLookNs + FIRST_BOOK_NS;
+    for (const { number, venue, listed, swaps } of listing.markets) {
       const subject = `${listed.instrument.symbol} at ${listing.venues[venue]}`;
       const ageNs = this.ageNs(number, nowNs);
       if (ageNs > feedAgeNsMax) {
         const isOver = (): boolean => this.ageNs(number, this.#lookedNs ?? nowNs) <= feedAgeNsMax;
         this.#raise({ name: "feedStale", subject, detail: `no price for ${seconds(ageNs)}`, isOver });
       }
+      if (isStarting && swaps !== undefined) continue;
       if (!references[number].isDegraded || nowNs < dueSinceNs(listing.markets[number], nowNs)) continue;
       const isOver = (): boolean => !references[number].isDegraded;
       this.#raise({ name: "feedDegraded", subject, detail: "its quality is below its limits", isOver });
