@@ -11,7 +11,7 @@ import type { RiskDesk } from "../risk/risk-desk.ts";
 import { type Swap, largestSwap, limitWithin, tighterOf } from "../risk/swap-price.ts";
 
 /** What an exit may slip at its first attempt. Each miss adds as much again, up to the venue's bound. */
-export const FIRST_SLIPPAGE_MILLIONTHS = 10_000;
+const FIRST_SLIPPAGE_MILLIONTHS = 10_000;
 /** A miss that is so many blocks old says nothing about the market any more. */
 const MISS_BLOCKS = 10;
 /** A refusal costs nothing, but its cause rarely changes within a block. */

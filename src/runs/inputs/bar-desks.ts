@@ -63,8 +63,7 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
     const create = await loadIfItHas(path, MAY_USE_COLUMNS);
     if (create === undefined) continue;
     try {
-      // A strategy in Python then declares itself at once, as in a backtest.
-      const atOnce = onBarsOf<AgentFactory>((setup) => create(setup), barSettingsOf(create));
+      const atOnce = declaringAtOnce(create);
       for (const spec of ofFile) {
         const made = makeOnTrial(withAnyGrids(scenario), spec, atOnce);
         for (const { name, market } of made.columns ?? []) columns.push({ name, symbol: market.symbol });
@@ -118,6 +117,11 @@ export async function loadIfItHas(path: string, code: RegExp): Promise<AgentFact
     // Loading the file for the run reports why.
     return undefined;
   }
+}
+
+/** With this factory a strategy in Python declares itself when it is made, as in a backtest. */
+export function declaringAtOnce(create: AgentFactory): AgentFactory {
+  return onBarsOf<AgentFactory>((setup) => create(setup), barSettingsOf(create));
 }
 
 /** The first agent of a group, outside any run. @throws {UserError} if it cannot be made */

@@ -1,12 +1,11 @@
 import type { AgentFactory } from "../../agents/port.ts";
-import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
 import { instrumentsOf, marketsOf } from "../../world/markets.ts";
 import { venueNameOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { whyUnable } from "../../world/unable-strategy.ts";
-import { makeOnTrial } from "./bar-desks.ts";
+import { declaringAtOnce, makeOnTrial } from "./bar-desks.ts";
 
 /**
  * A strategy in Python declares itself only once its run has begun, so it is checked here. An agent that only talks needs
@@ -22,11 +21,7 @@ export function refuseUnableRemote(scenario: Scenario, factories: ReadonlyMap<st
     const problem = whyUnable(spec.file, markets, { scenario, isWholeMarket: true });
     if (problem === undefined) continue;
     try {
-      makeOnTrial(
-        scenario,
-        spec,
-        onBarsOf<AgentFactory>((setup) => create(setup), barSettingsOf(create)),
-      );
+      makeOnTrial(scenario, spec, declaringAtOnce(create));
     } finally {
       remote.close();
     }

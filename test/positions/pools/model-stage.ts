@@ -55,10 +55,10 @@ export class ModelStage implements PoolStage {
   readonly puppet = new PoolPuppet();
   readonly rig: PoolDesk;
 
-  constructor(terms: Omit<PoolCase, "steps">, strategy?: PoolPuppet["factory"]) {
+  constructor(terms: Omit<PoolCase, "steps">) {
     this.rig = new PoolDesk({
       scenario: parseScenario(poolScenario(terms, AGENT_FILE), "pool.yaml"),
-      agent: strategy ?? this.puppet.factory,
+      agent: this.puppet.factory,
       openAccount: (...parts) => new ModelChain(...parts),
       serve: (question) => ({ rows: this.#candles(question as CandleQuestion) }),
     });
