@@ -42,6 +42,12 @@ const HOLDER = `export default ({ market }) => ({
   },
 });`;
 
+/** Keeps the desk's thread waiting for longer than a lease at each restart, as a slow disk or a busy machine does. */
+const SLOW_HOLDER = HOLDER.replace(
+  "void agent.setTimer(2e9)",
+  "agent.position(market) > 0 && Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000), $&",
+);
+
 interface Command {
   readonly child: ChildProcess;
   output: string;
@@ -261,7 +267,7 @@ test.concurrent("a desk and its standby start over when the tick gets finer, and
   await place("other", "BUY", "2990");
   await place("other", "SELL", "3010");
   writeKeys();
-  writeFileSync(join(folder, "agent.ts"), HOLDER);
+  writeFileSync(join(folder, "agent.ts"), SLOW_HOLDER);
   exchange.inject("grid symbol=ETHUSDT tick=0.1");
   const desks = [start(LIVE)];
   await eventually(async () => expect(await read("openOrders")).toMatchObject([{ origQty: "0.09990000" }]));
@@ -276,6 +282,7 @@ test.concurrent("a desk and its standby start over when the tick gets finer, and
     expect(desks.map(({ output }) => output).join()).toMatch(/now counts in ticks of 0.01.*stop 2800.00 rests/s);
   });
   expect(await read("openOrders")).toEqual(stops);
+  expect(desks.map(({ child }) => child.exitCode ?? child.signalCode)).toEqual([null, null]);
 });
 
 test.concurrent("an AI trader without its model's key is refused", async () => {

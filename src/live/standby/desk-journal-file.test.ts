@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 import { exactJson } from "../../core/exact-json.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import { leaderOf } from "../../store/desk-journal/leadership.ts";
 import type { DeskJournalFileOptions } from "./desk-journal-file.ts";
 import { DeskJournalFile } from "./desk-journal-file.ts";
 
@@ -122,6 +123,25 @@ test("an idle leader keeps its lease, and the standby detects a silent one", asy
   await close(leader);
   expect([leader.isLeader, standby.isVacant]).toEqual([false, false]);
   await vi.waitFor(() => expect(standby.isVacant).toBe(true), patience);
+});
+
+/** Like a desk whose thread is busy or hangs: no timer runs, and no message is read. */
+function blockUntil(isDone: () => boolean): void {
+  while (!isDone()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+}
+
+test("a leader that is busy with its start still beats for a while, so only one that hangs there is replaced", async () => {
+  const leader = await opened({ leaseMs: 400 });
+  const standby = await opened({ leaseMs: 400 });
+  using database = new DatabaseSync(path());
+  const beats = (): number => leaderOf(database).beat;
+  leader.lead();
+  const first = beats();
+  const untilMs = performance.now() + patience.timeout;
+  blockUntil(() => beats() > first + 10 || performance.now() > untilMs);
+  expect(beats()).toBeGreaterThan(first + 10);
+  blockUntil(() => standby.isVacant || performance.now() > untilMs);
+  expect(standby.isVacant).toBe(true);
 });
 
 test("a disk that hangs without an error is reported, and nothing is lost when it recovers", async () => {

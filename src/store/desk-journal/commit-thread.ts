@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import type { MessagePort } from "node:worker_threads";
 import { assert } from "../../core/assert.ts";
@@ -5,7 +6,10 @@ import { errorMessage } from "../../core/errors.ts";
 import { JournalCommits } from "./journal-commits.ts";
 import type { CommitThreadData, JournalWork, Lead } from "./journal-commits.ts";
 
-export type ToCommitThread = JournalWork | ({ readonly kind: "lead" } & Lead) | { readonly kind: "close" };
+export type ToCommitThread =
+  | JournalWork
+  | ({ readonly kind: "lead"; readonly beatMs: number } & Lead)
+  | { readonly kind: "close" };
 
 export type FromCommitThread =
   | { readonly kind: "ready" }
@@ -17,12 +21,17 @@ export type FromCommitThread =
 
 /** After a failure the disk is given this long before the next try. */
 const RETRY_MS = 200;
+/** A desk's start is over when it has sent so many beats itself, two seconds of them. */
+const BEATS_OF_START = 8;
+/** A start that takes longer than so many beats, ten seconds of them, counts as a hang. */
+const STAND_IN_BEATS_MAX = 40;
 
 /** The thread that writes a desk's journal: what arrives while it waits for the disk is committed together next. */
 function run(port: MessagePort, data: CommitThreadData): void {
   const report = (message: FromCommitThread): void => port.postMessage(message);
   let commits: JournalCommits | undefined;
   let isPlanned = false;
+  let deskBeats = 0;
 
   const commit = (): void => {
     isPlanned = false;
@@ -46,18 +55,35 @@ function run(port: MessagePort, data: CommitThreadData): void {
     commits = undefined;
     port.close();
   };
+  const add = (work: JournalWork): void => {
+    commits?.add(work);
+    if (isPlanned) return;
+    isPlanned = true;
+    setImmediate(commit);
+  };
+  /**
+   * A new leader's thread restores the desk and starts its agents without a pause, and a standby must not take that for a
+   * hang. These beats grant no lease, so the desk sends no order until it has asked for one itself.
+   */
+  const beatDuringStart = async (beatMs: number): Promise<void> => {
+    for (let beat = 0; beat < STAND_IN_BEATS_MAX; beat++) {
+      await sleep(beatMs, undefined, { ref: false });
+      if (deskBeats >= BEATS_OF_START) return;
+      add({ kind: "beat", requestedMs: -Infinity });
+    }
+  };
 
   report({ kind: "ready" });
   port.on("message", (message: ToCommitThread) => {
-    if (message.kind === "lead") commits = new JournalCommits(data, message);
-    else if (message.kind === "close") {
+    if (message.kind === "lead") {
+      commits = new JournalCommits(data, message);
+      void beatDuringStart(message.beatMs);
+    } else if (message.kind === "close") {
       commit();
       end();
     } else {
-      commits?.add(message);
-      if (isPlanned) return;
-      isPlanned = true;
-      setImmediate(commit);
+      if (message.kind === "beat") deskBeats++;
+      add(message);
     }
   });
 }

@@ -66,7 +66,7 @@ export class DeskJournalWriter {
     this.#written = lead.number;
     this.#durable = lead.number;
     this.#grantedMs = requestedMs;
-    this.#post({ kind: "lead", ...lead });
+    this.#post({ kind: "lead", beatMs: leaseMs / BEATS_A_LEASE, ...lead });
     this.#receivedMs = nowMs();
     this.#beatMs = this.#receivedMs;
     this.#beats = setInterval(() => this.#beat(), leaseMs / BEATS_A_LEASE);

@@ -110,7 +110,8 @@ export class JournalCommits {
       throw error;
     }
     this.#waiting = [];
-    return { number: this.#progress.number, requestedMs: works[works.length - 1].requestedMs };
+    const requestedMs = works.reduce((latestMs, work) => Math.max(latestMs, work.requestedMs), -Infinity);
+    return { number: this.#progress.number, requestedMs };
   }
 
   close(): void {
