@@ -50,6 +50,8 @@ export class BarHost implements AgentHost {
   #closed: Bar[] = [];
   /** Delaying the bars, and not the orders, keeps an agent that goes by its position from sending each order twice. */
   readonly #delayed: Bar[][] = [];
+  /** Bars that the strategy has taken, and on which it decides in its turn. */
+  #waiting: readonly Bar[] | undefined;
   readonly #streams = new Map<string, RandomStream>();
   #timers: BarTimers | undefined;
   #bars = 0;
@@ -172,6 +174,10 @@ export class BarHost implements AgentHost {
     this.#onClose(bars);
   }
 
+  get hasReports(): boolean {
+    return this.#reports.length > 0;
+  }
+
   /** Whether `report` may have anything to do. */
   get hasNews(): boolean {
     return this.#hasHeld || this.#reports.length > 0;
@@ -193,8 +199,21 @@ export class BarHost implements AgentHost {
     this.#handledMs = bars[0].closeMs;
     if (port.listener === undefined) agent.handlers.onBar?.(agent, bars[0]);
     else port.listener.onBars(bars, bars[0].closeMs);
+    if (agent.strategy?.waitsForTurn === true) this.#waiting = bars;
+    else this.#afterBars(bars);
+  }
+
+  /** Lets a strategy that has waited for its turn decide on its bars. */
+  takeTurn(): void {
+    const bars = this.#waiting;
+    this.#waiting = undefined;
+    this.agent.strategy?.takeTurn();
+    if (bars !== undefined) this.#afterBars(bars);
+  }
+
+  #afterBars(bars: readonly Bar[]): void {
     this.fireTimers();
-    if (this.#delayBars > 0) for (const { market, volume } of bars) port.laneAsItIs(market).volume += volume;
+    if (this.#delayBars > 0) for (const { market, volume } of bars) this.port.laneAsItIs(market).volume += volume;
     if (this.#hasFeeds) for (const bar of bars) this.#showClose(bar);
   }
 

@@ -45,6 +45,7 @@ export class FairStart {
   #startWith(bar: Bar | undefined): void {
     const stage = this.#stage;
     const { recorder, benchmark, interest } = stage;
+    this.#portfolio?.endRound();
     for (const { host } of this.#sleeves) host.port.onWarm = undefined;
     const fromMs = Math.max(stage.startMs, bar === undefined ? -Infinity : this.#earliestOpening(bar));
     const cursors = this.#sleeves.map(({ terms }) => new BarCursor(terms.bars, fromMs));

@@ -237,7 +237,10 @@ test("the service ends a process that is late", async () => {
     service({ agent: "a", timeoutMs: 50, request }, new AbortController().signal);
   await ask({ kind: "load" });
   await ask({ kind: "make", name: "a", parameters: {}, market: 0, markets: [["A", "X", "A", "USD", 1, 1, 1]] });
-  expect(await ask({ kind: "event", instance: 0, name: "start", event: { lines: [] }, indicators: [] })).toEqual({
+  const account = { isWarmingUp: false, hasOrders: false, equity: 1, cash: 1 };
+  expect(
+    await ask({ kind: "event", ...account, instance: 0, name: "start", event: { lines: [] }, indicators: [] }),
+  ).toEqual({
     failure: "its Python process did not answer within 50ms (timeout)",
   });
 });

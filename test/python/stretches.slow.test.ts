@@ -73,7 +73,7 @@ test("a strategy that loses its whole account is sent no later bars, and its pro
   const first = run(path, options);
   expect(first.endMs).toBe(31 * HOUR_MS);
   expect(run(path, options)).toEqual(first);
-  expect(begun).toHaveLastReturnedWith(undefined);
+  expect(begun).toHaveLastReturnedWith(0);
 });
 
 test("few messages are sent for a strategy that waits or warms up, and no coming bars for one that orders at every bar", () => {
@@ -81,11 +81,12 @@ test("few messages are sent for a strategy that waits or warms up, and no coming
   run(handling("waiting", "self.history(self.market, 1)"));
   expect(asked.mock.calls.filter(([{ kind }]) => kind !== "next").length).toBeLessThan(25);
   asked.mockClear();
-  run(EVERY_STRETCH, { parameters: { style: "none" }, fromMs: 400 * HOUR_MS });
-  expect(asked.mock.calls.filter(([{ isWarmingUp }]) => isWarmingUp === true).length).toBeLessThan(5);
+  run(EVERY_STRETCH, { parameters: { style: "none" }, fromMs: 400 * HOUR_MS, toMs: 401 * HOUR_MS });
+  expect(asked.mock.calls.filter(([{ kind }]) => kind === "next").length).toBeGreaterThan(50);
+  expect(asked.mock.calls.filter(([{ kind }]) => kind === "turns").length).toBeLessThan(5);
   asked.mockClear();
   run(handling("busy", "(self.buy if row % 2 else self.sell)(self.market, qty=1)"));
-  expect(asked.mock.calls.filter(([request]) => "stretch" in request)).toEqual([]);
+  expect(asked.mock.calls.filter(([{ notes }]) => Array.isArray(notes) && notes.length > 1)).toEqual([]);
 });
 
 test("an account that differs from what was sent ahead is an error", () => {

@@ -28,6 +28,7 @@ export function joinCopies(holdings: readonly Holding[], account: VenueAccounts,
       has: (market) => (byMarket.get(market) ?? own).sleeve.host !== host,
       holding: (market) => {
         const other = holdingIn(market);
+        if (other.beforeTurn !== undefined) return other.beforeTurn;
         const coming =
           settings.delayBars > 0 ? undefined : comingBarOf(other, own.isDozing ? own.closedMs : own.ticker.nowMs);
         return other.sleeve.host.agent.holding(market, coming);

@@ -1,4 +1,5 @@
 import type { Bar } from "../../agents/bar.ts";
+import type { PlainHolding } from "../../agents/strategy/plain-holding.ts";
 import type { BarListener, ClosedBars } from "../../agents/strategy/strategy-port.ts";
 import { numberOnGrid, powerOfTen, stepsPerUnit } from "../../core/decimal.ts";
 import type { Ticks } from "../../core/units.ts";
@@ -49,6 +50,8 @@ export class Holding implements ClosedBars {
   isBarDue = false;
   /** Copied from its account when it begins to doze. */
   readonly stake: Stake = { lots: 0, dustLots: 0, earnedUnits: 0, tickLotUnits: 0, marginRate: 0, marginUnits: 0 };
+  /** While its strategy waits in a round: its position as the copies that decide earlier must see it. */
+  beforeTurn: PlainHolding | undefined;
   readonly bearsInterest: boolean;
   /** As of its last valuation. Without a position or an order, a new price changes nothing. */
   isFlat = true;

@@ -1,4 +1,5 @@
 import type { Bar } from "../../agents/bar.ts";
+import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import type { WeightSeries } from "../../runs/performance/track-record.ts";
 import type { Asking, Pace } from "../bar-mail.ts";
@@ -13,6 +14,7 @@ import { closeDozedRow, deliverToDozer, dozeIfIdle, dozesThroughRow, isFitToDoze
 import { Holding } from "./holding.ts";
 import { closeOut, closeRow, endTrading, setCloses, updateRates } from "./holding-rows.ts";
 import { buy } from "./purchases.ts";
+import { Round } from "./round.ts";
 import { type VenueAccount, VenueAccounts } from "./venue-accounts.ts";
 import { WeightLog } from "./weight-log.ts";
 import { BarPairs } from "../hedges/bar-pairs.ts";
@@ -53,6 +55,8 @@ export class Portfolio {
   readonly #hasOwnClocks: boolean;
   /** Whether its agents read each other. */
   readonly #hasCopies: boolean;
+  /** Set if they run in another process. */
+  readonly #round: Round | undefined;
   #nextCloseMs = Infinity;
   #isOver = false;
 
@@ -69,6 +73,8 @@ export class Portfolio {
     this.#account = new VenueAccounts(stage.venues, this.holdings);
     this.#pairs = new BarPairs(this.holdings, this.#account);
     this.#hasCopies = joinCopies(this.holdings, this.#account, stage);
+    const isRemote = remoteOf(stage.options.agent) !== undefined && stage.options.staysAwake !== true;
+    this.#round = this.#hasCopies && isRemote ? new Round(stage.settings.delayBars > 0) : undefined;
     this.#weights = new WeightLog(this.holdings, this.#account);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
     this.#rowMs = Math.min(...sleeves.map(({ terms }) => terms.bars.intervalMs));
@@ -82,6 +88,11 @@ export class Portfolio {
 
   get account(): VenueAccounts {
     return this.#account;
+  }
+
+  /** Something is about to change that the copies which wait for their turns must not see. */
+  endRound(): void {
+    this.#round?.play();
   }
 
   /** The record has started anew, after a warm-up. */
@@ -98,7 +109,7 @@ export class Portfolio {
     const { options, settings } = this.#stage;
     // Whoever calls `step` may look at the markets between rows, so they doze only here.
     const isUnwatched = Object.keys(settings.limits).length === 0 && !isLookedAt;
-    if (this.#areRowsBars && isUnwatched && options.staysAwake !== true)
+    if (this.#areRowsBars && isUnwatched && options.staysAwake !== true && this.#round === undefined)
       for (const each of this.holdings.filter(isFitToDoze)) each.wakeUp = () => wakeUp(each);
     while (this.nextMs < Infinity) yield* this.step();
     for (const each of this.holdings) wakeUp(each);
@@ -187,6 +198,10 @@ export class Portfolio {
     // As on a desk, each copy has heard of its fills before the first one decides.
     if (this.#hasCopies)
       for (const each of holdings) if (!each.isDozing && each.closeMs === Infinity) each.loop.reportIfDue(endMs);
+    if (this.#round !== undefined) {
+      this.#round.close(holdings, endMs);
+      return;
+    }
     for (const each of holdings) {
       if (each.isBarDue) deliverToDozer(each);
       else if (!each.isDozing && each.closeMs === Infinity) each.loop.closeIfDue(endMs);
@@ -343,6 +358,7 @@ export class Portfolio {
     const [{ closeMs }] = bars;
     // The first agent of a close has traded for all, and to search them again for each would take quadratic time.
     if (closeMs === this.#calledMs) return;
+    this.endRound();
     this.#calledMs = closeMs;
     const closed = new Set(bars.map(({ market }) => market));
     const due = holdings.filter(

@@ -19,7 +19,7 @@ export class AwaitedPython {
   readonly #process: RunProcess;
   /** Replies that have come before their turn, the next one last. */
   #early: unknown[] = [];
-  /** Whether it is working through a stretch, and will say more without being asked. */
+  /** Whether it is working through several turns, and will say more without being asked. */
   #goesOn = false;
   /** Whether it has ended all that it was asked to do, without a failure. */
   #isIdle = false;
@@ -51,7 +51,7 @@ export class AwaitedPython {
     this.#isClosed = true;
   }
 
-  /** During a stretch a line holds a list of replies. What is printed after them is shown once they are used up. */
+  /** A line may hold the replies to several turns. What is printed after them is shown once they are used up. */
   #nextReply(untilMs: number): Reply {
     if (this.#early.length > 0) return this.#early.pop() as Reply;
     const line = this.#receive(untilMs);
@@ -74,10 +74,10 @@ export class AwaitedPython {
 }
 
 function lineOf(request: RemoteRequest): string {
-  const { stretch } = request;
-  if (stretch === undefined) return JSON.stringify(request);
-  const asText = { ...stretch, bars: base64Of(stretch.bars), accounts: base64Of(stretch.accounts) };
-  return JSON.stringify({ ...request, stretch: asText });
+  const { numbers, ...rest } = request;
+  if (numbers === undefined) return JSON.stringify(request);
+  // Base64 needs no escapes, and to search it for them takes longer than to make it.
+  return `{"numbers":"${base64Of(numbers)}",${JSON.stringify(rest).slice(1)}`;
 }
 
 function base64Of({ buffer, byteOffset, byteLength }: Float64Array): string {

@@ -5,6 +5,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { makeRequest, onlyTalks } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { Loaded, Made, Progress, Remote, RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { StrategyProxy } from "../../agents/strategy/remote/strategy-proxy.ts";
+import { TurnQueue } from "../../agents/strategy/remote/turn-queue.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { loadModels } from "../inputs/agent-models.ts";
@@ -22,12 +23,11 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
   const plansOf = modelReader(path);
   const start = (): LoadedFile => (running ??= load(path, plansOf));
   const proxied = defineAgent((setup) => {
-    const { python, loaded, started } = start();
+    const { python, loaded, started, turns } = start();
     const made = python.ask(makeRequest(setup)) as Made;
     isTalker = onlyTalks(loaded, made);
     const proxy = new StrategyProxy(setup, loaded, made);
-    // Strategies in one process take turns at each bar, and may share a module's variables.
-    proxy.mayRunAhead = () => started.size === 1;
+    proxy.process = { turns, isAlone: () => started.size === 1 };
     return proxy.handlers(loaded, (agent, first) => {
       if (first["name"] === "start") started.add(proxy);
       let request: RemoteRequest | undefined = first;
@@ -90,6 +90,7 @@ interface LoadedFile {
   readonly loaded: Loaded;
   /** The strategies that run in the process. */
   readonly started: Set<StrategyProxy>;
+  readonly turns: TurnQueue;
 }
 
 function load(path: string, readModels: Remote["plansOf"]): LoadedFile {
@@ -99,7 +100,7 @@ function load(path: string, readModels: Remote["plansOf"]): LoadedFile {
     const loaded = python.ask({ kind: "load", cutsFiles, offersStretches: true }) as Loaded;
     readModels(loaded);
     settingsOf(loaded);
-    return { python, loaded, started: new Set() };
+    return { python, loaded, started: new Set(), turns: new TurnQueue() };
   } catch (error) {
     python.close();
     throw new UserError(`${path} cannot be loaded: ${messageOf(error)}`);

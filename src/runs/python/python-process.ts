@@ -11,7 +11,7 @@ import { viewOf } from "../code/kept-code.ts";
 export const LOAD_MS_MAX = 120_000;
 /** Begins a reply. All other output is what the strategy has printed. */
 const MARK = "\0tradeswarm\0";
-/** Follows the mark if Python goes on with its stretch, so that more replies will come. */
+/** Follows the mark if Python goes on with its turns, so that more replies will come. */
 export const GOES_ON = "+";
 /** A wait for Python is interrupted this often, so that the watchdog can end it. */
 export const LOOK_MS = 20;
@@ -52,7 +52,7 @@ export function pythonCommand(
 }
 
 export interface PythonListener {
-  /** Gets a line of JSON for each request, or several for a stretch. It is a `failure` once the process is gone. */
+  /** Gets a line of JSON for each request, or several for its turns. It is a `failure` once the process is gone. */
   onReply(line: string): void;
   onPrint(line: string): void;
 }

@@ -14,7 +14,6 @@ from .books import Book, Books, Levels, level_rows
 from .colleagues import Desk, Peers
 from .content import content_text
 from .events import Duration, Note, PeerMessage, Quote, Signal, duration_text, signal_fields
-from .indicator import number
 from .indicators import Indicators
 from .link import Link
 from .pipe import camel, fields
@@ -136,17 +135,17 @@ class Strategy:
     @property
     def is_warming_up(self) -> bool:
         """True while past bars are played. Orders are off then, and `submit` returns 0."""
-        return bool(self._engine_link.event["isWarmingUp"])
+        return self._engine_link.turn.is_warming_up
 
     @property
     def equity(self) -> float:
         """The starting cash plus the strategy's profit, on all symbols."""
-        return number(self._engine_link.event["equity"])
+        return self._engine_link.turn.equity
 
     @property
     def cash(self) -> float:
         """Equity less the value of the strategy's holdings."""
-        return number(self._engine_link.event["cash"])
+        return self._engine_link.turn.cash
 
     @property
     def orders(self) -> list[Order]:

@@ -8,8 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypedDict
 
 from .pipe import fields
-from .series import Column, Indicator, Lines, Sent, number
-from .stretch import BAR_WIDTH, Row
+from .series import NOT_READY, Column, Indicator, Lines, Sent, number
 from .texts import Texts
 from .values import Bar, Market
 
@@ -51,7 +50,12 @@ class Declarations:
         self._is_computing = False
         self._has_started = False
         self._sent: list[Sent] = []
-        self._row_width = BAR_WIDTH
+        self._numbers: list[float] = []
+        self._first = 0
+        self._width = 0
+        """The series have so many of the numbers, from the first on. A turn lends its own list."""
+        self._knows_new_rows = False
+        """Only a turn tells how many values its close has added."""
         self._crossings: list[object] = []
         """Those that were worked out here, and that the engine has yet to confirm."""
 
@@ -79,7 +83,7 @@ class Declarations:
 
     def _declare(self, name: str, given: Sequence[float | str], options: Mapping[str, object]) -> Indicator:
         self._record(name, given, options, traceback.extract_stack(limit=3)[0])
-        self._sent.append(Sent(["value"]))
+        self._make_room(["value"])
         return Indicator(self, len(self._sent) - 1)
 
     def _record(
@@ -101,31 +105,22 @@ class Declarations:
 
     def _start(self, lines: list[list[str]]) -> None:
         self._has_started = True
-        self._sent = [Sent(names) for names in lines]
-        self._row_width = BAR_WIDTH + sum(1 + 2 * len(names) for names in lines)
+        self._sent = []
+        self._numbers = []
+        for names in lines:
+            self._make_room(names)
+        self._width = len(self._numbers)
+
+    def _make_room(self, names: list[str]) -> None:
+        self._sent.append(Sent(names, len(self._numbers)))
+        self._numbers += [NOT_READY] + [math.nan] * (2 * len(names))
 
     def _update(self, rows: list[Any]) -> None:
+        """Take the series that an event in JSON has brought."""
+        self._knows_new_rows = False
         for at, last, previous in rows:
-            sent = self._sent[at]
-            sent.is_ready = True
-            sent.last = last
-            sent.previous = previous
-
-    def _advance(self, row: Row) -> None:
-        """Take the values of the next bar in a stretch."""
-        at = BAR_WIDTH
-        for sent in self._sent:
-            lines = len(sent.names)
-            if row[at] > 0:
-                sent.is_ready = True
-                sent.last = row[at + 1 : at + 1 + lines]
-                sent.previous = row[at + 1 + lines : at + 1 + 2 * lines]
-            sent.new_rows = int(row[at])
-            at += 1 + 2 * lines
-
-    def _set_new_rows(self, counts: list[int] | None) -> None:
-        for at, sent in enumerate(self._sent):
-            sent.new_rows = None if counts is None else counts[at]
+            first = self._first + self._sent[at].place
+            self._numbers[first : first + 1 + 2 * len(last)] = map(number, [0, *last, *previous])
 
     def _take_crossings(self) -> list[object]:
         crossings = self._crossings

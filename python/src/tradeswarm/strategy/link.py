@@ -1,25 +1,24 @@
 """What the engine has told one strategy, and the way to ask it for more."""
 
 import json
-import math
-from collections.abc import Iterator
 from datetime import datetime, timedelta, timezone
 from random import Random
 from typing import Any, TypeVar
 
 from .books import Book, book_of
+from .histories import Histories
 from .indicator import number
 from .indicators import Indicators
-from .pipe import Pipe, camel, fields, plain, value_of
-from .state import check_json, restored
-from .stretch import BAR_WIDTH, Row, Stretches, as_in_json
-from .values import Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent, name_of
+from .pipe import Pipe, camel, plain, value_of
+from .state import bytes_of, check_json, restored
+from .turns import Turn
+from .values import FLAT, Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent, make_tuple, name_of
 
 _Report = TypeVar("_Report", Fill, Order, OrderEvent)
 _FLAT_ROW = [0, 0, 0, None, None]
-_FLAT = (0.0, 0.0, 0.0, None, None)
-_make_tuple = tuple.__new__
-"""A named tuple's own constructor is written in Python, and takes several times as long."""
+_PACKED: dict[str, Any] = {"holdings": {}}
+"""Stands for the event of a packed turn."""
+_encode_state = json.JSONEncoder(default=plain, separators=(",", ":")).encode
 
 
 class Link:
@@ -33,15 +32,18 @@ class Link:
         self.plots: list[tuple[str, float | None]] = []
         self.streams: dict[str, Random] = {}
         self._pipe = pipe
-        self._stretches = Stretches()
+        self.ends_turns = False
+        """Whether the engine must speak after the present turn."""
+        self._turn = Turn(self.markets)
+        self._places = {self.name_of(market): place for place, market in enumerate(self.markets)}
         self._event: Any = None
         self._origin: datetime | None = None
         self._has_commanded = False
         self._ladders: list[dict[str, object]] = []
         self._state_text = "{}"
-        self._histories: dict[tuple[str, str | None], list[Bar]] = {}
-        self._stretch_histories: dict[str, list[Bar]] = {}
-        """Those at its own interval that were fetched during the present stretch, with the bars played since."""
+        self._state_bytes: bytes | None = None
+        """The state when it was last found to be what the engine has."""
+        self._histories = Histories(self.call, self.bar, self._turn)
 
     @property
     def event(self) -> Any:
@@ -49,9 +51,13 @@ class Link:
         return self._event
 
     @property
-    def may_have_orders(self) -> bool:
+    def turn(self) -> Turn:
         self.check_turn()
-        return self._has_commanded or bool(self._event["hasOrders"])
+        return self._turn
+
+    @property
+    def may_have_orders(self) -> bool:
+        return self.turn.has_orders or self._has_commanded
 
     def name_of(self, market: Market | str) -> str:
         return name_of(market, self._only_venue)
@@ -78,64 +84,70 @@ class Link:
     def begin(self, event: Any) -> None:
         self._event, self.plots = event, []
         self._has_commanded = False
+        turn = self._turn
+        turn.is_warming_up = event["isWarmingUp"]
+        turn.has_orders = event["hasOrders"]
+        turn.equity = number(event["equity"])
+        turn.cash = number(event["cash"])
+        turn.bars = []
         if event["name"] == "start":
             self.indicators._start(event["event"]["lines"])
         self.indicators._update(event["indicators"])
-        self._stretch_histories.clear()
-        stretch = event.pop("stretch", None)
-        self.indicators._set_new_rows(stretch and stretch["newRows"])
-        if event["name"] == "bars":
-            self._stretches.begin(stretch, self.indicators._row_width)
         if "state" in event:
-            self._state_text = event["state"]
-            self.state = restored(self.state, json.loads(self._state_text), set())
+            self._take_state(event["state"])
 
-    def play_stretch(self, event: Any) -> Iterator[Bar]:
-        """Begin the handler of each bar in the stretch that came with this event. `end` must follow each."""
-        for row, account in self._stretches.play():
-            self._event = event
-            self.plots = []
-            self._has_commanded = False
-            self.indicators._advance(row)
-            if account is not None:
-                (held,) = event["holdings"].values()
-                event["equity"], held[2], entry_ms, bars_held, best_price, held[11] = account
-                held[6] = as_in_json(entry_ms)
-                held[7] = int(bars_held)
-                held[9] = as_in_json(best_price)
-            for bars in self._stretch_histories.values():
-                bars.append(self._stretch_bar(row))
-            yield self._stretch_bar(row)
+    def begin_turn(self, numbers: list[float], at: int, note: Any) -> tuple[list[Bar], int]:
+        """Begin the handler of a packed turn. Return its bars, and where the next turn begins."""
+        self._event, self.plots = _PACKED, []
+        self._has_commanded = self.ends_turns = False
+        turn = self._turn
+        turn.read(numbers, at, note)
+        indicators = self.indicators
+        indicators._numbers = numbers
+        indicators._first = turn.series_at
+        indicators._knows_new_rows = True
+        if self._histories.followed:
+            self._histories.on_turn()
+        if note is not None and "state" in note:
+            self._take_state(note["state"])
+        # The strategy may sort or empty its list.
+        return turn.bars.copy(), turn.series_at + indicators._width
 
-    def _stretch_bar(self, row: Row) -> Bar:
-        open_ms, close_ms, first, high, low, close, volume, funding_rate = row[:BAR_WIDTH]
-        items = (self.market, as_in_json(open_ms), as_in_json(close_ms), first, high, low, close, volume, None)
-        bar = _make_tuple(Bar, items)
-        if not math.isnan(funding_rate):
-            bar.funding_rate = funding_rate
-        return bar
+    def _take_state(self, text: str) -> None:
+        self._state_text = text
+        self._state_bytes = None
+        self.state = restored(self.state, json.loads(text), set())
 
     def end(self) -> dict[str, object]:
-        is_warming_up, self._event = self._event["isWarmingUp"], None
+        self._event = None
         reply: dict[str, object] = {"plots": self.plots} if self.plots else {}
         if self.indicators._crossings:
             reply["crossings"] = self.indicators._take_crossings()
         if self._ladders:
             reply["ladders"] = self._take_ladders()
-        if self._state_text == "{}" and self.state == {}:
-            return reply
+        if self._state_text != "{}" or self.state != {}:
+            self._add_state(reply)
+        return reply
+
+    def _add_state(self, reply: dict[str, object]) -> None:
+        """Most handlers leave it as it was, which its bytes show much sooner than its JSON."""
+        state_bytes = bytes_of(self.state)
+        if state_bytes is not None and state_bytes == self._state_bytes:
+            return
         try:
             check_json(self.state, "state")
         except ValueError as error:
-            if not is_warming_up:
+            if not self._turn.is_warming_up:
                 raise
             # An indicator that is not ready leaves NaN. That is no mistake unless the engine wants to keep this state.
             self._state_text = ""
-            return {**reply, "stateProblem": str(error)}
-        text = json.dumps(self.state, default=plain, separators=(",", ":"))
+            self._state_bytes = None
+            reply["stateProblem"] = str(error)
+            return
+        self._state_bytes = state_bytes
+        text = _encode_state(self.state)
         if text != self._state_text:
             reply["state"] = self._state_text = text
-        return reply
 
     def call(self, name: str, *given: object) -> Any:
         if name not in ("series", "texts") or not self.indicators._is_computing:
@@ -149,13 +161,13 @@ class Link:
         if self._ladders:
             reply["ladders"] = self._take_ladders()
         result = self._pipe.exchange(reply)
-        if "endsStretch" in result:
-            self._stretches.end()
+        if "endsTurns" in result:
+            self.ends_turns = True
         return value_of(result)
 
     def command(self, name: str, *given: object) -> Any:
         """Orders are off in the warm-up, where their amounts may still be NaN."""
-        if self.event["isWarmingUp"]:
+        if self.turn.is_warming_up:
             return 0
         self._has_commanded = True
         return self.call(name, *given)
@@ -184,11 +196,14 @@ class Link:
 
     def holding(self, symbol: str) -> Holding:
         self.check_turn()
+        place = self._places.get(symbol)
+        if place is not None and (packed := self._turn.holding(place)) is not None:
+            return packed
         row = self._event["holdings"].get(symbol) or self.call("holding", symbol)
         if row == _FLAT_ROW:
-            return _make_tuple(Holding, _FLAT)
+            return make_tuple(Holding, FLAT)
         qty, entry_price, value, stop, profit, *details = row
-        holding = _make_tuple(Holding, (number(qty), number(entry_price), number(value), stop, profit))
+        holding = make_tuple(Holding, (number(qty), number(entry_price), number(value), stop, profit))
         if details:
             holding.stop_qty, holding.entry_ms, holding.bars_held, holding.entries = details[:4]
             holding.best_price, holding.tag, gain = details[4:]
@@ -196,28 +211,14 @@ class Link:
         return holding
 
     def history(self, symbol: str, count: int | None, interval: str | None) -> list[Bar]:
-        """The engine sends only the bars that are not here yet, in pages."""
         self.check_turn()
-        known = self._stretch_histories.get(symbol, []) if interval is None else []
-        # A count beyond those that the engine has served may be one that it refuses, or warns of.
-        if known and type(count) is int and 0 < count <= len(self._histories[symbol, None]):
-            return known[-count:]
-        bars = self._histories.setdefault((symbol, interval), [])
-        while True:
-            page = self.call("history", symbol, fields(count=count, interval=interval))
-            del bars[: len(bars) - page["keep"]]
-            bars.extend(map(self.bar, page["rows"]))
-            if page["isWhole"]:
-                break
-        if interval is None and self._stretches.is_running:
-            self._stretch_histories[symbol] = bars.copy()
-        return bars[len(bars) - page["count"] :]
+        return self._histories.last(symbol, self._places.get(symbol), count, interval)
 
     def bar(self, row: list[Any]) -> Bar:
         market, open_ms, close_ms, first, high, low, close, volume, adjustment = row[:9]
         adjustment = adjustment and Adjustment(*(adjustment[name] for name in Adjustment._fields))
         market = self.markets[market] if isinstance(market, int) else Market(*market)
-        bar = _make_tuple(
+        bar = make_tuple(
             Bar,
             (market, open_ms, close_ms, float(first), float(high), float(low), float(close), float(volume), adjustment),
         )

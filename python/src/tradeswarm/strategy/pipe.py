@@ -73,7 +73,7 @@ class Pipe:
         self._held_until = math.inf
 
     def hold(self, reply: Mapping[str, object]) -> None:
-        """Keep a reply for a moment, so that it shares a line with those to the next bars of its stretch."""
+        """Keep a reply for a moment, so that it shares a line with those to the next turns."""
         self._held.append(reply)
         now = time.monotonic()
         if now >= self._held_until:

@@ -11,6 +11,7 @@ from .link import Link
 from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_strategy, settings_of
 from .models import bound_models, declarations_of
 from .pipe import Pipe, camel
+from .turns import unpacked
 from .values import Bar, Fill, OrderEvent
 
 _VERSION = 1
@@ -46,11 +47,13 @@ def serve(path: str) -> bool:
             if request["kind"] == "make":
                 made.append(_make(kind, Link(pipe, request), request["parameters"]))
                 pipe.send({"instance": len(made) - 1, "indicators": made[-1]._engine_link.indicators._declared})
+            elif request["kind"] == "turns":
+                pipe.send(_play(made, request, pipe))
             elif request["kind"] == "series":
                 link = made[request["instance"]]._engine_link
                 pipe.send({"computed": link.indicators._compute(request["at"], link.bar(request["bar"]))})
             else:
-                pipe.send({} if request["kind"] == "ping" else _handle(made[request["instance"]], request, pipe))
+                pipe.send({} if request["kind"] == "ping" else _handle(made[request["instance"]], request))
     except Exception as error:
         pipe.send({"failure": _describe(error)})
     finally:
@@ -69,15 +72,39 @@ def _make(kind: type[Strategy], link: Link, parameters: dict[str, object]) -> St
     return strategy
 
 
-def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
+def _play(made: list[Strategy], request: Any, pipe: Pipe) -> dict[str, object]:
+    """Handle packed turns until the engine must speak. Return the last reply."""
+    numbers = unpacked(request["numbers"])
+    at = 0
+    reply: dict[str, object] = {}
+    for note in request["notes"]:
+        if at > 0:
+            pipe.hold(reply)
+        strategy = made[int(numbers[at])]
+        link = strategy._engine_link
+        bars, at = link.begin_turn(numbers, at, note)
+        _hand_over(strategy, bars)
+        reply = link.end()
+        if link.ends_turns:
+            break
+    return reply
+
+
+def _hand_over(strategy: Strategy, bars: list[Bar]) -> None:
+    on_bar = strategy.on_bar
+    # To call the empty one for each market would take longer than to make the bars.
+    if len(bars) == 1 or getattr(on_bar, "__func__", None) is not Strategy.on_bar:
+        for bar in bars:
+            strategy.on_bar(bar)
+    strategy.on_bars(bars)
+
+
+def _handle(strategy: Strategy, request: Any) -> dict[str, object]:
     link, event = strategy._engine_link, request["event"]
     link.begin(request)
     match request["name"]:
         case "bars":
-            bars = [link.bar(row) for row in event]
-            for bar in bars:
-                strategy.on_bar(bar)
-            strategy.on_bars(bars)
+            _hand_over(strategy, [link.bar(row) for row in event])
         case "book":
             strategy.on_book()
         case "fill":
@@ -100,13 +127,7 @@ def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
             if "migratesFrom" in event:
                 link.state = strategy.migrate(link.state, event["migratesFrom"])
             strategy.on_start()
-    reply = link.end()
-    for coming in link.play_stretch(request):
-        pipe.hold(reply)
-        strategy.on_bar(coming)
-        strategy.on_bars([coming])
-        reply = link.end()
-    return reply
+    return link.end()
 
 
 def _describe(error: Exception) -> str:

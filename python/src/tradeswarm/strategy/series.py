@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import math
 import operator
-from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any, SupportsFloat, TypeVar
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, NamedTuple, SupportsFloat, TypeVar
 
 from .pipe import camel
 
@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from .indicator import Declarations
 
 _Result = TypeVar("_Result")
+NOT_READY = -1.0
 
 
 def _left(combine: Callable[[float, float], _Result]) -> Callable[[Lines, SupportsFloat], _Result]:
@@ -83,16 +84,14 @@ class Lines:
     __rpow__ = _right(operator.pow)
 
 
-class Sent:
-    """What the engine has sent of one series. It stays in that form, since most values are never read."""
+class Sent(NamedTuple):
+    """Where a series stands among the numbers that the engine has sent. Most of them are never read.
 
-    def __init__(self, names: list[str]) -> None:
-        self.names = names
-        self.is_ready = False
-        self.last: Sequence[float | None] = [None] * len(names)
-        self.previous: Sequence[float | None] = self.last
-        self.new_rows: int | None = None
-        """How many values it has got at this close. Only a stretch tells."""
+    The first is how many values this close has added, or NOT_READY. Its lines follow, and then its lines before.
+    """
+
+    names: list[str]
+    place: int
 
 
 class Indicator(Lines):
@@ -106,24 +105,26 @@ class Indicator(Lines):
     def __getattr__(self, line: str) -> float:
         if line.startswith("_"):
             raise AttributeError(line)
-        sent = self._owner._sent[self._at]
-        if self._line is None and line in sent.names and not self._owner._is_computing:
-            return number(sent.last[sent.names.index(line)])
+        owner = self._owner
+        names, place = owner._sent[self._at]
+        if self._line is None and line in names and not owner._is_computing:
+            return owner._numbers[owner._first + place + 1 + names.index(line)]
         value: float = getattr(self.ago(0), line)
         return value
 
     @property
     def value(self) -> float:  # type: ignore[override]
-        if self._line is None and not self._owner._is_computing:
+        owner = self._owner
+        if self._line is None and not owner._is_computing:
             # The first line of every series is its value.
-            return number(self._owner._sent[self._at].last[0])
+            return owner._numbers[owner._first + owner._sent[self._at].place + 1]
         return self.ago(0).value
 
     @property
     def is_ready(self) -> bool:
         if self._owner._is_computing:
             return self._ask("isReady") == [1]
-        return self._owner._sent[self._at].is_ready
+        return self._new_rows() != NOT_READY
 
     @property
     def previous(self) -> Lines:
@@ -131,13 +132,14 @@ class Indicator(Lines):
 
     def ago(self, bars: int) -> Lines:
         """Its lines so many of its own bars back."""
-        sent = self._owner._sent[self._at]
+        owner = self._owner
+        sent = owner._sent[self._at]
         # A function may be asked about an earlier close, of which only the engine has the values.
-        if bars not in (0, 1) or self._owner._is_computing:
+        if bars not in (0, 1) or owner._is_computing:
             names = sent.names if self._line is None else ["value"]
             return Lines(dict(zip(names, self._ask("ago", bars), strict=True)))
-        row = (sent.last, sent.previous)[bars]
-        lines = Lines(dict(zip(sent.names, map(number, row), strict=True)))
+        first = owner._first + sent.place + 1 + (0, len(sent.names))[bars]
+        lines = Lines(dict(zip(sent.names, owner._numbers[first : first + len(sent.names)], strict=True)))
         return lines if self._line is None else Lines({"value": getattr(lines, self._line)})
 
     def line(self, name: str) -> Indicator:
@@ -168,12 +170,16 @@ class Indicator(Lines):
 
     def _value_before(self) -> float | None:
         """None if only the engine knows it."""
-        new_rows = self._owner._sent[self._at].new_rows
-        if new_rows is None or new_rows > 1:
+        new_rows = self._new_rows()
+        if not self._owner._knows_new_rows or self._owner._is_computing or new_rows not in (0, 1):
             return None
-        value = self.ago(new_rows).value
+        value = self.ago(int(new_rows)).value
         # An infinity arrives as NaN too.
         return None if math.isnan(value) else value
+
+    def _new_rows(self) -> float:
+        owner = self._owner
+        return owner._numbers[owner._first + owner._sent[self._at].place]
 
     def _ask(self, question: str, term: Any = None) -> list[float]:
         return [number(each) for each in self._owner._call("series", self._name, question, term)]

@@ -1,5 +1,6 @@
 """Keeps a strategy's state to what comes back unchanged after a restart."""
 
+import marshal
 import math
 from typing import Any
 
@@ -30,6 +31,15 @@ def check_json(value: object, path: str) -> None:
         check_json(plain(value), path)
     else:
         raise TypeError(f"{path}: expected JSON, found {type(value).__name__}")
+
+
+def bytes_of(state: Any) -> bytes | None:
+    """Equal bytes mean equal types, values and order. None for a state with other types than the built-in ones."""
+    try:
+        # Later versions depend on how often an object is referred to.
+        return marshal.dumps(state, 2)
+    except ValueError:
+        return None
 
 
 def restored(present: Any, saved: Any, seen: set[int]) -> Any:

@@ -11,6 +11,10 @@ Amount = float | str
 """A number is rounded: a price to the nearest tick, a quantity down to the lot. Text must fit the grid exactly."""
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+make_tuple = tuple.__new__
+"""A named tuple's own constructor is written in Python, and takes several times as long."""
+FLAT = (0.0, 0.0, 0.0, None, None)
+"""The items of a holding without a position."""
 
 
 @dataclass(frozen=True)

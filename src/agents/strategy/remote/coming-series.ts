@@ -8,11 +8,19 @@ import { SeriesView } from "../indicators/series-view.ts";
 import { Universe } from "../universe.ts";
 import type { Made } from "./remote-protocol.ts";
 import { RemoteSeries } from "./remote-series.ts";
+import { forEachNumberOf } from "./turn-queue.ts";
+
+/** A bar, and the numbers of the series at its close. */
+export interface ComingBar {
+  readonly bar: Bar;
+  readonly series: readonly number[];
+}
 
 /** A second set of a strategy's indicators. It gets the same bars as the first, but may get them earlier. */
 export class ComingSeries {
   readonly #universe: Universe;
   readonly #values: readonly SeriesValues[];
+  #isClosed = false;
 
   /** @param first the universe of one market without adjustments, before its first bar */
   constructor(first: Universe, settings: BarSettings, declarations: Made["indicators"]) {
@@ -30,13 +38,19 @@ export class ComingSeries {
     first.seriesOf(market).follow({ add: (bar) => this.#take(bar) });
   }
 
-  /** Takes the next bar ahead of the first set. @returns its `seriesRow` */
-  add(bar: Bar): number[] {
+  /** Takes the next bar ahead of the first set. */
+  add(bar: Bar): ComingBar {
     this.#take(bar);
-    return seriesRow(bar, this.#values);
+    return { bar, series: rowOf(this.#values) };
+  }
+
+  /** From now on it follows no bars. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   #take(bar: Bar): void {
+    if (this.#isClosed) return;
     this.#universe.add(bar);
     this.#universe.close();
   }
@@ -46,13 +60,28 @@ export function valuesOf(series: RemoteSeries): SeriesValues[] {
   return series.all.map(({ view }) => SeriesView.valuesOf(view as unknown as SeriesView));
 }
 
-/** A bar, and of each series how many values the bar has added, its lines, and its lines before. */
-export function seriesRow(bar: Bar, series: readonly SeriesValues[]): number[] {
-  const row = [bar.openMs, bar.closeMs, bar.open, bar.high, bar.low, bar.close, bar.volume, bar.fundingRate ?? NaN];
-  for (const values of series) {
-    row.push(values.newRows);
-    for (let back = 0; back < 2; back++)
-      for (let line = 0; line < values.lines.length; line++) row.push(values.read(line, back));
-  }
+/** Whether a bar and the first set of series are what the second set has had ahead. */
+export function isAsItCame(told: ComingBar, bar: Bar, series: readonly SeriesValues[]): boolean {
+  const row = rowOf(series);
+  return isSameBar(told.bar, bar) && told.series.every((value, at) => Object.is(value, row[at]));
+}
+
+function isSameBar(one: Bar, other: Bar): boolean {
+  return (
+    one.openMs === other.openMs &&
+    one.closeMs === other.closeMs &&
+    one.open === other.open &&
+    one.high === other.high &&
+    one.low === other.low &&
+    one.close === other.close &&
+    Object.is(one.volume, other.volume) &&
+    one.fundingRate === other.fundingRate &&
+    one.adjustment === other.adjustment
+  );
+}
+
+function rowOf(series: readonly SeriesValues[]): number[] {
+  const row: number[] = [];
+  forEachNumberOf(series, (value) => row.push(value));
   return row;
 }

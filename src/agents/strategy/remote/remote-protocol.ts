@@ -14,22 +14,11 @@ import type { SeriesName } from "./remote-series.ts";
 const VERSION = 1;
 
 export interface RemoteRequest {
-  /** `next` is never sent. It stands for the event of a bar that the other side has had in a stretch. */
-  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping" | "next";
-  readonly stretch?: Stretch;
+  /** Only a backtest sends `turns`. `next` is never sent: it stands for a turn that the other side has had. See turn-queue.ts. */
+  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping" | "turns" | "next";
+  /** Of the turns. They travel as base64. */
+  readonly numbers?: Float64Array;
   readonly [field: string]: unknown;
-}
-
-/** Coming bars that go with a bar's event. Its rows travel as base64. See stretches.ts. */
-export interface Stretch {
-  /** How many bars the other side may handle after the event's own. */
-  readonly count: number;
-  /** A `seriesRow` for each coming bar that it does not have yet. It keeps those that an earlier stretch did not reach. */
-  readonly bars: Float64Array;
-  /** An `accountRow` for each of the `count` bars, unless the account is flat. */
-  readonly accounts: Float64Array;
-  /** How many values each series has got at the event's own bar, which decides its crossings. */
-  readonly newRows: readonly number[];
 }
 
 /** What a desk asks the file's service. Each agent has a process of its own, which `load` starts anew. */
@@ -76,7 +65,7 @@ export interface StatedLadder {
   readonly tolerance: string | null;
 }
 
-/** The reply to `event`, `series` and `result`. */
+/** The reply to `event`, a turn, `series` and `result`. */
 export interface Progress {
   /** What the function of a series has returned. */
   readonly computed?: number | null;
@@ -88,7 +77,7 @@ export interface Progress {
   /** In its place while orders are off, if it has a number that JSON cannot hold. */
   readonly stateProblem?: string;
   readonly plots?: readonly (readonly [name: string, value: number | null])[];
-  /** The crossings that the other side has worked out itself during a stretch, with what it has found. */
+  /** The crossings that the other side has worked out itself in a turn, with what it has found. */
   readonly crossings?: readonly (readonly [name: SeriesName, question: string, term: unknown, found: boolean])[];
 }
 

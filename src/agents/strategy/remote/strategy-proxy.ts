@@ -10,7 +10,7 @@ import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { RemoteTalk } from "./remote-talk.ts";
-import { Stretches } from "./stretches.ts";
+import { PackedCloses, type SharedProcess } from "./packed-closes.ts";
 import { spansVenues } from "../../find-markets.ts";
 import { fullName } from "../../market-name.ts";
 import { INNER } from "../../guard/checked-strategy.ts";
@@ -19,14 +19,12 @@ import { RunningStrategy } from "../running-strategy.ts";
 import { bookRow, stateLadder } from "./remote-books.ts";
 import type { Texts } from "../indicators/series-types.ts";
 
-const NEXT: RemoteRequest = { kind: "next" };
-
 /** Stands for a strategy in another process: it describes each event, and makes the calls that come back. */
 export class StrategyProxy {
   /** The version of a saved state that the strategy must convert at its start. */
   migratesFrom: number | undefined;
-  /** Whether the other side may be sent coming bars. It is asked at each bar that could begin a stretch. */
-  mayRunAhead = (): boolean => false;
+  /** Set in a backtest, whose closes travel as packed turns. */
+  process: SharedProcess | undefined;
   readonly #instance: number;
   readonly #made: Made;
   readonly #places: ReadonlyMap<Market, number>;
@@ -42,9 +40,10 @@ export class StrategyProxy {
   #begin: ((request: RemoteRequest) => void) | undefined;
   /** The markets whose books and holdings go with each event. Undefined without `books`. */
   #followed: Pick<RunningStrategy["universe"], "markets" | "watched"> | undefined;
-  #stretches: Stretches | undefined;
+  #closes: PackedCloses | undefined;
   /** As the other side has it. */
   #state = "{}";
+  #wasWarmingUp = false;
 
   constructor({ market: own, markets, indicators, models }: OwnSetup<unknown>, { handlers }: Loaded, made: Made) {
     this.#instance = made.instance;
@@ -77,21 +76,14 @@ export class StrategyProxy {
 
   /** @param begin gets the first request of each handler */
   handlers(
-    { handlers, bars: settings, models, takesStretches = false }: Loaded,
+    loaded: Loaded,
     begin: (agent: RunningAgent, request: RemoteRequest) => void,
   ): OwnHandlers<Record<string, unknown>> {
+    const { handlers } = loaded;
     const onBars = (agent: RunningAgent, bars: readonly Bar[]): void => {
-      const stretches = this.#stretches;
-      if (stretches?.isRunning === true) {
-        stretches.play(bars[0]);
-        return begin(agent, NEXT);
-      }
+      if (this.#closes !== undefined) return begin(agent, this.#closes.request(bars));
       const rows = bars.map((bar) => barRow(bar, this.#places));
-      const event = this.#event(agent, "bars", rows, bars);
-      const stretch = this.mayRunAhead() ? stretches?.begin(bars[0]) : undefined;
-      // The other side's series move on without `#sent` knowing.
-      if (stretch !== undefined) this.#sent.length = 0;
-      return begin(agent, stretch === undefined ? event : Object.assign(event, { stretch }));
+      return begin(agent, this.#event(agent, "bars", rows, bars));
     };
     const onReport = (agent: RunningAgent, report: Fill | OrderEvent): void => {
       const market = this.#places.get(report.market);
@@ -109,12 +101,7 @@ export class StrategyProxy {
         this.#talk.onStart(agent);
         this.#begin = (request) => begin(agent, request);
         const inner = (agent as RunningAgent & Record<typeof INNER, () => HostedAgent>)[INNER]();
-        if (settings.books !== undefined && inner.strategy instanceof RunningStrategy)
-          this.#followed = inner.strategy.universe;
-        const parts = { settings, made: this.#made, series: this.#series };
-        // A forecast is a call at each bar, and its features are series that only the engine has declared.
-        if (takesStretches && models === undefined && settings.books === undefined)
-          this.#stretches = Stretches.of(inner, parts);
+        if (inner.strategy instanceof RunningStrategy) this.#follow(inner, inner.strategy, loaded);
         const start = { migratesFrom: this.migratesFrom, lines: this.#series.all.map(({ lines }) => lines) };
         begin(agent, this.#event(agent, "start", start, []));
       },
@@ -129,6 +116,27 @@ export class StrategyProxy {
     };
   }
 
+  #follow(agent: HostedAgent, strategy: RunningStrategy, loaded: Loaded): void {
+    const { process } = this;
+    if (loaded.bars.books !== undefined) {
+      this.#followed = strategy.universe;
+    } else if (process !== undefined) {
+      const own = { made: this.#made, places: this.#places, series: this.#series };
+      const onPacked = (): string | undefined => this.#onPacked(strategy);
+      this.#closes = new PackedCloses({ process, agent, strategy, loaded, onPacked, ...own });
+    }
+  }
+
+  /** @returns the state, if the other side lacks it */
+  #onPacked(strategy: RunningStrategy): string | undefined {
+    // The other side's series move on without `#sent` knowing.
+    if (this.#sent.length > 0) this.#sent.length = 0;
+    // In a backtest only the end of the warm-up changes the state on this side.
+    const state = this.#wasWarmingUp ? this.#changedState(strategy.state.value as RunningAgent["state"]) : undefined;
+    this.#wasWarmingUp = strategy.isWarmingUp;
+    return state;
+  }
+
   /** @returns the next request; undefined once the handler has returned */
   proceed(
     agent: RunningAgent,
@@ -140,7 +148,7 @@ export class StrategyProxy {
     if (ladders !== undefined) for (const ladder of ladders) stateLadder(agent, ladder);
     if (call !== undefined) {
       const result = this.#call(agent, call);
-      return this.#stretches?.endIfOrdered() === true ? { ...result, endsStretch: true } : result;
+      return this.#closes?.afterCall(call[0]) === true ? { ...result, endsTurns: true } : result;
     }
     if (computed !== undefined) this.#computed.value = computed;
     for (const [name, value] of plots) agent.plot(name, value ?? NaN);
@@ -164,11 +172,9 @@ export class StrategyProxy {
 
   /** What most handlers read comes along, which saves them a round trip for each. */
   #event(agent: RunningAgent, name: string, event: unknown, about: readonly Pick<Bar, "market">[]): RemoteRequest {
-    assert(this.#stretches?.isRunning !== true, "only bars come during a stretch");
-    const known = this.#state;
-    const text = JSON.stringify(agent.state);
-    // JSON would make the stand-in's NaN look like a saved null.
-    if (text !== known && !Object.values({ ...agent.state }).some(Number.isNaN)) this.#state = text;
+    assert(this.process?.turns.isAhead !== true, "no event comes between turns that were sent together");
+    const state = this.#changedState(agent.state);
+    this.#wasWarmingUp = agent.isWarmingUp;
     const held = this.#followed?.markets ?? about.map(({ market }) => market);
     return {
       kind: "event",
@@ -181,9 +187,18 @@ export class StrategyProxy {
       hasOrders: agent.orders.length > 0,
       holdings: Object.fromEntries(held.map((market) => [this.#nameOf(market), holdingRow(agent, market)])),
       indicators: this.#changedIndicators(),
-      state: known === this.#state ? undefined : this.#state,
+      state,
       ...this.#books(agent),
     };
+  }
+
+  /** @returns it as JSON, unless the other side has that */
+  #changedState(state: RunningAgent["state"]): string | undefined {
+    const text = JSON.stringify(state);
+    // JSON would make the stand-in's NaN look like a saved null.
+    if (text === this.#state || Object.values({ ...state }).some(Number.isNaN)) return undefined;
+    this.#state = text;
+    return text;
   }
 
   #books(agent: RunningAgent): { books: object; mayQuote: boolean } | undefined {

@@ -1,0 +1,119 @@
+import { assert } from "../../../core/assert.ts";
+import type { Bar } from "../../bar.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import type { Market } from "../../market.ts";
+import type { SeriesValues } from "../indicators/series-values.ts";
+import type { RunningStrategy } from "../running-strategy.ts";
+import { valuesOf } from "./coming-series.ts";
+import { type Loaded, type Made, type RemoteRequest, TALK_HANDLERS } from "./remote-protocol.ts";
+import type { RemoteSeries } from "./remote-series.ts";
+import { Stretches } from "./stretches.ts";
+import type { TurnQueue } from "./turn-queue.ts";
+
+/** What the strategies in one process share in a backtest. */
+export interface SharedProcess {
+  readonly turns: TurnQueue;
+  /** Whether only one of them has started. Several take turns at each close, and may share a module's variables. */
+  isAlone(): boolean;
+}
+
+export interface PackedParts {
+  readonly process: SharedProcess;
+  readonly agent: HostedAgent;
+  readonly strategy: RunningStrategy;
+  readonly loaded: Loaded;
+  readonly made: Made;
+  readonly places: ReadonlyMap<Market, number>;
+  readonly series: RemoteSeries;
+  /** Called for each turn that is packed from the present. @returns the state as JSON, if the other side lacks it */
+  readonly onPacked: () => string | undefined;
+}
+
+/**
+ * Makes turns of one strategy's closes in a backtest. A strategy that is alone sends a stretch of later turns along.
+ * A copy packs its turn before the other copies decide, so that one request serves the whole close.
+ */
+export class PackedCloses {
+  readonly #parts: PackedParts;
+  readonly #values: readonly SeriesValues[];
+  readonly #hearsOfOrders: boolean;
+  readonly #talks: boolean;
+  #stretches: Stretches | undefined;
+  #isAnnounced = false;
+  /** A wide portfolio gets its holdings only once it has asked for one. */
+  #readsHoldings: boolean;
+
+  constructor(parts: PackedParts) {
+    const { loaded, made, places, strategy } = parts;
+    const { handlers } = loaded;
+    this.#parts = parts;
+    this.#values = valuesOf(parts.series);
+    this.#hearsOfOrders = handlers.includes("onOrder");
+    this.#talks = TALK_HANDLERS.some((name) => handlers.includes(name));
+    this.#readsHoldings = places.size === 1;
+    // A forecast is a call at each bar, and its features are series that only the engine has declared.
+    if (loaded.takesStretches === true && loaded.models === undefined) this.#stretches = Stretches.of(parts);
+    // The function of a series runs as its bar comes, which would then be before the handlers of the earlier copies.
+    const hasFunctions = made.indicators.some(({ name }) => name === "series");
+    if (handlers.includes("onBar") && !hasFunctions) strategy.announce = (bars) => this.#announce(bars);
+  }
+
+  /** @returns the request that begins the handler of these bars */
+  request(bars: readonly Bar[]): RemoteRequest {
+    const { process } = this.#parts;
+    if (this.#isAnnounced) {
+      this.#isAnnounced = false;
+    } else if (this.#stretches?.isRunning === true) {
+      this.#stretches.play(bars[0]);
+    } else {
+      assert(!process.turns.isAhead, "the other side plays the turns in the engine's order");
+      this.#pack(bars);
+      this.#stretches?.begin(bars[0]);
+    }
+    return process.turns.take();
+  }
+
+  /** After each call of the other side. @returns whether that must stop after its present turn */
+  afterCall(name: string): boolean {
+    const { process, strategy } = this.#parts;
+    const { turns } = process;
+    if (name === "holding") this.#readsHoldings = true;
+    if (this.#stretches?.endIfOrdered() === true) {
+      turns.clear();
+      return true;
+    }
+    // An order may be refused, and a timer be due, before the next copy's turn.
+    const mayHearMore = this.#talks || (this.#hearsOfOrders && strategy.orders.hasChanges);
+    if (!mayHearMore || !turns.isAhead) return false;
+    turns.pause();
+    return true;
+  }
+
+  #announce(bars: readonly Bar[]): void {
+    // Only the past of a copy comes in stretches.
+    this.#stretches?.close();
+    this.#stretches = undefined;
+    this.#pack(bars);
+    this.#isAnnounced = true;
+  }
+
+  #pack(bars: readonly Bar[]): void {
+    const { process, agent, strategy, made, places, onPacked } = this.#parts;
+    const { turns } = process;
+    const head = {
+      instance: made.instance,
+      isWarmingUp: strategy.isWarmingUp,
+      hasOrders: strategy.orders.working.byId.size > 0,
+      equity: agent.equity,
+      cash: agent.host.port.cash(),
+      barCount: bars.length,
+      hasHoldings: this.#readsHoldings,
+    };
+    turns.begin(head, onPacked());
+    for (const bar of bars)
+      turns.addBar(places.get(bar.market) ?? NaN, bar, strategy.universe.seriesOf(bar.market).revision);
+    if (this.#readsHoldings)
+      for (const { market } of bars) turns.addHolding(places.get(market) ?? NaN, agent.holding(market));
+    turns.addSeries(this.#values);
+  }
+}
