@@ -6,6 +6,7 @@ import { sqlPath, withDatabase } from "../database.ts";
 import { featherTable, numberOrText } from "../read-binary.ts";
 import { PLAIN_DIALECT } from "../table-reader.ts";
 import { type Cell, cellOf, type OpenTable } from "./cells.ts";
+import { checkTableSize } from "./table-limits.ts";
 
 /** Reads a Parquet or Feather table. @throws {UserError} */
 export async function readBinaryCells({ path, packing }: InputFile, open: OpenTable): Promise<void> {
@@ -25,6 +26,7 @@ async function readParquet(connection: DuckDBConnection, path: string, open: Ope
   const total = Number((await connection.runAndReadAll(`SELECT count(*) ${from}`)).value(0, 0));
   const schema = await connection.run(`${from} LIMIT 0`);
   const names = schema.columnNames();
+  checkTableSize(path, { rows: total, columns: names.length });
   const selected = schema.columnTypes().map((type, at) => numberOrText(names[at], String(type)));
   // Parquet keeps times in UTC, and pandas notes their zone beside them.
   const notes = await connection.runAndReadAll(
@@ -46,6 +48,7 @@ async function readParquet(connection: DuckDBConnection, path: string, open: Ope
 async function readFeather(path: string, open: OpenTable): Promise<void> {
   const table = await featherTable(path);
   const names = table.schema.fields.map(({ name }) => name);
+  checkTableSize(path, { rows: table.numRows, columns: names.length });
   const zones = table.schema.fields.map(({ type }) => ("timezone" in type ? type.timezone : undefined) ?? "");
   const timeZone = zones.find((zone) => zone.includes("/"));
   const addRow = open({ place: path, names, dialect: PLAIN_DIALECT, unit: "row", timeZone });

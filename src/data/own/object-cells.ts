@@ -5,15 +5,17 @@ import { PLAIN_DIALECT } from "../table-reader.ts";
 import { cellOf, lineText, type OpenTable } from "./cells.ts";
 import { rolesOf } from "./column-roles.ts";
 import { isStampLike } from "./stamps.ts";
+import { checkTableSize, jsonRowsAtLeast, ROWS_MAX } from "./table-limits.ts";
 import type { TableHead } from "./table-types.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Reads one JSON table from the text, or else an object from each of its finished lines. @throws {UserError} */
 export function readJsonCells(
-  { place, text, lines }: { readonly place: string; readonly text: string; readonly lines: readonly string[] },
+  { place, text, finished }: { readonly place: string; readonly text: string; readonly finished: string },
   open: OpenTable,
 ): void {
+  if (text.length > ROWS_MAX) checkTableSize(place, { rows: jsonRowsAtLeast(text), columns: 1 });
   const whole = parsed(text);
   const rows = rowsOf(whole, place);
   if (rows !== undefined) return addRows(numbered(rows), { place, unit: "row" }, open);
@@ -22,7 +24,8 @@ export function readJsonCells(
     throw new UserError(`${place}: is damaged or incomplete: it is no valid JSON`);
 
   const byLine = new Map<number, unknown>();
-  for (const [at, line] of lines.entries()) if (line.trim() !== "") byLine.set(at + 1, parsed(line) ?? line);
+  for (const [at, line] of finished.split("\n").entries())
+    if (line.trim() !== "") byLine.set(at + 1, parsed(line) ?? line);
   addRows(byLine, { place, unit: "line" }, open);
 }
 
@@ -53,6 +56,7 @@ function parsed(text: string): unknown {
 /** Knows rows, rows below a header, columns, an API's answer, and the shapes of pandas' `to_json`. */
 function rowsOf(data: unknown, place: string): readonly unknown[] | undefined {
   if (isList(data)) {
+    checkTableSize(place, { rows: isList(data[0]) ? data.length - 1 : data.length, columns: 1 });
     const [header, ...rows] = Array.from(data);
     return isList(header) ? rows.map((row) => underHeader(header, row)) : Array.from(data);
   }
@@ -96,6 +100,7 @@ function rowsOfColumns(columns: readonly [string, ArrayLike<unknown>][], place: 
   for (const [name, values] of columns)
     if (values.length !== length)
       throw new UserError(`${place}: ${name} has ${values.length} values, but ${columns[0][0]} has ${length}`);
+  checkTableSize(place, { rows: length, columns: columns.length });
   return Array.from({ length }, (_, at) => Object.fromEntries(columns.map(([name, values]) => [name, values[at]])));
 }
 
@@ -111,6 +116,7 @@ function addRows(rows: ReadonlyMap<number, unknown>, head: Pick<TableHead, "plac
   }
   if (found.size >= FIELDS_MAX) throw new UserError(`${head.place}: has ${FIELDS_MAX} columns or more`);
   const names = [...found];
+  checkTableSize(head.place, { rows: rows.size, columns: names.length });
   const addRow = open({ ...head, names, dialect: PLAIN_DIALECT });
   for (const [line, row] of rows as ReadonlyMap<number, Fields>) {
     const values = names.map((name) => (Object.hasOwn(row, name) ? row[name] : ""));

@@ -9,11 +9,10 @@ import { type AddRow, type Cell, isEmptyCell, lineText, NESTED, noNumberText, nu
 import { type ColumnRoles, rolesOf, isKnownAt, otherTimeNames } from "./column-roles.ts";
 import { knownTimes } from "./known-times.ts";
 import { readStamps, type Stamps } from "./stamps.ts";
+import { checkTableSize, rowsMaxOf } from "./table-limits.ts";
 import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
 import { TextSymbolsBuilder } from "./text-symbols.ts";
 
-const ROWS_MAX = 5_000_000;
-const CELLS_MAX = 100_000_000;
 /** A text such as 007 looks like a number. A column keeps the spelling of so many, and of one more for each other text. */
 const SPELT_NUMBERS = 1_000;
 
@@ -52,6 +51,7 @@ export function ownRows(table: OwnTable, names: readonly string[]): OwnRow[] {
 /** Gathers the cells of one table, whatever its format. */
 export class OwnTableBuilder {
   readonly #head: TableHead;
+  readonly #rowsMax: number;
   readonly #lines: number[] = [];
   readonly #times: Cell[] = [];
   readonly #knownAt: Cell[] = [];
@@ -62,6 +62,7 @@ export class OwnTableBuilder {
 
   constructor(head: TableHead) {
     this.#head = head;
+    this.#rowsMax = rowsMaxOf(head.names.length);
   }
 
   /** @throws {UserError} */
@@ -70,8 +71,7 @@ export class OwnTableBuilder {
     const { names, dialect } = this.#head;
     const { time, clock, knownAt, symbol } = this.#roles ?? this.#begin(cells);
     const row = this.#lines.push(line) - 1;
-    if (row >= ROWS_MAX || row * names.length >= CELLS_MAX)
-      throw new UserError(this.#problem(row, `a table may have ${ROWS_MAX} rows and ${CELLS_MAX} cells`));
+    if (row >= this.#rowsMax) checkTableSize(this.#head.place, { rows: row + 1, columns: names.length });
     if (cells.length > names.length)
       throw new UserError(
         this.#problem(row, `expected ${names.length} fields as in the header, found ${cells.length}`),

@@ -7,6 +7,7 @@ import type { OpenTable } from "./cells.ts";
 import { isTextName, rolesOf } from "./column-roles.ts";
 import { readJsonCells } from "./object-cells.ts";
 import { isStampLike } from "./stamps.ts";
+import { checkTableSize, rowsMaxOf } from "./table-limits.ts";
 
 const SEPARATORS = ["\t", ";", "|", ",", " "];
 const NO_DATA = /^(?:[\s,;|]*$|#(?!N\/A|[,;\t|]))/;
@@ -20,15 +21,22 @@ export class NoTable extends UserError {}
 export async function readTextCells(source: TextSource, open: OpenTable, isFollowed: boolean): Promise<void> {
   const { place } = source;
   const text = await textOf(source);
-  const lines = text.split("\n");
-  if (isFollowed) lines.pop();
-  if (/^\s*[[{]/.test(text)) return readJsonCells({ place, text, lines }, open);
-  if (isFollowed && lines.every((line) => NO_DATA.test(line))) return;
+  const finished = isFollowed ? text.slice(0, Math.max(0, text.lastIndexOf("\n"))) : text;
+  if (/^\s*[[{]/.test(text)) return readJsonCells({ place, text, finished }, open);
+  const head = finished.split("\n", HEAD_LINES_MAX);
+  if (isFollowed && hasNoData(head) && hasNoData(finished.split("\n"))) return;
 
-  const { headerAt, separator } = findHeader(lines.slice(0, HEAD_LINES_MAX), place);
-  const names = splitFields(lines[headerAt], { separator });
+  const { headerAt, separator } = findHeader(head, place);
+  const names = splitFields(head[headerAt], { separator });
   if (names.length >= FIELDS_MAX)
     throw new UserError(`${place}: has ${FIELDS_MAX} columns or more: save it as Parquet`);
+  const rowsMax = rowsMaxOf(names.length);
+  if (hasMoreLines(finished, rowsMax)) {
+    const rows = rowsAtLeast(finished, { headerAt, header: head[headerAt].trim(), separator }, rowsMax);
+    checkTableSize(place, { rows, columns: names.length });
+  }
+
+  const lines = finished.split("\n");
   const dialect = { separator, decimalMark: decimalMarkOf(lines, separator) };
   const addRow = open({ place, names, dialect, unit: "line" });
   const { time } = rolesOf(names, []);
@@ -50,6 +58,37 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     addRow(splitFields(row.replaceAll("\r\n", "\n"), dialect), at + 1);
     at = last;
   }
+}
+
+function hasNoData(lines: readonly string[]): boolean {
+  return lines.every((line) => NO_DATA.test(line));
+}
+
+function hasMoreLines(text: string, linesMax: number): boolean {
+  let lineEnds = 0;
+  for (let at = text.indexOf("\n"); at >= 0 && lineEnds < linesMax; at = text.indexOf("\n", at + 1)) lineEnds++;
+  return lineEnds === linesMax;
+}
+
+/** Counts the lines that begin a row and have a digit, as every time has. It stops above `rowsMax`. */
+function rowsAtLeast(
+  text: string,
+  { headerAt, header, separator }: { readonly headerAt: number; readonly header: string; readonly separator: string },
+  rowsMax: number,
+): number {
+  let rows = 0;
+  let isQuoted = false;
+  for (let at = 0, start = 0; start < text.length && rows <= rowsMax; at++) {
+    const lineEnd = text.indexOf("\n", start);
+    const line = text.slice(start, lineEnd < 0 ? text.length : lineEnd);
+    start += line.length + 1;
+    if (!isQuoted) {
+      if (at <= headerAt || (NO_DATA.test(line) && !HASHTAG.test(line)) || line.trim() === header) continue;
+      if (/\d/.test(line) && !NO_DATA.test(line)) rows++;
+    }
+    isQuoted = endsInQuotes(line, separator, isQuoted);
+  }
+  return rows;
 }
 
 async function textOf(source: TextSource): Promise<string> {
@@ -114,14 +153,26 @@ function decimalMarkOf(lines: readonly string[], separator: string): "." | "," |
 
 /** A quoted headline may span lines. @returns the number of lines if its quotation mark is never closed */
 function lastLineOfRow(lines: readonly string[], first: number, separator: string): number {
-  if (!lines[first].includes('"')) return first;
   let isQuoted = false;
   for (let at = first; at < lines.length; at++) {
-    for (const part of lines[at].split(separator)) {
-      const hasOddQuotes = part.split('"').length % 2 === 0;
-      if (hasOddQuotes && (isQuoted || part.trimStart().startsWith('"'))) isQuoted = !isQuoted;
-    }
+    isQuoted = endsInQuotes(lines[at], separator, isQuoted);
     if (!isQuoted) return at;
   }
   return lines.length;
+}
+
+/** A field with an odd number of quotation marks closes a quotation, or opens one if it begins with the mark. */
+function endsInQuotes(line: string, separator: string, beginsInQuotes: boolean): boolean {
+  let isQuoted = beginsInQuotes;
+  for (let first = line.indexOf('"'); first >= 0;) {
+    const separatorAt = line.indexOf(separator, first);
+    const fieldEnd = separatorAt < 0 ? line.length : separatorAt;
+    let quotes = 0;
+    let next = first;
+    for (; next >= 0 && next < fieldEnd; next = line.indexOf('"', next + 1)) quotes++;
+    if (quotes % 2 === 1)
+      isQuoted = !isQuoted && line.slice(line.lastIndexOf(separator, first) + 1, first).trim() === "";
+    first = next;
+  }
+  return isQuoted;
 }
