@@ -2,9 +2,9 @@ import { withPathsFrom } from "../runs/inputs/moved-files.ts";
 import { BACKTEST_FILE, stateKind } from "../runs/kinds/run-files.ts";
 import { currentVersions } from "../runs/manifest.ts";
 import type { ResultFigures, Results } from "../runs/performance/results.ts";
-import type { Costs } from "../runs/performance/track-record.ts";
+import type { Costs, TrackRecord } from "../runs/performance/track-record.ts";
 import { countTrials, trialOf } from "../runs/performance/trials.ts";
-import { writeResults } from "../runs/report/results/write-results.ts";
+import { writeReport, writeResults } from "../runs/report/results/write-results.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import type { DataSources } from "./backtest-data.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
@@ -14,7 +14,7 @@ import type { CheckedBacktest } from "./checked-backtest.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
 import { resultHash } from "./order-tape.ts";
-import { resultFigures } from "../runs/performance/results.ts";
+import { resultFigures, resultsOf } from "../runs/performance/results.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
 
 /** What `backtest --json` prints. */
@@ -86,11 +86,16 @@ interface Storing extends Pick<BacktestManifest, "command" | "code" | "settings"
   readonly inputs: BacktestInputs;
 }
 
+export interface StoredBacktest {
+  readonly directory: RunDirectory;
+  readonly results: Results;
+  /** Writes the files again that tell of checks, once more of them have ended. */
+  readonly complete: (checked: CheckedBacktest) => Results;
+}
+
 /** Writes a backtest's folder, and counts it among the trials on its data. */
-export function storeBacktest(
-  { record, orders, answers, luck, against }: CheckedBacktest,
-  storing: Storing,
-): { directory: RunDirectory; results: Results } {
+export function storeBacktest(checked: CheckedBacktest, storing: Storing): StoredBacktest {
+  const { record, orders, answers } = checked;
   const { runs, started, command, code, sources, inputs, settings } = storing;
   const directory =
     storing.directory ?? RunDirectory.create(runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
@@ -123,11 +128,22 @@ export function storeBacktest(
   stateKind(run, "backtest");
   directory.writeJson(BACKTEST_FILE, manifest);
   const trials = countTrials({ runs, data: inputs.sha256 }, [trialOf(record)]);
-  const results = writeResults(run, {
-    ...record,
+  const reported = (later: CheckedBacktest): TrackRecord => ({
+    ...later.record,
     trials,
-    assumptions: [...(record.assumptions ?? []), ["Command", command]],
+    assumptions: [...(later.record.assumptions ?? []), ["Command", command]],
   });
+  const results = writeResults(run, reported(checked));
+  writePerformance(directory, checked, results);
+  const complete = (later: CheckedBacktest): Results => {
+    const completed = resultsOf(reported(later));
+    writeReport(run, completed);
+    writePerformance(directory, later, completed);
+    return completed;
+  };
+  return { directory, results, complete };
+}
+
+function writePerformance(directory: RunDirectory, { record, luck, against }: CheckedBacktest, results: Results): void {
   directory.writeJson("performance.json", { ...resultFigures(results), luck, advisers: record.advisers, against });
-  return { directory, results };
 }

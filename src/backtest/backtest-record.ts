@@ -41,6 +41,14 @@ export interface BacktestRecord extends TrackRecord {
   readonly orderRates?: readonly RateSummary[];
   /** Whether it gets the rows before its start. */
   readonly isWarmed?: boolean;
+  /** What one strategy reads besides the rows that it trades. */
+  readonly history?: {
+    /** Of each market before a start, and those of them that reach its handlers. */
+    readonly loadedBars: number;
+    readonly warmUpBars: number;
+    /** The symbols that it only reads. */
+    readonly watched: readonly string[];
+  };
   /** The columns of the user's own making that it has read. */
   readonly ownColumns?: readonly string[];
   /** All columns of numbers that it has read, also a vendor's. */

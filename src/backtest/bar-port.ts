@@ -156,6 +156,8 @@ export class BarPort implements StrategyPort {
   /** Set where other members of a swarm read the plots. */
   onPlot: StrategyPort["plot"] | undefined;
   wantsPast = false;
+  /** How many bars of each market were asked for before the start. */
+  loadedBars = 0;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();
 
@@ -272,6 +274,7 @@ export class BarPort implements StrategyPort {
       ? withSideData(listener, cursors, (bar) => rates.get(bar.market)?.withRate(bar) ?? bar)
       : listener;
     this.wantsPast = count > 0;
+    this.loadedBars = count;
     const left = this.#options.staysAwake ? undefined : this.listener.preload?.(pastOf, startMs);
     const bars = left ?? this.markets.flatMap((market) => pastOf(market, count));
     this.listener.onPast({ bars, closeMs: startMs });

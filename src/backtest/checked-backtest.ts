@@ -6,9 +6,12 @@ import type { Luck } from "./luck/luck.ts";
 import { withConsole } from "./agent-console.ts";
 import { type RecordedAnswer, ofServices, serviceFindings } from "./answers.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
-import { rerunChecks } from "./checks/rerun-checks.ts";
-import { compareWithout } from "./checks/without-members.ts";
-import { compareLayers, type LayerRow, layersFinding } from "./layers/compare-layers.ts";
+import { budgetOf } from "./checks/budget.ts";
+import { checksOf, unambiguousFindings } from "./checks/rerun-checks.ts";
+import { memberChecks } from "./checks/without-members.ts";
+import { Interrupted, type Interruption, playInterruptibly } from "./interruption.ts";
+import type { Finding } from "../runs/performance/track-record.ts";
+import { compareLayers, LAYERS, type LayerRow, layersFinding } from "./layers/compare-layers.ts";
 import { type Checkpoint, OrderTape } from "./order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
 import type { BacktestSettings } from "./settings.ts";
@@ -17,9 +20,9 @@ import { liveLimitFindings, orderRateFindings } from "./live-limits.ts";
 import type { OutsideTest } from "./checks/outside-tests.ts";
 import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
-import { type HarderMarket, isOfMaker, tryHarderMarkets } from "./checks/harder-markets.ts";
+import { type HarderMarket, harderMarketChecks, isOfMaker } from "./checks/harder-markets.ts";
 import type { ModelWorth } from "./advice/model-worth.ts";
-import type { CheckSubject } from "./checks/subject.ts";
+import { type Check, type CheckOutcome, type CheckSubject, pendingFinding } from "./checks/subject.ts";
 
 export interface Checks {
   readonly isChecked: boolean;
@@ -38,6 +41,17 @@ interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision"> 
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   readonly show?: (share: number, text: string) => void;
+  readonly listener?: CheckListener;
+}
+
+/** Follows a backtest as its parts end. */
+export interface CheckListener {
+  /**
+   * @param sofar has the pending checks as not checked
+   * @returns what may end them. The result then has those that had not ended as not checked.
+   */
+  onRun(sofar: CheckedBacktest, pending: readonly Check[]): Interruption | undefined;
+  onCheck(check: Check, outcome: CheckOutcome): void;
 }
 
 export interface CheckedBacktest {
@@ -63,13 +77,9 @@ export function runChecked(job: Job): Promise<CheckedBacktest> {
 }
 
 async function run(job: Job): Promise<CheckedBacktest> {
-  const { file, inputs, settings, show, isThorough, isCompared, outsideTests = [] } = job;
+  const { file, inputs, settings, show, listener, isThorough, isCompared, outsideTests = [] } = job;
   const paid = job.isChecked && job.isCostConfirmed !== true ? unrecordedModelOf(file) : undefined;
   const isChecked = job.isChecked && paid === undefined;
-  const remedy =
-    paid === undefined
-      ? "leave out --no-check"
-      : `about eleven reruns would each call ${paid}, which --confirm-cost allows`;
   beginJob([inputs.bars, ...inputs.others]);
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
@@ -95,9 +105,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
     agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
     ...change,
   });
-  const freeRerun: CheckSubject["rerun"] = async (change) => runBacktest(await optionsOfRerun(change));
+  const freeRerun: CheckSubject["rerun"] = async (change) => {
+    const changed = await optionsOfRerun(change);
+    return playInterruptibly(interruption, changed.agent, () => runBacktest(changed));
+  };
   const payingRerun: CheckSubject["rerun"] = async (change) =>
-    (await runWithServices(await optionsOfRerun(change), undefined, answers)).record;
+    (await runWithServices(await optionsOfRerun(change), undefined, answers, interruption)).record;
   const rerun = inputs.askModel !== undefined && job.isCostConfirmed === true ? payingRerun : freeRerun;
   const subject = {
     record,
@@ -106,47 +119,92 @@ async function run(job: Job): Promise<CheckedBacktest> {
     rerun,
     freeRerun,
     isThorough,
+    budget: isChecked && !isThorough ? budgetOf(record, [inputs.bars, ...inputs.others]) : undefined,
     outsideTests,
     unseen: isChecked ? unseenDataOf(file) : undefined,
     hasAnswers: ofServices(answers).length > 0,
   };
-  const findings = isChecked
-    ? await withConsole("nowhere", () => rerunChecks(subject, (check) => void (phase = `checking ${check}`)))
-    : [
-        {
-          check: "reruns",
-          severity: "not checked",
-          sentence: `Look-ahead, ${isOfMaker(record) ? "latency and queue" : "warm-up and delay"} were not checked: ${remedy}.`,
-        } as const,
-      ];
-  const harder = isChecked
-    ? await withConsole("nowhere", () => tryHarderMarkets(subject, (check) => void (phase = `checking ${check}`)))
-    : undefined;
-  const without = isChecked
-    ? await withConsole("nowhere", () => compareWithout(subject, (member) => void (phase = `without ${member}`)))
-    : undefined;
-  const layers = isCompared
-    ? await withConsole("nowhere", () => compareLayers(subject, inputs, (layer) => void (phase = `comparing ${layer}`)))
-    : undefined;
-  const compared = layers === undefined ? [] : [layersFinding(layers)];
+  const checks = isChecked ? [...checksOf(subject), ...harderMarketChecks(subject), ...memberChecks(subject)] : [];
+  if (isCompared) checks.push(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
+  const outcomes = new Map<Check, CheckOutcome>(checks.map((check) => [check, { finding: pendingFinding(check) }]));
+  const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, paid)];
+  const sofar = (): CheckedBacktest =>
+    withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
+
+  const interruption = listener?.onRun(sofar(), checks);
+  for (const check of checks) {
+    phase = check.member === undefined ? `checking ${check.name}` : `without ${check.member}`;
+    const outcome = await outcomeUnlessInterrupted(check, interruption);
+    if (outcome === undefined) break;
+    outcomes.set(check, outcome);
+    const { finding } = outcome;
+    const joined = finding?.check === "look-ahead" ? withOutsideTests([finding], outsideTests)[0] : finding;
+    listener?.onCheck(check, { ...outcome, finding: joined });
+  }
+  return sofar();
+}
+
+async function outcomeUnlessInterrupted(check: Check, interruption?: Interruption): Promise<CheckOutcome | undefined> {
+  try {
+    const outcome = await withConsole("nowhere", check.run);
+    // The watchdog and the advisers' model hear Ctrl-C too, and the failure that they cause is not the strategy's.
+    return interruption?.signal.aborted === true ? undefined : outcome;
+  } catch (error) {
+    if (error instanceof Interrupted) return undefined;
+    throw error;
+  }
+}
+
+function layersCheck(...comparing: Parameters<typeof compareLayers>): Check {
+  const compare = async (): Promise<CheckOutcome> => {
+    const layers = await compareLayers(...comparing);
+    return { layers, finding: layersFinding(layers) };
+  };
+  return { name: LAYERS, run: compare };
+}
+
+/** @param paid the model that each rerun would call, if that is why there is none */
+function skippedFinding(record: BacktestRecord, paid: string | undefined): Finding {
+  const remedy =
+    paid === undefined
+      ? "leave out --no-check"
+      : `about eleven reruns would each call ${paid}, which --confirm-cost allows`;
+  const sentence = `Look-ahead, ${isOfMaker(record) ? "latency and queue" : "warm-up and delay"} were not checked: ${remedy}.`;
+  return { check: "reruns", severity: "not checked", sentence };
+}
+
+interface Judged {
+  readonly outcomes: ReadonlyMap<Check, CheckOutcome>;
+  /** The findings on reruns that are not made. */
+  readonly settled: readonly Finding[];
+  readonly outsideTests: readonly OutsideTest[];
+}
+
+function withOutcomes(
+  { record, answers, orders }: Pick<CheckedBacktest, "record" | "answers" | "orders">,
+  { outcomes, settled, outsideTests }: Judged,
+): CheckedBacktest {
+  const all = [...outcomes.values()];
+  const findings = all.flatMap(({ finding }) => finding ?? []);
+  const harderMarkets = all.flatMap(({ harderMarket }) => harderMarket ?? []);
+  const withouts = new Map(Array.from(outcomes, ([{ member }, { without }]) => [member, without]));
+  const members = record.members?.map((member) => ({ ...member, without: withouts.get(member.name) }));
   return {
-    layers,
-    ...(harder !== undefined && harder.rows.length > 0 && { harderMarkets: harder.rows }),
+    layers: all.find(({ layers }) => layers !== undefined)?.layers,
+    ...(harderMarkets.length > 0 && { harderMarkets }),
     answers,
     record: {
       ...record,
-      ...(without && { members: without.members }),
+      ...(members && { members }),
       findings: [
         ...orderRateFindings(record),
         ...(record.findings ?? []),
         ...liveLimitFindings(record),
-        ...compared,
-        ...withOutsideTests(findings, outsideTests),
-        ...(harder?.findings ?? []),
-        ...(without?.findings ?? []),
+        ...findings.filter(({ check }) => check === LAYERS),
+        ...withOutsideTests([...findings.filter(({ check }) => check !== LAYERS), ...settled], outsideTests),
         ...serviceFindings(answers),
       ],
     },
-    orders: checkpoints,
+    orders,
   };
 }

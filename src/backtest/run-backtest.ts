@@ -11,6 +11,7 @@ import {
 } from "./answers.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { Asking } from "./bar-mail.ts";
+import { Interrupted, type Interruption, playInterruptibly } from "./interruption.ts";
 import { play } from "./play.ts";
 import type { BacktestOptions, BacktestRecord } from "./backtest-record.ts";
 import { stageOf } from "./stage.ts";
@@ -105,6 +106,7 @@ export async function runWithServices(
   options: BacktestOptions,
   services: Services | undefined,
   earlier: readonly RecordedAnswer[] = [],
+  interruption?: Interruption,
 ): Promise<{ record: BacktestRecord; answers: RecordedAnswer[] }> {
   const outside = new Outside(services ?? {});
   const recall = recaller(earlier);
@@ -114,17 +116,31 @@ export async function runWithServices(
   };
   const answers: RecordedAnswer[] = [];
   const run = backtest(options);
-  try {
-    let step = run.next();
-    while (step.done !== true) {
-      const batch = await Promise.all(step.value.map(async (question) => recall(question) ?? ask(question)));
-      answers.push(...batch);
-      step = run.next(batch);
+  let recalled: (RecordedAnswer | undefined)[] = [];
+  const playToNewQuestion = (given: RecordedAnswer[]): ReturnType<typeof run.next> => {
+    for (let batch = given; ;) {
+      for (const answer of batch) answers.push(answer);
+      const step = run.next(batch);
+      if (step.done === true) return step;
+      recalled = step.value.map((question) => recall(question));
+      batch = recalled.filter((answer) => answer !== undefined);
+      if (batch.length < recalled.length) return step;
     }
+  };
+  const playOn = (given: RecordedAnswer[]): Promise<ReturnType<typeof run.next>> =>
+    playInterruptibly(interruption, options.agent, () => playToNewQuestion(given));
+  let isBrokenOff = false;
+  try {
+    let step = await playOn([]);
+    while (step.done !== true)
+      step = await playOn(await Promise.all(step.value.map(async (question, at) => recalled[at] ?? ask(question))));
     return { record: step.value, answers };
+  } catch (error) {
+    isBrokenOff = error instanceof Interrupted;
+    throw error;
   } finally {
-    // After a model's stop, this ends the process of a strategy in Python.
-    run.return(undefined as never);
+    // After a model's stop, this ends the process of a strategy in Python. A generator that was broken off cannot be entered.
+    if (!isBrokenOff) run.return(undefined as never);
     outside.close();
   }
 }

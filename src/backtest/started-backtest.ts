@@ -114,7 +114,17 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
     hasTicks: plan.hasTicks,
     ...(stage.events && { orderRates: Array.from(stage.events.rates.values(), ({ summary }) => summary) }),
     isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
+    history: historyOf(stage, sleeves),
     barMs,
+  };
+}
+
+function historyOf({ agents, readable }: Stage, sleeves: readonly Sleeve[]): NonNullable<BacktestRecord["history"]> {
+  const watched = new Set(agents.flatMap(({ universe }) => universe?.watched ?? []));
+  return {
+    loadedBars: sleeves.reduce((most, { host }) => Math.max(most, host.port.loadedBars), 0),
+    warmUpBars: agents.reduce((most, { universe }) => Math.max(most, universe?.pastBars ?? 0), 0),
+    watched: [...watched].flatMap((market) => readable.get(market)?.bars.symbol ?? []),
   };
 }
 

@@ -15,6 +15,7 @@ import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import { CACHE_FILE, CappedModel, type CappedModelOptions, UNPRICED_TOKENS_MAX, USD_MAX } from "../capped-model.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
+import type { Interruption } from "../interruption.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { type AdviceRequest, advisersOf, type NamedAdviser } from "./advised.ts";
 import { compareWithFixed } from "./against.ts";
@@ -90,10 +91,21 @@ export class AdviceSession implements AsyncDisposable {
   }
 
   /** Adds the comparisons of `--against`, which ask no model. */
-  compared(checked: CheckedBacktest, show?: (share: number, text: string) => void): Promise<CheckedBacktest> {
+  compared(
+    checked: CheckedBacktest,
+    show?: (share: number, text: string) => void,
+    interruption?: Interruption,
+  ): Promise<CheckedBacktest> {
     const { inputs, settings } = this;
     const answersOf = (agent: string, adviser: string): Outcome[] => this.#answers.get(`${agent} ${adviser}`) ?? [];
-    return compareWithFixed(checked, this.#rivals, { file: this.#job.file, inputs, settings, answersOf, show });
+    return compareWithFixed(checked, this.#rivals, {
+      file: this.#job.file,
+      inputs,
+      settings,
+      answersOf,
+      show,
+      interruption,
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

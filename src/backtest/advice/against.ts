@@ -7,6 +7,7 @@ import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { withConsole } from "../agent-console.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
+import type { Interruption } from "../interruption.ts";
 import { type BacktestRecord, runWithServices } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { outcomeOf } from "../trader/evaluation.ts";
@@ -24,6 +25,7 @@ interface Comparing {
   /** What an agent got from an adviser in the real run, in order. */
   readonly answersOf: (agent: string, adviser: string) => readonly Outcome[];
   readonly show: ((share: number, text: string) => void) | undefined;
+  readonly interruption: Interruption | undefined;
 }
 
 export async function compareWithFixed(
@@ -90,6 +92,6 @@ function runWith(
     const { create: agent, services } =
       file === undefined ? { create: inputs.agent, services: inputs.services } : await loadFreshModule(resolve(file));
     const options = { ...settings, ...inputs, agent, givenAdvice, plots: "none", isCompared: false } as const;
-    return (await runWithServices(options, services, answers)).record;
+    return (await runWithServices(options, services, answers, comparing.interruption)).record;
   });
 }

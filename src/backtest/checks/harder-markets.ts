@@ -5,7 +5,7 @@ import { isMaker } from "../../runs/performance/maker/maker-result.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { latencyText, type MarketModel, withLatency } from "../layers/market-layers.ts";
-import { type CheckSubject, unfinishedCheck } from "./subject.ts";
+import { type Check, type CheckOutcome, type CheckSubject, unfinishedCheck } from "./subject.ts";
 
 export interface HarderMarket {
   readonly check: "latency" | "queue";
@@ -25,37 +25,32 @@ export function isOfMaker({ maker }: TrackRecord): boolean {
 }
 
 /** Empty for anybody but a maker with fills. */
-export async function tryHarderMarkets(
-  { record, settings: { marketModel: model }, rerun }: CheckSubject,
-  onCheck?: (check: string) => void,
-): Promise<{ rows: HarderMarket[]; findings: Finding[] }> {
-  const rows: HarderMarket[] = [];
-  const findings: Finding[] = [];
-  if (model === undefined || !isOfMaker(record) || record.fills.length === 0) return { rows, findings };
-  for (const [check, marketModel] of harderModels(model)) {
-    onCheck?.(check);
+export function harderMarketChecks({ record, settings: { marketModel: model }, rerun }: CheckSubject): Check[] {
+  if (model === undefined || !isOfMaker(record) || record.fills.length === 0) return [];
+  const tryMarket = async (check: HarderMarket["check"], marketModel: MarketModel): Promise<CheckOutcome> => {
     try {
       const other = await rerun({ marketModel });
       const profit = netProfit(other);
-      const row = { check, profit, change: profit - netProfit(record), fills: other.fills.length };
-      rows.push(row);
-      findings.push(findingOf(row, record, check === "latency" ? `, ${latencyText(marketModel)}` : ""));
+      const harderMarket = { check, profit, change: profit - netProfit(record), fills: other.fills.length };
+      const detail = check === "latency" ? `, ${latencyText(marketModel)}` : "";
+      return { harderMarket, finding: findingOf(harderMarket, record, detail) };
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      findings.push(unfinishedCheck(check, error));
+      return { finding: unfinishedCheck(check, error) };
     }
-  }
-  return { rows, findings };
+  };
+  return harderModels(model).map(([name, marketModel]) => ({ name, run: () => tryMarket(name, marketModel) }));
 }
 
-/** As a table for the terminal. */
-export function harderMarketsText(rows: readonly HarderMarket[]): string {
-  const line = (title: string, ...cells: string[]): string =>
-    `  ${title.padEnd(22)}${cells.map((cell) => ` ${cell.padStart(11)}`).join("")}\n`;
-  const lines = rows.map(({ check, profit, change, fills }) =>
-    line(WORDS[check].title, signed(moneyText(profit)), signed(moneyText(change)), numberText(fills, 0)),
-  );
-  return [line("With", "profit", "change", "fills"), ...lines].join("");
+/** The head of a table for the terminal. */
+export const HARDER_MARKETS_HEAD: string = tableLine("With", "profit", "change", "fills");
+
+export function harderMarketLine({ check, profit, change, fills }: HarderMarket): string {
+  return tableLine(WORDS[check].title, signed(moneyText(profit)), signed(moneyText(change)), numberText(fills, 0));
+}
+
+function tableLine(title: string, ...cells: string[]): string {
+  return `  ${title.padEnd(22)}${cells.map((cell) => ` ${cell.padStart(11)}`).join("")}`;
 }
 
 /** Twice no latency would tell nothing, so that becomes a millisecond. */

@@ -3,6 +3,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { timeText } from "../../data/bar-time.ts";
 import type { Checkpoint } from "../order-tape.ts";
 import { DENSE_CHECKPOINTS, firstDifference, OrderTape } from "../order-tape.ts";
+import { BUDGET_ADVICE, type CandleBudget } from "./budget.ts";
 import { FileCutter } from "./cut-files.ts";
 import type { CheckSubject } from "./subject.ts";
 import type { OutsideTest } from "./outside-tests.ts";
@@ -12,46 +13,85 @@ import { NewQuestion } from "../answers.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
+/** Of a budget's pass: what the first rerun may take, unless the first order comes later, and what the cuts leave to the warm-up. */
+const REPEAT_SHARE = 1 / 8;
+const WARM_UP_SHARE = 1 / 3;
+/** A purchase and a sale. They go before the warm-up. */
+const CUTS_MIN = 2;
 /** The worst first. */
 const FAILURES = ["critical", "warning", "not checked"] as const;
 
 /** Cuts the data off when an order was sent. Runs are deterministic, so one changed order proves a look ahead. */
 export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Finding, "check">> {
-  const { record, freeRerun: rerun = subject.rerun, settings, isThorough = false } = subject;
-  const checkpoints = subject.checkpoints.slice(0, isThorough ? undefined : ORDER_CUTS);
+  const { record, freeRerun: rerun = subject.rerun, settings, isThorough = false, budget } = subject;
+  const wanted = subject.checkpoints.slice(0, isThorough ? undefined : ORDER_CUTS);
+  const checkpoints = budget === undefined ? wanted : earlyAmong(wanted, budget);
   const cutter = new FileCutter(settings.timeZone);
-  // First with whole files, to tell chance from foresight and to learn what the agent reads.
-  const whole = new OrderTape();
   const lastMs = Math.max(record.startMs + 1, checkpoints.at(-1)?.[0] ?? 0);
+  const tapeOf = async (toMs: number, cutMs: number): Promise<OrderTape> => {
+    const tape = new OrderTape();
+    budget?.spend({ toMs });
+    try {
+      await cutter.during(cutMs, () => rerun({ toMs, onCommand: tape.onCommand }));
+    } catch (error) {
+      // An agent that fails for want of later rows is judged by the orders that it sent until then.
+      const mayLackRows = cutMs < Infinity && cutter.files.size > 0;
+      if (!(error instanceof UserError && mayLackRows)) throw error;
+    }
+    return tape;
+  };
+
+  // First with whole files, to tell chance from foresight and to learn what the agent reads. A rerun that leaves no room for
+  // another must do for both.
+  const isOnlyRerun = budget !== undefined && 2 * budget.costOf({ toMs: lastMs }) > budget.left;
+  let repeat: OrderTape;
   try {
-    await cutter.during(Infinity, () => rerun({ toMs: lastMs, onCommand: whole.onCommand }));
+    repeat = await tapeOf(lastMs, isOnlyRerun ? lastMs : Infinity);
   } catch (error) {
     if (!(error instanceof NewQuestion)) throw error;
     const sentence = "A second run asked an adviser other questions: keep Math.random and the clock out of its facts.";
     return { severity: "critical", sentence };
   }
-  const strayMs = firstDifference(checkpoints, whole.checkpoints);
+  const files = [...cutter.files].join(", ");
+  const strayMs = firstDifference(checkpoints, repeat.checkpoints);
+  if (strayMs !== undefined && isOnlyRerun && files !== "") {
+    const sentence = `The agent looks ahead, or acts at random: its orders change when ${files} is cut off at ${timeText(lastMs)}. Read only earlier rows; --check tells the two apart.`;
+    return { severity: "critical", sentence };
+  }
   if (strayMs !== undefined) {
     const sentence = `A second run sent other orders by ${timeText(strayMs)}: use agent.random and the bar's times, not Math.random or the clock.`;
     return { severity: "critical", sentence };
   }
-  const files = [...cutter.files].join(", ");
+
   const cuts = files === "" ? [] : cutsOf(subject);
+  let cutsMade = Number(isOnlyRerun);
   for (const [toMs, digest] of cuts) {
-    const tape = new OrderTape();
-    try {
-      await cutter.during(toMs, () => rerun({ toMs, onCommand: tape.onCommand }));
-    } catch (error) {
-      // An agent that fails for want of later rows is judged by the orders that it sent until then.
-      if (!(error instanceof UserError)) throw error;
-    }
-    if (tape.digest === digest) continue;
+    if (budget !== undefined && !hasRoomForCut(budget, toMs, cutsMade)) continue;
+    cutsMade++;
+    if ((await tapeOf(toMs, toMs)).digest === digest) continue;
     const sentence = `The agent looks ahead: its orders change when ${files} is cut off at ${timeText(toMs)}, so read only earlier rows.`;
     return { severity: "critical", sentence };
   }
+
   const gaps = gapsOf(subject, cutter);
-  if (gaps.length > 0) return { severity: "not checked", sentence: gaps.join(" ") };
-  return { severity: "passed", sentence: `No order changed when the future was cut off at ${timeText(lastMs)}.` };
+  const passed = `No order changed when the future was cut off at ${timeText(lastMs)}.`;
+  const sentences = gaps.length > 0 ? gaps : [passed];
+  if (cutsMade < cuts.length) sentences.push(`It made ${cutsMade} of ${cuts.length} cuts: ${BUDGET_ADVICE}.`);
+  else if (checkpoints.length < wanted.length)
+    sentences.push(
+      `It covered ${checkpoints.length} of the first ${wanted.length} bars with orders: ${BUDGET_ADVICE}.`,
+    );
+  return { severity: gaps.length > 0 ? "not checked" : "passed", sentence: sentences.join(" ") };
+}
+
+/** The first checkpoint, and those that a short rerun reaches. */
+function earlyAmong(checkpoints: readonly Checkpoint[], budget: CandleBudget): Checkpoint[] {
+  return checkpoints.filter(([toMs], at) => at === 0 || budget.costOf({ toMs }) <= REPEAT_SHARE * budget.pass);
+}
+
+function hasRoomForCut(budget: CandleBudget, toMs: number, cutsMade: number): boolean {
+  const reserved = cutsMade < CUTS_MIN ? 0 : WARM_UP_SHARE * budget.pass;
+  return budget.costOf({ toMs }) <= budget.left - reserved;
 }
 
 /** Joins the caller's own tests and our check into one finding, with the worst outcome among them. */

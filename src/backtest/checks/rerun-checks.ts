@@ -3,42 +3,63 @@ import { percentText, plural } from "../../runs/performance/figure-text.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { checkLookAhead } from "./look-ahead.ts";
-import { type CheckSubject, unfinishedCheck } from "./subject.ts";
+import { type Check, type CheckOutcome, type CheckSubject, unfinishedCheck } from "./subject.ts";
 import { checkWarmUp } from "./warm-up.ts";
 import { withLatency } from "../layers/market-layers.ts";
 import { isOfMaker } from "./harder-markets.ts";
 
-/** Undefined if the check does not apply. */
+const AMBIGUOUS_BARS = "ambiguous bars";
+
+/** Undefined if the check has nothing to say. */
 type Outcome = Promise<Omit<Finding, "check"> | undefined>;
 
-const CHECKS: Readonly<Record<string, (subject: CheckSubject) => Outcome>> = {
-  "look-ahead": checkLookAhead,
-  "warm-up": checkWarmUp,
-  fees: checkFees,
-  delay: checkDelay,
-  "ambiguous bars": checkAmbiguousBars,
-};
-
-/** The checks that run the backtest again. */
-export async function rerunChecks(subject: CheckSubject, onCheck?: (check: string) => void): Promise<Finding[]> {
+/** The findings of all checks that run the backtest again. */
+export async function rerunChecks(subject: CheckSubject): Promise<Finding[]> {
   const findings: Finding[] = [];
-  if (subject.record.fills.length === 0) return findings;
-  for (const [check, run] of Object.entries(CHECKS)) {
-    onCheck?.(check);
-    try {
-      const outcome = await run(subject);
-      if (outcome !== undefined) findings.push({ check, ...outcome });
-    } catch (error) {
-      if (!(error instanceof UserError)) throw error;
-      findings.push(unfinishedCheck(check, error));
-    }
+  for (const check of checksOf(subject)) {
+    const { finding } = await check.run();
+    if (finding !== undefined) findings.push(finding);
   }
-  return findings;
+  return [...findings, ...unambiguousFindings(subject.record)];
 }
 
-async function checkFees({ record, isThorough, rerun }: CheckSubject): Outcome {
-  // The report has its own estimate of the fee at which the profit is gone.
-  if (isThorough !== true || record.costs.fees <= 0) return undefined;
+/** Those that apply, in their order. */
+export function checksOf(subject: CheckSubject): Check[] {
+  const { record, isThorough } = subject;
+  if (record.fills.length === 0) return [];
+  // A maker's inventory always depends on when it began, and it has the check of its latency in place of the delay.
+  const isTaker = !isOfMaker(record);
+  const all = [
+    { name: "look-ahead", judge: checkLookAhead, applies: true },
+    { name: "warm-up", judge: checkWarmUp, applies: isTaker },
+    // The report has its own estimate of the fee at which the profit is gone.
+    { name: "fees", judge: checkFees, applies: isThorough === true && record.costs.fees > 0 },
+    { name: "delay", judge: checkDelay, applies: isTaker },
+    { name: AMBIGUOUS_BARS, judge: checkAmbiguousBars, applies: isTaker && record.counts.ambiguousBars > 0 },
+  ];
+  return all
+    .filter(({ applies }) => applies)
+    .map(({ name, judge }) => ({ name, run: () => outcomeOf(name, judge(subject)) }));
+}
+
+/** A run without ambiguous bars passes that check without a rerun. */
+export function unambiguousFindings(record: CheckSubject["record"]): Finding[] {
+  if (record.fills.length === 0 || isOfMaker(record) || record.counts.ambiguousBars > 0) return [];
+  const sentence = "No stop depended on whether a bar's high or its low came first.";
+  return [{ check: AMBIGUOUS_BARS, severity: "passed", sentence }];
+}
+
+async function outcomeOf(check: string, judging: Outcome): Promise<CheckOutcome> {
+  try {
+    const outcome = await judging;
+    return { finding: outcome && { check, ...outcome } };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { finding: unfinishedCheck(check, error) };
+  }
+}
+
+async function checkFees({ rerun }: CheckSubject): Outcome {
   const returnAt = async (times: number): Promise<number> => returnOf(await rerun({ feeScale: times }));
   const [free, double, fourfold] = [await returnAt(0), await returnAt(2), await returnAt(4)];
   const figures = `The return is ${percentText(free)} without fees, ${percentText(double)} at twice and ${percentText(fourfold)} at four times the fee`;
@@ -48,8 +69,6 @@ async function checkFees({ record, isThorough, rerun }: CheckSubject): Outcome {
 }
 
 async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
-  // A maker has the check of its latency instead.
-  if (isOfMaker(record)) return undefined;
   const model = record.hasTicks ? settings.marketModel : undefined;
   const slower =
     model === undefined
@@ -64,10 +83,7 @@ async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
 }
 
 async function checkAmbiguousBars({ record, settings, rerun }: CheckSubject): Outcome {
-  if (isOfMaker(record)) return undefined;
   const { ambiguousBars } = record.counts;
-  if (ambiguousBars === 0)
-    return { severity: "passed", sentence: "No stop depended on whether a bar's high or its low came first." };
   const [ours, other] = [
     returnOf(record),
     returnOf(await rerun({ intrabar: settings.intrabar === "worst" ? "best" : "worst" })),

@@ -1,10 +1,13 @@
 import type { Checkpoint } from "../order-tape.ts";
 import type { BacktestOptions, BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
+import type { CandleBudget } from "./budget.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import type { UnseenData } from "./unseen-data.ts";
 import type { UserError } from "../../core/errors.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding, MemberTrack } from "../../runs/performance/track-record.ts";
+import type { LayerRow } from "../layers/compare-layers.ts";
+import type { HarderMarket } from "./harder-markets.ts";
 import { NewQuestion } from "../answers.ts";
 import { ModelStop } from "../model-stop.ts";
 
@@ -15,6 +18,8 @@ export interface CheckSubject {
   readonly settings: BacktestSettings;
   /** Whether to spend four more full runs: on other fees, and on a look ahead that begins late. */
   readonly isThorough?: boolean;
+  /** Set if the reruns for look-ahead and warm-up must be short. */
+  readonly budget?: CandleBudget | undefined;
   /** Left out for code in a sandbox, which can reach nothing. */
   readonly unseen?: UnseenData | undefined;
   /** Whether services have answered the agent. */
@@ -24,6 +29,29 @@ export interface CheckSubject {
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;
   /** The same, but it never asks a model, even if the user has allowed that. */
   readonly freeRerun?: CheckSubject["rerun"];
+}
+
+/** One step of checking a backtest. */
+export interface Check {
+  /** As its finding has it. */
+  readonly name: string;
+  /** The member of a swarm that it leaves out. */
+  readonly member?: string;
+  readonly run: () => Promise<CheckOutcome>;
+}
+
+export interface CheckOutcome {
+  readonly finding?: Finding | undefined;
+  readonly harderMarket?: HarderMarket;
+  /** The figures of the swarm without the check's member. */
+  readonly without?: MemberTrack["without"];
+  readonly layers?: LayerRow[];
+}
+
+/** Stands for a check's finding until the check has ended. */
+export function pendingFinding({ name, member }: Pick<Check, "name" | "member">): Finding {
+  const what = member === undefined ? `The ${name} check` : `The rerun without ${member}`;
+  return { check: name, severity: "not checked", sentence: `${what} did not run to its end.` };
 }
 
 /** What a check says whose rerun has ended early. */

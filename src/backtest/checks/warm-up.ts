@@ -1,36 +1,34 @@
+import { DAY_MS } from "../../core/bar-interval.ts";
+import { timeText } from "../../data/bar-time.ts";
 import { namesText } from "../../core/names-text.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";
 import type { Finding, TrackFill } from "../../runs/performance/track-record.ts";
 import type { CheckSubject } from "./subject.ts";
-import { isOfMaker } from "./harder-markets.ts";
+import { BUDGET_ADVICE, type CandleBudget } from "./budget.ts";
 
 const STARTS = 8;
 const BARS_PER_START = 1_000;
+/** Under a budget, there are rather fewer starts than shorter ones: than so many bars, or this share of all candles. */
+const SHORT_START_BARS = 100;
+const SHORT_START_SHARE = 1 / 20;
+/** In a shorter rerun, a budget cannot count the candles. */
+const START_SHARE_MIN = 1 / 100;
 
 /**
  * Starts the agent cold at later points, where the full run has history. An agent that waits for its indicators may miss a
  * trade, but never goes long or short where the full run is not.
  */
-export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit<Finding, "check"> | undefined> {
+export async function checkWarmUp(subject: CheckSubject): Promise<Omit<Finding, "check"> | undefined> {
+  const { record, rerun, budget } = subject;
   const { barMs } = record;
-  const { timeMs: marks } = record.curve;
-  // A maker's inventory always depends on when it began.
-  if (isOfMaker(record) || marks.length < 4 * STARTS) return undefined;
-  const traders = tradersOf(record);
+  if (record.curve.timeMs.length < 4 * STARTS) return undefined;
+  const wanted = startsOf(record);
+  const starts = budget === undefined ? wanted : affordable(wanted, record.fills, budget);
   const strayed = new Set<string>();
   const lags: number[] = [];
   let traded = 0;
-  for (let start = 1; start <= STARTS; start++) {
-    const earliest = Math.floor((marks.length * start) / (STARTS + 2));
-    const latest = Math.floor((marks.length * (start + 1)) / (STARTS + 2));
-    // The members of a swarm are rarely flat together, so the starts suit them in turn.
-    const suited = traders[(start - 1) % traders.length];
-    const fromMs = startAmong(marks.slice(earliest, latest), suited, barMs);
-    const judged = traders.filter((each) => each === suited || isFlatAround(each.flatSpells, fromMs, barMs));
-    // Up to the next mark at least, so that a gap cannot leave the period empty.
-    const nextMarkMs = marks.find((ms) => ms > fromMs) ?? record.endMs;
-    const toMs = Math.min(record.endMs, Math.max(fromMs + BARS_PER_START * barMs, nextMarkMs));
+  for (const { fromMs, toMs, judged } of starts) {
     const { fills } = await rerun({ fromMs, toMs });
     const straysMs = judged.map((trader) => lastStrayOf(trader, fills));
     for (const [at, { name }] of judged.entries()) if (straysMs[at] > -Infinity) strayed.add(name);
@@ -38,21 +36,87 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
     if (fills.length > 0) traded++;
     if (lastMs > -Infinity) lags.push(Math.ceil((lastMs - fromMs) / barMs));
   }
-  if (traded === 0) return undefined;
-  const [starts, otherwise, advice] =
+
+  const isCut = starts !== wanted;
+  if (starts.length === 0)
+    return {
+      severity: "not checked",
+      sentence: "On this much data, a later start with its history is too long a rerun: --check tests the warm-up.",
+    };
+  const covered = isCut ? ` ${coverageText(starts)}` : "";
+  if (traded === 0 && !isCut) return undefined;
+  const [kind, otherwise, advice] =
     record.isWarmed === true
-      ? ["later starts", "in the full run", "raise bars.warmUp, unless its rule depends on when it began"]
-      : ["starts without history", "with it", "let its indicators warm up before it trades"];
+      ? ["later start", "in the full run", "raise bars.warmUp, unless its rule depends on when it began"]
+      : ["start", "with it", "let its indicators warm up before it trades"];
+  const made = plural(starts.length, kind) + (record.isWarmed === true ? "" : " without history");
+  if (traded === 0) return { severity: "not checked", sentence: `In ${made}, the agent did not trade.${covered}` };
   const isSwarm = record.members !== undefined;
   if (lags.length === 0)
     return {
       severity: "passed",
-      sentence: `In ${STARTS} ${starts}, ${isSwarm ? "the members took no position that they" : "the agent took no position that it"} would not take ${otherwise}.`,
+      sentence: `In ${made}, ${isSwarm ? "the members took no position that they" : "the agent took no position that it"} would not take ${otherwise}.${covered}`,
     };
   return {
     severity: "warning",
-    sentence: `In ${lags.length} of ${STARTS} ${starts}, ${namesText([...strayed])} took other positions for up to ${plural(Math.max(...lags), "bar")}: ${advice}.`,
+    sentence: `In ${lags.length} of ${made}, ${namesText([...strayed])} took other positions for up to ${plural(Math.max(...lags), "bar")}: ${advice}.${covered}`,
   };
+}
+
+interface Start {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly judged: readonly Trader[];
+}
+
+function startsOf(record: CheckSubject["record"]): Start[] {
+  const { barMs } = record;
+  const { timeMs: marks } = record.curve;
+  const traders = tradersOf(record);
+  return Array.from({ length: STARTS }, (_, at) => {
+    const earliest = Math.floor((marks.length * (at + 1)) / (STARTS + 2));
+    const latest = Math.floor((marks.length * (at + 2)) / (STARTS + 2));
+    // The members of a swarm are rarely flat together, so the starts suit them in turn.
+    const suited = traders[at % traders.length];
+    const fromMs = startAmong(marks.slice(earliest, latest), suited, barMs);
+    const judged = traders.filter((each) => each === suited || isFlatAround(each.flatSpells, fromMs, barMs));
+    // Up to the next mark at least, so that a gap cannot leave the period empty.
+    const nextMarkMs = marks.find((ms) => ms > fromMs) ?? record.endMs;
+    const toMs = Math.min(record.endMs, Math.max(fromMs + BARS_PER_START * barMs, nextMarkMs));
+    return { fromMs, toMs, judged };
+  });
+}
+
+/**
+ * The same list if it fits. Otherwise as many of its starts as can have a fair span, since a lack of warm-up shows soon.
+ * Those after which the full run trades come first, and among them the early ones, which have less history to load.
+ */
+function affordable(wanted: readonly Start[], fills: readonly TrackFill[], budget: CandleBudget): readonly Start[] {
+  const { pass, left, candlesPerClose } = budget;
+  if (wanted.reduce((sum, start) => sum + budget.costOf(start), 0) <= left) return wanted;
+  const fairSpan = Math.min(SHORT_START_BARS * candlesPerClose, SHORT_START_SHARE * pass);
+  const leastSpan = Math.max(fairSpan, START_SHARE_MIN * pass);
+  const isActive = ({ fromMs, toMs }: Start): boolean => fills.some(({ timeMs }) => timeMs > fromMs && timeMs < toMs);
+  const chosen: Start[] = [];
+  let forSpans = left;
+  for (const start of [...wanted.filter((each) => isActive(each)), ...wanted.filter((each) => !isActive(each))]) {
+    const rest = forSpans - budget.historyBefore(start.fromMs);
+    if (rest < (chosen.length + 1) * leastSpan) continue;
+    chosen.push(start);
+    forSpans = rest;
+  }
+  return chosen.map(({ fromMs, toMs, judged }) => {
+    const endMs = budget.endAfter(fromMs, forSpans / chosen.length);
+    return { fromMs, toMs: Math.min(toMs, endMs), judged };
+  });
+}
+
+function coverageText(starts: readonly Start[]): string {
+  const days = starts.reduce((sum, { fromMs, toMs }) => sum + (toMs - fromMs) / DAY_MS, 0);
+  const firstMs = Math.min(...starts.map(({ fromMs }) => fromMs));
+  const lastMs = Math.max(...starts.map(({ toMs }) => toMs));
+  const [first, last] = [firstMs, lastMs].map((timeMs) => timeText(timeMs).slice(0, 10));
+  return `It covered ${plural(Math.ceil(days), "day")} from ${first} to ${last}: ${BUDGET_ADVICE}.`;
 }
 
 /** The strategy, or one member of a swarm, in the full run. */

@@ -20,6 +20,8 @@ export interface LayerResult {
 
 export type LayerRow = LayerResult | { readonly layer: string; readonly skipped: string };
 
+/** The name of its check. */
+export const LAYERS = "layers";
 const COLUMNS = 80;
 const NO_COSTS = { fee: 0, makerFee: 0, slippage: 0, borrow: 0, funding: undefined } as const;
 
@@ -97,9 +99,9 @@ export function layersFinding(rows: readonly LayerRow[]): Finding {
   const best = Math.max(...results.map(({ profit }) => profit));
   return best > 0 && (results.at(-1)?.profit ?? 0) < best / 2
     ? {
-        check: "layers",
+        check: LAYERS,
         severity: "warning",
         sentence: `${figures}. More than half is lost: trade less often, or smaller.`,
       }
-    : { check: "layers", severity: "note", sentence: `${figures}.` };
+    : { check: LAYERS, severity: "note", sentence: `${figures}.` };
 }

@@ -2,10 +2,9 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/backtest-inputs.ts";
 import { codeFiles } from "../../backtest/backtest-manifest.ts";
-import { backtestSummary, storeBacktest } from "../../backtest/backtest-output.ts";
+import { backtestSummary, storeBacktest, type StoredBacktest } from "../../backtest/backtest-output.ts";
 import { runChecked, type CheckedBacktest, type Checks } from "../../backtest/checked-backtest.ts";
 import { instrumentRows } from "../../backtest/instruments/describe-instruments.ts";
-import { layersText } from "../../backtest/layers/compare-layers.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import { unrecordedModelOf } from "../../backtest/paid-calls.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
@@ -13,11 +12,12 @@ import { DAY_MS, timeText } from "../../data/bar-time.ts";
 import type { Parcel } from "../../lab/fleet/work.ts";
 import { isTrader, type Member, type Swarm } from "../../runs/inputs/swarm-file.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
-import { resultsText } from "../../runs/report/results/results-text.ts";
+import type { Results } from "../../runs/performance/results.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
 import type { DashboardAddress } from "../../dashboard/dashboard-server.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { keepYoungGenerationSmall, withYoungObjects } from "../shell/collector-flags.ts";
-import { onInterrupt } from "../shell/interrupt.ts";
+import { onInterrupt, READER_GONE } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
@@ -25,7 +25,6 @@ import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts";
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
-import { luckLines, withoutLuck } from "./luck-text.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
@@ -33,10 +32,13 @@ import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepToPaper, stepToStress } from "./steps-after.ts";
-import { harderMarketsText } from "../../backtest/checks/harder-markets.ts";
+import { type Check, pendingFinding } from "../../backtest/checks/subject.ts";
+import { Interrupted } from "../../backtest/interruption.ts";
+import { LUCK } from "../../backtest/luck/luck.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
-import { adviceLines, withoutAgainst } from "./advice-text.ts";
+import { BacktestPrinter } from "./backtest-printer.ts";
+import { CtrlC } from "./ctrl-c.ts";
 import { openAdvisers } from "./open-advisers.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
@@ -54,7 +56,7 @@ export interface BacktestCommandOptions extends AdviceFlags, BacktestFlags, Luck
 }
 
 /**
- * `tradeswarm backtest <agent>`. No run is stored until it has succeeded.
+ * `tradeswarm backtest <agent>`. The run is stored and printed once it has succeeded, and then checked.
  * @param named the files as the user has listed them
  * @returns the exit code
  */
@@ -105,6 +107,27 @@ export async function backtestCommand(
       (each) => each && { ...each, isPlayedOnce },
     );
     const isTold = options.json !== true && !terminal.isQuiet;
+    const storing = { runs: options.runs, started, command: commandLine(args), code, sources, inputs, settings };
+    const printer = options.json === true ? undefined : new BacktestPrinter(terminal, bar, notices);
+    const show = (share: number, text: string): void => bar.update(share, text);
+    using checking = new DisposableStack();
+    let kept: { readonly stored: StoredBacktest; readonly ctrlC: CtrlC } | undefined;
+    const keep = (sofar: CheckedBacktest, pending: readonly Check[]): NonNullable<typeof kept> => {
+      const ctrlC = checking.use(new CtrlC());
+      // A reader such as `head` leaves early, and the report is still completed.
+      process.stdout.on(READER_GONE, goOn);
+      checking.defer(() => process.stdout.off(READER_GONE, goOn));
+      const stored = storeBacktest(withUnfinished(sofar, options), storing);
+      advice?.storeDecisions(stored.directory.path);
+      bar.clear();
+      const { record } = sofar;
+      // A queue's worker could not print the division at the start.
+      if (isTold) logInstruments(terminal, options.queueUrl === undefined ? { ...record, venues: undefined } : record);
+      notices.notes(record.findings);
+      printer?.figures(sofar, stored.results, pending);
+      kept = { stored, ctrlC };
+      return kept;
+    };
     let checked =
       options.queueUrl === undefined
         ? await withYoungObjects(() =>
@@ -113,7 +136,11 @@ export async function backtestCommand(
               file,
               inputs: { ...inputs, book, otherBooks },
               settings,
-              show: (share, text) => bar.update(share, text),
+              show,
+              listener: {
+                onRun: (sofar, pending) => keep(sofar, pending).ctrlC,
+                onCheck: (check, outcome) => printer?.check(check, outcome),
+              },
               onDecision: advice?.onDecision,
               onDivided: isTold
                 ? (venues, currency) => logInstruments(terminal, { instruments: [], venues, currency })
@@ -126,39 +153,39 @@ export async function backtestCommand(
             checks,
             { ...options, bar },
           );
-    if (advice !== undefined) checked = await advice.compared(checked, (share, text) => bar.update(share, text));
-    bar.clear();
-    const { luck } = options;
+    const { stored, ctrlC } = kept ?? keep(checked, []);
+    const { directory } = stored;
+    const complete = (): Results => stored.complete(withUnfinished(checked, options));
+    let results = checks.isChecked || checks.isCompared ? complete() : stored.results;
+    printer?.endOfChecks(checked, results);
+
+    const { against, luck } = options;
+    if (advice !== undefined && against !== undefined) {
+      checked = await unlessInterrupted(checked, ctrlC, () => advice.compared(checked, show, ctrlC));
+      results = complete();
+      printer?.advice(checked);
+    }
     if (luck !== undefined) {
       const { withLuck } = await import("../../backtest/luck/backtest-luck.ts");
       const { withWorkers } = await import("./with-workers.ts");
       const job = { sources, inputs, settings, bar };
-      checked = await withWorkers(job, options, (workers) => withLuck(checked, luck, workers, options.runs));
+      checked = await unlessInterrupted(checked, ctrlC, () =>
+        withWorkers(job, options, (workers) => withLuck(checked, luck, workers, options.runs)),
+      );
+      results = complete();
     }
-    const command = commandLine(args);
-    const { directory, results } = storeBacktest(checked, {
-      runs: options.runs,
-      started,
-      command,
-      code,
-      sources,
-      inputs,
-      settings,
-    });
-    advice?.storeDecisions(directory.path);
+    bar.clear();
     await paying.disposeAsync();
-    const { record, layers, harderMarkets } = checked;
-    // A queue's worker could not print the division at the start.
-    if (isTold) logInstruments(terminal, options.queueUrl === undefined ? { ...record, venues: undefined } : record);
-    notices.notes(record.findings);
-    if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
-    else {
-      const tables = [harderMarkets && harderMarketsText(harderMarkets), layers && layersText(layers)];
-      const table = tables.filter((text) => text !== undefined).join("\n") || undefined;
-      const verdicts = (adviceLines(checked) + luckLines(checked.luck, results)).replace("\n\n\n", "\n\n");
-      const summary = resultsText(notices.withoutRepeats(withoutAgainst(withoutLuck(results))), table);
-      terminal.out(`${summary}${verdicts}Report: ${directory.report}`);
+    const unfinished = unfinishedFindings(checked, options);
+    if (printer === undefined) terminal.outJson(backtestSummary(checked, results, directory.path));
+    else printer.end(checked, results, unfinished, directory.report);
+    checking.dispose();
+    if (ctrlC.signal.aborted || unfinished.length > 0) {
+      terminal.log("Interrupted. The result is kept, with the checks that had ended.");
+      return ExitCode.interrupted;
     }
+
+    const { record } = checked;
     if (isTold && advice !== undefined)
       terminal.out(`Questions and answers: ${commandLine(["decisions", directory.path])}`);
     const hasShortLeg = results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks;
@@ -169,6 +196,38 @@ export async function backtestCommand(
     return ExitCode.ok;
   } finally {
     bar.clear();
+  }
+}
+
+function goOn(): void {
+  // Without a listener, the program would exit.
+}
+
+/** Of `--against` and `--luck`, if they were asked for and have not ended. */
+function unfinishedFindings({ against, luck }: CheckedBacktest, options: BacktestCommandOptions): Finding[] {
+  const findings: Finding[] = [];
+  if (options.against !== undefined && against === undefined) findings.push(pendingFinding({ name: "against" }));
+  if (options.luck !== undefined && luck === undefined) findings.push(pendingFinding({ name: LUCK }));
+  return findings;
+}
+
+function withUnfinished(checked: CheckedBacktest, options: BacktestCommandOptions): CheckedBacktest {
+  const findings = [...unfinishedFindings(checked, options), ...(checked.record.findings ?? [])];
+  return { ...checked, record: { ...checked.record, findings } };
+}
+
+/** @returns the backtest with a further test, or as it was after Ctrl-C */
+async function unlessInterrupted(
+  checked: CheckedBacktest,
+  { signal }: CtrlC,
+  test: () => Promise<CheckedBacktest>,
+): Promise<CheckedBacktest> {
+  try {
+    return signal.aborted ? checked : await test();
+  } catch (error) {
+    const isStopped = error instanceof UserError && (signal.aborted || error.exitCode === ExitCode.interrupted);
+    if (error instanceof Interrupted || isStopped) return checked;
+    throw error;
   }
 }
 

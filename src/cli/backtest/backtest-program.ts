@@ -49,7 +49,10 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .option("--dashboard", "show the finished run and its trades in a browser, until Ctrl-C")
     .addOption(portOption().implies({ dashboard: true }))
     .option("--compare", "show how much profit is lost at each level of market realism")
-    .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
+    .option(
+      "--check",
+      "check in full also above 100,000 candles, at other fees, and for look-ahead up to the last order",
+    )
     .option(
       "--no-check",
       "skip the reruns that check look-ahead, warm-up, delay, ambiguous bars, and a maker's latency and queue",

@@ -6,6 +6,9 @@ const ORPHANED = HAS_SUPERVISOR ? "message" : "disconnect";
 /** An event of stdout. Unless somebody listens, the process exits at once. */
 export const READER_GONE = "readerGone";
 
+/** A launcher such as npx passes on a signal that its whole group has got. One that follows so soon is no second Ctrl-C. */
+export const REPEATED_SIGNAL_MS = 250;
+
 interface InterruptOptions {
   /** How long it keeps running without its parent, so that dependent processes can shut down. */
   readonly orphanMs?: number;

@@ -21,6 +21,7 @@ import {
 } from "../../runs/watchdog/out-of-memory.ts";
 import { collectorFlagsFor } from "./collector-flags.ts";
 import { DumpFilter } from "./heap-dump.ts";
+import { REPEATED_SIGNAL_MS } from "./interrupt.ts";
 
 const RESTARTS_MAX = 20;
 /** After the child's end, a program that its agent has started may still hold its stderr open. */
@@ -122,7 +123,7 @@ async function runChild(
   args: readonly string[],
   culprits: readonly Culprit[],
   handover: number,
-  hidesDump: boolean,
+  isOfOneAgent: boolean,
 ): Promise<Ending> {
   // The market of `paper` reports its address, and outlives `paper` until the desks have canceled their orders.
   const relays = args[0] === "serve" && process.connected;
@@ -131,7 +132,7 @@ async function runChild(
   const child = spawn(process.execPath, [...nodeFlags, process.argv[1], ...args], {
     detached: true,
     env: { ...process.env, TRADESWARM_CULPRITS: JSON.stringify(culprits) },
-    stdio: hidesDump
+    stdio: isOfOneAgent
       ? ["inherit", "inherit", "pipe", "pipe", handover, process.stderr.fd]
       : ["inherit", "inherit", "inherit", "pipe", handover, ...(relays ? ["ipc" as const] : [])],
   });
@@ -152,7 +153,12 @@ async function runChild(
     .on("error", () => undefined);
   // Without a listener, a second signal ends this process, and the watchdog then ends the child.
   const interrupt = (signal: NodeJS.Signals = "SIGINT"): void => {
-    for (const event of ["SIGINT", "SIGTERM", "disconnect"]) process.off(event, interrupt);
+    if (isInterrupted) return;
+    const stopListening = (): void => {
+      for (const event of ["SIGINT", "SIGTERM", "disconnect"]) process.off(event, interrupt);
+    };
+    if (isOfOneAgent) setTimeout(stopListening, REPEATED_SIGNAL_MS).unref();
+    else stopListening();
     isInterrupted = true;
     child.kill(signal);
     watchdog.write("\n");

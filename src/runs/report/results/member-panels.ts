@@ -9,6 +9,7 @@ import { plot, readoutsOf, scaleOf, timeAxis, x } from "./time-charts.ts";
 const COLUMNS = 80;
 const INDENT = "  ";
 const NAME_COLUMNS = 20;
+const FIGURE_COLUMNS = 10;
 /** From this much starting cash on, the terminal leaves out the cents. */
 const WHOLE_MONEY_FROM = 1_000;
 const POINTS_MAX = 600;
@@ -24,7 +25,7 @@ export function memberLines(members: readonly MemberResult[], startingCash: numb
   const own = [
     ["Member", "Weight", "Profit", "Return", "Drawdown", "Fees", "Corr."],
     ...members.map((member) => [
-      member.name.length > NAME_COLUMNS ? `${member.name.slice(0, NAME_COLUMNS - 1)}…` : member.name,
+      shortName(member.name),
       percentText(member.weight),
       signed(money(member.profit)),
       signed(percentText(member.return)),
@@ -41,6 +42,21 @@ export function memberLines(members: readonly MemberResult[], startingCash: numb
   if (head.length <= COLUMNS) return [" ".repeat(head.lastIndexOf(WITHOUT_HEAD[0])) + WITHOUT, ...joined, ""];
   const apart = reruns.map((row, at) => [at === 0 ? "Swarm without" : own[at][0], ...row]);
   return [...fitted(own), "", ...fitted(apart), ""];
+}
+
+/** The head of the reruns' table, for a terminal that gets each row as its rerun ends. */
+export const WITHOUT_MEMBER_HEAD: string = evenLine("Swarm without", WITHOUT_HEAD);
+
+export function withoutMemberLine(name: string, without: MemberResult["without"]): string {
+  return evenLine(shortName(name), withoutCells({ without }));
+}
+
+function evenLine(name: string, cells: readonly string[]): string {
+  return INDENT + name.padEnd(NAME_COLUMNS) + cells.map((cell) => ` ${cell.padStart(FIGURE_COLUMNS)}`).join("");
+}
+
+function shortName(name: string): string {
+  return name.length > NAME_COLUMNS ? `${name.slice(0, NAME_COLUMNS - 1)}…` : name;
 }
 
 export function membersTable(members: readonly MemberResult[]): string {
@@ -129,7 +145,7 @@ function hasReruns(members: readonly MemberResult[]): boolean {
   return members.some(({ without }) => without !== null);
 }
 
-function withoutCells({ without }: MemberResult): string[] {
+function withoutCells({ without }: Pick<MemberResult, "without">): string[] {
   if (without === null) return WITHOUT_HEAD.map(() => "-");
   return [signed(percentText(without.return)), percentText(without.drawdown), numberText(without.sharpe)];
 }

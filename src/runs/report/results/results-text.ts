@@ -1,6 +1,7 @@
 import { printable } from "../../../core/printable.ts";
 import { numberText, percentText, plural, amountText, moneyText } from "../../performance/figure-text.ts";
 import type { Results } from "../../performance/results.ts";
+import type { Finding } from "../../performance/track-record.ts";
 import { ReportClock } from "./clock.ts";
 import { headlineRows } from "./headline.ts";
 import { memberLines } from "./member-panels.ts";
@@ -15,11 +16,28 @@ const REMARK_COLUMN = 32;
 /** Leaves room on a screen of 24 lines for the report's path and the prompt. */
 const LINES_MAX = 21;
 
-/**
- * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades, members or a maker. It ends with a line break.
- * @param table lines that take the place of the lesser figures
- */
-export function resultsText(byLeg: Results, table?: string): string {
+/** What fits on a screen before the count of checks. */
+export interface Screen {
+  readonly lines: readonly string[];
+  /** How many findings it shows. */
+  readonly shown: number;
+}
+
+interface ScreenOptions {
+  /** Whether a table will follow, which takes the place of the lesser figures. */
+  readonly hasTable?: boolean;
+  /** The lines that will follow. They take the room of notes, and never that of a warning. */
+  readonly laterLines?: number;
+}
+
+/** The results for a terminal, in at most 21 lines of 80 columns and the tables of trades, members or a maker. It ends with a line break. */
+export function resultsText(results: Results): string {
+  const { lines, shown } = screenOf(results);
+  return screenText([...lines, tallyLine(results.findings, shown)]);
+}
+
+/** The figures, and the worst findings. */
+export function screenOf(byLeg: Results, { hasTable = false, laterLines = 0 }: ScreenOptions = {}): Screen {
   const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
   const { record, carry, maker, performance, checklist, findings } = results;
   const { sortino, volatility } = performance;
@@ -42,7 +60,7 @@ export function resultsText(byLeg: Results, table?: string): string {
         ]),
     ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
   ];
-  const ofTrades = table === undefined && maker === undefined ? groupLines(results) : [];
+  const ofTrades = !hasTable && maker === undefined ? groupLines(results) : [];
   const groups = [
     ...(maker === undefined ? [] : makerLines(maker, figureLines)),
     ...(carry === undefined || maker !== undefined ? [] : [...carryRows(carry).flatMap(figureLines), ""]),
@@ -53,31 +71,50 @@ export function resultsText(byLeg: Results, table?: string): string {
     ...wrap(new ReportClock(record).period, COLUMNS),
     ...wrap((record.stamps ?? []).join("; "), COLUMNS),
     "",
-    ...(maker === undefined ? rows.slice(0, table === undefined ? undefined : 4) : headlineRows(results)).flatMap(
-      figureLines,
-    ),
+    ...(maker === undefined ? rows.slice(0, hasTable ? 4 : undefined) : headlineRows(results)).flatMap(figureLines),
     "",
     ...groups,
-    ...(table?.split("\n") ?? []),
   ];
   const doubts = findings.filter(({ severity }) => severity !== "passed");
-  const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
-  const severityWidth = (unchecked > 0 ? "  not checked  " : "  critical  ").length;
-  const tableLines = groups.length + (maker === undefined ? 0 : (table?.split("\n").length ?? 0));
+  const indent = indentFor(doubts);
   let shown = 0;
-  for (const { severity, sentence } of doubts) {
-    const wrapped = wrap(sentence, COLUMNS - severityWidth);
-    const room = LINES_MAX + tableLines - 1 - lines.length;
-    if (wrapped.length > room && (shown > 0 || room < 1)) break;
+  for (const finding of doubts) {
+    const wrapped = findingLines(finding, indent);
+    const reserved = finding.severity === "note" && !leadsWarning(finding, doubts) ? laterLines : 0;
+    const room = LINES_MAX + groups.length - 1 - reserved - lines.length;
+    if (wrapped.length > room && (shown > 0 || room < 1 || reserved > 0)) break;
     // A finding on many symbols can be longer than the screen.
     if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);
-    lines.push(...wrapped.map((line, index) => (index === 0 ? `  ${severity}` : "").padEnd(severityWidth) + line));
+    lines.push(...wrapped);
     shown++;
   }
+  return { lines, shown };
+}
+
+/** A strategy's own notes come before all warnings. */
+function leadsWarning(note: Finding, doubts: readonly Finding[]): boolean {
+  return doubts.slice(doubts.indexOf(note)).some(({ severity }) => severity !== "note");
+}
+
+/** The column in which the sentences of these findings begin. */
+export function indentFor(findings: readonly Finding[]): number {
+  return (findings.some(({ severity }) => severity === "not checked") ? "  not checked  " : "  critical  ").length;
+}
+
+export function findingLines({ severity, sentence }: Finding, indent: number): string[] {
+  return wrap(sentence, COLUMNS - indent).map((line, at) => (at === 0 ? `  ${severity}` : "").padEnd(indent) + line);
+}
+
+/** @param shown how many of those that have not passed are on the screen */
+export function tallyLine(findings: readonly Finding[], shown: number): string {
+  const doubts = findings.filter(({ severity }) => severity !== "passed");
+  const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
   const more = shown < doubts.length ? `; the report has ${plural(doubts.length - shown, "more finding")}` : "";
-  lines.push(
-    `  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${unchecked > 0 ? `, ${unchecked} not checked` : ""}${more}.`,
-  );
+  return `  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${unchecked > 0 ? `, ${unchecked} not checked` : ""}${more}.`;
+}
+
+/** Each line is made to fit, and ends with a line break. */
+export function screenText(lines: readonly string[]): string {
   return lines.map((line) => `${clip(printable(line).trimEnd())}\n`).join("");
 }
 

@@ -1,4 +1,4 @@
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { daysOf } from "../../performance/performance.ts";
 import { type PlotColumns, plotColumnsOf } from "../../performance/plot-columns.ts";
@@ -43,8 +43,15 @@ export function writeResults(folder: string, record: TrackRecord): Results {
   writeResultTables(folder, record);
   if (record.weights !== undefined)
     writePortfolioTables(folder, results.portfolio, record.weights, new RecordDays(record));
-  writeFileSync(join(folder, "report.html"), resultsPage(results));
+  writeReport(folder, results);
   return results;
+}
+
+/** Replaces an earlier report in one step. */
+export function writeReport(folder: string, results: Results): void {
+  const path = join(folder, "report.html");
+  writeFileSync(`${path}.part`, resultsPage(results));
+  renameSync(`${path}.part`, path);
 }
 
 /**
