@@ -125,7 +125,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
     hasAnswers: ofServices(answers).length > 0,
   };
   const checks = isChecked ? [...checksOf(subject), ...harderMarketChecks(subject), ...memberChecks(subject)] : [];
-  if (isCompared) checks.push(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
+  if (isCompared) checks.unshift(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
   const outcomes = new Map<Check, CheckOutcome>(checks.map((check) => [check, { finding: pendingFinding(check) }]));
   const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, paid)];
   const sofar = (): CheckedBacktest =>

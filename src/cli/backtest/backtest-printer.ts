@@ -2,11 +2,17 @@ import type { CheckedBacktest } from "../../backtest/checked-backtest.ts";
 import { HARDER_MARKETS_HEAD, harderMarketLine } from "../../backtest/checks/harder-markets.ts";
 import { type Check, type CheckOutcome, pendingFinding } from "../../backtest/checks/subject.ts";
 import { LAYERS, layersText } from "../../backtest/layers/compare-layers.ts";
-import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { WITHOUT_MEMBER_HEAD, withoutMemberLine } from "../../runs/report/results/member-panels.ts";
-import { findingLines, indentFor, screenOf, screenText, tallyLine } from "../../runs/report/results/results-text.ts";
+import {
+  findingLines,
+  indentFor,
+  LINES_MAX,
+  screenOf,
+  screenText,
+  tallyLine,
+} from "../../runs/report/results/results-text.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import { adviceLines, withoutAgainst } from "./advice-text.ts";
@@ -30,6 +36,9 @@ export class BacktestPrinter {
   #head: string | undefined;
   #isAfterEmptyLine = false;
   #printedTables = 0;
+  #printedLines = 0;
+  /** The table of `--compare` leaves room for few findings, so only a check's warning is printed at once. */
+  #isCrowded = false;
 
   constructor(terminal: Terminal, bar: ProgressBar, notices: DataNotices) {
     this.#terminal = terminal;
@@ -40,13 +49,14 @@ export class BacktestPrinter {
   /** With the worst findings that are known already. */
   figures({ layers, harderMarkets = [] }: CheckedBacktest, results: Results, pending: readonly Check[]): void {
     const awaited = pending.map((check) => pendingFinding(check).sentence);
-    const findings = this.#listed(results).filter(({ sentence }) => !awaited.some((each) => sentence.includes(each)));
-    const hasTable = layers !== undefined || pending.some(({ name }) => name === LAYERS);
-    const laterLines = LINES_PER_CHECK * pending.length + (hasTable ? MARKET_LAYERS.length + 2 : 0);
-    const { lines, shown } = screenOf({ ...results, findings }, { hasTable, laterLines });
+    const known = this.#listed(results).filter(({ sentence }) => !awaited.some((each) => sentence.includes(each)));
+    this.#isCrowded = layers !== undefined || pending.some(({ name }) => name === LAYERS);
+    const findings = this.#isCrowded ? [] : known;
+    const laterLines = LINES_PER_CHECK * pending.length;
+    const { lines, shown } = screenOf({ ...results, findings }, { hasTable: this.#isCrowded, laterLines });
     this.#print(lines);
     this.#shown = shown;
-    this.#indent = indentFor(findings);
+    this.#indent = indentFor(known);
     for (const { sentence } of findings) this.#handled.add(sentence);
 
     // A queue's worker sends the result with its checks.
@@ -60,15 +70,15 @@ export class BacktestPrinter {
     else if (member !== undefined && without !== undefined)
       this.#printRow(WITHOUT_MEMBER_HEAD, withoutMemberLine(member, without));
     else if (layers !== undefined) this.#printLayers(layers);
-    else if (finding !== undefined) this.#printFinding(finding);
-    if (finding?.check === LAYERS && finding.severity === "note") this.#handled.add(finding.sentence);
+    else if (finding !== undefined && (!this.#isCrowded || isAlarming(finding))) this.#printFinding(finding);
   }
 
   /** Also prints the checks that were interrupted, and the advisers' tables. */
   endOfChecks(checked: CheckedBacktest, results: Results): void {
     const findings = this.#listed(results);
-    this.#printNewDoubts(findings);
     this.#endTable();
+    if (this.#isCrowded) this.#printWorst(findings);
+    else this.#printNewDoubts(findings);
     this.#print([tallyLine(findings, this.#shown)]);
     this.advice(checked);
   }
@@ -94,9 +104,23 @@ export class BacktestPrinter {
     return this.#notices.withoutRepeats(withoutAgainst(withoutLuck(results))).findings;
   }
 
+  #newDoubts(findings: readonly Finding[]): Finding[] {
+    return findings.filter(({ severity, sentence }) => severity !== "passed" && !this.#handled.has(sentence));
+  }
+
   #printNewDoubts(findings: readonly Finding[]): void {
-    for (const finding of findings)
-      if (finding.severity !== "passed" && !this.#handled.has(finding.sentence)) this.#printFinding(finding);
+    for (const finding of this.#newDoubts(findings)) this.#printFinding(finding);
+  }
+
+  /** As many as fit on the screen, and at least one. The others are left to the report. */
+  #printWorst(findings: readonly Finding[]): void {
+    const doubts = this.#newDoubts(findings);
+    for (const finding of doubts) {
+      const lines = findingLines(finding, Math.max(this.#indent, indentFor([finding])));
+      if (finding !== doubts[0] && this.#printedLines + lines.length >= LINES_MAX) break;
+      this.#printFinding(finding);
+    }
+    for (const { sentence } of doubts) this.#handled.add(sentence);
   }
 
   #printFinding(finding: Finding): void {
@@ -125,6 +149,7 @@ export class BacktestPrinter {
 
   #print(lines: readonly string[]): void {
     this.#out(screenText(lines));
+    this.#printedLines += lines.length;
   }
 
   /** @param text empty, or with an empty line before and after it */
@@ -138,4 +163,8 @@ export class BacktestPrinter {
     this.#terminal.out(text.slice(0, -1));
     this.#isAfterEmptyLine = text === "\n" || text.endsWith("\n\n");
   }
+}
+
+function isAlarming({ severity }: Finding): boolean {
+  return severity === "critical" || severity === "warning";
 }

@@ -14,7 +14,7 @@ import { makerLines } from "./maker-rows.ts";
 const COLUMNS = 80;
 const REMARK_COLUMN = 32;
 /** Leaves room on a screen of 24 lines for the report's path and the prompt. */
-const LINES_MAX = 21;
+export const LINES_MAX = 21;
 
 /** What fits on a screen before the count of checks. */
 export interface Screen {
