@@ -78,7 +78,7 @@ export default defineConfig({
       // An example is one agent in one file, and a scenario names it by its path: a default export is its only name.
       files: [
         "examples/**/*.ts",
-        "bench/backtest/{strategy,sma-cross,touch-quotes,released-dip,trend-trail}.ts",
+        "bench/backtest/{strategy,sma-cross,touch-quotes,released-dip,trend-trail,scored-rotation}.ts",
         "bench/ladder/by-*.ts",
         "test/histories/hold.ts",
         "*.config.ts",

@@ -5,6 +5,8 @@ export interface BenchRow {
   /** Under which conditions: `1,000,000 pending`. */
   readonly case: string;
   readonly value: number;
+  /** The least and the most of the runs whose median it is. */
+  readonly range?: readonly [number, number];
   readonly unit: string;
   /** How many times better than `against` in the same run, where there is something to compare with. */
   readonly ratio?: number;
@@ -20,7 +22,7 @@ export function formatRows(rows: readonly BenchRow[]): string {
   const cells = rows.map((row) => [
     row.bench,
     row.case,
-    `${significant(row.value)} ${row.unit}`,
+    `${significant(row.value)} ${row.unit}${row.range === undefined ? "" : ` (${row.range.map(significant).join(" to ")})`}`,
     row.ratio === undefined ? "" : `${significant(row.ratio)} x ${row.against ?? ""}`.trim(),
     row.percentiles === undefined
       ? ""
@@ -41,6 +43,10 @@ export function formatRows(rows: readonly BenchRow[]): string {
 /** Three digits say all that a bench knows. */
 function significant(value: number): string {
   return Number(value.toPrecision(3)).toLocaleString("en-US", { maximumFractionDigits: 6 });
+}
+
+export function spreadOf(values: readonly number[]): Required<Pick<BenchRow, "value" | "range">> {
+  return { value: median(values), range: [Math.min(...values), Math.max(...values)] };
 }
 
 export function median(values: readonly number[]): number {

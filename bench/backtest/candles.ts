@@ -3,8 +3,11 @@ import { join } from "node:path";
 import { RandomStream } from "../../src/core/random.ts";
 
 /** Writes a random walk around 30,000 in steps of 0.1, with about the volatility of bitcoin. @returns the path */
-export function writeCandles(path: string, { count, intervalMs }: { count: number; intervalMs: number }): string {
-  const random = RandomStream.named(1, "bench", "candles");
+export function writeCandles(
+  path: string,
+  { count, intervalMs, seed = 1 }: { count: number; intervalMs: number; seed?: number },
+): string {
+  const random = RandomStream.named(seed, "bench", "candles");
   const reach = Math.round(1.5 * Math.sqrt(intervalMs));
   let close = 300_000;
   let lines = "";
@@ -66,6 +69,18 @@ export function writeUniverse(folder: string, { count, days }: { count: number; 
     writeFileSync(join(folder, `S${share}.csv`), `date,open,high,low,close,volume,split,dividend\n${lines.join("")}`);
   }
   return folder;
+}
+
+/** Writes a score for each share and day of `writeShares`. @returns the path */
+export function writeScores(path: string, { count, days }: { count: number; days: number }): string {
+  const random = RandomStream.named(1, "bench", "scores");
+  writeFileSync(path, "date,symbol,score\n");
+  for (const ms of sessionDays(days)) {
+    const date = new Date(ms).toISOString().slice(0, 10);
+    const lines = Array.from({ length: count }, (_, share) => `${date},S${share},${random.integer(0, 9_999) / 1e4}\n`);
+    appendFileSync(path, lines.join(""));
+  }
+  return path;
 }
 
 /** Writes a funding rate for every eight hours of `writeCandles`. @returns the path */

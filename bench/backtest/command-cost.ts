@@ -13,6 +13,7 @@ const TIMES = /^\d+m[\d.]+s \d+m[\d.]+s\n(\d+)m([\d.]+)s (\d+)m([\d.]+)s\n$/m;
 export interface Cost {
   /** Of CPU time, in all threads and processes. */
   readonly seconds: number;
+  readonly clockSeconds: number;
   /** The peak of the largest process. */
   readonly mib: number;
 }
@@ -20,11 +21,13 @@ export interface Cost {
 /** Runs `tradeswarm` in a new process. */
 export function costOf(args: readonly string[], checkout: string = CHECKOUT): Cost & { readonly output: string } {
   const command = [process.execPath, "--import", PRINT_USAGE, join(checkout, "bin/tradeswarm.js"), ...args];
+  const startMs = performance.now();
   // Only a shell can tell the time of a strategy's Python processes.
   const printed = execFileSync("sh", ["-c", '"$@" && times', "sh", ...command], {
     encoding: "utf8",
     maxBuffer: 2 ** 28,
   });
+  const clockSeconds = (performance.now() - startMs) / 1000;
   const times = TIMES.exec(printed);
   ok(times !== null, "the shell printed no times");
   const [userMinutes, userSeconds, systemMinutes, systemSeconds] = times.slice(1).map(Number);
@@ -32,6 +35,7 @@ export function costOf(args: readonly string[], checkout: string = CHECKOUT): Co
   const peaks = Array.from(printed.matchAll(USAGE), ([usage]) => (JSON.parse(usage) as NodeJS.ResourceUsage).maxRSS);
   return {
     seconds: 60 * (userMinutes + systemMinutes) + userSeconds + systemSeconds,
+    clockSeconds,
     mib: Math.max(...peaks) / 1024,
     output: printed.slice(0, times.index).replaceAll(USAGE, ""),
   };

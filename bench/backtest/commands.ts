@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HOUR_MS } from "../../src/data/bar-time.ts";
 import type { Performance } from "../../src/runs/performance/performance.ts";
-import { type BenchRow, median } from "../row.ts";
-import { writeCandles, writeFunding, writeShares, writeUniverse } from "./candles.ts";
+import { type BenchRow, median, spreadOf } from "../row.ts";
+import { writeCandles, writeFunding, writeScores, writeShares, writeUniverse } from "./candles.ts";
 import { CHECKOUT, type Cost, costOf } from "./command-cost.ts";
 
 const bench = "commands";
@@ -63,6 +63,14 @@ const onOtherHistories = (command: string, years: number, ...flags: string[]): J
   },
 });
 
+const ROTATION: Job = {
+  name: "rotation, 20 of 500",
+  prepare: (folder) => {
+    const data = writeShares(join(folder, "shares"), { count: 500, days: DAYS });
+    return ["backtest", example("rotation.ts"), "--set", "top=20", ...CASH, "--data", data];
+  },
+};
+
 const JOBS: readonly Job[] = [
   onHours("dip.ts", 100),
   onOtherHistories("stress", 2),
@@ -77,13 +85,15 @@ const JOBS: readonly Job[] = [
     timesBaselineMax: 0.55,
   },
   { ...onMinutes(3_000_000), timesBaselineMax: 0.55, beside: { job: onMinutes(300_000), timesMax: 12 } },
+  { ...ROTATION, timesBaselineMax: 1 },
   {
-    name: "rotation, 20 of 500",
+    name: "the same by a column of own data",
     prepare: (folder) => {
-      const data = writeShares(join(folder, "shares"), { count: 500, days: DAYS });
-      return ["backtest", example("rotation.ts"), "--set", "top=20", ...CASH, "--data", data];
+      const scores = writeScores(join(folder, "scores.csv"), { count: 500, days: DAYS });
+      const [command, , ...terms] = ROTATION.prepare(folder);
+      return [command, strategy("scored-rotation.ts"), ...terms, "--extra-data", scores];
     },
-    timesBaselineMax: 1,
+    beside: { job: ROTATION, timesMax: 1.25 },
   },
   {
     name: "trailing stops in 100 shares with listings, gaps, splits and dividends",
@@ -113,17 +123,20 @@ interface Options {
   /** A built checkout of an earlier release. */
   readonly baseline?: string | undefined;
   readonly turns?: number;
+  /** Chooses jobs by their names. */
+  readonly only?: RegExp;
 }
 
 /** Whole commands with their default flags, as medians of CPU time in turns. */
 export function benchCommands(
   say: (text: string) => void,
-  { baseline = process.env["TRADESWARM_BENCH_BASELINE"], turns = 3 }: Options = {},
+  { baseline = process.env["TRADESWARM_BENCH_BASELINE"], turns = 3, only = /./ }: Options = {},
 ): BenchRow[] {
   const hasPython = spawnSync("python3", ["--version"]).status === 0;
   if (baseline === undefined) say("skipped the earlier release: name its checkout in TRADESWARM_BENCH_BASELINE");
   if (!hasPython) say("skipped Python: it is not installed");
-  return [...(hasPython ? [PYTHON_JOB] : []), ...JOBS].flatMap((job) => {
+  const jobs = [...(hasPython ? [PYTHON_JOB] : []), ...JOBS].filter(({ name }) => only.test(name));
+  return jobs.flatMap((job) => {
     const rows = jobRows(job, baseline, turns);
     say(`${job.name}: ${rows[0].value.toFixed(1)} CPU s`);
     return rows;
@@ -141,7 +154,8 @@ function jobRows(job: Job, baseline: string | undefined, turns: number): BenchRo
   const [ours] = measured;
   const rows = costRows(name, ours);
   const compare = (label: string, theirs: Measured, timesMax: number | undefined): void => {
-    const times = { bench, case: name, value: ours.seconds / theirs.seconds, unit: `times ${label}` };
+    const ratios = ours.costs.map(({ seconds }, turn) => seconds / theirs.costs[turn].seconds);
+    const times = { bench, case: name, ...spreadOf(ratios), unit: `times ${label}` };
     rows.push(...costRows(label, theirs), { ...times, target: `<= ${timesMax}` });
   };
   if (earlier !== undefined) {
@@ -152,14 +166,17 @@ function jobRows(job: Job, baseline: string | undefined, turns: number): BenchRo
   return rows;
 }
 
-function costRows(name: string, { seconds, mib }: Cost): BenchRow[] {
+function costRows(name: string, { costs }: Measured): BenchRow[] {
   return [
-    { bench, case: name, value: seconds, unit: "CPU s" },
-    { bench, case: name, value: mib, unit: "MiB" },
+    { bench, case: name, ...spreadOf(costs.map(({ seconds }) => seconds)), unit: "CPU s" },
+    { bench, case: name, ...spreadOf(costs.map(({ clockSeconds }) => clockSeconds)), unit: "s by the clock" },
+    { bench, case: name, value: median(costs.map(({ mib }) => mib)), unit: "MiB" },
   ];
 }
 
-interface Measured extends Cost {
+interface Measured {
+  /** One for each turn. */
+  readonly costs: readonly Cost[];
   /** For each run: the number of its trades, their fees and its return. */
   readonly trades: readonly string[];
 }
@@ -172,8 +189,7 @@ function inTurns(entries: readonly { job: Job; checkout: string }[], turns: numb
       entries.map(({ checkout }, at) => measure(commands[at], checkout, mkdtempSync(join(root, "runs-")))),
     );
     return entries.map((_, at) => ({
-      seconds: median(rounds.map((round) => round[at].seconds)),
-      mib: median(rounds.map((round) => round[at].mib)),
+      costs: rounds.flatMap((round) => round[at].costs),
       trades: rounds[0][at].trades,
     }));
   } finally {
@@ -189,5 +205,5 @@ function measure(args: readonly string[], checkout: string, runs: string): Measu
   const trades = (json.variants ?? [json]).map(({ performance }) =>
     JSON.stringify([performance?.trades, performance?.fees, performance?.totalReturn]),
   );
-  return { ...cost, trades: trades.sort() };
+  return { costs: [cost], trades: trades.sort() };
 }

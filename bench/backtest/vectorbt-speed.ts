@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { HOUR_MS } from "../../src/data/bar-time.ts";
 import type { Performance } from "../../src/runs/performance/performance.ts";
-import { type BenchRow, median } from "../row.ts";
+import { type BenchRow, median, spreadOf } from "../row.ts";
 import { writeCandles, writeShares } from "./candles.ts";
 import { type Cost, costOf } from "./command-cost.ts";
 import { python } from "./peers.ts";
@@ -71,18 +71,21 @@ function jobRows(job: Job, turns: number): BenchRow[] {
     const ours = ownRun(job);
     return { ours, theirs: peerRun(job, ours.variants) };
   });
-  const row = (field: keyof Cost, unit: string): BenchRow => {
-    const value = median(pairs.map(({ ours }) => ours[field]));
+  const row = (field: "seconds" | "mib", unit: string): BenchRow => {
+    const { value, range } = spreadOf(pairs.map(({ ours }) => ours[field]));
     const peer = median(pairs.map(({ theirs }) => theirs?.[field] ?? NaN));
     return {
       bench,
       case: job.name,
       value,
+      range,
       unit,
       ...(peer > 0 && { ratio: peer / value, against: `vectorbt (${peer.toFixed(1)})` }),
     };
   };
-  return [{ ...row("seconds", "CPU s"), target: job.target }, row("mib", "MiB")];
+  const times = spreadOf(pairs.map(({ ours, theirs }) => ours.seconds / (theirs?.seconds ?? NaN)));
+  const beside = times.value > 0 ? [{ bench, case: job.name, ...times, unit: "times vectorbt" }] : [];
+  return [{ ...row("seconds", "CPU s"), target: job.target }, row("mib", "MiB"), ...beside];
 }
 
 function ownRun({ args, data }: Job): Cost & { variants: readonly Variant[] } {
@@ -107,10 +110,10 @@ function ownRun({ args, data }: Job): Cost & { variants: readonly Variant[] } {
 }
 
 /** @throws {Error} unless each variant has the same number of trades, and the same fees and profit to the cent */
-function peerRun({ data }: Job, variants: readonly Variant[]): Cost | undefined {
+function peerRun({ data }: Job, variants: readonly Variant[]): Omit<Cost, "clockSeconds"> | undefined {
   const lengths = variants.map(({ parameters: { fast = 20, slow = 50 } = {} }) => [fast, slow]);
   const peer = python(["sma_cross.py", "vectorbt", data], JSON.stringify(lengths)) as
-    | (Cost & { results: number[][] })
+    | (Omit<Cost, "clockSeconds"> & { results: number[][] })
     | undefined;
   if (peer === undefined) return undefined;
   for (const [i, { performance }] of variants.entries()) {

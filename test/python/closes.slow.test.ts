@@ -115,7 +115,7 @@ test.for<[string, Partial<BacktestOptions>]>([
   const { counts, curve } = packed.record;
   expect(counts.orders).toBeGreaterThan(10);
   expect(countOf("turns")).toBeLessThan(curve.timeMs.length + 2 * 20);
-  // Each copy fetches its history once.
+  // Each copy fetches its history and its holding once.
   expect(countOf("result")).toBeLessThanOrEqual(counts.orders + 2 * 20);
   expect(packed).toEqual(plainOutcomeOf(options));
 });

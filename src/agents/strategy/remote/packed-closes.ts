@@ -40,17 +40,16 @@ export class PackedCloses {
   readonly #talks: boolean;
   #stretches: Stretches | undefined;
   #isAnnounced = false;
-  /** A wide portfolio gets its holdings only once it has asked for one. */
-  #readsHoldings: boolean;
+  /** The other side gets the present holdings only once it has asked for one. */
+  #readsHoldings = false;
 
   constructor(parts: PackedParts) {
-    const { loaded, made, places, strategy } = parts;
+    const { loaded, made, strategy } = parts;
     const { handlers } = loaded;
     this.#parts = parts;
     this.#values = valuesOf(parts.series);
     this.#hearsOfOrders = handlers.includes("onOrder");
     this.#talks = TALK_HANDLERS.some((name) => handlers.includes(name));
-    this.#readsHoldings = places.size === 1;
     // A forecast is a call at each bar, and its features are series that only the engine has declared.
     if (loaded.takesStretches === true && loaded.models === undefined) this.#stretches = Stretches.of(parts);
     // The function of a series runs as its bar comes, which would then be before the handlers of the earlier copies.

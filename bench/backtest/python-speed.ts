@@ -1,0 +1,106 @@
+import { ok } from "node:assert";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { HOUR_MS } from "../../src/data/bar-time.ts";
+import type { Performance } from "../../src/runs/performance/performance.ts";
+import { type BenchRow, spreadOf } from "../row.ts";
+import { writeCandles, writeShares } from "./candles.ts";
+import { costOf } from "./command-cost.ts";
+import { python } from "./peers.ts";
+
+const bench = "Python";
+const CASH = 1_000_000;
+/** By their packages. */
+const PEERS = { backtrader: "backtrader", backtesting: "backtesting.py" };
+
+interface Job {
+  readonly name: string;
+  readonly file: string;
+  /** Writes its candles into a new folder. */
+  readonly write: (folder: string) => void;
+}
+
+interface Run {
+  /** Of CPU time, in all processes. */
+  readonly seconds: number;
+  readonly trades: number;
+  readonly profit: number;
+}
+
+const onCoins = (count: number, hours: number): Job => ({
+  name: `on_bar, ${count} x ${hours.toLocaleString("en-US")} hours`,
+  file: "cross.py",
+  write: (folder) => {
+    mkdirSync(folder);
+    for (let seed = 1; seed <= count; seed++)
+      writeCandles(join(folder, `COIN${seed}.csv`), { count: hours, intervalMs: HOUR_MS, seed });
+  },
+});
+
+const onShares = (count: number, days: number): Job => ({
+  name: `on_bars, ${count} x ${days.toLocaleString("en-US")} days`,
+  file: "cross_together.py",
+  write: (folder) => void writeShares(folder, { count, days }),
+});
+
+/**
+ * One rule in Python: here, in backtrader and in backtesting.py, in turns. Each time is that of a whole program, which
+ * starts, reads the files and runs once. Ours also writes its report.
+ */
+export function benchPython(say: (text: string) => void, { turns = 5 } = {}): BenchRow[] {
+  if (spawnSync("python3", ["--version"]).status !== 0) {
+    say("skipped Python: it is not installed");
+    return [];
+  }
+  const hours = 6 * 8_766;
+  const jobs = [onCoins(1, hours), onCoins(5, hours), onCoins(20, hours / 6), onShares(100, 2_520)];
+  return jobs.flatMap((job) => {
+    const root = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
+    try {
+      return jobRows(job, { root, turns, say });
+    } finally {
+      rmSync(root, { recursive: true });
+    }
+  });
+}
+
+function jobRows(
+  job: Job,
+  { root, turns, say }: { root: string; turns: number; say: (text: string) => void },
+): BenchRow[] {
+  const data = join(root, "data");
+  job.write(data);
+  const rounds = Array.from({ length: turns }, () => {
+    const ours = ownRun(job, data, join(root, "runs"));
+    return { ours, peers: Object.keys(PEERS).map((name) => peerRun(name, data, ours)) };
+  });
+  const own = { bench, case: job.name, ...spreadOf(rounds.map(({ ours }) => ours.seconds)), unit: "CPU s" };
+  say(`${job.name}: ${own.value.toFixed(1)} CPU s`);
+  const ratios = Object.values(PEERS).flatMap((name, at) => {
+    const times = rounds.map(({ ours, peers }) => ours.seconds / (peers[at]?.seconds ?? NaN));
+    if (!times.some(Number.isNaN)) return [{ bench, case: job.name, ...spreadOf(times), unit: `times ${name}` }];
+    say(`skipped ${name}: it is not installed`);
+    return [];
+  });
+  return [own, ...ratios];
+}
+
+function ownRun({ file }: Job, data: string, runs: string): Run {
+  const terms = ["--cash", String(CASH), "--fee", "0.1%", "--no-check", "--runs", runs, "--json", "-q"];
+  const { seconds, output } = costOf(["backtest", join(import.meta.dirname, "python", file), "--data", data, ...terms]);
+  const { performance } = JSON.parse(output) as { performance: Performance };
+  return { seconds, trades: performance.trades, profit: (performance.totalReturn ?? NaN) * CASH };
+}
+
+/** @throws {Error} unless it closes as many trades as we do, and makes the same profit to the cent */
+function peerRun(name: string, data: string, ours: Run): Run | undefined {
+  const theirs = python(["python/peer_cross.py", name, data]) as Run | undefined;
+  if (theirs === undefined) return undefined;
+  ok(
+    ours.trades > 0 && ours.trades === theirs.trades && Math.abs(ours.profit - theirs.profit) < 0.01,
+    `${ours.trades} trades make ${ours.profit}, but ${theirs.trades} make ${theirs.profit} in ${name}`,
+  );
+  return theirs;
+}
