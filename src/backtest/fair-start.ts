@@ -9,13 +9,22 @@ import type { Portfolio } from "./portfolio/portfolio.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 
+/** The first bar after a warm-up. */
+export interface LateStart {
+  readonly fromMs: number;
+  /** As `--from` takes it. */
+  readonly from: string;
+}
+
 /**
  * Starts the record, the benchmark and the interest with the first bar at which a strategy can decide. That bar is known
  * only at its close, so its rows are then marked again.
  */
 export class FairStart {
   /** Undefined unless the start has moved. */
-  warmUp: TrackRecord["warmUp"];
+  lateStart: LateStart | undefined;
+  /** Whether it is yet to learn where the record starts. */
+  isWaiting: boolean;
   readonly #stage: Stage;
   readonly #sleeves: readonly Sleeve[];
   readonly #portfolio: Portfolio | undefined;
@@ -25,14 +34,18 @@ export class FairStart {
     this.#stage = stage;
     this.#sleeves = sleeves;
     this.#portfolio = portfolio;
-    const isWarmingUp =
+    this.isWaiting =
       stage.settings.rules["fair-start"] &&
       stage.bookPeriod === undefined &&
       sleeves.every(({ host }) => host.agent.strategy !== undefined && host.ordersSent === 0) &&
       stage.agents.every(({ universe }) => universe?.lack(1) !== undefined);
-    if (isWarmingUp)
+    if (this.isWaiting)
       for (const { host } of sleeves) host.port.onWarm = (bar) => this.#startWith(bar ?? this.#lastBar());
     else stage.interest?.startAt(stage.startMs);
+  }
+
+  get warmUp(): TrackRecord["warmUp"] {
+    return this.lateStart && { sinceMs: this.#stage.startMs, from: this.lateStart.from };
   }
 
   #lastBar(): Bar | undefined {
@@ -47,11 +60,12 @@ export class FairStart {
     const { recorder, benchmark, interest } = stage;
     this.#portfolio?.endRound();
     for (const { host } of this.#sleeves) host.port.onWarm = undefined;
+    this.isWaiting = false;
     const fromMs = Math.max(stage.startMs, bar === undefined ? -Infinity : this.#earliestOpening(bar));
     const cursors = this.#sleeves.map(({ terms }) => new BarCursor(terms.bars, fromMs));
     const startMs = Math.min(...cursors.map(({ openMs }) => openMs));
     const { terms } = this.#sleeves[cursors.findIndex(({ openMs }) => openMs === startMs)];
-    if (startMs > stage.startMs) this.warmUp = { sinceMs: stage.startMs, from: this.#optionText(startMs, terms) };
+    if (startMs > stage.startMs) this.lateStart = { fromMs: startMs, from: this.#optionText(startMs, terms) };
 
     const { markedMs } = recorder;
     const [lead] = cursors;

@@ -59,6 +59,11 @@ export function unrecordedModelOf(file: string | undefined): string | undefined 
   return inPython.flatMap((caller) => importsOf(caller.file, MODEL_CLIENTS)).at(0);
 }
 
+/** Whether a strategy's own code may call a model or the web, which no run can hold back. */
+export function mayCallOut(file: string | undefined): boolean {
+  return callersOf(file).some(({ file: own }) => importsOf(own, MODEL_CLIENTS).length + webCallsOf(own).length > 0);
+}
+
 function callersOf(file: string | undefined, inputs?: BacktestInputs): Caller[] {
   if (file === undefined || !isSwarmFile(file)) return [{ subject: "the strategy", file, loaded: inputs }];
   const modules = inputs && swarmOf(inputs.agent)?.modules;
@@ -76,6 +81,10 @@ function callersOf(file: string | undefined, inputs?: BacktestInputs): Caller[] 
 function otherCallsOf(file: string | undefined, { services, agent }: NonNullable<Caller["loaded"]>): string[] {
   const names = Object.keys(services).filter((name) => name !== remoteOf(agent)?.service);
   if (names.length > 0) return names.map((name) => `the service ${name}`);
+  return webCallsOf(file);
+}
+
+function webCallsOf(file: string | undefined): string[] {
   return [...importsOf(file, WEB_CLIENTS), ...(/(?<![\w.])fetch\(/.test(codeOf(file)) ? ["fetch"] : [])];
 }
 

@@ -2,6 +2,7 @@ import type { BarSeries } from "./bar-series.ts";
 import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
 import type { Market } from "../market.ts";
 import { intervalText } from "../../core/bar-interval.ts";
+import { ColumnIndicator, SampledSeries } from "./indicators/sampled-series.ts";
 import type { Timeline } from "./indicators/series-values.ts";
 
 /** A wait for a series that lasts longer is hardly its warm-up. */
@@ -34,6 +35,19 @@ export class WarmUp {
   needValue(indicator: DeclaredIndicator, isRequired: boolean): void {
     if (isRequired) this.#required.push(indicator);
     else this.#ofTraded.set(indicator.market, [...(this.#ofTraded.get(indicator.market) ?? []), indicator]);
+  }
+
+  /** Before the first bar: how many it needs of each kind. A kind can come more than once. */
+  *needs(): Generator<[kind: string, count: number]> {
+    for (const [lengthMs, { count }] of this.#bars) yield [String(lengthMs), count];
+    for (const each of this.#required) yield [`${each.market.symbol} ${kindOf(each)}`, each.needs];
+    for (const each of [...this.#ofTraded.values()].flat()) yield [kindOf(each), each.needs];
+  }
+
+  /** Whether it waits for a series from a function, whose first value follows from no count. */
+  get waitsForFunction(): boolean {
+    const awaited = [this.#required, ...this.#ofTraded.values()].flat();
+    return awaited.some(({ root }) => root instanceof SampledSeries && !(root instanceof ColumnIndicator));
   }
 
   /**
@@ -87,6 +101,12 @@ export class WarmUp {
     if (missing === undefined) this.#endWaitForValues();
     return missing && `${missing.values.title} of ${this.#nameOf(missing.market)}`;
   }
+}
+
+/** Of the bars or values that an indicator counts. */
+function kindOf({ root, interval = "" }: DeclaredIndicator): string {
+  if (root instanceof ColumnIndicator) return `column ${root.request.name} ${interval}`;
+  return `${root instanceof SampledSeries ? "function" : "prices"} ${interval}`;
 }
 
 function isEmpty({ values }: DeclaredIndicator): boolean {

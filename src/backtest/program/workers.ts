@@ -5,8 +5,9 @@ import type { BacktestInputs } from "../backtest-inputs.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { HISTORIES_MAX } from "../histories/history-counts.ts";
 import type { LuckRequest } from "../luck/luck-request.ts";
-import type { Workers } from "../sweep/lanes.ts";
-import { type RunAnswer, type RunTask, runVariant, sweepInputsOf } from "../sweep/run-variant.ts";
+import type { Lane, Workers } from "../sweep/lanes.ts";
+import { runVariant, sweepInputsOf } from "../sweep/run-variant.ts";
+import { answerWarmUp } from "../sweep/warm-up-tasks.ts";
 
 export const CONFIRM_COST = "confirmCost: true";
 export const LUCK_SHAPE: Record<keyof LuckRequest, z.ZodType> = {
@@ -23,15 +24,19 @@ interface Job extends Partial<Pick<Workers, "workers" | "signal">> {
 /** A strategy's file runs on threads, and a function on this one. */
 export function workersFor({ file, inputs, settings, workers = Infinity, signal }: Job): Workers {
   const shared = { ...settings, ...inputs };
-  const runHere = async (task: RunTask): Promise<RunAnswer> => {
+  const load: Parameters<typeof runVariant>[2] = async () => {
     // Lets the caller's timers run, and so abort it.
     await setImmediate(undefined, { signal });
-    return runVariant(task, shared, () => Promise.resolve({ create: inputs.agent, services: inputs.services }));
+    return { create: inputs.agent, services: inputs.services };
+  };
+  const here: Lane = {
+    run: (task) => runVariant(task, shared, load),
+    askWarmUp: (task) => answerWarmUp(task, shared, load),
   };
   return {
     inputs: sweepInputsOf(file, inputs, settings),
     askModel: inputs.askModel,
     workers: file === undefined ? 1 : Math.min(workers, availableParallelism()),
-    remote: file === undefined ? { run: runHere } : undefined,
+    remote: file === undefined ? here : undefined,
   };
 }

@@ -3,8 +3,8 @@ import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
 import type { AskModel } from "../answers.ts";
 
-/** Where a backtest runs: on a thread or on another machine. */
-export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
+/** Where a backtest runs: on a thread or on another machine. Only a sweep asks about warm-ups. */
+export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "askWarmUp" | "close">>;
 
 /** Who runs a command's many backtests. */
 export interface Workers {
@@ -17,6 +17,8 @@ export interface Workers {
   readonly askModel?: AskModel | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (done: number, total: number) => void;
+  /** Hears of how many variants a sweep has read the warm-up, before its first run. */
+  readonly onDeclared?: (done: number, total: number) => void;
 }
 
 export class Lanes implements AsyncDisposable {

@@ -1,6 +1,6 @@
 import { createHash, hash } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
@@ -13,6 +13,7 @@ import { importedPackages } from "./imported-packages.ts";
 import { ownCodeHash } from "./code-hash.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
+import type { WarmUpSummary, WarmUpTask } from "./warm-up-tasks.ts";
 import { columnsHash, textsHash } from "../../data/own/market-columns.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 
@@ -69,25 +70,31 @@ export class RunCache {
     );
   }
 
-  /** A file that a kill has cut short counts as missing. */
   read(task: RunTask): RunSummary | undefined {
-    const path = this.#pathOf(task);
-    if (!existsSync(path)) return undefined;
-    const bytes = boundedFile(path, BytesMax.state);
-    const body = bytes.subarray(CHECKSUM_BYTES);
-    return hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))
-      ? (deserialize(body) as RunSummary)
-      : undefined;
+    return readChecked(this.#pathOf(task)) as RunSummary | undefined;
+  }
+
+  readWarmUp(task: WarmUpTask): WarmUpSummary | undefined {
+    return readChecked(this.#warmUpPathOf(task)) as WarmUpSummary | undefined;
   }
 
   /** @throws {UserError} if the agent was edited meanwhile, because the run may then be of the new code */
   write(task: RunTask, summary: RunSummary): void {
+    this.#write(this.#pathOf(task), summary);
+  }
+
+  /** @throws {UserError} as `write` does */
+  writeWarmUp(task: WarmUpTask, summary: WarmUpSummary): void {
+    this.#write(this.#warmUpPathOf(task), summary);
+  }
+
+  #write(path: string, summary: RunSummary | WarmUpSummary): void {
     const { agentPath } = this.#inputs;
     if (this.#agentFiles.some(hasChanged)) throw new UserError(`${agentPath} changed during the sweep: start it again`);
     const body = serialize(summary);
     try {
-      mkdirSync(this.#folder, { recursive: true });
-      writeFileSync(this.#pathOf(task), Buffer.concat([hash("sha256", body, "buffer"), body]));
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, Buffer.concat([hash("sha256", body, "buffer"), body]));
     } catch (error) {
       throw new UserError(`the sweep's cache cannot be written: ${(error as Error).message}`);
     }
@@ -99,6 +106,19 @@ export class RunCache {
     );
     return join(this.#folder, hash("sha256", JSON.stringify([all, seed, fromMs])).slice(0, 32));
   }
+
+  #warmUpPathOf(task: WarmUpTask): string {
+    const key = JSON.stringify([basename(this.#folder), this.#inputs.settings.parameters, task]);
+    return join(dirname(this.#folder), ".warm-ups", hash("sha256", key).slice(0, 32));
+  }
+}
+
+/** A file that a kill has cut short counts as missing. */
+function readChecked(path: string): unknown {
+  if (!existsSync(path)) return undefined;
+  const bytes = boundedFile(path, BytesMax.state);
+  const body = bytes.subarray(CHECKSUM_BYTES);
+  return hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES)) ? deserialize(body) : undefined;
 }
 
 function hasChanged({ path, sha256 }: ManifestFile): boolean {

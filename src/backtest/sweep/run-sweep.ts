@@ -1,5 +1,4 @@
 import { UserError } from "../../core/errors.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
@@ -12,6 +11,7 @@ import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
 import { type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
 import { joinFolds, type Objective, type WalkForward } from "./walk-forward.ts";
+import type { WalkedRecord } from "./walked-record.ts";
 import { chooseByWindow } from "./ranking.ts";
 
 export type { SweepPlan, Variant } from "./sweep-runner.ts";
@@ -34,6 +34,8 @@ export interface Sweep {
   readonly failures: readonly FailedRun[];
   readonly runs: number;
   readonly cached: number;
+  /** So many more were made, and dropped because the start moved after them. */
+  readonly repeated: number;
   /** Where all variants start and whose warm-up ends there, if that is later than the data begins. */
   readonly start: SweepRunner["start"];
   /** The best variant on the first seed. */
@@ -57,10 +59,12 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
   if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
   if (variants.length === 0) throw new UserError(allFailedText(failures));
-  const { best, walkForward } = await recordsOf(plan, runner, openInputs(plan.inputs));
+  const best = await runner.recordOfBest();
+  const walkForward = await walkForwardOf(plan, runner, () => openInputs(plan.inputs), best);
   if (plan.walkForward !== undefined && walkForward === undefined) throw tooShort(plan);
   const windowsByReturn = chooseByWindow(runner.variants).filter(({ isByReturn }) => isByReturn).length;
-  const sweep = { plan, objective, windowsByReturn, variants, failures, runs, cached, start, best, walkForward };
+  const counts = { runs, cached, repeated: runner.repeated };
+  const sweep = { plan, objective, windowsByReturn, variants, failures, ...counts, start, best, walkForward };
   return plan.luck === undefined ? sweep : { ...sweep, luck: await luckOf(sweep, plan.luck, lanes.all) };
 }
 
@@ -74,21 +78,23 @@ export function runsOfSearch({
   return (search === "grid" ? space.size : Math.min(trials, space.size)) * seeds;
 }
 
-/** Runs the best variant again for its record, and joins those that a walk-forward chooses. */
-async function recordsOf(
+/** Joins the variants that a walk-forward chooses. @param best the record of the best variant, if that is at hand */
+async function walkForwardOf(
   plan: SweepPlan,
   runner: SweepRunner,
-  history: History,
-): Promise<Pick<Sweep, "best" | "walkForward">> {
+  openHistory: () => History,
+  best?: BacktestRecord,
+): Promise<WalkForward | undefined> {
   // In the order of the search: ties must not be broken by a ranking that knows the future.
   const chosen = chooseByWindow(runner.variants).map(({ variant }) => variant);
+  if (plan.walkForward === undefined || chosen.length === 0) return undefined;
   const needed = [...new Set([runner.ranked[0], ...chosen])];
-  const records = await runner.recordsOf(needed);
-  const [best] = records;
-  if (plan.walkForward === undefined || chosen.length === 0) return { best, walkForward: undefined };
+  const records = await runner.walkedRecordsOf(best === undefined ? needed : needed.slice(1));
+  if (best !== undefined) records.unshift(best);
+  const history = openHistory();
   const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
   const series = [history.bars, ...(history.others ?? [])].filter(({ role }) => role === undefined);
-  return { best, walkForward: joinFolds(choices, plan.walkForward, costRateOf(best, plan.inputs.settings), series) };
+  return joinFolds(choices, plan.walkForward, costRateOf(records[0], plan.inputs.settings), series);
 }
 
 /** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
@@ -102,8 +108,7 @@ async function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): 
     const runner = new SweepRunner({ ...plan, onProgress }, own, { history, start, objective });
     await runner.search();
     if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
-    const walked = plan.walkForward && (await recordsOf(plan, runner, otherHistory(real, history)));
-    return achievedBy(runner.ranked[0], walked?.walkForward);
+    return achievedBy(runner.ranked[0], await walkForwardOf(plan, runner, () => otherHistory(real, history)));
   };
   const { series } = plan;
   const runOn = (recipe: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> =>
@@ -163,7 +168,7 @@ export function checkSearch(
 }
 
 /** Where instruments have fees of their own, the run's fills show what they come to. */
-function costRateOf({ fills, costs }: TrackRecord, { fee, slippage, instruments }: BacktestSettings): number {
+function costRateOf({ fills, costs }: WalkedRecord, { fee, slippage, instruments }: BacktestSettings): number {
   const traded = fills.reduce((sum, { price, qty, pointValue = 1 }) => sum + Math.abs(price * qty * pointValue), 0);
   return (instruments === undefined || traded === 0 ? fee : costs.fees / traded) + slippage;
 }

@@ -24,6 +24,8 @@ import { type Probe, type Probed, probeRun } from "../stress/probe.ts";
 import type { Value } from "./space.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
 import { ofServices, type RecordedAnswer } from "../answers.ts";
+import type { LateStart } from "../fair-start.ts";
+import { packWalked } from "./walked-record.ts";
 import { ModelStop } from "../model-stop.ts";
 
 /** What all runs of a sweep share. */
@@ -51,17 +53,12 @@ export interface RunTask {
   readonly history?: HistoryRecipe;
   readonly probe?: Probe;
   readonly needsRecord?: boolean;
+  /** Whether the answer has `walked`. */
+  readonly mayBeWalked?: boolean;
   /** Whether that record gets a report. Otherwise it is for a walk-forward, which reads only its days and fills. */
   readonly isReported?: boolean;
   /** Those of an earlier run of this task, since a service may answer otherwise each time. */
   readonly answers?: string | undefined;
-}
-
-/** The first bar after a warm-up. */
-export interface LateStart {
-  readonly fromMs: number;
-  /** As `--from` takes it. */
-  readonly from: string;
 }
 
 export interface RunSummary {
@@ -75,12 +72,18 @@ export interface RunSummary {
   /** Whether it was still warming up when the period began. */
   readonly lacksHistory?: boolean;
   readonly record?: BacktestRecord;
+  /** What a walk-forward reads of the record, packed. */
+  readonly walked?: Uint8Array;
   readonly probed?: Probed;
   /** What services have answered, packed. */
   readonly answers?: string;
 }
 
-export type RunAnswer = RunSummary | { readonly failure: string };
+export interface Failure {
+  readonly failure: string;
+}
+
+export type RunAnswer = RunSummary | Failure;
 
 export function sweepInputsOf(
   file: string | undefined,
@@ -140,9 +143,13 @@ export async function runVariant(
     return answers.length === 0 ? summary : { ...summary, answers: packed(answers) };
   } catch (error) {
     if (error instanceof ModelStop) throw error;
-    if (error instanceof UserError) return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };
+    if (error instanceof UserError) return failureOf(error);
     throw error;
   }
+}
+
+export function failureOf(error: UserError): Failure {
+  return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };
 }
 
 function packed(answers: readonly RecordedAnswer[]): string {
@@ -161,15 +168,13 @@ export function withAgent(variant: SharedOptions, agent: AgentFactory<never>, { 
   return { ...variant, agent, toMs: endOfSeries([variant.bars, ...(variant.others ?? [])]) };
 }
 
-/** Turns a task into a backtest's options, and that backtest's record into the answer. */
-export async function runTask(
-  { parameters, seed, fromMs, history, probe, needsRecord = false, isReported = false }: RunTask,
+/** Turns a task into a backtest's options, and tells the watchdog of its size. */
+export function beginVariant(
+  { parameters, seed, fromMs, history, probe, isReported = false }: RunTask,
   shared: SharedOptions,
-  run: (variant: SharedOptions) => Promise<BacktestRecord>,
-): Promise<RunSummary> {
+): SharedOptions {
   beginJob([shared.bars, ...(shared.others ?? [])]);
-  const path = probe && new EquityPath();
-  const variant: SharedOptions = {
+  return {
     ...shared,
     ...(history && historyFor(shared, history)),
     seed,
@@ -177,9 +182,20 @@ export async function runTask(
     zeroMs: rulesOf(shared)["sweep-clock"] ? fromMs : undefined,
     plots: isReported ? "columns" : "none",
     keepsCurve: isReported,
-    equityPath: path,
+    equityPath: probe && new EquityPath(),
     parameters: { ...shared.parameters, ...parameters },
   };
+}
+
+/** Runs a task's backtest, and turns its record into the answer. */
+export async function runTask(
+  task: RunTask,
+  shared: SharedOptions,
+  run: (variant: SharedOptions) => Promise<BacktestRecord>,
+): Promise<RunSummary> {
+  const { probe, needsRecord = false, isReported = false, mayBeWalked = false } = task;
+  const variant = beginVariant(task, shared);
+  const path = variant.equityPath;
   const record = await run(variant);
   const summary = {
     performance: performanceOf(record),
@@ -191,6 +207,7 @@ export async function runTask(
       ? record.warmUp !== undefined
       : record.findings?.some(({ check }) => check === "history") === true,
     equity: Float64Array.from(record.daily.equity),
+    ...(mayBeWalked && { walked: packWalked(record) }),
     ...(probe && path && { probed: probeRun(probe, record, path, variant) }),
   };
   if (!needsRecord) return summary;

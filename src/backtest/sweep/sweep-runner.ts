@@ -7,14 +7,22 @@ import type { BacktestRecord } from "../run-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";
 import { inParallel, type Lane, type Workers } from "./lanes.ts";
 import { RunCache } from "./run-cache.ts";
-import type { LateStart, RunTask } from "./run-variant.ts";
+import { endOfData, factsOf, type RunTask } from "./run-variant.ts";
 import { SEARCHES } from "./searches.ts";
 import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "./space.ts";
 import { type Objective, trainingScores, type Windows } from "./walk-forward.ts";
 import { needsReturns, type Scored } from "./ranking.ts";
+import { rulesOf } from "../../core/rules.ts";
+import type { LateStart } from "../fair-start.ts";
+import { mayCallOut } from "../paid-calls.ts";
+import { findCommonStart, nextStart, type Start, type StartSearch } from "./common-start.ts";
+import { unpackWalked, type WalkedRecord } from "./walked-record.ts";
+import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";
 
 /** One is enough, unless a strategy warms up anew wherever it starts. */
 const ALIGNMENTS_MAX = 2;
+/** What a search keeps of its runs for a walk-forward. Beyond that, the chosen variants are run again. */
+const WALKED_BYTES_MAX = 128 * 2 ** 20;
 
 export interface SweepPlan extends Workers {
   readonly space: Space;
@@ -40,6 +48,7 @@ export interface SweepRun extends RunTask {
   readonly lateStart: LateStart | undefined;
   readonly isCached: boolean;
   readonly training: readonly Scored[];
+  readonly walked?: Uint8Array | undefined;
 }
 export type FailedRun = RunTask & { readonly failure: string };
 type Outcome = SweepRun | FailedRun;
@@ -55,11 +64,11 @@ export interface Variant extends Pick<RunTask, "parameters"> {
   readonly spread: number | null;
 }
 
-type Start = (LateStart & Pick<RunTask, "parameters">) | undefined;
-
 /** Searches the parameters on one history. */
 export class SweepRunner {
-  start: Start;
+  start: Start | undefined;
+  /** The runs that were made, and dropped because the start moved after them. */
+  repeated = 0;
   /** What `ranked` goes by. Each training window falls back on the return by itself. */
   objective: Objective;
   /** After the search: in its order, and with the best first. A variant with a failed run is not among them. */
@@ -67,6 +76,10 @@ export class SweepRunner {
   ranked: readonly Variant[] = [];
   /** In the order of the search. */
   readonly #outcomes = new Map<Point, readonly Outcome[]>();
+  /** What finding the start has shown of variants on their first seed. */
+  readonly #early = new Map<Point, Outcome>();
+  #walkedBytes = 0;
+  #alignmentsLeft = ALIGNMENTS_MAX;
   #done = 0;
   #total = 0;
   readonly #plan: SweepPlan;
@@ -78,7 +91,7 @@ export class SweepRunner {
   constructor(
     plan: SweepPlan,
     lanes: readonly Lane[],
-    other?: { history: HistoryRecipe; start: Start; objective: Objective },
+    other?: { history: HistoryRecipe; start: Start | undefined; objective: Objective },
   ) {
     const { agentPath } = plan.inputs;
     const isCached = agentPath !== undefined && other === undefined;
@@ -131,14 +144,67 @@ export class SweepRunner {
     this.#total = (search === "direct" ? Math.min(trials, space.size) : points.length) * seeds;
     if (this.#total > RUNS_MAX) throw new UserError(`the sweep has ${this.#total} runs, expected at most ${RUNS_MAX}`);
     for (const point of points) this.#outcomes.set(point, []);
-    await this.#runPoints(likelySlowest(points, space));
+    if (search === "direct") await this.#runPoints(likelySlowest(points, space));
+    else if (this.#history.history === undefined) await this.#findStart(points);
     await this.#runPoints(points.filter((point) => this.#isDue(point)));
+    this.#delayStartFor(points.flatMap((point) => this.#outcomes.get(point) ?? []));
     return points.map((point) => this.#variantAt(point)?.score ?? null);
+  }
+
+  async #findStart(points: readonly Point[]): Promise<void> {
+    if (!rulesOf(this.#plan.inputs.settings)["fair-start"]) return;
+    const search = this.#startSearchAmong(points);
+    const found = await findCommonStart(search);
+    const warmsUpAnew = this.start?.fromMs !== found?.fromMs;
+    this.start = found;
+    // Probes stand for the runs that `#align` would drop.
+    for (; warmsUpAnew && this.start !== undefined && this.#alignmentsLeft > 0; this.#alignmentsLeft--) {
+      const next = await nextStart(this.start, search);
+      if (next === undefined || next === this.start) return;
+      this.start = next;
+    }
+  }
+
+  #startSearchAmong(points: readonly Point[]): StartSearch {
+    const { space, inputs, onDeclared } = this.#plan;
+    const { seed } = inputs.settings;
+    const variants = points.map((point) => parametersAt(space, point));
+    return {
+      variants,
+      seed,
+      lanes: this.#lanes,
+      firstMs: Math.min(...factsOf(inputs).map(({ firstMs }) => firstMs)),
+      endMs: endOfData(inputs),
+      mayProbe: !mayCallOut(inputs.agentPath),
+      onDeclared,
+      ask: (task, lane) => this.#askWarmUp(task, lane),
+      onFailure: (at, { failure }) => void this.#early.set(points[at], { parameters: variants[at], seed, failure }),
+      runWhole: async (at, lane) => {
+        const outcome = await this.#run({ parameters: variants[at], seed }, lane);
+        this.#early.set(points[at], outcome);
+        return outcome;
+      },
+      runFrom: async (start, places) => {
+        const tried = places.map((at) => points[at]);
+        this.start = start;
+        await this.#runPoints(tried.filter((point) => this.#isDue(point)));
+        return tried.map((point) => this.#outcomes.get(point)?.some((outcome) => "trial" in outcome) === true);
+      },
+    };
+  }
+
+  async #askWarmUp(task: WarmUpTask, lane: Lane): Promise<WarmUpAnswer> {
+    const known = this.#plan.cache ? this.#cache?.readWarmUp(task) : undefined;
+    if (known !== undefined) return known;
+    assert(lane.askWarmUp !== undefined, "a sweep's lanes answer about warm-ups");
+    const answer = await lane.askWarmUp(task);
+    if (!("failure" in answer)) this.#cache?.writeWarmUp(task, answer);
+    return answer;
   }
 
   /** Repeats the runs that began before the longest warm-up was known, so that all cover the same days. */
   async #align(): Promise<void> {
-    for (let round = 0; round < ALIGNMENTS_MAX; round++)
+    for (let round = 0; round < this.#alignmentsLeft; round++)
       await this.#runPoints([...this.#outcomes.keys()].filter((point) => this.#isDue(point)));
   }
 
@@ -163,52 +229,81 @@ export class SweepRunner {
         ...(this.start && { fromMs: this.start.fromMs }),
       })),
     );
-    for (const point of points) this.#done -= this.#outcomes.get(point)?.length ?? 0;
-    const outcomes = await inParallel(this.#lanes, tasks, async (task, lane) => {
-      const outcome = await this.#run(task, lane);
+    const dropped = points.flatMap((point) => this.#outcomes.get(point) ?? []);
+    this.#done -= dropped.length;
+    this.repeated += dropped.filter((outcome) => "trial" in outcome && !outcome.isCached).length;
+    const outcomes = await inParallel(this.#lanes, [...tasks.entries()], async ([at, task], lane) => {
+      const early = at % seeds === 0 ? this.#takeEarly(points[at / seeds]) : undefined;
+      const outcome = early ?? (await this.#run(task, lane));
       this.#done++;
       onProgress?.(this.#done, this.#total);
       return outcome;
     });
     for (const [at, point] of points.entries()) this.#outcomes.set(point, outcomes.slice(at * seeds, (at + 1) * seeds));
+    this.#delayStartFor(outcomes);
+  }
+
+  #delayStartFor(outcomes: readonly Outcome[]): void {
     for (const { lateStart, parameters } of outcomes.filter((outcome) => "trial" in outcome))
       if (lateStart !== undefined && lateStart.fromMs > (this.start?.fromMs ?? -Infinity))
         this.start = { ...lateStart, parameters };
   }
 
-  /** Runs variants again for their trades, which also shows whether their results repeat. Only the first gets a report. */
-  recordsOf(variants: readonly Variant[]): Promise<BacktestRecord[]> {
+  /** @returns undefined unless it stands for a run from the present start */
+  #takeEarly(point: Point): Outcome | undefined {
+    const early = this.#early.get(point);
+    this.#early.delete(point);
+    if (early === undefined || "failure" in early || this.start === undefined) return early;
+    if (!early.isCached) this.repeated++;
+    return undefined;
+  }
+
+  recordOfBest(): Promise<BacktestRecord> {
+    return this.#runAgain(this.ranked[0], this.#lanes[0], { isReported: true });
+  }
+
+  walkedRecordsOf(variants: readonly Variant[]): Promise<WalkedRecord[]> {
     return inParallel(this.#lanes, variants, async (variant, lane) => {
-      const [first] = variant.runs;
-      const { parameters, seed, fromMs, trial, answers = this.#cache?.read(first)?.answers } = first;
-      const answer = await lane.run({
-        parameters,
-        seed,
-        fromMs,
-        ...this.#history,
-        ...(answers !== undefined && { answers }),
-        needsRecord: true,
-        isReported: variant === variants[0],
-      });
-      if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
-      if (answer.trial.id !== trial.id) {
-        throw new UserError(
-          `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, keep nothing on globalThis, and use --no-cache after changing a package or file that the agent reads`,
-        );
-      }
-      assert(answer.record !== undefined, "the record was asked for");
-      return answer.record;
+      const [{ walked }] = variant.runs;
+      return walked === undefined ? this.#runAgain(variant, lane, { isReported: false }) : unpackWalked(walked);
     });
   }
 
+  /** Runs a variant for its trades, which also shows whether its result repeats. */
+  async #runAgain(variant: Variant, lane: Lane, { isReported }: { isReported: boolean }): Promise<BacktestRecord> {
+    const [first] = variant.runs;
+    const { parameters, seed, fromMs, trial, answers = this.#cache?.read(first)?.answers } = first;
+    const answer = await lane.run({
+      parameters,
+      seed,
+      fromMs,
+      ...this.#history,
+      ...(answers !== undefined && { answers }),
+      needsRecord: true,
+      isReported,
+    });
+    if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
+    if (answer.trial.id !== trial.id) {
+      throw new UserError(
+        `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, keep nothing on globalThis, and use --no-cache after changing a package or file that the agent reads`,
+      );
+    }
+    assert(answer.record !== undefined, "the record was asked for");
+    return answer.record;
+  }
+
   async #run(task: RunTask, lane: Lane): Promise<Outcome> {
-    const { cache, walkForward, objective } = this.#plan;
+    const { cache, walkForward, objective, inputs } = this.#plan;
     // Advisers have their own cache, whose answers must count towards the cap.
     const known = cache && this.#plan.askModel === undefined ? this.#cache?.read(task) : undefined;
-    const answer = known ?? (await lane.run(task));
+    const mayBeWalked =
+      walkForward !== undefined && task.seed === inputs.settings.seed && this.#walkedBytes < WALKED_BYTES_MAX;
+    const answer = known ?? (await lane.run(mayBeWalked ? { ...task, mayBeWalked } : task));
     if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
-    if (known === undefined) this.#cache?.write(task, answer);
-    const { performance, trial, fills, equity, cashGrowth, lateStart, lacksHistory = false } = answer;
+    const { walked, ...summary } = answer;
+    this.#walkedBytes += walked?.byteLength ?? 0;
+    if (known === undefined) this.#cache?.write(task, summary);
+    const { performance, trial, fills, equity, cashGrowth, lateStart, lacksHistory = false } = summary;
     return {
       ...task,
       performance,
@@ -216,6 +311,7 @@ export class SweepRunner {
       fills,
       lacksHistory,
       lateStart,
+      walked,
       ...(this.#cache === undefined && answer.answers !== undefined && { answers: answer.answers }),
       isCached: known !== undefined,
       training: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
@@ -223,7 +319,10 @@ export class SweepRunner {
   }
 }
 
-/** The points with the largest value of each parameter. Running them first usually finds the longest warm-up, and saves repeats. */
+/**
+ * The points with the largest value of each parameter, which often have the longest warm-up. The optimiser's path depends on
+ * the start from which each point was scored, so another way to find that would change what it finds.
+ */
 function likelySlowest(points: readonly Point[], { axes }: Space): Point[] {
   if (points.length === 0) return [];
   const largest = axes.map(({ values }, axis) =>

@@ -16,8 +16,10 @@ export const FIGURES = {
   winRate: { title: "won", text: percentText },
 } as const;
 
-export function sweepSubtitle({ plan, runs, cached, best }: Sweep): string {
-  return `${best.market ?? best.instrument}; ${plan.search} search, ${plural(runs, "run")}${cached > 0 ? ` (${numberText(cached, 0)} cached)` : ""}`;
+export function sweepSubtitle({ plan, runs, cached, repeated, best }: Sweep): string {
+  const ofCache = cached > 0 ? ` (${numberText(cached, 0)} cached)` : "";
+  const dropped = repeated > 0 ? `, and ${numberText(repeated, 0)} more before their start was known` : "";
+  return `${best.market ?? best.instrument}; ${plan.search} search, ${plural(runs, "run")}${ofCache}${dropped}`;
 }
 
 /** The first figures of both terminal and page: a name, a value and a remark each. */

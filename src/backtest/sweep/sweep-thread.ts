@@ -22,9 +22,10 @@ import { fillsHeap, givenHeapBytes, hoardingText, tooLargeForHeapText } from "..
 import { endRecentPrograms } from "../../runs/watchdog/related-processes.ts";
 import { WatchWord } from "../../runs/watchdog/watch-state.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
+import type { Failure, RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { parametersText } from "./space.ts";
 import type { Watched, WorkerData, WorkerMessage } from "./sweep-worker.ts";
+import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";
 import { serveModel } from "../advice/model-channel.ts";
 import type { AskModel } from "../answers.ts";
 
@@ -70,7 +71,16 @@ export class SweepThread {
   }
 
   /** @throws {UserError} if the job is too large, or if runs keep costing the thread, since each may take a whole timeout */
-  async run(task: RunTask): Promise<RunAnswer> {
+  run(task: RunTask): Promise<RunAnswer> {
+    return this.#ask(task);
+  }
+
+  /** @throws {UserError} as `run` does */
+  askWarmUp(task: WarmUpTask): Promise<WarmUpAnswer> {
+    return this.#ask(task);
+  }
+
+  async #ask<Answer>(task: RunTask | WarmUpTask): Promise<Answer | Failure> {
     if (++this.#runs % RUNS_PER_WORKER === 0 || this.#worker?.threadId === -1) await this.close();
     this.#signal.throwIfAborted();
     const lost = new AbortController();
@@ -81,7 +91,7 @@ export class SweepThread {
     try {
       this.#watched ??= (await next()) as Watched;
       worker.postMessage(task);
-      const answer = (await next()) as RunAnswer;
+      const answer = (await next()) as Answer;
       this.#losses = 0;
       return answer;
     } catch (error) {
@@ -93,9 +103,11 @@ export class SweepThread {
       this.#signal.throwIfAborted();
       if (isHeapFull && fillsHeap(size, this.#heapBytes)) return await this.#runWithMoreMemory(task, size);
       const failure = `${this.#inputs.name} failed: ${isHeapFull ? hoardingText(size, this.#heapBytes) : reason}`;
-      if (++this.#losses < LOSSES_IN_A_ROW_MAX) return { failure };
+      // The variants of such a task are then asked one by one.
+      const isOfSeveral = "needsOf" in task && task.needsOf.length > 1;
+      if (isOfSeveral || ++this.#losses < LOSSES_IN_A_ROW_MAX) return { failure };
       throw new UserError(
-        `${this.#losses} runs in a row hung or crashed, the last with ${parametersText(task.parameters)}: ${failure}`,
+        `${this.#losses} runs in a row hung or crashed, the last with ${parametersText(parametersOf(task))}: ${failure}`,
       );
     } finally {
       clearInterval(timer);
@@ -114,14 +126,14 @@ export class SweepThread {
   }
 
   /** How many fills a run makes shows only when it runs. @throws {UserError} if there is no more */
-  #runWithMoreMemory(task: RunTask, size: JobSize): Promise<RunAnswer> {
+  #runWithMoreMemory<Answer>(task: RunTask | WarmUpTask, size: JobSize): Promise<Answer | Failure> {
     if (this.#heapBytes === this.#heapBytesMax) {
       const shared = this.#threads > 1 ? " Each of the --workers takes that much." : "";
-      const variant = parametersText({ ...task.parameters, seed: task.seed });
+      const variant = parametersText({ ...parametersOf(task), seed: task.seed });
       throw new UserError(`${tooLargeForHeapText(size, this.#heapBytes)} It was the run with ${variant}.${shared}`);
     }
     this.#heapBytes = this.#heapBytesMax;
-    return this.run(task);
+    return this.#ask(task);
   }
 
   #size(): JobSize {
@@ -161,6 +173,11 @@ export class SweepThread {
       else if (stuckMs > timeoutMs) lost.abort(`it did not return within ${timeoutMs / 1000} s (--timeout)`);
     }, LOOK_MS);
   }
+}
+
+function parametersOf(task: RunTask | WarmUpTask): RunTask["parameters"] {
+  if ("parameters" in task) return task.parameters;
+  return "startOf" in task ? task.startOf : task.needsOf[0];
 }
 
 /** A thread starts faster with Node's compile cache, but each run's copy of a file with state would add an entry to it. */

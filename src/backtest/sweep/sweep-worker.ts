@@ -1,10 +1,11 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
-import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
+import { type AgentModule, loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
 import { openInputs, runVariant } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
+import { answerWarmUp, isWarmUpTask, type WarmUpAnswer, type WarmUpTask } from "./warm-up-tasks.ts";
 import { askThrough } from "../advice/model-channel.ts";
 
 export interface WorkerData {
@@ -19,7 +20,7 @@ export interface Watched {
 }
 
 /** The first message is `Watched`, and each later one answers a task. */
-export type WorkerMessage = Watched | RunAnswer;
+export type WorkerMessage = Watched | RunAnswer | WarmUpAnswer;
 
 parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies Watched);
 const { inputs, modelPort } = workerData as WorkerData;
@@ -27,10 +28,11 @@ const { agentPath = "" } = inputs;
 const shared = { ...openInputs(inputs), askModel: modelPort && askThrough(modelPort) };
 // What an agent logs would be repeated for every run.
 for (const stream of [process.stdout, process.stderr]) stream.write = (): boolean => true;
-parentPort?.on(
-  "message",
-  (task: RunTask) => void runVariant(task, shared, () => loadFreshModule(agentPath)).then(post),
-);
+parentPort?.on("message", (task: RunTask | WarmUpTask) => {
+  const load = (): Promise<AgentModule> => loadFreshModule(agentPath);
+  if (isWarmUpTask(task)) void answerWarmUp(task, shared, load).then((answer) => parentPort?.postMessage(answer));
+  else void runVariant(task, shared, load).then(post);
+});
 
 function post(answer: RunAnswer): void {
   const plots = "failure" in answer ? undefined : answer.record?.plotColumns;

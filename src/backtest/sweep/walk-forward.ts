@@ -12,6 +12,7 @@ import type { Bars } from "../../data/bar-types.ts";
 import { BarCursor } from "../bar-cursor.ts";
 import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
 import type { Scored } from "./ranking.ts";
+import type { WalkedRecord } from "./walked-record.ts";
 
 /** What a sweep can maximise, computed from daily returns and their excess over cash. Only the order of the scores matters. */
 const OBJECTIVES = {
@@ -40,7 +41,7 @@ export interface Windows {
 /** The variant that was best in a training window, and its run over all the data. */
 export interface Choice {
   readonly parameters: Readonly<Record<string, Value>>;
-  readonly record: TrackRecord;
+  readonly record: WalkedRecord;
 }
 
 export interface Fold extends Pick<Choice, "parameters"> {
@@ -137,7 +138,7 @@ type BySymbol = ReadonlyMap<string, number>;
  * do not net their orders, so each has its own positions.
  */
 function exposureOf(
-  { fills, daily, members }: TrackRecord,
+  { fills, daily, members }: WalkedRecord,
   day: number,
   pricesAt?: (timeMs: number) => BySymbol,
 ): Map<string, number> {

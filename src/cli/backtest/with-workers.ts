@@ -50,10 +50,14 @@ export async function withWorkers<Result>(
       series: python?.supply,
       inputs: sweepInputsOf(sources.agent, inputs, settings),
       askModel: inputs.askModel,
-      remote: fleet && { run: (task) => fleet.run({ kind: "sweep", ...task }) },
+      remote: fleet && {
+        run: (task) => fleet.run({ kind: "sweep", ...task }),
+        askWarmUp: (task) => fleet.run({ kind: "warm-up", ...task }),
+      },
       workers: fleet?.lanes ?? Math.min(flags.workers ?? Infinity, availableParallelism()),
       signal,
       onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
+      onDeclared: (done, total) => bar.update(0, `read the warm-up of ${done} of ${total} variants`),
     });
   } catch (error) {
     throw signal.aborted ? new UserError("interrupted", { exitCode: ExitCode.interrupted }) : error;

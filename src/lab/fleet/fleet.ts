@@ -178,7 +178,7 @@ export class Fleet implements AsyncDisposable {
     if (
       outcome === undefined ||
       "refusal" in outcome ||
-      (pending.task.kind === "sweep" && "failure" in outcome.result)
+      (["sweep", "warm-up"].includes(pending.task.kind) && "failure" in outcome.result)
     ) {
       await jobs.remove(pending.id);
       if (!pending.isSent) return;

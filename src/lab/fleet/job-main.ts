@@ -103,11 +103,11 @@ async function openAgent({
   const inputs = { ...loaded, name, bars, others, funding, dataFindings };
   const thread = new SweepThread(sweepInputsOf(file, inputs, settings), new AbortController().signal);
   return async (task) => {
-    assert(task.kind === "sweep" || task.kind === "backtest", "a task fits its work");
+    assert(task.kind === "sweep" || task.kind === "warm-up" || task.kind === "backtest", "a task fits its work");
     if (task.kind === "backtest") {
       return runChecked({ ...task, file, settings, inputs });
     }
-    const result = await thread.run(task);
+    const result = await (task.kind === "sweep" ? thread.run(task) : thread.askWarmUp(task));
     return "failure" in result ? { failure: withoutFolder(result.failure) } : result;
   };
 }

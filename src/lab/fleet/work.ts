@@ -7,6 +7,7 @@ import type { ArmRunner, ArmTask } from "../study/run-study.ts";
 import type { RunFigures, VariantTask } from "../scenario-sweep/run-figures.ts";
 import type { Packages } from "../../backtest/sweep/imported-packages.ts";
 import type { RunAnswer, RunTask } from "../../backtest/sweep/run-variant.ts";
+import type { WarmUpAnswer, WarmUpTask } from "../../backtest/sweep/warm-up-tasks.ts";
 
 /** What all jobs of one command share, as JSON. Paths are relative to a worker's scratch folder, or `s3://` URLs. */
 export type Work = (AgentWork | StudyWork | ScenarioWork) & {
@@ -53,12 +54,14 @@ export interface Parcel {
 
 export type Task =
   | ({ readonly kind: "sweep" } & RunTask)
+  | ({ readonly kind: "warm-up" } & WarmUpTask)
   | ({ readonly kind: "study" } & Omit<ArmTask, "input">)
   | ({ readonly kind: "scenario" } & VariantTask)
   | ({ readonly kind: "backtest" } & Checks);
 
 export interface Results {
   readonly sweep: RunAnswer;
+  readonly "warm-up": WarmUpAnswer;
   readonly study: Awaited<ReturnType<ArmRunner>>;
   readonly scenario: RunFigures;
   readonly backtest: CheckedBacktest;

@@ -97,6 +97,6 @@ export function daysOf({ startMs, endMs }: TrackRecord): number {
   return (endMs - startMs) / DAY_MS;
 }
 
-export function periodsPerYear({ calendar }: TrackRecord): number {
+export function periodsPerYear({ calendar }: Pick<TrackRecord, "calendar">): number {
   return calendar?.periodsPerYear ?? 365;
 }

@@ -1,0 +1,40 @@
+// What a sweep asks about its variants before it runs them.
+import type { AgentFactory } from "../../agents/port.ts";
+import { UserError } from "../../core/errors.ts";
+import { closeProcesses, declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../warm-up-probe.ts";
+import { beginVariant, type Failure, failureOf, type RunTask, type SharedOptions } from "./run-variant.ts";
+
+/** Asks what several variants need, or where the warm-up of one ends. */
+export type WarmUpTask = Pick<RunTask, "seed" | "fromMs"> &
+  ({ readonly needsOf: readonly RunTask["parameters"][] } | { readonly startOf: RunTask["parameters"] });
+
+export type WarmUpSummary = { readonly needs: readonly WarmUpNeeds[] } | ProbedStart;
+export type WarmUpAnswer = WarmUpSummary | Failure;
+
+export function isWarmUpTask(task: RunTask | WarmUpTask): task is WarmUpTask {
+  return !("parameters" in task);
+}
+
+/** The variants of one task share a copy of the file, since to load it can take longer than a run. */
+export async function answerWarmUp(
+  task: WarmUpTask,
+  shared: SharedOptions,
+  load: () => Promise<{ readonly create: AgentFactory<never> }>,
+): Promise<WarmUpAnswer> {
+  const { seed, fromMs } = task;
+  try {
+    const { create: agent } = await load();
+    try {
+      if ("startOf" in task) return probeStart({ ...beginVariant({ parameters: task.startOf, seed, fromMs }, shared), agent });
+      const needs = task.needsOf.map((parameters) =>
+        declaredNeeds({ ...beginVariant({ parameters, seed }, shared), agent }),
+      );
+      return { needs };
+    } finally {
+      closeProcesses(agent);
+    }
+  } catch (error) {
+    if (error instanceof UserError) return failureOf(error);
+    throw error;
+  }
+}
