@@ -77,7 +77,7 @@ describe("a sweep plays at most 1.25 times the candles of its rows' backtests, f
     const swept = await counted(() => sweep({ ...COMMON, ...options }));
     const { data = COMMON.data, seeds = 1, luck = 0 } = options;
     const run = (own: object, from?: string) =>
-      backtest({ ...COMMON, data, parameters: { ...options.parameters, ...own }, from, check: false });
+      backtest({ ...COMMON, data, parameters: { ...options.parameters, ...own }, ...(from !== undefined && { from }), check: false });
 
     const starts = [];
     for (const { parameters } of swept.variants) starts.push(Date.parse((await run(parameters)).from));
@@ -157,7 +157,9 @@ test.each([
   // Each of four starts adds three days.
   ["warms up anew wherever it starts", 0, "own.reads=1..4", {}, 65],
 ])("a swarm that %s", async (_, weight, varied, parameters, day) => {
-  const run = project({ "both.yaml": `members: { lead: { file: own.mjs, weight: ${weight} }, own: { file: own.mjs } }` });
+  const run = project({
+    "both.yaml": `members: { lead: { file: own.mjs, weight: ${weight} }, own: { file: own.mjs } }`,
+  });
   const { from, ends } = await run("both.yaml", ["lead.a=10..50:10", varied], parameters);
   expect(from).toBe(weekday(day));
   expect(ends).toBeLessThanOrEqual(2 * 22);

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
-import { type LuckOutcome, testLuck } from "../../src/backtest/luck/luck.ts";
+import { luckTables } from "../../src/backtest/luck/backtest-luck.ts";
+import { type Luck, type LuckOutcome, testLuck } from "../../src/backtest/luck/luck.ts";
 import { FAMILIES } from "./families.ts";
 import { marketOf } from "./markets.ts";
 
@@ -54,6 +55,30 @@ test("a planted edge beats luck, unless fees take it", async () => {
   expect(luck).toMatchObject({ verdict: "beats luck", histories: 19, asGood: 0, pValue: 0.05 });
   expect(findings).toContainEqual({ check: "luck", severity: "passed", sentence: luck?.sentence });
   expect((await backtest({ ...call, fee: "2%" })).luck?.verdict).toBe("no profit");
+});
+
+test("a loss stops the test after eight histories, unless all are asked for", async () => {
+  const call = {
+    ...PLAIN,
+    strategy: FAMILIES.trend.strategy,
+    data: { A: marketOf({ seed: 1, count: 400 }) },
+    fee: 0.02,
+  };
+  const tableOf = ({ luck }: { luck?: Luck | undefined }): string => JSON.stringify(luck && luckTables(luck));
+  for (const start of [
+    (more: object) => backtest({ ...call, check: false, ...more }),
+    (more: object) => sweep({ ...call, vary: { idle: [1, 2] }, ...more }),
+  ]) {
+    const stopped = await start({});
+    const full = await start({ allHistories: true });
+    const outcomes = full.luck?.outcomes.slice(0, 8);
+    expect(stopped.luck).toMatchObject({ verdict: "no profit", histories: 8, stoppedShortOf: 19, outcomes });
+    expect(tableOf(stopped)).toContain("stopped after 8 of 19");
+    expect(tableOf(stopped)).not.toContain("95% line");
+    expect([full.luck?.histories, full.luck?.stoppedShortOf]).toEqual([19, undefined]);
+    expect(tableOf(full)).toContain("95% line");
+    await expect(start({ allHistories: true, luck: undefined })).rejects.toThrow("--all-histories needs --luck");
+  }
 });
 
 test("averaging down fools the formula, and not the luck test", async () => {

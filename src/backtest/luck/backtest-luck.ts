@@ -10,6 +10,7 @@ import type { HistoryRecipe } from "../histories/other-history.ts";
 import { inParallel, type Lane, Lanes, type Workers } from "../sweep/lanes.ts";
 import { endOfData, openInputs, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
 import { type Achieved, LUCK, type Luck, luckFinding, type LuckOutcome, mostlyHolds, testLuck } from "./luck.ts";
+import type { LuckRequest } from "./luck-request.ts";
 import { withPremises } from "./premises.ts";
 
 /**
@@ -19,7 +20,7 @@ import { withPremises } from "./premises.ts";
  */
 export async function withLuck<Checked extends CheckedBacktest>(
   checked: Checked,
-  histories: number,
+  { luck: histories, allHistories = false }: LuckRequest & { readonly luck: number },
   workers: Workers,
   runs: string | undefined,
 ): Promise<Checked> {
@@ -36,7 +37,9 @@ export async function withLuck<Checked extends CheckedBacktest>(
     workers.onProgress?.(++done, histories);
     return outcome;
   };
-  const counted = await testLuck({
+  const trials =
+    runs === undefined ? undefined : { log: { runs, data: workers.inputs.sha256 }, repeated: [trialOf(record)] };
+  const luck = await testLuck({
     subject: "strategy",
     scoreName: "Sharpe ratio",
     real: achievedIn({ performance: performanceOf(record) }),
@@ -45,29 +48,33 @@ export async function withLuck<Checked extends CheckedBacktest>(
     barMs: record.barMs,
     histories,
     seed,
+    stopsEarly: !allHistories,
+    lanes: lanes.all.length,
+    withPremises: (counted) => withPremises(counted, { record, real, series, trials }),
     runAll: (recipes) => inParallel(lanes.all, recipes, runOn),
   });
-  const trials =
-    runs === undefined ? undefined : { log: { runs, data: workers.inputs.sha256 }, repeated: [trialOf(record)] };
-  const luck = withPremises(counted, { record, real, series, trials });
   const findings = [...luckFindings(luck, record.ownColumns), ...(record.findings ?? [])];
   const tables = [...(record.tables ?? []), ...luckTables(luck)];
   return { ...checked, luck, record: { ...record, findings, tables } };
 }
 
 /** Where the real result stands among those of the histories. Empty if none has a result. */
-export function luckTables({ real, outcomes, method, scoreName }: Luck): ReportTable[] {
+export function luckTables({ real, outcomes, method, scoreName, histories, stoppedShortOf }: Luck): ReportTable[] {
   const achieved = outcomes.filter((outcome) => "score" in outcome);
   if (achieved.length === 0) return [];
+  const isStopped = stoppedShortOf !== undefined;
+  // The first few histories cannot show the line that one in twenty passes.
+  const shares = { worst: 0, median: 0.5, ...(!isStopped && { "95% line": 0.95 }), best: 1 };
   const figuresOf = (name: keyof Achieved): (number | null)[] => {
     const values = achieved.flatMap((each) => each[name] ?? []);
-    return [real[name], ...[0, 0.5, 0.95, 1].map((share) => quantile(values, share))];
+    return [real[name], ...Object.values(shares).map((share) => quantile(values, share))];
   };
   const scores = [scoreName, ...figuresOf("score").map((score) => numberText(score))];
   const returns = ["Return", ...figuresOf("totalReturn").map((gain) => signed(percentText(gain)))];
-  const head = ["", "real history", "worst", "median", "95% line", "best"];
+  const head = ["", "real history", ...Object.keys(shares)];
   const rows = real.score === real.totalReturn ? [returns] : [scores, returns];
-  return [{ title: "Without an edge", remark: method, head, rows }];
+  const remark = isStopped ? `The test stopped after ${histories} of ${stoppedShortOf} histories. ${method}` : method;
+  return [{ title: "Without an edge", remark, head, rows }];
 }
 
 /** The verdict, and what the test has found out about the data. */

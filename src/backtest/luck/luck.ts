@@ -9,6 +9,8 @@ import { HISTORY_RULES, type HistoryRecipe } from "../histories/other-history.ts
 export const LUCK = "luck";
 /** A result beats luck if it is the best of every twenty. */
 const ODDS = 20;
+/** A test can stop only after a multiple of so many histories, so that the number of threads does not decide where. */
+const ROUND = 8;
 const DAYS_MIN = 30;
 const BARS_MIN = 60;
 /** Histories end at the real price only up to rounding, so returns that are this near, relative to their size, are equal. */
@@ -36,10 +38,15 @@ export interface Luck {
   readonly sentence: string;
   /** How many histories without an edge were run. */
   readonly histories: number;
+  /**
+   * Set if it stopped before so many had been run, because the rest could not change the verdict. The other fields then
+   * describe only the histories that were run.
+   */
+  readonly stoppedShortOf?: number | undefined;
   /** On how many it did as well as on the real one. It includes the failed ones. */
   readonly asGood: number;
   readonly failed: number;
-  /** `(asGood + 1) / (histories + 1)`, as the real history is one more. */
+  /** `(asGood + 1) / (histories + 1)`, as the real history is one more. A stopped test's is only a rough estimate. */
   readonly pValue: number | null;
   readonly real: Achieved;
   readonly scoreName: string;
@@ -66,20 +73,72 @@ export interface LuckTest {
   readonly barMs: number;
   readonly histories: number;
   readonly seed: number;
+  /** Whether it stops once no further history can change the verdict. `runAll` then gets a part of them at a time. */
+  readonly stopsEarly?: boolean | undefined;
+  /** How many histories `runAll` can run at once. */
+  readonly lanes?: number | undefined;
+  /** Changes a verdict whose premises fail. */
+  readonly withPremises?: ((counted: Luck) => Luck) | undefined;
   /** Gives an outcome for each history, in their order. */
   readonly runAll: (recipes: readonly HistoryRecipe[]) => Promise<readonly LuckOutcome[]>;
 }
 
 /** Counts the histories without an edge on which the same strategy or search does as well. */
 export async function testLuck(test: LuckTest): Promise<Luck> {
-  const { real, period, seed, scoreName, comparesReturns } = test;
+  const { period, seed, histories, withPremises = (counted) => counted } = test;
   const lack = lackOfHistory(period, test.barMs, DAYS_MIN);
   const recipes = Array.from({ length: test.histories }, (_, at): HistoryRecipe => {
     return { kind: "flipped", seed, number: at + 1, fromMs: period.startMs };
   });
-  const outcomes = lack === undefined ? await test.runAll(recipes) : [];
+  if (lack !== undefined)
+    return { verdict: "cannot tell", sentence: `The luck test cannot tell: ${lack}.`, ...countsOf([], test) };
+  const outcomes = test.stopsEarly === true ? await runUntilSettled(recipes, test) : await test.runAll(recipes);
+  const counts = countsOf(outcomes, test);
+  const luck = withPremises({ ...judge(counts, test), ...counts });
+  if (outcomes.length === histories) return luck;
+  const stop = `The test stopped after ${outcomes.length} of ${histories}, since the rest could not change its verdict: --all-histories runs them all.`;
+  return { ...luck, sentence: `${luck.sentence} ${stop}`, stoppedShortOf: histories };
+}
+
+/** A result that beats luck is never stopped, so its p-value is that of all histories. */
+async function runUntilSettled(recipes: readonly HistoryRecipe[], test: LuckTest): Promise<LuckOutcome[]> {
+  const { lanes = 1, withPremises = (counted) => counted } = test;
+  const standing = new Map<Verdict, Verdict>();
+  const isSettled = (outcomes: readonly LuckOutcome[]): boolean => {
+    const counts = countsOf(outcomes, test);
+    const possible = possibleVerdicts(counts, test);
+    if (possible.size === 1 && !possible.has("beats luck")) return true;
+    // Which columns Python computes anew is known only once it has done so.
+    if (counts.failed === counts.histories) return false;
+    for (const verdict of possible)
+      if (!standing.has(verdict)) standing.set(verdict, withPremises({ ...counts, verdict, sentence: "" }).verdict);
+    return [...possible].every((verdict) => standing.get(verdict) === "cannot tell");
+  };
+
+  const outcomes: LuckOutcome[] = [];
+  for (let count = ROUND; ; count += ROUND) {
+    // Where there are many threads they run ahead, but never by more than has been needed so far.
+    const ahead = Math.max(ROUND, ROUND * Math.floor(Math.min(lanes, outcomes.length) / ROUND));
+    const due = outcomes.length < count ? recipes.slice(outcomes.length, outcomes.length + ahead) : [];
+    if (due.length > 0) outcomes.push(...(await test.runAll(due)));
+    const counted = outcomes.slice(0, count);
+    if (count >= recipes.length || isSettled(counted)) return counted;
+  }
+}
+
+/** Those that the test can still come to, if each further history may do worse, do as well, or fail. */
+function possibleVerdicts({ histories, asGood, failed }: Counts, test: LuckTest): Set<Verdict> {
+  const left = test.histories - histories;
+  return new Set([
+    verdictOf({ asGood, failed }, test),
+    verdictOf({ asGood: asGood + left, failed }, test),
+    verdictOf({ asGood: asGood + left, failed: failed + left }, test),
+  ]);
+}
+
+function countsOf(outcomes: readonly LuckOutcome[], { real, scoreName, comparesReturns }: LuckTest): Counts {
   const asGood = outcomes.filter((outcome) => isAsGood(outcome, real, comparesReturns)).length;
-  const counts = {
+  return {
     histories: outcomes.length,
     asGood,
     failed: outcomes.filter((outcome) => "failure" in outcome).length,
@@ -89,8 +148,6 @@ export async function testLuck(test: LuckTest): Promise<Luck> {
     outcomes,
     method: HISTORY_RULES.flipped + (comparesReturns ? " A history with as high a return does as well too." : ""),
   };
-  if (lack === undefined) return { ...judge(counts, test.subject), ...counts };
-  return { verdict: "cannot tell", sentence: `The luck test cannot tell: ${lack}.`, ...counts };
 }
 
 /**
@@ -122,25 +179,37 @@ export function luckFinding({ verdict, sentence }: Luck): Finding {
   return { check: LUCK, severity: verdict === "beats luck" ? "passed" : "warning", sentence };
 }
 
+type Verdict = Luck["verdict"];
 type Judgement = Pick<Luck, "verdict" | "sentence">;
+type Counts = Omit<Luck, keyof Judgement>;
 
-function judge(counts: Omit<Luck, keyof Judgement>, subject: LuckTest["subject"]): Judgement {
+/** How many of so many histories may do as well. It is -1 if they are too few. */
+function allowedOf(histories: number): number {
+  return Math.floor((histories + 1) / ODDS) - 1;
+}
+
+function verdictOf({ asGood, failed }: Pick<Counts, "asGood" | "failed">, { histories, real }: LuckTest): Verdict {
+  const allowed = allowedOf(histories);
+  if (allowed < 0) return "cannot tell";
+  if ((real.totalReturn ?? 0) <= 0) return "no profit";
+  if (asGood <= allowed) return "beats luck";
+  return asGood - failed <= allowed ? "cannot tell" : "may be luck";
+}
+
+function judge(counts: Counts, test: LuckTest): Judgement {
   const { histories, asGood, failed, real, outcomes } = counts;
-  const allowed = Math.floor((histories + 1) / ODDS) - 1;
+  const allowed = allowedOf(test.histories);
+  const ofAll = histories < test.histories ? ` of ${test.histories}` : "";
+  const meanings: Record<Verdict, string> = {
+    "cannot tell":
+      allowed < 0 ? `but so few cannot tell: it takes --luck ${ODDS - 1} or more` : "but the test cannot tell",
+    "no profit": `and on the real one it made no profit (${percentText(real.totalReturn)})`,
+    "beats luck": "so luck is an unlikely explanation",
+    "may be luck": `so its result may be luck or the market's trend. To pass, ${allowed === 0 ? "none" : `at most ${allowed}`}${ofAll} may do as well`,
+  };
+  const verdict = verdictOf(counts, test);
   const firstFailure = outcomes.find((outcome) => "failure" in outcome)?.failure.split("\n")[0];
-  const found = `The same ${subject} did as well on ${asGood} of ${histories} histories without an edge`;
+  const found = `The same ${test.subject} did as well on ${asGood} of ${histories} histories without an edge`;
   const failures = failed === 0 ? "" : ` That counts ${failed} on which it failed, first with: ${firstFailure}`;
-  const saying = (verdict: Luck["verdict"], meaning: string): Judgement => ({
-    verdict,
-    sentence: `${found}${meaning}.${failures}`,
-  });
-  if (allowed < 0) return saying("cannot tell", `, but so few cannot tell: it takes --luck ${ODDS - 1} or more`);
-  if ((real.totalReturn ?? 0) <= 0)
-    return saying("no profit", `, and on the real one it made no profit (${percentText(real.totalReturn)})`);
-  if (asGood <= allowed) return saying("beats luck", ", so luck is an unlikely explanation");
-  if (asGood - failed <= allowed) return saying("cannot tell", ", but the test cannot tell");
-  return saying(
-    "may be luck",
-    `, so its result may be luck or the market's trend. To pass, ${allowed === 0 ? "none" : `at most ${allowed}`} may do as well`,
-  );
+  return { verdict, sentence: `${found}, ${meanings[verdict]}.${failures}` };
 }

@@ -79,7 +79,10 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
     onDecision: advice?.onDecision,
   });
   const real = (await advice?.compared(alone)) ?? alone;
-  const checked = luck === undefined ? real : await withLuck(real, luck, workersFor({ file, inputs, settings }), runs);
+  const checked =
+    luck === undefined
+      ? real
+      : await withLuck(real, { ...options, luck }, workersFor({ file, inputs, settings }), runs);
   const stored =
     runs === undefined || file === undefined
       ? undefined

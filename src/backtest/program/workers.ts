@@ -12,6 +12,7 @@ import { answerWarmUp } from "../sweep/warm-up-tasks.ts";
 export const CONFIRM_COST = "confirmCost: true";
 export const LUCK_SHAPE: Record<keyof LuckRequest, z.ZodType> = {
   luck: z.int().min(1).max(HISTORIES_MAX),
+  allHistories: z.boolean(),
   confirmCost: z.boolean(),
 };
 

@@ -98,7 +98,7 @@ async function walkForwardOf(
 }
 
 /** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
-async function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
+function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
   const { plan, objective, start, best } = sweep;
   const real = openInputs(plan.inputs);
   const total = histories * sweep.runs;
@@ -114,8 +114,10 @@ async function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): 
   const runOn = (recipe: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> =>
     series?.runOn(real, recipe, (history) => searchOn(history, own)) ?? searchOn(recipe, own);
   // A thread that stays with one history makes it, and its indicators, only once.
-  const teams = [...Map.groupBy(lanes, (_, at) => at % histories).values()];
-  const counted = await testLuck({
+  const teamsFor = (count: number): Lane[][] => [...Map.groupBy(lanes, (_, at) => at % count).values()];
+  const log = { runs: plan.runs, data: plan.inputs.sha256 };
+  const repeated = sweep.variants.map(({ runs }) => runs[0].trial);
+  return testLuck({
     subject: sweep.walkForward === undefined ? "search" : "walk-forward",
     scoreName: sweep.walkForward === undefined ? `best ${SCORE_NAMES[objective]}` : "out-of-sample Sharpe ratio",
     real: achievedBy(sweep.variants[0], sweep.walkForward),
@@ -124,11 +126,11 @@ async function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): 
     barMs: best.barMs,
     histories,
     seed: plan.inputs.settings.seed,
-    runAll: (recipes) => inParallel(teams, recipes, runOn),
+    stopsEarly: plan.allHistories !== true,
+    lanes: lanes.length / sweep.runs,
+    withPremises: (counted) => withPremises(counted, { record: best, real, series, trials: { log, repeated } }),
+    runAll: (recipes) => inParallel(teamsFor(recipes.length), recipes, runOn),
   });
-  const log = { runs: plan.runs, data: plan.inputs.sha256 };
-  const repeated = sweep.variants.map(({ runs }) => runs[0].trial);
-  return withPremises(counted, { record: best, real, series, trials: { log, repeated } });
 }
 
 /** A walk-forward is judged by what it has traded out of sample. */

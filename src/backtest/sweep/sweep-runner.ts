@@ -34,6 +34,8 @@ export interface SweepPlan extends Workers {
   readonly walkForward?: Windows | undefined;
   /** On how many histories without an edge the search is repeated. */
   readonly luck?: number | undefined;
+  /** Whether that goes on once the verdict is certain. */
+  readonly allHistories?: boolean | undefined;
   /** The runs folder, which holds the cache. */
   readonly runs: string;
   /** False runs everything again, and renews the cache. */
@@ -157,8 +159,9 @@ export class SweepRunner {
     const found = await findCommonStart(search);
     const warmsUpAnew = this.start?.fromMs !== found?.fromMs;
     this.start = found;
+    if (!warmsUpAnew) return;
     // Probes stand for the runs that `#align` would drop.
-    for (; warmsUpAnew && this.start !== undefined && this.#alignmentsLeft > 0; this.#alignmentsLeft--) {
+    for (; this.start !== undefined && this.#alignmentsLeft > 0; this.#alignmentsLeft--) {
       const next = await nextStart(this.start, search);
       if (next === undefined || next === this.start) return;
       this.start = next;

@@ -25,7 +25,8 @@ export async function answerWarmUp(
   try {
     const { create: agent } = await load();
     try {
-      if ("startOf" in task) return probeStart({ ...beginVariant({ parameters: task.startOf, seed, fromMs }, shared), agent });
+      if ("startOf" in task)
+        return probeStart({ ...beginVariant({ parameters: task.startOf, seed, fromMs }, shared), agent });
       const needs = task.needsOf.map((parameters) =>
         declaredNeeds({ ...beginVariant({ parameters, seed }, shared), agent }),
       );

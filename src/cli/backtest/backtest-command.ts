@@ -170,7 +170,7 @@ export async function backtestCommand(
       const { withWorkers } = await import("./with-workers.ts");
       const job = { sources, inputs, settings, bar };
       checked = await unlessInterrupted(checked, ctrlC, () =>
-        withWorkers(job, options, (workers) => withLuck(checked, luck, workers, options.runs)),
+        withWorkers(job, options, (workers) => withLuck(checked, { ...options, luck }, workers, options.runs)),
       );
       results = complete();
     }

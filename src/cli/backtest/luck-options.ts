@@ -13,6 +13,7 @@ export function addLuckFlags(command: Command, subject: string): Command {
   );
   return command
     .option("--luck <count>", text, historyCount)
+    .option("--all-histories", "run every history of --luck, also once the rest cannot change the verdict")
     .addOption(seriesFile.hideHelp())
     .addOption(confirmCostOption());
 }

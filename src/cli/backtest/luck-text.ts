@@ -7,10 +7,11 @@ import { wrap } from "../../runs/report/results/results-text.ts";
 /** The verdict was asked for, so it gets a paragraph of its own, also if it is good. */
 export function luckLines(luck: Luck | undefined, { findings }: Results): string {
   if (luck === undefined) return "";
-  const { sentence, scoreName, real, outcomes } = luck;
+  const { sentence, scoreName, real, outcomes, stoppedShortOf } = luck;
   const scores = outcomes.flatMap((outcome) => ("score" in outcome ? (outcome.score ?? []) : []));
   const text = real.score === real.totalReturn ? percentText : numberText;
-  const figures = `Its ${scoreName} is ${text(real.score)}, and their median is ${text(quantile(scores, 0.5))}.`;
+  const median = stoppedShortOf === undefined ? "their median" : `the median of those ${outcomes.length}`;
+  const figures = `Its ${scoreName} is ${text(real.score)}, and ${median} is ${text(quantile(scores, 0.5))}.`;
   const caveats = findings.filter((each) => each.check === LUCK && each.sentence !== sentence);
   const sentences = [
     `Luck: ${sentence}`,

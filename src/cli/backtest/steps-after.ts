@@ -15,7 +15,7 @@ import { isKnownExchange } from "../../data/venue-files.ts";
 import { rateText } from "../../backtest/instruments/describe-instruments.ts";
 
 /** The options of `backtest` that `stress` does not have. */
-const BACKTEST_ONLY = /^--(?:dashboard|port|compare|against|luck|check|no-check|no-cache)(?:=|$)/;
+const BACKTEST_ONLY = /^--(?:dashboard|port|compare|against|luck|all-histories|check|no-check|no-cache)(?:=|$)/;
 
 export interface Tested {
   readonly record: BacktestRecord;

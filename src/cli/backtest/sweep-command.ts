@@ -40,6 +40,7 @@ const SEARCH_OPTIONS = [
   "--workers",
   "--luck",
 ];
+const SEARCH_SWITCHES = new Set(["--no-cache", "--all-histories"]);
 
 export interface SweepCommandOptions
   extends
@@ -109,7 +110,7 @@ export async function sweepCommand(
 function backtestOfBest({ variants, start }: JudgedSweep, args: readonly string[]): string {
   const dropped = new Set(start === undefined ? SEARCH_OPTIONS : [...SEARCH_OPTIONS, "--from"]);
   const kept = args.filter(
-    (arg, at) => arg !== "--no-cache" && !dropped.has(arg.split("=")[0]) && !dropped.has(args[at - 1]),
+    (arg, at) => !SEARCH_SWITCHES.has(arg) && !dropped.has(arg.split("=")[0]) && !dropped.has(args[at - 1]),
   );
   const parameters = Object.entries(variants[0].parameters).flatMap(([name, value]) => ["--set", `${name}=${value}`]);
   const period = start === undefined ? [] : ["--from", start.from];

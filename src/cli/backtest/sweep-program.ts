@@ -43,7 +43,7 @@ const SCENARIO_OPTIONS = new Set([
   "--json",
   "--quiet",
 ]);
-const SEARCH_OPTIONS = new Set(["--search", "--trials", "--objective", "--walk-forward", "--luck"]);
+const SEARCH_OPTIONS = new Set(["--search", "--trials", "--objective", "--walk-forward", "--luck", "--all-histories"]);
 
 export function addSweepCommand(command: Command, exitWith: (code: number) => void): void {
   command

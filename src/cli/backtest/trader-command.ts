@@ -13,6 +13,7 @@ import {
   reportedSwarm,
 } from "../../backtest/trader/trader-report.ts";
 import { checkCandles } from "../../backtest/histories/other-history.ts";
+import { checkAllHistories } from "../../backtest/luck/luck-request.ts";
 import { withLuck } from "../../backtest/luck/backtest-luck.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
@@ -47,6 +48,7 @@ export async function traderCommand(
   const { plan, traders } = await openTraders(file, options);
   const { sources, inputs, settings, entrants, usdMax, tokensMax } = plan;
   const { luck, dryRun: isDry = false } = options;
+  checkAllHistories(options);
   if (luck !== undefined) {
     checkCandles([inputs.bars, ...inputs.others], "the luck test");
     traders.checkCostConfirmed(luck + 1, options);
@@ -63,7 +65,7 @@ export async function traderCommand(
 
   const { runs, stop } = await traders.finish();
   if (luck !== undefined && stop === undefined)
-    runs[0] = await traders.lend((workers) => withLuck(runs[0], luck, workers, options.runs));
+    runs[0] = await traders.lend((workers) => withLuck(runs[0], { ...options, luck }, workers, options.runs));
   const store = (at: number, tables: readonly ReportTable[]): ReturnType<typeof storeTrader> & { summary: object } => {
     const storing = { runs: options.runs, started, command: commandLine(args), sources, inputs, settings };
     if (code !== undefined) {
