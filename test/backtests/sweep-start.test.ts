@@ -77,7 +77,13 @@ describe("a sweep plays at most 1.25 times the candles of its rows' backtests, f
     const swept = await counted(() => sweep({ ...COMMON, ...options }));
     const { data = COMMON.data, seeds = 1, luck = 0 } = options;
     const run = (own: object, from?: string) =>
-      backtest({ ...COMMON, data, parameters: { ...options.parameters, ...own }, ...(from !== undefined && { from }), check: false });
+      backtest({
+        ...COMMON,
+        data,
+        parameters: { ...options.parameters, ...own },
+        ...(from !== undefined && { from }),
+        check: false,
+      });
 
     const starts = [];
     for (const { parameters } of swept.variants) starts.push(Date.parse((await run(parameters)).from));

@@ -48,10 +48,14 @@ test("a backtest and a sweep print their luck, and the backtest replays", async 
   expect((await run(`backtest dip.ts ${ONE} --luck 19`)).stdout).toMatch(
     /Luck: The same strategy did as well on \d+ of 8 [^]*stopped\safter\s8\sof\s19[^]*median\sof\sthose\s8/,
   );
-  expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toMatch(/Without an edge.*stopped after 8 of 19/s);
+  expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toMatch(
+    /Without an edge.*stopped after 8 of 19/s,
+  );
   expect((await run("replay runs/latest")).code).toBe(0);
   const search = `sweep dip.ts ${ONE} --vary oversold=30,35 --luck 19`;
-  expect((await run(`${search} --all-histories`)).stdout).toMatch(/search did as well on \d+ of 19[^]*best: (?!.*--all)/);
+  expect((await run(`${search} --all-histories`)).stdout).toMatch(
+    /search did as well on \d+ of 19[^]*best: (?!.*--all)/,
+  );
   expect((await json(search))["luck"]).toEqual((await json(`${search} --no-cache --workers 1`))["luck"]);
 });
 
