@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
+import type { Progress } from "../../src/agents/strategy/remote/remote-protocol.ts";
 import { StrategyProxy } from "../../src/agents/strategy/remote/strategy-proxy.ts";
 import { OrderTape } from "../../src/backtest/order-tape.ts";
 import { type BacktestOptions, runBacktest } from "../../src/backtest/run-backtest.ts";
@@ -94,10 +95,12 @@ test.for<[string, Partial<BacktestOptions>]>([
   const random = RandomStream.named(1, "closes", "funding");
   const [bars, ...others] = marketsOf(20, { rows: 200, isRagged: true });
   const agent = strategyWith(`reader ${name}`, "", [
-    "def __init__(self): self.rsi = self.indicators.rsi(5)",
+    "seen = 0",
+    "def __init__(self): self.rsi = self.indicators.rsi(9 if self.market.symbol < 'S2' else 5)",
     `def on_bar(self, bar):
         held, mean = self.holding(bar.market), sum(each.close for each in self.history(bar.market, 1))
-        self.plot("seen", self.equity + self.cash + mean)
+        self.seen += self.equity + self.cash + mean
+        self.plot("seen", self.seen)
         if held.qty == 0 and self.rsi.crossed_below(15): self.buy(bar.market, qty=1)
         elif held.qty > 0 and self.rsi > 85: self.close(bar.market)`,
   ]);
@@ -111,12 +114,15 @@ test.for<[string, Partial<BacktestOptions>]>([
   };
   const asked = vi.spyOn(AwaitedPython.prototype, "ask");
   const packed = outcomeOf(options);
-  const countOf = (wanted: string) => asked.mock.calls.filter(([{ kind }]) => kind === wanted).length;
+  const requests = asked.mock.calls.filter(([{ kind }]) => kind === "turns");
+  const calls = asked.mock.results.flatMap(({ value }) => (value as Progress).call?.[0] ?? []);
+  const countOf = (wanted: string) => calls.filter((name) => name === wanted).length;
   const { counts, curve } = packed.record;
-  expect(counts.orders).toBeGreaterThan(10);
-  expect(countOf("turns")).toBeLessThan(curve.timeMs.length + 2 * 20);
-  // Each copy fetches its history and its holding once.
-  expect(countOf("result")).toBeLessThanOrEqual(counts.orders + 2 * 20);
+  expect(counts.orders).toBeGreaterThan(5);
+  expect(requests.length).toBeLessThan(curve.timeMs.length + 2 * 20);
+  expect(calls.length).toBe(counts.orders + countOf("history") + countOf("holding") + countOf("series"));
+  // Each copy fetches its history and its holding once, and may ask whether its first value is a crossing.
+  expect(Math.max(countOf("history"), countOf("holding"), countOf("series"))).toBeLessThanOrEqual(20);
   expect(packed).toEqual(plainOutcomeOf(options));
 });
 

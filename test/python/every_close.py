@@ -57,7 +57,7 @@ class EveryClose:
         dice = self.dice
         order = dice.choice((self.buy, self.sell))
         equity = f"{self.size * dice.choice((20, 60, 95)):.0f}%"
-        match dice.choice(("plain", "exits", "limit", "atClose", "close", "cancel", "tiny", "timer")):
+        match dice.choice(("plain", "exits", "limit", "atClose", "close", "cancel", "tiny", "replace", "timer")):
             case "plain":
                 order(market, equity=equity, tag=f"at {bar.close_ms}")
             case "exits":
@@ -72,5 +72,8 @@ class EveryClose:
                 self.cancel_all(market)
             case "tiny":
                 order(market, value=1e-9)
+            case "replace":
+                order_id = order(market, equity=equity, trigger_price=bar.close * dice.uniform(0.9, 1.1))
+                self.replace(market, order_id, price=bar.close, qty=1)
             case "timer" if "on_timer" in vars(type(self)):
-                self.set_timer(dice.choice(("1ms", "2h", "2d")), 7)
+                self.set_timer(dice.choice(("0ms", "2h", "2d")), 7)
