@@ -58,7 +58,6 @@ export class FairStart {
   #startWith(bar: Bar | undefined): void {
     const stage = this.#stage;
     const { recorder, benchmark, interest } = stage;
-    this.#portfolio?.endRound();
     for (const { host } of this.#sleeves) host.port.onWarm = undefined;
     this.isWaiting = false;
     const fromMs = Math.max(stage.startMs, bar === undefined ? -Infinity : this.#earliestOpening(bar));

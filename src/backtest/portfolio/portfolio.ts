@@ -90,11 +90,6 @@ export class Portfolio {
     return this.#account;
   }
 
-  /** Something is about to change that the copies which wait for their turns must not see. */
-  endRound(): void {
-    this.#round?.play();
-  }
-
   /** The record has started anew, after a warm-up. */
   onStart(): void {
     const { interest, recorder } = this.#stage;
@@ -358,7 +353,7 @@ export class Portfolio {
     const [{ closeMs }] = bars;
     // The first agent of a close has traded for all, and to search them again for each would take quadratic time.
     if (closeMs === this.#calledMs) return;
-    this.endRound();
+    this.#round?.play();
     this.#calledMs = closeMs;
     const closed = new Set(bars.map(({ market }) => market));
     const due = holdings.filter(
