@@ -1,33 +1,10 @@
 import { assert } from "../../../core/assert.ts";
 import type { Bar } from "../../bar.ts";
-import type { HostedAgent } from "../../hosted-agent.ts";
-import type { Market } from "../../market.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
-import type { RunningStrategy } from "../running-strategy.ts";
 import { valuesOf } from "./coming-series.ts";
-import { type Loaded, type Made, type RemoteRequest, TALK_HANDLERS } from "./remote-protocol.ts";
-import type { RemoteSeries } from "./remote-series.ts";
+import type { PackedParts } from "./packed-parts.ts";
+import { type RemoteRequest, TALK_HANDLERS } from "./remote-protocol.ts";
 import { Stretches } from "./stretches.ts";
-import type { TurnQueue } from "./turn-queue.ts";
-
-/** What the strategies in one process share in a backtest. */
-export interface SharedProcess {
-  readonly turns: TurnQueue;
-  /** Whether only one of them has started. Several take turns at each close, and may share a module's variables. */
-  isAlone(): boolean;
-}
-
-export interface PackedParts {
-  readonly process: SharedProcess;
-  readonly agent: HostedAgent;
-  readonly strategy: RunningStrategy;
-  readonly loaded: Loaded;
-  readonly made: Made;
-  readonly places: ReadonlyMap<Market, number>;
-  readonly series: RemoteSeries;
-  /** Called for each turn that is packed from the present. @returns the state as JSON, if the other side lacks it */
-  readonly onPacked: () => string | undefined;
-}
 
 /**
  * Makes turns of one strategy's closes in a backtest. A strategy that is alone sends a stretch of later turns along.

@@ -10,7 +10,8 @@ import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
 import { RemoteTalk } from "./remote-talk.ts";
-import { PackedCloses, type SharedProcess } from "./packed-closes.ts";
+import { PackedCloses } from "./packed-closes.ts";
+import type { SharedProcess } from "./packed-parts.ts";
 import { spansVenues } from "../../find-markets.ts";
 import { fullName } from "../../market-name.ts";
 import { INNER } from "../../guard/checked-strategy.ts";

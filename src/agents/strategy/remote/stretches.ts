@@ -6,7 +6,7 @@ import type { Market } from "../../market.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
 import { type AccountView, comingAccounts, isSameAccount } from "./coming-account.ts";
 import { type ComingBar, ComingSeries, isAsItCame, valuesOf } from "./coming-series.ts";
-import type { PackedParts } from "./packed-closes.ts";
+import type { PackedParts } from "./packed-parts.ts";
 
 /** Longer ones save no more time. */
 const BARS_MAX = 256;
