@@ -1,7 +1,7 @@
 import type { Colocation } from "../kernel/colocated-link.ts";
 import { ColocatedLink } from "../kernel/colocated-link.ts";
 import type { Link } from "../kernel/link.ts";
-import { groupsOf, venueNameOf } from "./scenario/groups.ts";
+import { groupsOf, venueNameOf, groupNameOf } from "./scenario/groups.ts";
 import type { Scenario } from "./scenario/schema.ts";
 
 /** Which agents stand right beside which venue. Those of a group are called `group-1`, `group-2` and so on. */
@@ -19,5 +19,5 @@ export function colocations(scenario: Scenario): ReadonlyMap<string, Colocation>
 export function withColocations(scenario: Scenario, link: Link): Link {
   const byGroup = colocations(scenario);
   if (byGroup.size === 0) return link;
-  return new ColocatedLink(link, (name) => byGroup.get(name.replace(/-\d+$/, "")));
+  return new ColocatedLink(link, (name) => byGroup.get(groupNameOf(name)));
 }

@@ -4,7 +4,7 @@ import { type Nanos, NS_PER_MICROSECOND } from "../core/units.ts";
 import { Kernel } from "../kernel/kernel.ts";
 import { Network } from "../network/network.ts";
 import { createLink, placeNames } from "./network.ts";
-import { groupsOf } from "./scenario/groups.ts";
+import { groupsOf, groupNameOf } from "./scenario/groups.ts";
 import type { Scenario } from "./scenario/schema.ts";
 
 /** A time within which a built-in kind of agent must hear from its partners. */
@@ -126,7 +126,7 @@ class Distances {
   #samplesOf(name: string): string[] {
     const members = this.#directory.members(name);
     if (this.#scenario.network.kind === "line") return members;
-    const keyOf = (agent: string): string => `${agent.replace(/-\d+$/, "")} ${this.#placeOf?.(this.#hostOf(agent))}`;
+    const keyOf = (agent: string): string => `${groupNameOf(agent)} ${this.#placeOf?.(this.#hostOf(agent))}`;
     return [...Map.groupBy(members, keyOf).values()].flatMap((alike) => alike.slice(0, 2));
   }
 

@@ -6,6 +6,7 @@ import { createNetwork } from "./routed-network.ts";
 import { LEDGER_NAME } from "./scenario/ledger-schema.ts";
 import type { RoutedSection } from "./scenario/network-schema.ts";
 import type { Scenario } from "./scenario/schema.ts";
+import { groupNameOf } from "./scenario/groups.ts";
 
 /** The link that a scenario asks for, or the network. */
 export function createLink(scenario: Scenario): Link | Network {
@@ -35,7 +36,7 @@ export function placeNames(scenario: Scenario, routed: Network | undefined): ((a
   const { network } = scenario;
   if (network.kind !== "matrix") return undefined;
   const [placeOf, colocated] = [matrixPlaces(scenario, network), colocations(scenario)];
-  return (actor) => network.places[placeOf(colocated.get(actor.replace(/-\d+$/, ""))?.beside ?? actor)];
+  return (actor) => network.places[placeOf(colocated.get(groupNameOf(actor))?.beside ?? actor)];
 }
 
 function matrixPlaces(
@@ -52,7 +53,7 @@ function matrixPlaces(
   }
   // An agent is placed by its own name, or by its group's: `maker-17` belongs to `maker`.
   return (name) => {
-    const place = at.get(name) ?? at.get(name.replace(/-\d+$/, ""));
+    const place = at.get(name) ?? at.get(groupNameOf(name));
     return place === undefined ? 0 : network.places.indexOf(place);
   };
 }

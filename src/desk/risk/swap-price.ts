@@ -4,6 +4,7 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import { type Reference, midHalfTicks } from "../model/reference.ts";
 import { reachAt } from "../model/right-of-way.ts";
+import { largestThatFits } from "../../core/largest-that-fits.ts";
 
 export interface Swap {
   readonly lots: Lots;
@@ -34,16 +35,11 @@ export function largestSwap(
   reference: Reference,
   { side, lots, worstTicks }: { readonly side: Side; readonly lots: Lots; readonly worstTicks?: Ticks },
 ): Swap | undefined {
-  let largest: Swap | undefined;
-  let tooManyLots = lots + 1;
-  for (let triedLots = lots; triedLots > (largest?.lots ?? 0);) {
+  return largestThatFits(lots, (triedLots) => {
     const averageTicks = averageTicksOf(reference, side, triedLots);
     const fits = averageTicks !== undefined && reachAt(side, averageTicks) <= reachAt(side, worstTicks);
-    if (fits) largest = { lots: triedLots, averageTicks };
-    else tooManyLots = triedLots;
-    triedLots = Math.floor(((largest?.lots ?? 0) + tooManyLots) / 2);
-  }
-  return largest;
+    return fits ? { lots: triedLots, averageTicks } : undefined;
+  });
 }
 
 /** The worst price that lies no further than this from a swap's average. */

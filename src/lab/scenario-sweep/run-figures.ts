@@ -4,6 +4,7 @@ import { sum } from "../../core/statistics/descriptive.ts";
 import type { Summary } from "../../runs/summary/summary.ts";
 import { neverAnswered } from "../../trading/decision-log.ts";
 import { type MarketNaming, type Measures, measuresOf } from "../compare/measures.ts";
+import { groupNameOf } from "../../world/scenario/groups.ts";
 
 export interface VariantTask {
   /** The changes of the scenario, each as `path=value`. */
@@ -104,7 +105,7 @@ function groupProfits({ groups, desks }: Summary): GroupProfit[] {
 }
 
 function groupOf(agent: { readonly name: string }): string {
-  return agent.name.replace(/-\d+$/, "");
+  return groupNameOf(agent.name);
 }
 
 function notesOf({ setAside = [], expectations, lookAhead, desks }: Summary): string[] {

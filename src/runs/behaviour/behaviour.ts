@@ -5,6 +5,7 @@ import type { Profile, Style } from "./profile.ts";
 import { Tally } from "./profile.ts";
 import type { Reaction } from "./reactions.ts";
 import { entryOf, Reactions } from "./reactions.ts";
+import { groupNameOf } from "../../world/scenario/groups.ts";
 
 export interface SeenFill {
   readonly agent: string;
@@ -119,7 +120,7 @@ export class Behaviour {
   }
 
   #addTrader(agent: string): Trader {
-    const group = agent.replace(/-\d+$/, "");
+    const group = groupNameOf(agent);
     const trader = { agent, group, tally: new Tally(), holdings: new Map(), lastTake: undefined, hasChanged: false };
     this.#traders.set(agent, trader);
     return trader;

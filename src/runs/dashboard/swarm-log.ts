@@ -1,7 +1,7 @@
 import { COALITION_FIGURES } from "../../agents/swarm/coalition/coalition-member.ts";
 import type { PeerRouter, SwarmWitness } from "../../agents/swarm/peers/peer-router.ts";
 import type { Kernel } from "../../kernel/kernel.ts";
-import { groupsOf } from "../../world/scenario/groups.ts";
+import { groupsOf, groupNameOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { shortened } from "./content-text.ts";
 import type { Draft } from "./history-tables.ts";
@@ -48,7 +48,7 @@ export class SwarmLog implements SwarmWitness {
   }
 
   onTold(message: Parameters<SwarmWitness["onTold"]>[0]): void {
-    const speaker = this.#speakers.get(message.from.replace(/-\d+$/, ""));
+    const speaker = this.#speakers.get(groupNameOf(message.from));
     this.#add(message, () => messageSentence(message, speaker));
   }
 

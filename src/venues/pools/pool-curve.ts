@@ -11,6 +11,7 @@ import { INT32_MAX } from "../../core/units.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import type { Listed } from "../../model/listing.ts";
 import { Side } from "../../model/side.ts";
+import { largestThatFits } from "../../core/largest-that-fits.ts";
 
 /** Levels on each side. Each is twice the size of the one before, and together they are half the liquidity. */
 const LEVELS = 12;
@@ -117,15 +118,11 @@ export class PoolCurve {
     pools: readonly Pool[],
     { side, qtyLots }: Trade,
   ): { readonly qtyLots: Lots; readonly tickLots: number } {
-    let largest = { qtyLots: 0, tickLots: 0 };
-    let tooManyLots = qtyLots + 1;
-    for (let triedLots = qtyLots; triedLots > largest.qtyLots;) {
+    const largest = largestThatFits(qtyLots, (triedLots) => {
       const quote = this.quote(pools, { side, qtyLots: triedLots });
-      if (quote === undefined) tooManyLots = triedLots;
-      else largest = { qtyLots: triedLots, tickLots: quote.tickLots };
-      triedLots = Math.floor((largest.qtyLots + tooManyLots) / 2);
-    }
-    return largest;
+      return quote && { qtyLots: triedLots, tickLots: quote.tickLots };
+    });
+    return largest ?? { qtyLots: 0, tickLots: 0 };
   }
 
   /** The price without the fee, not rounded. */

@@ -50,3 +50,8 @@ export function venueNameOf({ venues }: Scenario, { venue, symbol }: GroupSpec):
 export function agentNamesOf({ name, count }: Pick<GroupSpec, "name" | "count">): string[] {
   return Array.from({ length: count }, (_, index) => agentNameOf(name, index + 1));
 }
+
+/** The reverse of `agentNameOf`. The name of any other actor stays as it is. */
+export function groupNameOf(actor: string): string {
+  return actor.replace(/-\d+$/, "");
+}
