@@ -63,7 +63,7 @@ function plainOutcomeOf(options: BacktestOptions) {
     this: StrategyProxy,
     ...given
   ) {
-    this.process = undefined;
+    this.shared = undefined;
     return handlers.apply(this, given);
   });
   const outcome = outcomeOf({ ...options, staysAwake: true });

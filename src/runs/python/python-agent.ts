@@ -27,7 +27,7 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
     const made = python.ask(makeRequest(setup)) as Made;
     isTalker = onlyTalks(loaded, made);
     const proxy = new StrategyProxy(setup, loaded, made);
-    proxy.process = { turns, isAlone: () => started.size === 1 };
+    proxy.shared = { turns, isAlone: () => started.size === 1 };
     return proxy.handlers(loaded, (agent, first) => {
       if (first["name"] === "start") started.add(proxy);
       let request: RemoteRequest | undefined = first;

@@ -28,14 +28,14 @@ class Histories:
         self.followed: dict[int, _Followed] = {}
         """By the places of their markets."""
 
-    def on_turn(self) -> None:
+    def on_turn(self, bars: list[Bar]) -> None:
         """Add its bars. A history that has changed in any other way is fetched again."""
         turn = self._turn
         for place, known in list(self.followed.items()):
             index = turn.index_of(place)
             if index is None:
                 continue
-            bar = turn.bars[index]
+            bar = bars[index]
             known.revision += 1
             if known.revision != turn.revision_of(index) or bar.adjustment is not None:
                 del self.followed[place]

@@ -89,7 +89,7 @@ class Link:
         turn.has_orders = event["hasOrders"]
         turn.equity = number(event["equity"])
         turn.cash = number(event["cash"])
-        turn.bars = []
+        turn.bar_count = 0
         if event["name"] == "start":
             self.indicators._start(event["event"]["lines"])
         self.indicators._update(event["indicators"])
@@ -101,17 +101,16 @@ class Link:
         self._event, self.plots = _PACKED, []
         self._has_commanded = self.ends_turns = False
         turn = self._turn
-        turn.read(numbers, at, note)
+        bars = turn.read(numbers, at, note)
         indicators = self.indicators
         indicators._numbers = numbers
         indicators._first = turn.series_at
         indicators._knows_new_rows = True
         if self._histories.followed:
-            self._histories.on_turn()
+            self._histories.on_turn(bars)
         if note is not None and "state" in note:
             self._take_state(note["state"])
-        # The strategy may sort or empty its list.
-        return turn.bars.copy(), turn.series_at + indicators._width
+        return bars, turn.series_at + indicators._width
 
     def _take_state(self, text: str) -> None:
         self._state_text = text

@@ -91,9 +91,8 @@ def _play(made: list[Strategy], request: Any, pipe: Pipe) -> dict[str, object]:
 
 
 def _hand_over(strategy: Strategy, bars: list[Bar]) -> None:
-    on_bar = strategy.on_bar
     # To call the empty one for each market would take longer than to make the bars.
-    if len(bars) == 1 or getattr(on_bar, "__func__", None) is not Strategy.on_bar:
+    if len(bars) == 1 or getattr(strategy.on_bar, "__func__", None) is not Strategy.on_bar:
         for bar in bars:
             strategy.on_bar(bar)
     strategy.on_bars(bars)

@@ -27,8 +27,8 @@ class Turn:
         self.has_orders = False
         self.equity = math.nan
         self.cash = math.nan
-        self.bars: list[Bar] = []
-        """Empty unless it was packed."""
+        self.bar_count = 0
+        """0 unless it was packed."""
         self.series_at = 0
         self._markets = markets
         self._numbers: list[float] = []
@@ -38,13 +38,13 @@ class Turn:
         self._indexes: dict[float, int] | None = None
         """Of the bars, by the places of their markets."""
 
-    def read(self, numbers: list[float], at: int, note: Any) -> None:
-        """Take the turn that begins there."""
+    def read(self, numbers: list[float], at: int, note: Any) -> list[Bar]:
+        """Take the turn that begins there, and return its bars."""
         first = at + _HEAD_WIDTH
         _, is_warming_up, has_orders, self.equity, self.cash, bar_count, has_holdings = numbers[at:first]
         self.is_warming_up = is_warming_up > 0
         self.has_orders = has_orders > 0
-        count = int(bar_count)
+        count = self.bar_count = int(bar_count)
         end = first + count * _BAR_WIDTH
         self._numbers = numbers
         self._note = note
@@ -52,18 +52,19 @@ class Turn:
         self._bars_at = first
         self._holdings_at = end
         self.series_at = end + count * _HOLDING_WIDTH if has_holdings else end
-        self.bars = [self._bar_at(first)] if count == 1 else self._many_bars()
+        bars = [self._bar_at(first)] if count == 1 else self._many_bars()
         if note is not None and "adjustments" in note:
-            self._add_adjustments(note["adjustments"])
+            self._add_adjustments(bars, note["adjustments"])
+        return bars
 
     def index_of(self, place: int) -> int | None:
         """Where a market's bar is among those of the turn."""
-        if len(self.bars) == 1:
+        if self.bar_count == 1:
             return 0 if self._numbers[self._bars_at] == place else None
-        if not self.bars:
+        if self.bar_count == 0:
             return None
         if self._indexes is None:
-            self._indexes = dict(zip(self._column(0), range(len(self.bars)), strict=True))
+            self._indexes = dict(zip(self._column(0), range(self.bar_count), strict=True))
         return self._indexes.get(place)
 
     def revision_of(self, index: int) -> float:
@@ -115,12 +116,12 @@ class Turn:
     def _column(self, offset: int) -> list[float]:
         return self._numbers[self._bars_at + offset : self._holdings_at : _BAR_WIDTH]
 
-    def _add_adjustments(self, adjustments: dict[str, Any]) -> None:
+    def _add_adjustments(self, bars: list[Bar], adjustments: dict[str, Any]) -> None:
         for index, place in enumerate(self._column(0)):
             if given := adjustments.get(str(int(place))):
-                plain = self.bars[index]
-                self.bars[index] = plain._replace(adjustment=Adjustment(*(given[name] for name in Adjustment._fields)))
-                vars(self.bars[index]).update(vars(plain))
+                plain = bars[index]
+                bars[index] = plain._replace(adjustment=Adjustment(*(given[name] for name in Adjustment._fields)))
+                vars(bars[index]).update(vars(plain))
 
 
 def _as_in_json(value: float) -> Any:

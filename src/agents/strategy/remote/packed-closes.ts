@@ -36,23 +36,22 @@ export class PackedCloses {
 
   /** @returns the request that begins the handler of these bars */
   request(bars: readonly Bar[]): RemoteRequest {
-    const { process } = this.#parts;
+    const { turns } = this.#parts;
     if (this.#isAnnounced) {
       this.#isAnnounced = false;
     } else if (this.#stretches?.isRunning === true) {
       this.#stretches.play(bars[0]);
     } else {
-      assert(!process.turns.isAhead, "the other side plays the turns in the engine's order");
+      assert(!turns.isAhead, "the other side plays the turns in the engine's order");
       this.#pack(bars);
       this.#stretches?.begin(bars[0]);
     }
-    return process.turns.take();
+    return turns.take();
   }
 
   /** After each call of the other side. @returns whether that must stop after its present turn */
   afterCall(name: string): boolean {
-    const { process, strategy } = this.#parts;
-    const { turns } = process;
+    const { turns, strategy } = this.#parts;
     if (name === "holding") this.#readsHoldings = true;
     if (this.#stretches?.endIfOrdered() === true) {
       turns.clear();
@@ -74,8 +73,7 @@ export class PackedCloses {
   }
 
   #pack(bars: readonly Bar[]): void {
-    const { process, agent, strategy, made, places, onPacked } = this.#parts;
-    const { turns } = process;
+    const { turns, agent, strategy, made, places, onPacked } = this.#parts;
     const head = {
       instance: made.instance,
       isWarmingUp: strategy.isWarmingUp,

@@ -9,12 +9,11 @@ import type { TurnQueue } from "./turn-queue.ts";
 export interface SharedProcess {
   readonly turns: TurnQueue;
   /** Whether only one of them has started. Several take turns at each close, and may share a module's variables. */
-  isAlone(): boolean;
+  readonly isAlone: () => boolean;
 }
 
 /** What the turns of one strategy are packed from. */
-export interface PackedParts {
-  readonly process: SharedProcess;
+export interface PackedParts extends SharedProcess {
   readonly agent: HostedAgent;
   readonly strategy: RunningStrategy;
   readonly loaded: Loaded;

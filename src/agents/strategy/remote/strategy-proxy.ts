@@ -25,7 +25,7 @@ export class StrategyProxy {
   /** The version of a saved state that the strategy must convert at its start. */
   migratesFrom: number | undefined;
   /** Set in a backtest, whose closes travel as packed turns. */
-  process: SharedProcess | undefined;
+  shared: SharedProcess | undefined;
   readonly #instance: number;
   readonly #made: Made;
   readonly #places: ReadonlyMap<Market, number>;
@@ -118,13 +118,13 @@ export class StrategyProxy {
   }
 
   #follow(agent: HostedAgent, strategy: RunningStrategy, loaded: Loaded): void {
-    const { process } = this;
+    const { shared } = this;
     if (loaded.bars.books !== undefined) {
       this.#followed = strategy.universe;
-    } else if (process !== undefined) {
+    } else if (shared !== undefined) {
       const own = { made: this.#made, places: this.#places, series: this.#series };
       const onPacked = (): string | undefined => this.#onPacked(strategy);
-      this.#closes = new PackedCloses({ process, agent, strategy, loaded, onPacked, ...own });
+      this.#closes = new PackedCloses({ ...shared, agent, strategy, loaded, onPacked, ...own });
     }
   }
 
@@ -173,7 +173,7 @@ export class StrategyProxy {
 
   /** What most handlers read comes along, which saves them a round trip for each. */
   #event(agent: RunningAgent, name: string, event: unknown, about: readonly Pick<Bar, "market">[]): RemoteRequest {
-    assert(this.process?.turns.isAhead !== true, "no event comes between turns that were sent together");
+    assert(this.shared?.turns.isAhead !== true, "no event comes between turns that were sent together");
     const state = this.#changedState(agent.state);
     this.#wasWarmingUp = agent.isWarmingUp;
     const held = this.#followed?.markets ?? about.map(({ market }) => market);

@@ -101,8 +101,7 @@ export class Stretches {
 
   /** @param at the bar's place among the coming ones */
   #pack(at: number, { equity, cash, holding }: AccountView): void {
-    const { process, strategy, made, places } = this.#parts;
-    const { turns } = process;
+    const { turns, strategy, made, places } = this.#parts;
     const { bar, series } = this.#coming[at];
     const place = places.get(this.#market) ?? NaN;
     const isWarmingUp = this.#isWarmingUp;
@@ -120,10 +119,10 @@ export class Stretches {
 
   /** Twice as many as are likely to be used, so none for a strategy that orders at every bar. */
   #quietBars(): readonly Bar[] {
-    const { agent, process } = this.#parts;
+    const { agent, isAlone } = this.#parts;
     const likely = Math.max(this.#barsSinceOrder - 1, this.#usualBarsBetweenOrders);
     const count = Math.min(BARS_MAX, Math.floor(2 * likely));
-    if (count === 0 || !process.isAlone()) return [];
+    if (count === 0 || !isAlone()) return [];
     return agent.host.port.quietBars?.(count) ?? [];
   }
 
