@@ -9,6 +9,10 @@ const root = join(import.meta.dirname, "..");
 const compiler = join(root, "node_modules", "typescript", "bin", "tsc");
 /** With `--omit=dev` there is no compiler, and the checkout runs without one. */
 const isInstalling = ["ci", "install"].includes(process.env["npm_command"] ?? "");
+/** The first `npx tradeswarm` in a checkout links it into npm's cache, which runs `prepare` once more. */
+const isLinking = process.env["npm_command"] === "exec" && process.env["npm_lifecycle_event"] === "prepare";
+
+if (isLinking && existsSync(join(root, "dist", "web", "index.html"))) process.exit();
 
 if (existsSync(compiler)) {
   rmSync(join(root, "dist"), { recursive: true, force: true });
