@@ -26,6 +26,7 @@ jobs:
           - examples
           - model
           - simulations
+          - long
           - workflow
           - site
           - slow
