@@ -24,6 +24,8 @@ import { holdsText } from "../data/own/table-texts.ts";
 import { BacktestTexts } from "./backtest-texts.ts";
 
 export interface ColumnOptions {
+  /** False if nobody reads the findings on stale columns, as in a rerun. */
+  readonly findsStaleColumns?: boolean | undefined;
   /** The user's own data as a session has recorded it, in place of the files'. */
   readonly openColumn?: OpenColumn | undefined;
   readonly openTexts?: OpenTexts | undefined;
@@ -41,7 +43,7 @@ export class BacktestColumns {
   readonly #sources: readonly BarSource[];
   readonly #bySymbol: ReadonlyMap<string, BarSource>;
   readonly #names: readonly string[];
-  readonly #startMs: number;
+  readonly #watch: Watch;
   readonly #opened = new Map<string, WatchedColumn>();
   readonly #recorded: OpenColumn | undefined;
   readonly #moveColumn: ColumnOptions["moveColumn"];
@@ -57,7 +59,7 @@ export class BacktestColumns {
     // A benchmark's file may repeat a traded symbol.
     this.#bySymbol = new Map(this.#sources.toReversed().map((source) => [source.facts.symbol, source]));
     this.#names = columnNames(this.#sources);
-    this.#startMs = startMs;
+    this.#watch = { startMs, findsStaleness: options.findsStaleColumns !== false };
   }
 
   /** The files' columns of numbers that were read. */
@@ -96,7 +98,7 @@ export class BacktestColumns {
       return { at: () => undefined, texts: this.openTexts(request) };
     const symbol = this.#nameOf(market);
     const id = JSON.stringify([name, symbol, staleAfterMs]);
-    const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#startMs);
+    const column = this.#opened.get(id) ?? new WatchedColumn(this.#valuesOf(request), request, this.#watch);
     this.#opened.set(id, column);
     // A member plots on the other history itself.
     return this.isOfMember(name) ? column : (this.#moveColumn?.(column, symbol, name) ?? column);
@@ -181,6 +183,12 @@ export class BacktestColumns {
   }
 }
 
+interface Watch {
+  /** Earlier closes are not counted. */
+  readonly startMs: number;
+  readonly findsStaleness: boolean;
+}
+
 /** A column that counts the closes of the run at which it was empty or stale. */
 class WatchedColumn implements OwnColumn {
   readonly request: ColumnRequest;
@@ -189,11 +197,13 @@ class WatchedColumn implements OwnColumn {
   staleCloses = 0;
   stalest: Staleness | undefined;
   readonly #column: AsOfColumn;
+  readonly #findsStaleness: boolean;
   #countedMs: number;
 
-  constructor(column: AsOfColumn, request: ColumnRequest, startMs: number) {
+  constructor(column: AsOfColumn, request: ColumnRequest, { startMs, findsStaleness }: Watch) {
     this.request = request;
     this.#column = column;
+    this.#findsStaleness = findsStaleness;
     this.#countedMs = startMs;
   }
 
@@ -203,6 +213,7 @@ class WatchedColumn implements OwnColumn {
     this.#countedMs = closeMs;
     this.closes++;
     if (known === undefined) this.emptyCloses++;
+    if (!this.#findsStaleness) return known;
     const staleness = this.#column.staleAt(closeMs, this.request.staleAfterMs);
     if (staleness === undefined) return known;
     this.staleCloses++;

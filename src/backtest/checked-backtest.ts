@@ -102,6 +102,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
     plots: "none",
     keepsCurve: false,
     isCompared: false,
+    findsStaleColumns: false,
     agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
     ...change,
   });

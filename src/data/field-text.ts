@@ -28,7 +28,7 @@ const YEAR_LAST = /^(\d\d?)[-/](\d\d?)[-/](\d{4}|\d\d)(?!\d),?/;
 
 /** A number as people and spreadsheets write it. @returns NaN for an empty field, undefined for anything else */
 export function readNumber(field: string, dialect: Dialect): number | undefined {
-  if (dialect.decimalMark !== "," && /^\d{1,20}(?:\.\d{1,20})?$/.test(field)) return Number(field);
+  if (dialect.decimalMark !== "," && /^-?\d{1,20}(?:\.\d{1,20})?$/.test(field)) return Number(field);
   if (EMPTY.test(field)) return NaN;
   if (field.length > FIELD_CHARS_MAX) return undefined;
   const suffix = SUFFIXES[field.slice(-1)] ?? "";

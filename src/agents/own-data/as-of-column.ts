@@ -8,6 +8,13 @@ const RECENT_MS = 30 * DAY_MS;
 const RECENT_ROWS = 20;
 const WORKING_WEEK_MS = 5 * DAY_MS;
 
+/** The numbers of a step lie side by side: with hundreds of markets, each further array is a cache miss at each close. */
+const KNOWN_MS = 0;
+const SINCE_MS = 1;
+const VALUE = 2;
+const TIME_MS = 3;
+const STEP_NUMBERS = 4;
+
 /** Values as columns of equal length, in any order. A value of NaN is no news. */
 export interface DatedValues {
   /** The time that each value is about. */
@@ -27,80 +34,94 @@ export interface Staleness {
 
 /** One column for one market, as the steps by which its newest known row changed. */
 export class AsOfColumn implements OwnColumn {
-  readonly #knownMs: number[] = [];
-  readonly #timeMs: number[] = [];
-  readonly #sinceMs: number[] = [];
-  readonly #values: number[] = [];
+  readonly #steps: number[] = [];
+  #count = 0;
   /** When the first row about a Saturday was known. Until then, weekends do not make the column stale. */
   #firstSaturdayMs = Infinity;
-  /** The step that was asked for last, with its answer, and its usual gap once that was needed. */
+  /** The step that was asked for last, and its usual gap once that was needed. */
   #step = -1;
-  #answer: KnownValue | undefined;
   #usualGapMs: number | undefined;
 
   /** Of two values for one time that are known at once, the one added last counts. */
   add(added: DatedValues): void {
-    const addedKnownMs = Array.from(added.knownMs);
-    const earliestMs = addedKnownMs.reduce((least, ms) => Math.min(least, ms), Infinity);
-    const kept = this.#knownMs.findLastIndex((ms) => ms < earliestMs) + 1;
-    const knownMs = this.#knownMs.splice(kept).concat(addedKnownMs);
-    const timeMs = this.#timeMs.splice(kept).concat(Array.from(added.timeMs));
-    const values = this.#values.splice(kept).concat(Array.from(added.values));
-    this.#sinceMs.length = kept;
+    let earliestMs = Infinity;
+    for (let row = 0; row < added.knownMs.length; row++) earliestMs = Math.min(earliestMs, added.knownMs[row]);
+    let kept = this.#count;
+    while (kept > 0 && this.#of(kept - 1, KNOWN_MS) >= earliestMs) kept--;
+    const later = this.#steps.splice(kept * STEP_NUMBERS);
+    this.#count = kept;
+    const joined = (field: number, more: ArrayLike<number>): number[] =>
+      later.filter((_, at) => at % STEP_NUMBERS === field).concat(Array.from(more));
+    const knownMs = joined(KNOWN_MS, added.knownMs);
+    const timeMs = joined(TIME_MS, added.timeMs);
+    const values = joined(VALUE, added.values);
 
-    const order = [...knownMs.keys()].sort((a, b) => knownMs[a] - knownMs[b] || timeMs[a] - timeMs[b]);
+    const order = knownMs.map((_, row) => row).sort((a, b) => knownMs[a] - knownMs[b] || timeMs[a] - timeMs[b]);
     for (const row of order) if (!Number.isNaN(values[row])) this.#addStep(timeMs[row], knownMs[row], values[row]);
     this.#moveTo(-1);
   }
 
   /** Adds a value that counts from this time, or from that of the last one if that is later. */
   append(knownMs: number, value: number): void {
-    const laterMs = Math.max(knownMs, this.#knownMs.at(-1) ?? -Infinity);
+    const laterMs = Math.max(knownMs, this.#ofLast(KNOWN_MS));
     this.#addStep(laterMs, laterMs, value);
   }
 
   at(closeMs: number): KnownValue | undefined {
-    if (!this.#covers(this.#step, closeMs))
-      this.#moveTo(this.#covers(this.#step + 1, closeMs) ? this.#step + 1 : this.#stepAt(closeMs));
-    return this.#answer;
+    const step = this.#seek(closeMs);
+    return step < 0 ? undefined : { value: this.#of(step, VALUE), sinceMs: this.#of(step, SINCE_MS) };
   }
 
   /** @returns undefined while the column is fresh, has no value, or has too few rows to show a usual gap */
   staleAt(closeMs: number, staleAfterMs?: number): Staleness | undefined {
-    const sinceMs = this.at(closeMs)?.sinceMs;
-    if (sinceMs === undefined) return undefined;
+    if (this.#seek(closeMs) < 0) return undefined;
+    const sinceMs = this.#of(this.#step, SINCE_MS);
     const ageMs = closeMs - sinceMs;
     if (staleAfterMs !== undefined) return ageMs > staleAfterMs ? { sinceMs, ageMs, limitMs: staleAfterMs } : undefined;
 
+    // The usual case, a row for each close.
+    if (ageMs <= 0) return undefined;
     const neededGapMs = this.#elapsedMs(sinceMs, closeMs) / GAPS_UNTIL_STALE;
     const gapMs = this.#usualGapMs ?? this.#findUsualGap(neededGapMs);
     return gapMs < neededGapMs ? { sinceMs, ageMs, limitMs: gapMs * GAPS_UNTIL_STALE } : undefined;
   }
 
+  #of(step: number, field: number): number {
+    return this.#steps[step * STEP_NUMBERS + field];
+  }
+
+  #ofLast(field: number): number {
+    return this.#count === 0 ? -Infinity : this.#of(this.#count - 1, field);
+  }
+
   #addStep(timeMs: number, knownMs: number, value: number): void {
-    const newestMs = this.#timeMs.at(-1) ?? -Infinity;
+    const newestMs = this.#ofLast(TIME_MS);
     if (timeMs < newestMs) return;
     const isRevision = timeMs === newestMs;
-    this.#sinceMs.push(isRevision ? this.#sinceMs[this.#sinceMs.length - 1] : knownMs);
-    this.#knownMs.push(knownMs);
-    this.#timeMs.push(timeMs);
-    this.#values.push(value);
+    this.#steps.push(knownMs, isRevision ? this.#ofLast(SINCE_MS) : knownMs, value, timeMs);
+    this.#count++;
     const isSaturday = Math.floor((timeMs - startOfBar(timeMs, WEEK_MS)) / DAY_MS) === 5;
     if (isSaturday) this.#firstSaturdayMs = Math.min(this.#firstSaturdayMs, knownMs);
   }
 
+  /** Moves to the step that holds at a close, and returns it. It is -1 before the first. */
+  #seek(closeMs: number): number {
+    if (!this.#covers(this.#step, closeMs))
+      this.#moveTo(this.#covers(this.#step + 1, closeMs) ? this.#step + 1 : this.#stepAt(closeMs));
+    return this.#step;
+  }
+
   #covers(step: number, closeMs: number): boolean {
-    const knownMs = this.#knownMs;
-    const hasBegun = step < 0 || (step < knownMs.length && knownMs[step] <= closeMs);
-    return hasBegun && (step + 1 === knownMs.length || knownMs[step + 1] > closeMs);
+    const hasBegun = step < 0 || (step < this.#count && this.#of(step, KNOWN_MS) <= closeMs);
+    return hasBegun && (step + 1 === this.#count || this.#of(step + 1, KNOWN_MS) > closeMs);
   }
 
   #stepAt(closeMs: number): number {
     let low = 0;
-    let high = this.#knownMs.length;
+    let high = this.#count;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#knownMs[middle] <= closeMs) low = middle + 1;
+      if (this.#of(middle, KNOWN_MS) <= closeMs) low = middle + 1;
       else high = middle;
     }
     return low - 1;
@@ -108,23 +129,22 @@ export class AsOfColumn implements OwnColumn {
 
   #moveTo(step: number): void {
     this.#step = step;
-    this.#answer = step < 0 ? undefined : { value: this.#values[step], sinceMs: this.#sinceMs[step] };
     this.#usualGapMs = undefined;
   }
 
   /** The second longest recent gap: nights recur, and one outage sets no standard. The search ends at `enoughMs`. */
   #findUsualGap(enoughMs: number): number {
     // The first nights of a series are judged by its first days as a whole.
-    const firstDaysEndMs = this.#knownMs[0] + WORKING_WEEK_MS;
-    const last = this.#knownMs[this.#step] < firstDaysEndMs ? this.#stepAt(firstDaysEndMs) : this.#step;
-    const recentMs = this.#timeMs[last] - RECENT_MS;
+    const firstDaysEndMs = this.#of(0, KNOWN_MS) + WORKING_WEEK_MS;
+    const last = this.#of(this.#step, KNOWN_MS) < firstDaysEndMs ? this.#stepAt(firstDaysEndMs) : this.#step;
+    const recentMs = this.#of(last, TIME_MS) - RECENT_MS;
     let longestMs = 0;
     let secondMs = 0;
-    for (let step = last, rows = 0; step > 0 && (rows < RECENT_ROWS || this.#timeMs[step] > recentMs); step--) {
+    for (let step = last, rows = 0; step > 0 && (rows < RECENT_ROWS || this.#of(step, TIME_MS) > recentMs); step--) {
       // Rows may arrive in batches, so both of their times count.
       const gapMs = Math.max(
-        this.#elapsedMs(this.#sinceMs[step - 1], this.#sinceMs[step]),
-        this.#elapsedMs(this.#timeMs[step - 1], this.#timeMs[step]),
+        this.#elapsedMs(this.#of(step - 1, SINCE_MS), this.#of(step, SINCE_MS)),
+        this.#elapsedMs(this.#of(step - 1, TIME_MS), this.#of(step, TIME_MS)),
       );
       if (gapMs > 0) rows++;
       secondMs = Math.max(secondMs, Math.min(longestMs, gapMs));
@@ -137,8 +157,8 @@ export class AsOfColumn implements OwnColumn {
 
   #elapsedMs(fromMs: number, toMs: number): number {
     // A series that was begun on a Sunday has not shown that it rests.
-    const hasWeekdays = weekdayMs(this.#timeMs[this.#step]) > weekdayMs(this.#timeMs[0]);
-    const restsOnWeekends = hasWeekdays && this.#knownMs[this.#step] < this.#firstSaturdayMs;
+    const hasWeekdays = weekdayMs(this.#of(this.#step, TIME_MS)) > weekdayMs(this.#of(0, TIME_MS));
+    const restsOnWeekends = hasWeekdays && this.#of(this.#step, KNOWN_MS) < this.#firstSaturdayMs;
     return restsOnWeekends ? weekdayMs(toMs) - weekdayMs(fromMs) : toMs - fromMs;
   }
 }

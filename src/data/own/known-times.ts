@@ -55,7 +55,7 @@ function momentText({ spans }: Stamps, whose: string): string {
 
 /** The median step between different times; 0 without one. */
 function usualStepMs(timeMs: Float64Array): number {
-  const sorted = timeMs.toSorted();
+  const sorted = timeMs.filter((ms, at) => ms !== timeMs[at - 1]).sort();
   const steps = sorted
     .map((ms, at) => ms - sorted[at - 1])
     .filter((ms) => ms > 0)

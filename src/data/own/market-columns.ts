@@ -119,7 +119,9 @@ function ofTable(table: OwnTable, name: string, { symbol, formerly = [] }: BarSo
   const column = table.columns.get(name);
   if (column === undefined) return [];
   // A market's own rows come last, so that they win over those for every market.
-  const rows = [EVERY_MARKET, ...formerly, symbol].flatMap((each) => table.markets.get(marketKey(each))?.rows ?? []);
+  const lists = [EVERY_MARKET, ...formerly, symbol].map((each) => table.markets.get(marketKey(each))?.rows ?? []);
+  // `flatMap` would copy them one by one.
+  const rows = lists.reduce((all, list) => all.concat(list));
   const picked = (all: Float64Array): number[] => rows.map((row) => all[row]);
   const times = { timeMs: picked(table.timeMs), knownMs: picked(table.knownMs) };
   return [{ place: table.place, ...times, values: picked(column.values), fault: column.fault }];

@@ -56,6 +56,7 @@ export class OwnTableBuilder {
   readonly #times: Cell[] = [];
   readonly #knownAt: Cell[] = [];
   readonly #markets = new Map<string, { symbol: string; rows: number[] }>();
+  readonly #rowsBySpelling = new Map<string, number[]>();
   #columns: GrowingColumn[] = [];
   #textSymbols: TextSymbolsBuilder | undefined;
   #roles: ColumnRoles | undefined;
@@ -67,7 +68,7 @@ export class OwnTableBuilder {
 
   /** @throws {UserError} */
   readonly add: AddRow = (cells, line, values) => {
-    if (cells.every((cell) => isEmptyCell(cell))) return;
+    if (cells.every(isEmptyCell)) return;
     const { names, dialect } = this.#head;
     const { time, clock, knownAt, symbol } = this.#roles ?? this.#begin(cells);
     const row = this.#lines.push(line) - 1;
@@ -78,13 +79,13 @@ export class OwnTableBuilder {
       );
     if (isEmptyCell(cells[time] ?? "")) throw new UserError(this.#problem(row, "expected a time, found none"));
 
-    this.#times.push(clock < 0 ? cells[time] : `${cells[time]} ${cells[clock] ?? ""}`.trim());
+    const stamp = clock < 0 ? cells[time] : `${cells[time]} ${cells[clock] ?? ""}`.trim();
+    // The rows of one time share its text, which spares the collector a string for each.
+    const lastStamp = this.#times.at(-1);
+    this.#times.push(stamp === lastStamp ? lastStamp : stamp);
     if (knownAt >= 0) this.#knownAt.push(cells[knownAt] ?? "");
     const written = symbol < 0 ? EVERY_MARKET : String(cells[symbol] ?? EVERY_MARKET);
-    const key = marketKey(written);
-    const market = this.#markets.get(key) ?? { symbol: written, rows: [] };
-    market.rows.push(row);
-    this.#markets.set(key, market);
+    (this.#rowsBySpelling.get(written) ?? this.#rowsOfNew(written)).push(row);
     this.#textSymbols?.add(cells, values);
     for (const column of this.#columns) {
       const value = numberOf(cells[column.at] ?? "", dialect);
@@ -95,6 +96,14 @@ export class OwnTableBuilder {
       if (hasRoom && !Number.isNaN(value)) this.#keepText(column, row, cells[column.at]);
     }
   };
+
+  #rowsOfNew(spelling: string): number[] {
+    const key = marketKey(spelling);
+    const market = this.#markets.get(key) ?? { symbol: spelling, rows: [] };
+    this.#markets.set(key, market);
+    this.#rowsBySpelling.set(spelling, market.rows);
+    return market.rows;
+  }
 
   #keepText(column: GrowingColumn, row: number, cell: Cell): void {
     if (cell === NESTED)
@@ -157,6 +166,7 @@ export class OwnTableBuilder {
 
   #noteConflicts({ timeMs, knownMs, columns }: OwnTable, rows: readonly number[]): void {
     const compare = (a: number, b: number): number => knownMs[a] - knownMs[b] || timeMs[a] - timeMs[b];
+    if (rows.every((row, at) => at === 0 || compare(rows[at - 1], row) < 0)) return;
     const sorted = rows.toSorted(compare);
     for (const [name, column] of columns) {
       const { values } = column;

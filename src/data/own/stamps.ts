@@ -13,6 +13,9 @@ const MONTHS_IN = { month: 1, quarter: 3, year: 12 } as const;
 /** A few rows with a time of day, such as today's, must not make all the dates before them count a day early. */
 const OTHER_TIMES_SHARE = 0.25;
 
+/** The days of a century. */
+const KNOWN_STAMPS_MAX = 36_525;
+
 /** As news feeds write it: `Mon, 04 Mar 2024 13:30:00 GMT`. */
 const FEED_TIME = /^[A-Z][a-z]{2}, (\d\d?) ([A-Z][a-z]{2}) (\d{4}) (\d\d:\d\d:\d\d) (?:GMT|UTC?|([-+]\d\d):?(\d\d))$/;
 
@@ -58,8 +61,13 @@ export function readStamps(column: StampColumn): Stamps {
   cells.some((cell, row) => finder.add(String(cell), lines[row]));
   const dateOrder = column.dateOrder ?? finder.finish();
   const stamps: (Stamp | undefined)[] = [];
-  for (const [row, cell] of cells.entries()) {
-    const stamp = row > 0 && cell === cells[row - 1] ? stamps[row - 1] : stampOf(cell, head, dateOrder);
+  // A table of many symbols has each time many times, in a row or once for each symbol.
+  const known = new Map<Cell, Stamp | string | undefined>();
+  for (let row = 0; row < cells.length; row++) {
+    const cell = cells[row];
+    const isRepeat = row > 0 && cell === cells[row - 1];
+    const stamp = isRepeat ? stamps[row - 1] : (known.get(cell) ?? stampOf(cell, head, dateOrder));
+    if (!isRepeat && known.size < KNOWN_STAMPS_MAX) known.set(cell, stamp);
     if (typeof stamp === "string") throw new UserError(`${lineText(head, lines[row])}: ${name || "time"}: ${stamp}`);
     stamps.push(stamp);
   }
@@ -71,7 +79,8 @@ export function readStamps(column: StampColumn): Stamps {
   const startMs = new Float64Array(cells.length).fill(NaN);
   const endMs = new Float64Array(cells.length).fill(NaN);
   const spans = new Set<Span>();
-  for (const [row, stamp] of stamps.entries()) {
+  for (let row = 0; row < stamps.length; row++) {
+    const stamp = stamps[row];
     if (stamp === undefined) continue;
     const isDate = stamp.span === "instant" && midnightZone !== undefined && isMidnight(stamp, midnightZone);
     const span = isDate ? "day" : stamp.span;

@@ -45,17 +45,18 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     return isStampLike(field) || COMPACT_TIME.test(field);
   };
   const beginsWithText = isTextName(names[0]);
+  const header = lines[headerAt].trim();
   for (let at = headerAt + 1; at < lines.length; at++) {
-    const isBlankOrComment =
-      NO_DATA.test(lines[at]) && !(beginsWithText && HASHTAG.test(lines[at]) && hasTime(lines[at]));
+    const line = lines[at];
+    const isBlankOrComment = NO_DATA.test(line) && !(beginsWithText && HASHTAG.test(line) && hasTime(line));
     // Files that were joined repeat their header.
-    if (isBlankOrComment || lines[at].trim() === lines[headerAt].trim()) continue;
+    if (isBlankOrComment || line.trim() === header) continue;
     const last = lastLineOfRow(lines, at, separator);
     // A row that is still being written has no rows after it.
-    if (last === lines.length && isFollowed && !lines.slice(at + 1).some((line) => hasTime(line))) return;
+    if (last === lines.length && isFollowed && !lines.slice(at + 1).some((each) => hasTime(each))) return;
     if (last === lines.length) throw new UserError(`${place}: line ${at + 1}: a quotation mark is not closed`);
-    const row = lines.slice(at, last + 1).join("\n");
-    addRow(splitFields(row.replaceAll("\r\n", "\n"), dialect), at + 1);
+    const row = last === at ? line : lines.slice(at, last + 1).join("\n").replaceAll("\r\n", "\n");
+    addRow(splitFields(row, dialect), at + 1);
     at = last;
   }
 }

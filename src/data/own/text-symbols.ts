@@ -13,6 +13,8 @@ const LIST_MARK = /[,;|[\]'"]/;
 export class TextSymbolsBuilder {
   readonly #candidates: readonly { readonly at: number; readonly name: string; readonly cells: Cell[] }[];
   readonly #hasSymbolColumn: boolean;
+  /** Equal cells share one text, since millions of rows have only hundreds of symbols. */
+  readonly #distinct = new Map<Cell, Cell>();
 
   /** @param symbolAt the column that names the markets of numbers, or -1 */
   constructor(names: readonly string[], symbolAt: number) {
@@ -25,14 +27,17 @@ export class TextSymbolsBuilder {
   add(row: readonly Cell[], values: readonly unknown[] | undefined): void {
     for (const { at, cells } of this.#candidates) {
       const value = values?.[at];
-      cells.push(Array.isArray(value) ? `[${value.map((each) => cellOf(each)).join()}]` : (row[at] ?? ""));
+      const cell = Array.isArray(value) ? `[${value.map((each) => cellOf(each)).join()}]` : (row[at] ?? "");
+      const known = this.#distinct.get(cell);
+      if (known === undefined) this.#distinct.set(cell, cell);
+      cells.push(known ?? cell);
     }
   }
 
   /** @returns undefined where texts have the markets of numbers */
   finish(table: OwnTable): TextSymbols | undefined {
     const found = this.#hasSymbolColumn
-      ? this.#candidates.find(({ cells }) => cells.some((cell) => LIST_MARK.test(String(cell))))
+      ? this.#candidates.find(() => this.#distinct.keys().some((cell) => LIST_MARK.test(String(cell))))
       : this.#candidates.find(({ name }) => holdsText([table], name));
     return found && { column: found.name, markets: marketsOf(found.cells) };
   }

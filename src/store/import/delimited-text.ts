@@ -36,6 +36,7 @@ export function detectDialect(head: readonly string[]): Dialect {
 
 /** The trimmed, unquoted fields of a line, without empty ones at its end. A quoted field cannot span lines. */
 export function splitFields(line: string, { separator }: Pick<Dialect, "separator">): string[] {
+  if (separator !== " " && !line.includes('"')) return plainFields(line, separator);
   const parts = separator === " " ? line.trim().split(/ +/, FIELDS_MAX) : line.split(separator, FIELDS_MAX);
   const fields: string[] = [];
   for (let i = 0; i < parts.length; i++) {
@@ -52,6 +53,19 @@ export function splitFields(line: string, { separator }: Pick<Dialect, "separato
       .join(separator)
       .trim();
     fields.push(quoted.endsWith('"') ? quoted.slice(1, -1).replaceAll('""', '"').trim() : quoted);
+  }
+  while (fields.at(-1) === "") fields.pop();
+  return fields;
+}
+
+/** The usual line, without quotation marks. Here `split` and a second list would cost more than the fields themselves. */
+function plainFields(line: string, separator: string): string[] {
+  const fields: string[] = [];
+  for (let start = 0; start < line.length && fields.length < FIELDS_MAX; ) {
+    const separatorAt = line.indexOf(separator, start);
+    const end = separatorAt < 0 ? line.length : separatorAt;
+    fields.push(line.slice(start, end).trim());
+    start = end + separator.length;
   }
   while (fields.at(-1) === "") fields.pop();
   return fields;

@@ -73,6 +73,14 @@ export class ColumnIndicator extends SampledSeries {
     Object.defineProperty(this.view, "ageMs", { enumerable: true, get: () => this.#ageMs() });
   }
 
+  /** A column reads no other series and gives only numbers, so it needs none of a function's care. */
+  override add(bar: Bar): void {
+    this.closeMs = bar.closeMs;
+    const value = this.#valueAt(bar.closeMs) ?? NaN;
+    if (Number.isFinite(value)) this.record(bar, value);
+    else if (this.values.count > 0) this.record(bar, NaN);
+  }
+
   /** @throws {TypeError} if the host does not have it */
   connect(open: OpenColumn | undefined): void {
     if (open === undefined)

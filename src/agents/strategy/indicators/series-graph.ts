@@ -1,5 +1,5 @@
 import type { Bar } from "../../bar.ts";
-import type { BarSeries } from "../bar-series.ts";
+import type { BarReader, BarSeries } from "../bar-series.ts";
 import type { DeclaredIndicator } from "./declared-indicator.ts";
 import type { BarsAhead } from "./bars-ahead.ts";
 import { FormulaFeed } from "./formula-feed.ts";
@@ -23,7 +23,7 @@ const AT_ONCE: SeriesRunner = { inTurn: (step) => step(), compute: (code) => cod
 interface Due {
   readonly rank: number;
   readonly bar: Bar;
-  readonly run: (bar: Bar) => void;
+  readonly reader: BarReader;
 }
 
 export interface Placement {
@@ -50,11 +50,14 @@ export class SeriesGraph {
   readonly #placements = new Map<DeclaredIndicator, Placement>();
   readonly #byValues = new Map<SeriesValues, DeclaredIndicator>();
   readonly #byMarket: ReadonlyMap<Market, readonly DeclaredIndicator[]>;
-  readonly #hasSampled: boolean;
   readonly #functions: SampledSeries[] = [];
   /** Chains that an adjustment has left with their last values only, because nothing has asked for more. */
   readonly #shallow = new Set<DeclaredIndicator>();
-  readonly #due: Due[] = [];
+  #due: Due[] = [];
+  /** Whether those have come in the order of their closes and ranks, as they mostly do. */
+  #isDueInOrder = true;
+  /** Whether all that ever waits only reads a column or a rate, and so never has to wait for another process. */
+  #onlyReadsData = true;
   /** By the first series of a chain, if that is computed ahead. */
   readonly #feeds = new Map<DeclaredIndicator, FormulaFeed>();
 
@@ -66,7 +69,6 @@ export class SeriesGraph {
     this.timeline = indicators.at(0)?.values.timeline ?? new Timeline();
     this.timeline.size = size;
     this.timeline.onMissing = (values, back) => this.#onMissing(values, back);
-    this.#hasSampled = indicators.some((each) => each instanceof SampledSeries);
     this.#byMarket = Map.groupBy(indicators, ({ market }) => market);
     for (const [rank, indicator] of indicators.entries()) {
       const placement = place(indicator);
@@ -81,8 +83,8 @@ export class SeriesGraph {
 
   /** Has the formulas on a market's own bars computed ahead. Call it before the first bar. */
   computeAhead(market: Market, bars: BarSeries, ahead: BarsAhead): void {
-    // A sampled series looks the others up by their closing times, which are not known ahead.
-    if (this.#hasSampled) return;
+    // A function looks the others up by their closing times, which are not known ahead.
+    if (this.#functions.length > 0) return;
     const roots = this.seriesOf(market)
       .filter((each) => each instanceof FormulaIndicator)
       .filter((each) => each.root === each && this.#placeOf(each).bars === bars);
@@ -94,14 +96,18 @@ export class SeriesGraph {
 
   /** Calls back for each bar, once all series have their values for its close. */
   followLast(bars: BarSeries, run: (bar: Bar) => void): void {
-    this.#followInTurn(bars, this.#placements.size, run);
+    this.#onlyReadsData = false;
+    this.#followInTurn(bars, this.#placements.size, { add: run });
   }
 
   /** Computes all that has waited for the bars added so far. */
   settle(): void {
     this.timeline.hasDueSeries = false;
-    const due = this.#due.splice(0).sort((a, b) => a.bar.closeMs - b.bar.closeMs || a.rank - b.rank);
-    for (const { bar, run } of due) this.runner.inTurn(() => run(bar));
+    const due = this.#isDueInOrder ? this.#due : this.#due.sort(byTurn);
+    this.#due = [];
+    this.#isDueInOrder = true;
+    if (this.#onlyReadsData) this.runner.inTurn(() => addAll(due));
+    else for (const { bar, reader } of due) this.runner.inTurn(() => reader.add(bar));
   }
 
   seriesOf(market: Market): readonly DeclaredIndicator[] {
@@ -123,24 +129,29 @@ export class SeriesGraph {
     }
   }
 
-  #followInTurn(bars: BarSeries, rank: number, run: Due["run"]): void {
-    const add = (bar: Bar): void => {
-      this.#due.push({ rank, bar, run });
-      this.timeline.hasDueSeries = true;
-    };
+  #followInTurn(bars: BarSeries, rank: number, reader: BarReader): void {
     this.spansMarkets = true;
-    bars.follow({ add });
+    bars.follow({ add: (bar) => this.#await({ rank, bar, reader }) });
+  }
+
+  #await(next: Due): void {
+    const due = this.#due;
+    if (due.length > 0 && byTurn(due[due.length - 1], next) > 0) this.#isDueInOrder = false;
+    due.push(next);
+    this.timeline.hasDueSeries = true;
   }
 
   #addSampled(series: SampledSeries, rank: number): void {
-    const run = (bar: Bar): void => {
+    const { bars } = this.#placeOf(series);
+    if (!series.readsPrices) return this.#followInTurn(bars, rank, series);
+    const add = (bar: Bar): void => {
       const { runner } = this;
-      if (!series.readsPrices) return series.add(bar);
       runner.compute(() => series.begin(bar));
       runner.inTurn(() => runner.compute(() => series.finish(bar)));
     };
-    this.#followInTurn(this.#placeOf(series).bars, rank, run);
-    if (series.readsPrices) this.#functions.push(series);
+    this.#followInTurn(bars, rank, { add });
+    this.#functions.push(series);
+    this.#onlyReadsData = false;
     // A function over a whole universe must not wait for the market that is listed last.
     series.dependsOn = (values) => {
       const input = this.#byValues.get(values);
@@ -203,4 +214,12 @@ export class SeriesGraph {
     assert(placement !== undefined, "each series has its bars");
     return placement;
   }
+}
+
+function byTurn(one: Due, other: Due): number {
+  return one.bar.closeMs - other.bar.closeMs || one.rank - other.rank;
+}
+
+function addAll(due: readonly Due[]): void {
+  for (const { bar, reader } of due) reader.add(bar);
 }
