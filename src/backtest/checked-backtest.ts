@@ -6,8 +6,9 @@ import type { Luck } from "./luck/luck.ts";
 import { withConsole } from "./agent-console.ts";
 import { type RecordedAnswer, ofServices, serviceFindings } from "./answers.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
-import { budgetOf } from "./checks/budget.ts";
-import { checksOf, unambiguousFindings } from "./checks/rerun-checks.ts";
+import { budgetOf, UNBUDGETED_CANDLES_MAX } from "./checks/budget.ts";
+import type { SpareThread } from "./checks/spare-thread.ts";
+import { checksOf, reversedBars, unambiguousFindings } from "./checks/rerun-checks.ts";
 import { memberChecks } from "./checks/without-members.ts";
 import { Interrupted, type Interruption, playInterruptibly } from "./interruption.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
@@ -22,7 +23,7 @@ import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
 import { type HarderMarket, harderMarketChecks, isOfMaker } from "./checks/harder-markets.ts";
 import type { ModelWorth } from "./advice/model-worth.ts";
-import { type Check, type CheckOutcome, type CheckSubject, pendingFinding } from "./checks/subject.ts";
+import { type Check, type CheckOutcome, type CheckSubject, pendingFinding, UNREAD } from "./checks/subject.ts";
 
 export interface Checks {
   readonly isChecked: boolean;
@@ -42,6 +43,8 @@ interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision"> 
   readonly settings: BacktestSettings;
   readonly show?: (share: number, text: string) => void;
   readonly listener?: CheckListener;
+  /** Whether the checks of a long backtest may use a second thread. */
+  readonly hasSpareCore?: boolean;
 }
 
 /** Follows a backtest as its parts end. */
@@ -81,10 +84,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const paid = job.isChecked && job.isCostConfirmed !== true ? unrecordedModelOf(file) : undefined;
   const isChecked = job.isChecked && paid === undefined;
   beginJob([inputs.bars, ...inputs.others]);
+  await using spare = isChecked ? await spareThreadFor(job) : undefined;
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
     if (performance.now() - shownMs < 100) return;
     shownMs = performance.now();
+    if (phase === "trading") spare?.onProgress(share);
     show?.(share, `${timeText(timeMs).slice(0, 10)}  ${phase}`);
   };
   const options = { ...settings, ...inputs, onProgress };
@@ -95,14 +100,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
       inputs.services,
     ),
   );
+  if (spare?.hasStarted === true && record.counts.ambiguousBars > 0) spare.start(reversedBars(settings));
   const { checkpoints } = tape;
   const optionsOfRerun = async (change: Partial<BacktestOptions>): Promise<BacktestOptions> => ({
     ...options,
     answers,
-    plots: "none",
-    keepsCurve: false,
-    isCompared: false,
-    findsStaleColumns: false,
+    ...UNREAD,
     agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
     ...change,
   });
@@ -113,12 +116,13 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const payingRerun: CheckSubject["rerun"] = async (change) =>
     (await runWithServices(await optionsOfRerun(change), undefined, answers, interruption)).record;
   const rerun = inputs.askModel !== undefined && job.isCostConfirmed === true ? payingRerun : freeRerun;
-  const subject = {
+  const subject: CheckSubject = {
     record,
     checkpoints,
     settings,
     rerun,
     freeRerun,
+    returnWith: spare && ((change) => spare.returnWith(change)),
     isThorough,
     budget: isChecked && !isThorough ? budgetOf(record, [inputs.bars, ...inputs.others]) : undefined,
     outsideTests,
@@ -133,6 +137,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
     withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
 
   const interruption = listener?.onRun(sofar(), checks);
+  interruption?.signal.addEventListener("abort", () => spare?.stop());
   for (const check of checks) {
     phase = check.member === undefined ? `checking ${check.name}` : `without ${check.member}`;
     const outcome = await outcomeUnlessInterrupted(check, interruption);
@@ -143,6 +148,12 @@ async function run(job: Job): Promise<CheckedBacktest> {
     listener?.onCheck(check, { ...outcome, finding: joined });
   }
   return sofar();
+}
+
+async function spareThreadFor({ file, inputs, settings, hasSpareCore }: Job): Promise<SpareThread | undefined> {
+  const candles = [inputs.bars, ...inputs.others].reduce((sum, { count }) => sum + count, 0);
+  if (hasSpareCore !== true || file === undefined || candles <= UNBUDGETED_CANDLES_MAX) return undefined;
+  return (await import("./checks/spare-thread.ts")).SpareThread.open(file, inputs, settings);
 }
 
 async function outcomeUnlessInterrupted(check: Check, interruption?: Interruption): Promise<CheckOutcome | undefined> {

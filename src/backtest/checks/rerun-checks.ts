@@ -3,7 +3,7 @@ import { percentText, plural } from "../../runs/performance/figure-text.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { checkLookAhead } from "./look-ahead.ts";
-import { type Check, type CheckOutcome, type CheckSubject, unfinishedCheck } from "./subject.ts";
+import { type Check, type CheckOutcome, type CheckSubject, unfinishedCheck, type WholeChange } from "./subject.ts";
 import { checkWarmUp } from "./warm-up.ts";
 import { withLatency } from "../layers/market-layers.ts";
 import { isOfMaker } from "./harder-markets.ts";
@@ -68,13 +68,15 @@ async function checkFees({ rerun }: CheckSubject): Outcome {
   return { severity: fourfold > 0 ? "passed" : "note", sentence: `${figures}.` };
 }
 
-async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
+async function checkDelay(subject: CheckSubject): Outcome {
+  const { record, settings } = subject;
   const model = record.hasTicks ? settings.marketModel : undefined;
   const slower =
     model === undefined
       ? { delayBars: settings.delayBars + 1 }
       : { marketModel: withLatency(model, (latencyMs) => latencyMs + 100) };
-  const [prompt, late] = [returnOf(record), returnOf(await rerun(slower))];
+  const prompt = returnOf(record);
+  const late = await returnWith(slower, subject);
   const [delay, advice] = model === undefined ? ["one bar", "test on finer data"] : ["100 ms", "measure your latency"];
   const figures = `Acting ${delay} later, the return is ${percentText(late)} instead of ${percentText(prompt)}`;
   if (prompt > 0 && late < prompt / 2) return { severity: "warning", sentence: `${figures}: ${advice}.` };
@@ -82,16 +84,23 @@ async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
   return { severity: "note", sentence: `${figures}: treat differences of that size as noise.` };
 }
 
-async function checkAmbiguousBars({ record, settings, rerun }: CheckSubject): Outcome {
+async function checkAmbiguousBars(subject: CheckSubject): Outcome {
+  const { record, settings } = subject;
   const { ambiguousBars } = record.counts;
-  const [ours, other] = [
-    returnOf(record),
-    returnOf(await rerun({ intrabar: settings.intrabar === "worst" ? "best" : "worst" })),
-  ];
+  const ours = returnOf(record);
+  const other = await returnWith(reversedBars(settings), subject);
   return {
     severity: Math.abs(other - ours) > Math.abs(ours) / 5 ? "warning" : "note",
     sentence: `The order of high and low mattered in ${plural(ambiguousBars, "bar")}, and reversed it returns ${percentText(other)} instead of ${percentText(ours)}: use finer data with --interval.`,
   };
+}
+
+export function reversedBars({ intrabar }: CheckSubject["settings"]): WholeChange {
+  return { intrabar: intrabar === "worst" ? "best" : "worst" };
+}
+
+async function returnWith(change: WholeChange, subject: CheckSubject): Promise<number> {
+  return (await subject.returnWith?.(change)) ?? returnOf(await subject.rerun(change));
 }
 
 function returnOf(record: TrackRecord): number {

@@ -29,7 +29,15 @@ export interface CheckSubject {
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;
   /** The same, but it never asks a model, even if the user has allowed that. */
   readonly freeRerun?: CheckSubject["rerun"];
+  /** The return of a rerun that another thread has made, if it has. */
+  readonly returnWith?: ((change: WholeChange) => Promise<number | undefined>) | undefined;
 }
+
+/** A rerun of all rows, of which only the return is read. */
+export type WholeChange = Partial<Pick<BacktestSettings, "delayBars" | "intrabar" | "marketModel">>;
+
+/** What no check reads of a rerun. */
+export const UNREAD = { plots: "none", keepsCurve: false, isCompared: false, findsStaleColumns: false } as const;
 
 /** One step of checking a backtest. */
 export interface Check {

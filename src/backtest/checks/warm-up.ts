@@ -12,6 +12,8 @@ const BARS_PER_START = 1_000;
 /** Under a budget, there are rather fewer starts than shorter ones: than so many bars, or this share of all candles. */
 const SHORT_START_BARS = 100;
 const SHORT_START_SHARE = 1 / 20;
+/** So many markets show a lack of warm-up in a short span, if that has a trade. */
+const MANY_MARKETS = 20;
 /** In a shorter rerun, a budget cannot count the candles. */
 const START_SHARE_MIN = 1 / 100;
 
@@ -24,7 +26,7 @@ export async function checkWarmUp(subject: CheckSubject): Promise<Omit<Finding, 
   const { barMs } = record;
   if (record.curve.timeMs.length < 4 * STARTS) return undefined;
   const wanted = startsOf(record);
-  const starts = budget === undefined ? wanted : affordable(wanted, record.fills, budget);
+  const starts = budget === undefined ? wanted : affordable(wanted, record, budget);
   const strayed = new Set<string>();
   const lags: number[] = [];
   let traded = 0;
@@ -91,7 +93,8 @@ function startsOf(record: CheckSubject["record"]): Start[] {
  * The same list if it fits. Otherwise as many of its starts as can have a fair span, since a lack of warm-up shows soon.
  * Those after which the full run trades come first, and among them the early ones, which have less history to load.
  */
-function affordable(wanted: readonly Start[], fills: readonly TrackFill[], budget: CandleBudget): readonly Start[] {
+function affordable(wanted: readonly Start[], record: CheckSubject["record"], budget: CandleBudget): readonly Start[] {
+  const { fills, instruments, barMs } = record;
   const { pass, left, candlesPerClose } = budget;
   if (wanted.reduce((sum, start) => sum + budget.costOf(start), 0) <= left) return wanted;
   const fairSpan = Math.min(SHORT_START_BARS * candlesPerClose, SHORT_START_SHARE * pass);
@@ -107,7 +110,10 @@ function affordable(wanted: readonly Start[], fills: readonly TrackFill[], budge
   }
   return chosen.map(({ fromMs, toMs, judged }) => {
     const endMs = budget.endAfter(fromMs, forSpans / chosen.length);
-    return { fromMs, toMs: Math.min(toMs, endMs), judged };
+    const nextFillMs = fills.find(({ timeMs }) => timeMs > fromMs + barMs)?.timeMs ?? Infinity;
+    const shortEndMs = Math.max(budget.endAfter(fromMs, leastSpan), nextFillMs + barMs);
+    const enoughMs = instruments.length >= MANY_MARKETS ? shortEndMs : Infinity;
+    return { fromMs, toMs: Math.min(toMs, endMs, enoughMs), judged };
   });
 }
 

@@ -26,6 +26,7 @@ import { BytesMax } from "../../store/bounded-read.ts";
 import { ofServices, type RecordedAnswer } from "../answers.ts";
 import type { LateStart } from "../fair-start.ts";
 import { packWalked } from "./walked-record.ts";
+import { UNREAD, type WholeChange } from "../checks/subject.ts";
 import { ModelStop } from "../model-stop.ts";
 
 /** What all runs of a sweep share. */
@@ -52,6 +53,8 @@ export interface RunTask {
   /** In place of the real history. */
   readonly history?: HistoryRecipe;
   readonly probe?: Probe;
+  /** Makes it the rerun of a backtest's check. */
+  readonly rerun?: WholeChange;
   readonly needsRecord?: boolean;
   /** Whether the answer has `walked`. */
   readonly mayBeWalked?: boolean;
@@ -170,7 +173,7 @@ export function withAgent(variant: SharedOptions, agent: AgentFactory<never>, { 
 
 /** Turns a task into a backtest's options, and tells the watchdog of its size. */
 export function beginVariant(
-  { parameters, seed, fromMs, history, probe, isReported = false }: RunTask,
+  { parameters, seed, fromMs, history, probe, rerun, isReported = false }: RunTask,
   shared: SharedOptions,
 ): SharedOptions {
   beginJob([shared.bars, ...(shared.others ?? [])]);
@@ -184,6 +187,7 @@ export function beginVariant(
     keepsCurve: isReported,
     equityPath: probe && new EquityPath(),
     parameters: { ...shared.parameters, ...parameters },
+    ...(rerun && { ...UNREAD, ...rerun }),
   };
 }
 

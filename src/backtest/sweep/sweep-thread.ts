@@ -1,4 +1,4 @@
-import { once } from "node:events";
+import { on } from "node:events";
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HeapInfo } from "node:v8";
@@ -86,11 +86,13 @@ export class SweepThread {
     const lost = new AbortController();
     const signal = AbortSignal.any([this.#signal, lost.signal]);
     const worker = (this.#worker ??= this.#start());
-    const next = async (): Promise<WorkerMessage> => (await once(worker, "message", { signal }))[0] as WorkerMessage;
+    const messages = on(worker, "message", { signal });
+    const next = async (): Promise<WorkerMessage> => ((await messages.next()).value as [WorkerMessage])[0];
     const timer = this.#watch(worker, lost);
     try {
-      this.#watched ??= (await next()) as Watched;
+      // Before any wait, so that a new thread gets its task even while this one computes.
       worker.postMessage(task);
+      this.#watched ??= (await next()) as Watched;
       const answer = (await next()) as Answer;
       this.#losses = 0;
       return answer;
@@ -111,6 +113,7 @@ export class SweepThread {
       );
     } finally {
       clearInterval(timer);
+      await messages.return?.();
     }
   }
 

@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/backtest-inputs.ts";
@@ -137,6 +138,7 @@ export async function backtestCommand(
               inputs: { ...inputs, book, otherBooks },
               settings,
               show,
+              hasSpareCore: Math.min(options.workers ?? Infinity, availableParallelism()) > 1,
               listener: {
                 onRun: (sofar, pending) => keep(sofar, pending).ctrlC,
                 onCheck: (check, outcome) => printer?.check(check, outcome),

@@ -57,7 +57,7 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
       "--no-check",
       "skip the reruns that check look-ahead, warm-up, delay, ambiguous bars, and a maker's latency and queue",
     )
-    .option("--workers <count>", "threads for --luck (default and maximum: one per core)", aboveZero)
+    .option("--workers <count>", "threads for --luck and long checks (default and maximum: one per core)", aboveZero)
     .option(
       "--no-cache",
       "ask advisers again where a cached answer was unusable; with --queue, run again even if it has the result",

@@ -55,7 +55,13 @@ export async function readTextCells(source: TextSource, open: OpenTable, isFollo
     // A row that is still being written has no rows after it.
     if (last === lines.length && isFollowed && !lines.slice(at + 1).some((each) => hasTime(each))) return;
     if (last === lines.length) throw new UserError(`${place}: line ${at + 1}: a quotation mark is not closed`);
-    const row = last === at ? line : lines.slice(at, last + 1).join("\n").replaceAll("\r\n", "\n");
+    const row =
+      last === at
+        ? line
+        : lines
+            .slice(at, last + 1)
+            .join("\n")
+            .replaceAll("\r\n", "\n");
     addRow(splitFields(row, dialect), at + 1);
     at = last;
   }

@@ -36,9 +36,8 @@ export class TextSymbolsBuilder {
 
   /** @returns undefined where texts have the markets of numbers */
   finish(table: OwnTable): TextSymbols | undefined {
-    const found = this.#hasSymbolColumn
-      ? this.#candidates.find(() => this.#distinct.keys().some((cell) => LIST_MARK.test(String(cell))))
-      : this.#candidates.find(({ name }) => holdsText([table], name));
+    const hasLists = [...this.#distinct.keys()].some((cell) => LIST_MARK.test(String(cell)));
+    const found = this.#candidates.find(({ name }) => (this.#hasSymbolColumn ? hasLists : holdsText([table], name)));
     return found && { column: found.name, markets: marketsOf(found.cells) };
   }
 }

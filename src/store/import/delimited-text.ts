@@ -61,7 +61,7 @@ export function splitFields(line: string, { separator }: Pick<Dialect, "separato
 /** The usual line, without quotation marks. Here `split` and a second list would cost more than the fields themselves. */
 function plainFields(line: string, separator: string): string[] {
   const fields: string[] = [];
-  for (let start = 0; start < line.length && fields.length < FIELDS_MAX; ) {
+  for (let start = 0; start < line.length && fields.length < FIELDS_MAX;) {
     const separatorAt = line.indexOf(separator, start);
     const end = separatorAt < 0 ? line.length : separatorAt;
     fields.push(line.slice(start, end).trim());
