@@ -41,8 +41,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly orderRates?: readonly RateSummary[];
   /** Whether it gets the rows before its start. */
   readonly isWarmed?: boolean;
-  /** What one strategy reads besides the rows that it trades. */
-  readonly history?: {
+  /** What it reads besides the rows that it trades. Of a swarm, the most that a member does. */
+  readonly history: {
     /** Of each market before a start, and those of them that reach its handlers. */
     readonly loadedBars: number;
     readonly warmUpBars: number;

@@ -119,7 +119,7 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
   };
 }
 
-function historyOf({ agents, readable }: Stage, sleeves: readonly Sleeve[]): NonNullable<BacktestRecord["history"]> {
+function historyOf({ agents, readable }: Stage, sleeves: readonly Sleeve[]): BacktestRecord["history"] {
   const watched = new Set(agents.flatMap(({ universe }) => universe?.watched ?? []));
   return {
     loadedBars: sleeves.reduce((most, { host }) => Math.max(most, host.port.loadedBars), 0),

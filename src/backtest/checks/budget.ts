@@ -21,7 +21,7 @@ export interface Period {
 /** @returns undefined for small backtests, swarms, trades and order books */
 export function budgetOf(record: BacktestRecord, given: readonly Bars[]): CandleBudget | undefined {
   const { history, members, hasTicks } = record;
-  if (history === undefined || members !== undefined || hasTicks) return undefined;
+  if (members !== undefined || hasTicks) return undefined;
   const traded = new Set(record.instruments.map(({ symbol }) => symbol));
   const watched = new Set(history.watched);
   const series = given.filter(({ symbol, role }) => watched.has(symbol) || (role === undefined && traded.has(symbol)));
@@ -45,7 +45,7 @@ export class CandleBudget {
   readonly #historyMax: number;
   #spent = 0;
 
-  constructor(series: readonly Bars[], barMs: number, history: NonNullable<BacktestRecord["history"]>) {
+  constructor(series: readonly Bars[], barMs: number, history: BacktestRecord["history"]) {
     const candlesPerBar = ({ intervalMs }: Bars): number => Math.ceil(barMs / (intervalMs || barMs));
     const candles = sumOf(series, ({ count }) => count);
     this.candlesPerClose = sumOf(series, candlesPerBar);

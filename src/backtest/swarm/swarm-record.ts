@@ -82,6 +82,11 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     ...(ownTexts.length > 0 && { ownTexts }),
     hasTicks: first.hasTicks,
     isWarmed: records.some(({ isWarmed }) => isWarmed === true),
+    history: {
+      loadedBars: Math.max(...records.map(({ history }) => history.loadedBars)),
+      warmUpBars: Math.max(...records.map(({ history }) => history.warmUpBars)),
+      watched: [...new Set(records.flatMap(({ history }) => history.watched))],
+    },
     barMs: Math.min(...records.map(({ barMs }) => barMs)),
   };
 }
