@@ -15,10 +15,19 @@ const ENDINGS = ["", ".js", ".json", "/index.js", "/index.json"];
 /** A file and all that it imports from the user's own files, itself first. @returns the paths of the originals */
 export function scriptModulesOf({ original, sourceOf }: CodeView): string[] {
   const found = new Set([original]);
+  // By folder and specifier. A sweep follows the thousands of imports of the whole engine.
+  const resolved = new Map<string, string | undefined>();
   for (const file of found) {
     if (file !== original && !SCRIPT_NAME.test(file)) continue;
+    const realFile = realPathOf(file);
     for (const [, specifier] of boundedFile(sourceOf(file), BytesMax.text).toString().matchAll(LOCAL_IMPORT)) {
-      const module = candidatesOf(specifier, file).find((path) => isFile(sourceOf(path)));
+      const key = `${dirname(file)}\0${dirname(realFile)}\0${specifier}`;
+      if (!resolved.has(key))
+        resolved.set(
+          key,
+          candidatesOf(specifier, file, realFile).find((path) => isFile(sourceOf(path))),
+        );
+      const module = resolved.get(key);
       if (module !== undefined && (specifier.startsWith(".") || isUsersFile(module, [original]))) found.add(module);
     }
   }
@@ -26,23 +35,23 @@ export function scriptModulesOf({ original, sourceOf }: CodeView): string[] {
 }
 
 /** The files that an import may mean, the likeliest first. None for a package. */
-export function candidatesOf(specifier: string, importer: string): string[] {
-  const path = pathOf(specifier, importer);
+export function candidatesOf(specifier: string, importer: string, realImporter = realPathOf(importer)): string[] {
+  const path = pathOf(specifier, importer, realImporter);
   return path === undefined ? [] : ENDINGS.map((ending) => path + ending);
 }
 
-function pathOf(specifier: string, importer: string): string | undefined {
+function pathOf(specifier: string, importer: string, realImporter: string): string | undefined {
   const [name] = specifier.split("?");
   if (isAbsolute(name)) return resolve(name);
   if (name.startsWith(".")) {
     // Node starts from the file that a link leads to.
     const written = resolve(dirname(importer), name);
-    const real = resolve(dirname(realPathOf(importer)), name);
-    return realPathOf(written) === realPathOf(real) ? written : real;
+    const real = resolve(dirname(realImporter), name);
+    return written === real || realPathOf(written) === realPathOf(real) ? written : real;
   }
   try {
     if (name.startsWith("file:")) return fileURLToPath(name);
-    return name.startsWith("#") ? createRequire(realPathOf(importer)).resolve(name) : undefined;
+    return name.startsWith("#") ? createRequire(realImporter).resolve(name) : undefined;
   } catch {
     // The import is in a comment, or fails when it runs.
     return undefined;
