@@ -283,6 +283,10 @@ export const CHANGED_RULES = {
     3,
     "at a pool, a desk prices exits and values positions for their size, keeps take-profits and limit orders until their price is there, and makes bars of the pool's price",
   ),
+  "widened-candles": kept(3, "a candle whose open or close is a rounding outside its range is widened, not left out", {
+    isOptional: true,
+    needs: "files-as-meant",
+  }),
   "able-strategies": kept(3, "a strategy that could never get a bar or place an order is refused at the start"),
 } as const satisfies Record<string, ChangedRule>;
 

@@ -14,8 +14,8 @@ import {
 } from "./stored-rules.ts";
 
 const off = (rules: Rules) => OPTIONAL_RULES.filter((name) => !rules[name]).join(" ");
-const ALL = "strategy-layer instrument-kinds series files-as-meant session-bars fair-start one-budget";
-const OF_COINS = "instrument-kinds files-as-meant session-bars fair-start one-budget";
+const ALL = "strategy-layer instrument-kinds series files-as-meant session-bars fair-start one-budget widened-candles";
+const OF_COINS = "instrument-kinds files-as-meant session-bars fair-start one-budget widened-candles";
 
 test("the table is in the order of the editions, and a rule needs only a kept one above it", () => {
   const editions = RULE_NAMES.map((name) => CHANGED_RULES[name].edition);
@@ -27,18 +27,18 @@ test("the table is in the order of the editions, and a rule needs only a kept on
 
 test.each([
   [{}, ""],
-  [{ rules: "0.2.0" }, "one-budget"],
-  [{ rules: 2 }, "one-budget"],
-  [{ rules: "2c63eb4" }, "series files-as-meant session-bars fair-start one-budget"],
-  [{ rules: 1 }, "files-as-meant session-bars fair-start one-budget"],
-  [{ rules: "1" }, "files-as-meant session-bars fair-start one-budget"],
+  [{ rules: "0.2.0" }, "one-budget widened-candles"],
+  [{ rules: 2 }, "one-budget widened-candles"],
+  [{ rules: "2c63eb4" }, "series files-as-meant session-bars fair-start one-budget widened-candles"],
+  [{ rules: 1 }, "files-as-meant session-bars fair-start one-budget widened-candles"],
+  [{ rules: "1" }, "files-as-meant session-bars fair-start one-budget widened-candles"],
   [{ rules: "ccf46b9" }, ALL],
   [{ legacyBars: true }, ALL],
   [{ rules: 2, legacyInstruments: true }, OF_COINS],
   [{ rules: "no-instrument-kinds" }, OF_COINS],
   [{ legacySeries: true }, "series"],
   [{ rules: "no-fair-start, no-series" }, "series fair-start"],
-  [{ rules: "no-series,1" }, "series files-as-meant session-bars fair-start one-budget"],
+  [{ rules: "no-series,1" }, "series files-as-meant session-bars fair-start one-budget widened-candles"],
 ])("%j turns off: %s", (choice, names) => {
   expect(off(rulesOf(choice))).toBe(names);
 });
@@ -69,9 +69,13 @@ test.each([
   [
     "2c63eb4",
     { legacyBars: false, legacyInstruments: false },
-    "series files-as-meant session-bars fair-start one-budget",
+    "series files-as-meant session-bars fair-start one-budget widened-candles",
   ],
-  ["0.2.0", { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 }, "one-budget"],
+  [
+    "0.2.0",
+    { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 },
+    "one-budget widened-candles",
+  ],
 ])("a backtest of %s follows the rules of that release", (release, stored, names) => {
   expect([off(rulesOfBacktest(stored)), off(rulesOf({ rules: release }))]).toEqual([names, names]);
 });

@@ -18,10 +18,12 @@ const EXAMPLES = 3;
 /** What is wrong with the data and what was assumed about it, in one finding of each kind for all symbols. */
 export function dataFindings(series: readonly BarFacts[]): Finding[] {
   const defects = series.flatMap(({ symbol, defects: own }) => own.map((defect) => ({ symbol, ...defect })));
-  const warnings = Array.from(
+  const ofKinds = Array.from(
     Map.groupBy(defects, ({ kind }) => kind),
     ([kind, group]) => {
-      if (series.length === 1) return group.map(({ sentence }) => sentence).join(" ");
+      const findingOf = (sentence: string): Finding =>
+        kind === "widened" ? readingNote(sentence) : dataFinding("warning", sentence);
+      if (series.length === 1) return findingOf(group.map(({ sentence }) => sentence).join(" "));
       const advice = DEFECT_ADVICE[kind] ?? "";
       const shown = group
         .slice(0, EXAMPLES)
@@ -29,14 +31,14 @@ export function dataFindings(series: readonly BarFacts[]): Finding[] {
       const rest = group.slice(EXAMPLES);
       const places = namesText(rest.map(({ symbol, firstLine }) => `${symbol} (line ${firstLine})`));
       const more = `${rest.reduce((sum, { count }) => sum + count, 0)} more in ${places}: tradeswarm data inspect lists them.`;
-      return [...shown, ...(rest.length > 0 ? [more] : []), advice].join(" ").trim();
+      return findingOf([...shown, ...(rest.length > 0 ? [more] : []), advice].join(" ").trim());
     },
   );
   for (const alike of Map.groupBy(series, ({ contract }) => contract?.matching).values())
     for (const note of matchingNotes(namesText(alike.map(({ symbol }) => symbol)), alike[0].contract))
-      warnings.push(`${note}.`);
+      ofKinds.push(dataFinding("warning", `${note}.`));
   return [
-    ...warnings.map((sentence) => dataFinding("warning", sentence)),
+    ...ofKinds,
     ...assumptionNotes(series).map((sentence) =>
       isGuess(sentence) ? readingNote(sentence) : dataFinding("note", sentence),
     ),

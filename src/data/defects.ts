@@ -5,6 +5,7 @@ const KINDS = {
   unreadable: ["unreadable row", "left out"],
   empty: ["empty row", "left out"],
   impossible: ["impossible bar", "left out"],
+  widened: ["candle", "widened to hold an open or close that lies a rounding outside"],
   unfinished: ["unfinished candle", "left out"],
   order: ["out-of-order row", "sorted by time"],
   duplicate: ["duplicate row", "left out"],

@@ -8,6 +8,11 @@ const Slot = { ...RowSlot, ...ActionSlot };
 const PRICE_SLOTS = [Slot.extra, Slot.open, Slot.high, Slot.low, Slot.close, Slot.dividend, Slot.previous, Slot.change];
 /** Adjusted prices miss their own high or low by a rounding error. */
 const TOLERANCE = 1 + 1e-12;
+/** An open or a close that is outside of its range by at most this share of the price counts as rounded. */
+const ROUNDING_SHARE = 0.005;
+/** So does one cent, or a finer last decimal, up to this share. */
+const LAST_DECIMAL_SHARE = 0.05;
+const DECIMALS = [2, 3, 4, 5, 6, 7, 8];
 
 /** Whether a row can be a bar. Prices of 0 or less are judged later, among their neighbours. */
 export function isSound(row: Float64Array): boolean {
@@ -18,6 +23,31 @@ export function isSound(row: Float64Array): boolean {
     Math.max(high, high * TOLERANCE) >= Math.max(row[Slot.open], row[Slot.close]) &&
     low <= Math.max(bottom, bottom * TOLERANCE);
   return isWithin && low > -1e15 && high < 1e15 && !(row[Slot.volume] < 0 || row[Slot.volume] === Infinity);
+}
+
+/** Mends an unsound candle whose open or close is only a rounding outside of its range. @returns whether it has */
+export function widenIfRounded(row: Float64Array, { log }: Reading): boolean {
+  const [, open, high, low, close, , , , position] = row;
+  const top = Math.max(open, high, close);
+  const bottom = Math.min(open, low, close);
+  if (!(low <= high && bottom > 0 && isRounding(top, high) && isRounding(low, bottom))) return false;
+  const widened = row.slice();
+  widened[Slot.high] = top;
+  widened[Slot.low] = bottom;
+  if (!isSound(widened)) return false;
+  row.set(widened);
+  log.add("widened", position, () => `open ${open}, high ${high}, low ${low}, close ${close}`);
+  return true;
+}
+
+function isRounding(higher: number, lower: number): boolean {
+  const excess = higher - lower;
+  if (excess <= ROUNDING_SHARE * lower) return true;
+  const isLastDecimal = DECIMALS.some((decimals) => {
+    const steps = snapToWhole(lower * 10 ** decimals);
+    return Number.isInteger(steps) && snapToWhole(higher * 10 ** decimals) === steps + 1;
+  });
+  return isLastDecimal && excess <= LAST_DECIMAL_SHARE * lower;
 }
 
 export function logUnsound(

@@ -11,7 +11,7 @@ import { LINES_PER_FILE } from "./defects.ts";
 import { readAction, readNumber, readTime, readUnusualNumber, unixMs, writtenOffsetMs } from "./field-text.ts";
 import { ActionSlot, LineScanner } from "./line-scanner.ts";
 import { extend, type Reading, type Readings, type Stretch } from "./readings.ts";
-import { isSound, logUnsound, scalePrices, takeCoinVolume } from "./row-checks.ts";
+import { isSound, logUnsound, scalePrices, takeCoinVolume, widenIfRounded } from "./row-checks.ts";
 import { RowSlot } from "./row-spool.ts";
 import { qualified } from "./symbol-names.ts";
 import { furtherTableOf } from "./own/further-table.ts";
@@ -315,7 +315,7 @@ export class TableReader {
     if (
       kind === "funding"
         ? Math.abs(row[Slot.close]) < 1
-        : isSound(row) && (row[Slot.low] > 0 || this.#rules["prices-below-zero"])
+        : (isSound(row) || this.#widens(reading)) && (row[Slot.low] > 0 || this.#rules["prices-below-zero"])
     ) {
       if (row[Slot.low] <= 0 && kind !== "funding") reading.hasPricesBelowZero = true;
       if (kind === "candles" && row[Slot.extra] > 0) this.#applyExtra(reading);
@@ -326,6 +326,10 @@ export class TableReader {
       if (this.#stretch !== undefined) extend(this.#stretch, row);
     } else logUnsound(row, target);
     target.lastMs = timeMs;
+  }
+
+  #widens(reading: Reading): boolean {
+    return this.#rules["widened-candles"] && widenIfRounded(this.#row, reading);
   }
 
   #applyExtra(reading: Reading): void {
