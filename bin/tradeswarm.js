@@ -122,7 +122,8 @@ function runUnder(executable) {
 function failForOldNode() {
   process.stderr.write(
     `tradeswarm needs Node ${NODE_MAJOR_MIN} or newer and this is ${process.version} (${process.execPath}).\n` +
-      `Install Node ${NODE_MAJOR_MIN}, or in a checkout run \`npm ci\`, which brings its own.\n`,
+      `Install Node ${NODE_MAJOR_MIN}, or in a checkout run \`npm ci\`, which brings its own.\n` +
+      `In your own project, \`npm install node@${NODE_MAJOR_MIN}\` does that and leaves the machine's Node as it is.\n`,
   );
   process.exitCode = EXIT_USAGE;
 }

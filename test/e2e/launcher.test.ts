@@ -124,6 +124,8 @@ test("without a Node that is new enough, the launcher says what to do", () => {
     cwd: checkout,
     encoding: "utf8",
   });
-  expect(stderr).toMatch(/^tradeswarm needs Node 24 or newer .*\nInstall Node 24, or in a checkout run `npm ci`/);
+  expect(stderr).toMatch(
+    /^tradeswarm needs Node 24 or newer .*\nInstall Node 24, or in a checkout run `npm ci`.*\n.*`npm install node@24`/,
+  );
   expect(status).toBe(2);
 });
