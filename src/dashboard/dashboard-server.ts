@@ -229,6 +229,10 @@ export class DashboardServer {
         return sendJson(response, JSON.stringify(await this.#project.list()));
       case "/api/curve":
         return sendJson(response, JSON.stringify(await this.#project.curve(run)));
+      case "/api/differences": {
+        const folders = { a: url.searchParams.get("a"), b: url.searchParams.get("b") };
+        return sendJson(response, JSON.stringify(await this.#project.differences(folders)));
+      }
       case "/api/runs":
         return sendJson(response, JSON.stringify(this.#archive.others));
       case "/api/end":

@@ -1,3 +1,4 @@
+import type { ComparisonTables } from "../runs/comparison/comparison-tables.ts";
 import type { Command, ListedRun, Update } from "../runs/dashboard/protocol.ts";
 import type { Moment, RunStatus } from "../runs/dashboard/state.ts";
 import type { Point } from "./playback/playback.ts";
@@ -34,6 +35,7 @@ export interface ProjectRuns {
   list(): Promise<ListedRun[]>;
   listed(folder: string | null): string;
   curve(folder: string | null): Promise<(readonly [timeMs: number, gain: number])[]>;
+  differences(folders: Record<"a" | "b", string | null>): Promise<ComparisonTables>;
   /** @returns the address of its dashboard */
   open(folder: string | null): Promise<string>;
 }

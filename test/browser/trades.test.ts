@@ -153,7 +153,9 @@ test("the list of runs names damaged and foreign folders, and sorts, compares an
   await shows(page.getByRole("row").nth(1), /^\s*old.*800\.00%/s);
   for (const name of [/Compare .*\/old\//, /Compare .*\/ema-cross\//]) await page.getByLabel(name).check();
   await shows(panel(page, "Return, %"), /old .*800\.00%.*ema-cross .*\d%/s);
+  await shows(panel(page, "Differences"), /different periods.*Net return\s+\+800\.0%.*The code is the same/s);
   expect(await violations(page)).toEqual([]);
+  expect((await fetch(new URL("/api/differences?a=docs&b=docs", url))).status).toBe(400);
   expect((await fetch(new URL("/report?run=docs", url))).status).toBe(400);
   expect((await fetch(new URL("/api/open?run=docs", url), { method: "POST" })).status).toBe(403);
   await button(page, /^ema-cross/).click();

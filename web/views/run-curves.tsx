@@ -43,6 +43,7 @@ export function RunCurves({ runs }: { runs: readonly ListedRun[] }): ReactNode {
         <div className="row">
           {runs.map(({ folder, name, detail }, index) => (
             <Swatch key={folder} colour={lineColour(index)}>
+              {runs.length === 2 && `${"AB"[index]}: `}
               <b>{name}</b> {detail}: {percentText(curves[index].at(-1)?.[1])}
             </Swatch>
           ))}

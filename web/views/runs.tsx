@@ -4,6 +4,7 @@ import { useFetched } from "../session/fetched.ts";
 import { Panel } from "../parts/panel.tsx";
 import { Table } from "../parts/table.tsx";
 import { RunCurves } from "./run-curves.tsx";
+import { RunDifferences } from "./run-differences.tsx";
 import type { ListedRun } from "../../src/runs/dashboard/protocol.ts";
 import { type ReactNode, useState } from "react";
 
@@ -55,7 +56,9 @@ export function RunsView(): ReactNode {
           aria-label={`Compare ${run.folder}`}
           disabled={run.figures.totalReturn === undefined}
           checked={others.length < chosen.length}
-          onChange={({ target }) => setChosen(target.checked ? [...others, run] : others)}
+          onChange={({ target }) =>
+            setChosen(target.checked ? [...others, run].sort((a, b) => a.timeMs - b.timeMs) : others)
+          }
         />
         <button
           className="name"
@@ -76,7 +79,7 @@ export function RunsView(): ReactNode {
           {notice ?? error}
         </p>
       )}
-      <div className={chosen.length > 0 ? "view runs compared" : "view runs single"}>
+      <div className={`view runs ${["single", "compared", "paired"].at(chosen.length) ?? "compared"}`}>
         <Panel title="Runs" note={`${countText(rows.length, "folder")} · Tick some to compare them`}>
           <div className="searchable">
             <input
@@ -115,11 +118,11 @@ export function RunsView(): ReactNode {
                 ["Sharpe", 7, ({ figures }) => numberText(figures.sharpe?.toFixed(2))],
                 ["Drawdown", 8, ({ figures }) => percentText(figures.maxDrawdown)],
                 ["Trades", 7, ({ figures }) => numberText(figures.trades)],
-                ["Time, UTC", 13, ({ timeMs }) => dateText(timeMs)],
+                ["Time, UTC", 15, ({ timeMs }) => dateText(timeMs)],
                 ["Kind", 10, ({ kind }) => <span className="tag">{labelText(kind)}</span>, "text"],
                 [
                   "Folder",
-                  24,
+                  22,
                   ({ folder }) => (
                     <span className="muted" title={folder}>
                       {folder}
@@ -132,6 +135,7 @@ export function RunsView(): ReactNode {
           </div>
         </Panel>
         {chosen.length > 0 && <RunCurves key={chosen.length} runs={chosen} />}
+        {chosen.length === 2 && <RunDifferences a={chosen[0].folder} b={chosen[1].folder} />}
       </div>
     </>
   );

@@ -180,7 +180,7 @@ export async function backtestCommand(
     await paying.disposeAsync();
     const unfinished = unfinishedFindings(checked, options);
     if (printer === undefined) terminal.outJson(backtestSummary(checked, results, directory.path));
-    else printer.end(checked, results, unfinished, directory.report);
+    else printer.end(checked, results, unfinished, directory);
     checking.dispose();
     if (ctrlC.signal.aborted || unfinished.length > 0) {
       terminal.log("Interrupted. The result is kept, with the checks that had ended.");

@@ -13,11 +13,13 @@ import {
   screenText,
   tallyLine,
 } from "../../runs/report/results/results-text.ts";
+import type { RunDirectory } from "../../runs/run-directory.ts";
 import type { ProgressBar } from "../shell/progress.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import { adviceLines, withoutAgainst } from "./advice-text.ts";
 import type { DataNotices } from "./data-notices.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
+import { previousRunLine } from "./previous-run-line.ts";
 
 /** What the finding of a check usually takes. */
 const LINES_PER_CHECK = 2;
@@ -92,11 +94,11 @@ export class BacktestPrinter {
   }
 
   /** @param unfinished the findings of `--against` and `--luck` that were interrupted */
-  end({ record, luck }: CheckedBacktest, results: Results, unfinished: readonly Finding[], report: string): void {
+  end({ record, luck }: CheckedBacktest, results: Results, unfinished: readonly Finding[], run: RunDirectory): void {
     this.advice({ record });
     this.#printParagraph(luckLines(luck, results));
     this.#printNewDoubts([...this.#listed(results), ...unfinished]);
-    this.#terminal.out(`Report: ${report}`);
+    this.#terminal.out(`${previousRunLine(run.path)}Report: ${run.report}`);
   }
 
   /** Without those that have a place of their own. */

@@ -25,6 +25,7 @@ import { createTerminal } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings } from "./backtest-command.ts";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
 import { luckLines, withoutLuck } from "./luck-text.ts";
+import { previousRunLine } from "./previous-run-line.ts";
 import { marketModelOf } from "./market-options.ts";
 import { planSwarmTraders } from "./trader-swarm.ts";
 import { planTraders } from "./trader-plan.ts";
@@ -120,7 +121,7 @@ export async function traderCommand(
         resultsText(withoutLuck(results)) + luckLines(runs[0].luck, results).slice(0, -1),
         ...tables,
         ...rivals.map(({ line }) => line),
-        `Report: ${directory.report}`,
+        `${rivals.length === 0 ? previousRunLine(directory.path) : ""}Report: ${directory.report}`,
       ].join("\n"),
     );
     if (!terminal.isQuiet) terminal.out(`Next: ${commandLine(["decisions", directory.path])}`);

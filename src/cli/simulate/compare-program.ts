@@ -1,23 +1,50 @@
+import { existsSync, statSync } from "node:fs";
 import type { Command } from "commander";
+import { UserError } from "../../core/errors.ts";
 import type { CompareCommandOptions } from "./compare-command.ts";
 import { aboveZero, wholeNumber } from "../shell/option-values.ts";
 
+/** The options that two runs take. */
+const OF_RUNS = new Set(["json", "quiet"]);
+
 export const COMPARE_EXAMPLES = [
+  ["tradeswarm compare runs/dip/2026-01-05T09-30-00Z runs/latest", "what has changed between two backtests"],
   ["tradeswarm compare continuous.yaml batches.yaml --seeds 20", "lists the significant differences"],
   ["tradeswarm compare a.yaml b.yaml --measure spread", "one question, with a narrower interval"],
 ] as const;
 
 export function addCompareCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("run two scenarios on the same seeds, and show which differences are statistically significant")
-    .argument("<a>", "scenario file (YAML)")
-    .argument("<b>", "the scenario to compare with it")
-    .option("--seeds <count>", "how many pairs of runs", wholeNumber, 20)
+    .description(
+      "show what differs between two runs, or run two scenarios on the same seeds and test their differences",
+    )
+    .argument("<a>", "the folder of a run, or a scenario file (YAML)")
+    .argument("<b>", "the run or scenario to compare with it")
+    .option("--seeds <count>", "how many pairs of runs of two scenarios", wholeNumber, 20)
     .option("--seed <number>", "the first seed", wholeNumber, 1)
     .option("--measure <text>", "only the measures whose name contains this")
     .option("--workers <count>", "number of parallel runs (default: one per core)", aboveZero)
     .action(async (a: string, b: string, options: CompareCommandOptions) => {
+      if (isRun(a) || isRun(b)) {
+        checkTwoRuns(command, [a, b]);
+        const { compareRunsCommand } = await import("../inspect/compare-runs-command.ts");
+        return exitWith(await compareRunsCommand({ a, b }, options));
+      }
       const { compareCommand } = await import("./compare-command.ts");
       exitWith(await compareCommand([a, b], options));
     });
+}
+
+function isRun(path: string): boolean {
+  return path.endsWith(".tsj") || (existsSync(path) && statSync(path).isDirectory());
+}
+
+/** @throws {UserError} for a scenario beside a run, and for each option that runs would ignore */
+function checkTwoRuns(command: Command, paths: readonly string[]): void {
+  const file = paths.find((path) => !isRun(path) && existsSync(path));
+  if (file !== undefined)
+    throw new UserError(`expected two runs or two scenarios, found a run and the file ${file}: run that first`);
+  const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli");
+  const ignored = given.filter((option) => !OF_RUNS.has(option.attributeName())).map(({ long }) => long);
+  if (ignored.length > 0) throw new UserError(`${ignored.join(", ")}: only for two scenarios, found two runs`);
 }

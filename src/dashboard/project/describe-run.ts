@@ -1,10 +1,10 @@
-import { createReadStream, existsSync, globSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { errorText, UserError } from "../../core/errors.ts";
 import type { ListedRun } from "../../runs/dashboard/protocol.ts";
-import { deskSummaries, hasFile, regularFile } from "../../runs/kinds/run-files.ts";
+import { deskSummaries, hasFile } from "../../runs/kinds/run-files.ts";
 import { kindOf } from "../../runs/kinds/run-kinds.ts";
-import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
+import { equityOf } from "../../runs/kinds/stored-equity.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
 
@@ -72,23 +72,6 @@ export function deskOf(folder: string): string {
 export function isRunning(folder: string): boolean {
   const beat = readHeartbeat(new DeskFolder(deskOf(folder)));
   return beat?.state === "trading" && mayBeAlive(beat);
-}
-
-/** The rows of a run's equity.csv; for a sweep, those of its best variant. */
-export async function equityOf(folder: string): Promise<Record<"timeMs" | "gain" | "drawdown", number>[]> {
-  const file = globSync("{,best/,desks/*/}equity.csv", { cwd: folder })
-    .sort((a, b) => a.length - b.length)
-    .at(0);
-  if (file === undefined) return [];
-  const path = regularFile(join(folder, file));
-  const rows: number[][] = [];
-  for await (const line of boundedLines(createReadStream(path), BytesMax.note, file)) {
-    const [time, equity, drawdown] = line.split(",");
-    if (time === "time" || line === "") continue;
-    rows.push([Date.parse(time), Number(equity), Number(drawdown)]);
-    if (rows[rows.length - 1].some(Number.isNaN)) throw new UserError(`${file} is damaged in line ${rows.length + 1}`);
-  }
-  return rows.map(([timeMs, equity, drawdown]) => ({ timeMs, gain: equity / rows[0][1] - 1, drawdown }));
 }
 
 /** Earlier versions kept a backtest's figures only in its report. */

@@ -3,11 +3,14 @@ import { extname, join } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import type { ListedRun, Update } from "../../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
+import { compareRuns } from "../../runs/comparison/compare-runs.ts";
+import { type ComparisonTables, comparisonTables } from "../../runs/comparison/comparison-tables.ts";
+import { equityOf } from "../../runs/kinds/stored-equity.ts";
 import { readText } from "../../live/desk/desk-folder.ts";
 import { Access, secretIn } from "../access.ts";
 import { emptySnapshot } from "../recorded-source.ts";
 import type { DashboardSource, ProjectRuns } from "../source.ts";
-import { describeRun, deskOf, equityOf, isRunning } from "./describe-run.ts";
+import { describeRun, deskOf, isRunning } from "./describe-run.ts";
 import { findRuns } from "./find-runs.ts";
 import type { RunAnswer, RunRequest } from "./run-main.ts";
 
@@ -47,6 +50,10 @@ export class ProjectSource implements DashboardSource, ProjectRuns, Disposable {
 
   async curve(folder: string | null): ReturnType<ProjectRuns["curve"]> {
     return (await equityOf(this.listed(folder))).map(({ timeMs, gain }) => [timeMs, gain]);
+  }
+
+  async differences({ a, b }: Record<"a" | "b", string | null>): Promise<ComparisonTables> {
+    return comparisonTables(await compareRuns({ a: this.listed(a), b: this.listed(b) }));
   }
 
   async open(asked: string | null): Promise<string> {

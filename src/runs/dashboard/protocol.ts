@@ -12,6 +12,7 @@
 //   GET  /api/trade?desk=NAME&key=K   the `TradeChart` of one of them
 //   GET  /api/list                    without a run: a `ListedRun` for each of the project's
 //   GET  /api/curve?run=FOLDER        the returns of one of them, as pairs of Unix milliseconds and a fraction
+//   GET  /api/differences?a=FOLDER&b=FOLDER   the `ComparisonTables` of two of them
 //   POST /api/open?run=FOLDER         with the token: serves that run, and returns `{ "url": … }`
 //   POST /api/commands                a `Command` as JSON with `Authorization: Bearer TOKEN`; returns a `CommandStatus`
 //

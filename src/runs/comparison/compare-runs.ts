@@ -1,0 +1,161 @@
+// What differs between two stored runs. It reads only their files.
+import { existsSync, globSync, realpathSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { errorText, UserError } from "../../core/errors.ts";
+import { equityOf } from "../kinds/stored-equity.ts";
+import { kindOf, runMeantBy, type RunKind } from "../kinds/run-kinds.ts";
+import { type CodeChange, codeChanges } from "./code-changes.ts";
+import { firstDifference, type TradeDifference, tradesIn } from "./first-difference.ts";
+import { momentText, type RunSetup, setupOf } from "./run-setup.ts";
+
+export const FIGURE_NAMES = [
+  "totalReturn",
+  "cagr",
+  "maxDrawdown",
+  "sharpe",
+  "sortino",
+  "trades",
+  "winRate",
+  "profitFactor",
+  "fees",
+] as const;
+
+const CURVE_POINTS_MAX = 1_000;
+
+export interface ComparedRun {
+  readonly run: string;
+  readonly kind: RunKind["label"];
+  readonly from: string;
+  readonly to: string;
+  /** Null where the run has none. */
+  readonly figures: Readonly<Record<(typeof FIGURE_NAMES)[number], number | null>>;
+  /** The return since its start, at about a thousand times at most. */
+  readonly curve: readonly (readonly [timeMs: number, gain: number])[];
+}
+
+/** What `compare --json` prints for two runs. */
+export interface RunComparison {
+  readonly a: ComparedRun;
+  readonly b: ComparedRun;
+  /** Why the figures may not be comparable, and what could not be compared. */
+  readonly warnings: readonly string[];
+  /** Those that differ, with null where one was not given. Left out unless both runs record their options alike. */
+  readonly options?: readonly OptionChange[];
+  /** Left out unless both runs have code. */
+  readonly code?: readonly CodeChange[];
+  /** Null if all trades are the same, and left out if they cannot be read. */
+  readonly firstDifferentTrade?: TradeDifference | null;
+}
+
+export interface OptionChange {
+  readonly name: string;
+  readonly a: string | null;
+  readonly b: string | null;
+}
+
+interface Side {
+  readonly shown: ComparedRun;
+  readonly kind: RunKind;
+  readonly setup: RunSetup;
+  /** The folder of its equity and trades. */
+  readonly tables: string;
+}
+
+/** @throws {UserError} if a path is no run with one equity curve, or its files are damaged */
+export async function compareRuns(paths: Readonly<Record<"a" | "b", string>>): Promise<RunComparison> {
+  const a = await readSide(paths.a);
+  const b = await readSide(paths.b);
+  const warnings = [...warningsOn(a, b)];
+  const options = optionChanges(a.setup, b.setup);
+  // A sweep records only its best parameters.
+  const hasOptions = areAlike(a, b) && (a.setup.data !== undefined || options.length > 0);
+  const hasCode = a.setup.code.length > 0 && b.setup.code.length > 0;
+  const comparison = {
+    a: a.shown,
+    b: b.shown,
+    warnings,
+    ...(hasOptions && { options }),
+    ...(hasCode && { code: codeChanges({ a: a.setup.code, b: b.setup.code }) }),
+  };
+  try {
+    const [inA, inB] = [a, b].map(({ tables, shown }) => tradesIn(tables, shown.figures.trades ?? undefined));
+    return { ...comparison, firstDifferentTrade: firstDifference({ a: inA, b: inB }) };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    warnings.push(`The trades were not compared: ${error.message}.`);
+    return comparison;
+  }
+}
+
+export function optionChanges(a: RunSetup, b: RunSetup): OptionChange[] {
+  const names = new Set([...a.options.keys(), ...b.options.keys()]);
+  const all = Array.from(names, (name) => ({ name, a: a.options.get(name) ?? null, b: b.options.get(name) ?? null }));
+  return all.filter((option) => option.a !== option.b);
+}
+
+async function readSide(path: string): Promise<Side> {
+  if (!existsSync(path)) throw new UserError(`${path} is no run: there is no such folder`);
+  const run = relative(".", realpathSync(runMeantBy(path))) || ".";
+  const kind = kindOf(run);
+  if (kind === undefined) throw new UserError(`${path} is no run: name a run's folder, such as runs/latest`);
+  const curves = globSync("{,best/,desks/*/}equity.csv", { cwd: run });
+  const curve = curves.includes("equity.csv") ? ["equity.csv"] : curves;
+  if (curve.length !== 1) {
+    const found = curve.length === 0 ? "no equity curve" : "several desks: name one of the folders in its desks/";
+    throw new UserError(`${path} is ${kind.noun}, and has ${found}`);
+  }
+  try {
+    const shown = await describe(run, kind);
+    return { shown, kind, setup: setupOf(run), tables: join(run, dirname(curve[0])) };
+  } catch (error) {
+    throw error instanceof UserError ? new UserError(`${path}: ${errorText(error)}`) : error;
+  }
+}
+
+async function describe(run: string, kind: RunKind): Promise<ComparedRun> {
+  const rows = await equityOf(run);
+  const last = rows.at(-1);
+  if (last === undefined) throw new UserError("equity.csv has no rows");
+  const { label = kind.label, performance = {} } = kind.describe?.(run) ?? {};
+  // Earlier versions kept a backtest's figures only in its report.
+  const maxDrawdown = rows.reduce((worst, { drawdown }) => Math.min(worst, drawdown), 0);
+  const known: Readonly<Record<string, unknown>> = { totalReturn: last.gain, maxDrawdown, ...performance };
+  const figures = Object.fromEntries(
+    FIGURE_NAMES.map((name) => [name, typeof known[name] === "number" ? known[name] : null]),
+  ) as ComparedRun["figures"];
+  const step = Math.ceil(rows.length / CURVE_POINTS_MAX);
+  const points = rows.filter((row, at) => at % step === 0 || row === last);
+  const [from, to] = [rows[0], last].map(({ timeMs }) => new Date(timeMs).toISOString());
+  return { run, kind: label, from, to, figures, curve: points.map(({ timeMs, gain }) => [timeMs, gain]) };
+}
+
+/** Whether both record the same kind of options. */
+function areAlike(a: Side, b: Side): boolean {
+  return a.kind.name === b.kind.name;
+}
+
+function* warningsOn(a: Side, b: Side): Generator<string> {
+  if (a.shown.run === b.shown.run) yield "A and B are the same run.";
+  if (!areAlike(a, b)) yield `A is ${a.kind.noun}, and B is ${b.kind.noun}, so their options were not compared.`;
+  const [dataA, dataB] = [a.setup.data, b.setup.data];
+  if (dataA === undefined || dataB === undefined) {
+    const lacking = dataA === dataB ? "Neither run records" : `${dataA === undefined ? "A" : "B"} does not record`;
+    yield `${lacking} its data and all its options, so these may differ.`;
+  } else if (dataA.key !== dataB.key) {
+    const found =
+      dataA.text === dataB.text
+        ? `both name ${dataA.text}, with other content`
+        : `A has ${dataA.text}, B ${dataB.text}`;
+    yield `The runs have different data: ${found}.`;
+  }
+  if ((a.setup.code.length === 0) !== (b.setup.code.length === 0))
+    yield `${a.setup.code.length === 0 ? "A" : "B"} lists no code, so no lines were compared.`;
+  const [periodA, periodB] = [a, b].map(({ shown }) => periodText(shown));
+  if (periodA !== periodB) yield `The runs cover different periods: A ${periodA}, B ${periodB}.`;
+  for (const [letter, { kind }] of Object.entries({ A: a, B: b }))
+    if (kind.resultFile === "sweep.json") yield `${letter} stands for its best variant, which was chosen on this data.`;
+}
+
+export function periodText({ from, to }: Pick<ComparedRun, "from" | "to">): string {
+  return `${momentText(Date.parse(from))} to ${momentText(Date.parse(to))}`;
+}

@@ -1,0 +1,77 @@
+// A comparison of two runs in words, for the terminal and the dashboard alike.
+import { amountText, moneyText, numberText, percentText, signed } from "../performance/figure-text.ts";
+import type { CodeChange } from "./code-changes.ts";
+import { FIGURE_NAMES, periodText, type RunComparison } from "./compare-runs.ts";
+import type { ComparedTrade } from "./first-difference.ts";
+import { momentText } from "./run-setup.ts";
+
+/** Each table has its head as its first row, and is empty if there is nothing to show. */
+export interface ComparisonTables {
+  readonly runs: readonly (readonly [letter: string, run: string, period: string])[];
+  readonly warnings: readonly string[];
+  readonly figures: readonly (readonly string[])[];
+  readonly options: readonly (readonly string[])[];
+  readonly code: readonly (Omit<CodeChange, "a" | "b"> & { readonly title: string })[];
+  readonly trade: readonly (readonly string[])[];
+  /** What is the same in both. */
+  readonly sames: readonly string[];
+}
+
+const gainText = (value: number | null): string => signed(percentText(value));
+
+const FIGURES: Record<(typeof FIGURE_NAMES)[number], readonly [string, (value: number | null) => string]> = {
+  totalReturn: ["Net return", gainText],
+  cagr: ["Return a year", gainText],
+  maxDrawdown: ["Max drawdown", percentText],
+  sharpe: ["Sharpe ratio", numberText],
+  sortino: ["Sortino ratio", numberText],
+  trades: ["Closed trades", (value) => numberText(value, 0)],
+  winRate: ["Won", percentText],
+  profitFactor: ["Profit factor", numberText],
+  fees: ["Fees", moneyText],
+};
+
+const TRADE_ROWS: Record<string, (trade: ComparedTrade) => string> = {
+  Position: ({ side, qty, instrument }) => `${side} ${amountText(qty)} ${instrument}`,
+  Entry: ({ entryMs, entryPrice }) => `${momentText(entryMs)} at ${amountText(entryPrice)}`,
+  Exit: ({ isOpen, exitMs, exitPrice, exitReason }) =>
+    isOpen ? "still open" : [`${momentText(exitMs)} at ${amountText(exitPrice)}`, exitReason ?? []].flat().join(", "),
+  Profit: ({ profit }) => signed(moneyText(profit)),
+};
+
+export function comparisonTables(comparison: RunComparison): ComparisonTables {
+  const { a, b, warnings, options = [], code = [], firstDifferentTrade: trade } = comparison;
+  const optionRows = options.map((option) => [option.name, option.a ?? "not given", option.b ?? "not given"]);
+  const tradeRows = Object.entries(TRADE_ROWS).map(([name, text], at) => [
+    name,
+    ...[trade?.a, trade?.b].map((each) => (each ? text(each) : at === 0 ? "no further trade" : "")),
+  ]);
+  return {
+    runs: Object.entries({ A: a, B: b }).map(([letter, run]) => [letter, run.run, periodText(run)]),
+    warnings,
+    figures: [["", "A", "B", "B less A"], ...figureRows(comparison)],
+    options: options.length === 0 ? [] : [["Option", "A", "B"], ...optionRows],
+    code: code.map(({ a: inA, b: inB, ...rest }) => ({ title: titleOf(inA, inB), ...rest })),
+    trade: trade ? [[`Trade ${numberText(trade.number, 0)}`, "A", "B"], ...tradeRows] : [],
+    sames: [
+      ...(comparison.options?.length === 0 ? ["No option differs."] : []),
+      ...(comparison.code?.length === 0 ? ["The code is the same."] : []),
+      ...(trade === null ? ["All trades are the same."] : []),
+    ],
+  };
+}
+
+function figureRows({ a, b }: RunComparison): string[][] {
+  return FIGURE_NAMES.flatMap((name) => {
+    const [title, text] = FIGURES[name];
+    const [inA, inB] = [a.figures[name], b.figures[name]];
+    if (inA === null && inB === null) return [];
+    const difference = inA === null || inB === null || inA === inB ? "" : signed(text(inB - inA));
+    return [[title, text(inA), text(inB), difference]];
+  });
+}
+
+function titleOf(a: string | null, b: string | null): string {
+  if (a === null || b === null) return a === null ? `${b}, only in B` : `${a}, only in A`;
+  return a === b ? a : `${a} in A, ${b} in B`;
+}
