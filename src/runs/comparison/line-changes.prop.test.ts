@@ -31,5 +31,5 @@ test("without the changed lines both texts are equal, and no fewer would do", ()
 test("in texts that are too long for that, all between the first and the last change has changed", () => {
   const middle = Array.from({ length: 2_100 }, (_, at) => String(at));
   const kept = keptOf({ a: ["top", "x", ...middle, "x", "end"], b: ["top", "y", ...middle, "y", "end"] });
-  expect(kept).toEqual(new Array(2).fill(["top", "end"]));
+  expect(kept.map((each) => each.join())).toEqual(["top,end", "top,end"]);
 });
