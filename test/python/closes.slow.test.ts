@@ -116,7 +116,7 @@ test.for<[string, Partial<BacktestOptions>]>([
   const packed = outcomeOf(options);
   const requests = asked.mock.calls.filter(([{ kind }]) => kind === "turns");
   const calls = asked.mock.results.flatMap(({ value }) => (value as Progress).call?.[0] ?? []);
-  const countOf = (wanted: string) => calls.filter((name) => name === wanted).length;
+  const countOf = (wanted: string) => calls.filter((call) => call === wanted).length;
   const { counts, curve } = packed.record;
   expect(counts.orders).toBeGreaterThan(5);
   expect(requests.length).toBeLessThan(curve.timeMs.length + 2 * 20);
