@@ -59,6 +59,7 @@ export default defineConfig(({ mode }) => ({
     maxWorkers: availableParallelism() + 1,
     globalSetup: "test/global-setup.ts",
     setupFiles: ["test/compile-cache.ts", "test/property-seed.ts"],
+    execArgv: ["--import", new URL("test/thread-start.js", import.meta.url).href],
     env: { ...NO_KEYS, MODE: mode, ...(mode === "soak" ? {} : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },
     sequence: { sequencer: LongFilesFirst },
     reporters: [
