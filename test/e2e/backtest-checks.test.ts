@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 
 import { isAlive } from "../../src/live/desk/heartbeat.ts";
 import type { Finding } from "../../src/runs/performance/track-record.ts";
+import { RISK, says, servedModel } from "../advice/advised.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
 const place = new Workplace();
@@ -103,4 +104,25 @@ class Stuck(Strategy):
   expect(severitiesOf(stdout)).toMatchObject({ "look-ahead": "not checked", delay: "not checked" });
   expect(code).toBe(130);
   await expect.poll(() => isAlive(Number(pidFile()?.slice("pid-".length)))).toBe(false);
+});
+
+test("the advisers' table comes before --against, which Ctrl-C ends too", async () => {
+  const strategy = place.write(
+    "advised.mjs",
+    `export const bars = { interval: "1d" };
+    export const advisers = ${JSON.stringify({ risk: RISK })};
+    export default () => ({
+      onBar: (agent) => void agent.ask("risk", {}),
+      onAnswer(agent, { answer }) {
+        if (answer.share === 1) for (process.stderr.write("${STUCK}\\n"); ; );
+      },
+    });`,
+  );
+  const { flags } = await servedModel(() => says({ share: 0 }));
+  const { output, ctrlC } = start(strategy, ...flags, "--against", "risk.share=1");
+  await expect.poll(() => output.stderr).toContain(STUCK);
+  await expect.poll(() => output.stdout).toMatch(/Net return.*\brisk\b/s);
+  const { stdout, code } = await ctrlC();
+  expect([code, stdout]).toEqual([130, expect.stringMatching(/not checked +The against check did not/)]);
+  expect(await place.json("replay", "runs/latest")).toMatchObject({ proof: "equal" });
 });

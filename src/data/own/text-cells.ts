@@ -147,11 +147,13 @@ function fieldsOfRow(lines: readonly string[], first: number, separator: string)
 }
 
 function decimalMarkOf(lines: readonly string[], separator: string): "." | "," | undefined {
+  // Between commas, only a quoted field can have a decimal comma.
+  const mayShowMark = separator === "," ? /[."]/ : /[.,]/;
   for (let at = 0; at < lines.length; at += HEAD_LINES_MAX) {
+    const block = lines.slice(at, at + HEAD_LINES_MAX);
+    if (!block.some((line) => mayShowMark.test(line))) continue;
     // `detectDialect` needs three columns.
-    const rows = lines
-      .slice(at, at + HEAD_LINES_MAX)
-      .map((line) => `${splitFields(line, { separator }).join("\t")}\t\t`);
+    const rows = block.map((line) => `${splitFields(line, { separator }).join("\t")}\t\t`);
     const { decimalMark } = detectDialect(rows);
     if (decimalMark !== undefined) return decimalMark;
   }
