@@ -21,9 +21,10 @@ import { liveLimitFindings, orderRateFindings } from "./live-limits.ts";
 import type { OutsideTest } from "./checks/outside-tests.ts";
 import { unseenDataOf } from "./checks/unseen-data.ts";
 import { withOutsideTests } from "./checks/look-ahead.ts";
-import { type HarderMarket, harderMarketChecks, isOfMaker } from "./checks/harder-markets.ts";
+import { harderMarketChecks, isOfMaker } from "./checks/harder-markets.ts";
 import type { ModelWorth } from "./advice/model-worth.ts";
-import { type Check, type CheckOutcome, type CheckSubject, pendingFinding, UNREAD } from "./checks/subject.ts";
+import { type Check, type CheckOutcome, type HarderMarket, pendingFinding } from "./checks/check.ts";
+import { type CheckSubject, UNREAD } from "./checks/subject.ts";
 
 export interface Checks {
   readonly isChecked: boolean;

@@ -5,15 +5,8 @@ import { isMaker } from "../../runs/performance/maker/maker-result.ts";
 import { netProfit } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { latencyText, type MarketModel, withLatency } from "../layers/market-layers.ts";
-import { type Check, type CheckOutcome, type CheckSubject, unfinishedCheck } from "./subject.ts";
-
-export interface HarderMarket {
-  readonly check: "latency" | "queue";
-  readonly profit: number;
-  /** Against the backtest itself. */
-  readonly change: number;
-  readonly fills: number;
-}
+import type { Check, CheckOutcome, HarderMarket } from "./check.ts";
+import { type CheckSubject, unfinishedCheck } from "./subject.ts";
 
 const WORDS = {
   latency: { title: "twice the latency", advice: "measure your latency, and give it as --latency" },

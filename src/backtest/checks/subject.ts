@@ -5,9 +5,7 @@ import type { CandleBudget } from "./budget.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import type { UnseenData } from "./unseen-data.ts";
 import type { UserError } from "../../core/errors.ts";
-import type { Finding, MemberTrack } from "../../runs/performance/track-record.ts";
-import type { LayerRow } from "../layers/compare-layers.ts";
-import type { HarderMarket } from "./harder-markets.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
 import { NewQuestion } from "../answers.ts";
 import { ModelStop } from "../model-stop.ts";
 
@@ -38,29 +36,6 @@ export type WholeChange = Partial<Pick<BacktestSettings, "delayBars" | "intrabar
 
 /** What no check reads of a rerun. */
 export const UNREAD = { plots: "none", keepsCurve: false, isCompared: false, findsStaleColumns: false } as const;
-
-/** One step of checking a backtest. */
-export interface Check {
-  /** As its finding has it. */
-  readonly name: string;
-  /** The member of a swarm that it leaves out. */
-  readonly member?: string;
-  readonly run: () => Promise<CheckOutcome>;
-}
-
-export interface CheckOutcome {
-  readonly finding?: Finding | undefined;
-  readonly harderMarket?: HarderMarket;
-  /** The figures of the swarm without the check's member. */
-  readonly without?: MemberTrack["without"];
-  readonly layers?: LayerRow[];
-}
-
-/** Stands for a check's finding until the check has ended. */
-export function pendingFinding({ name, member }: Pick<Check, "name" | "member">): Finding {
-  const what = member === undefined ? `The ${name} check` : `The rerun without ${member}`;
-  return { check: name, severity: "not checked", sentence: `${what} did not run to its end.` };
-}
 
 /** What a check says whose rerun has ended early. */
 export function unfinishedCheck(check: string, error: UserError): Finding {

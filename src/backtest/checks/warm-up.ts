@@ -9,7 +9,7 @@ import { BUDGET_ADVICE, type CandleBudget } from "./budget.ts";
 
 const STARTS = 8;
 const BARS_PER_START = 1_000;
-/** Under a budget, there are rather fewer starts than shorter ones: than so many bars, or this share of all candles. */
+/** Under a budget, each start runs for at least so many bars, or for this share of all candles if that is less. */
 const SHORT_START_BARS = 100;
 const SHORT_START_SHARE = 1 / 20;
 /** So many markets show a lack of warm-up in a short span, if that has a trade. */

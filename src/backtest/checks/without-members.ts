@@ -1,6 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import { netProfit, performanceOf } from "../../runs/performance/performance.ts";
-import type { Check, CheckOutcome, CheckSubject } from "./subject.ts";
+import type { Check, CheckOutcome } from "./check.ts";
+import type { CheckSubject } from "./subject.ts";
 
 const MEMBERS = "members";
 

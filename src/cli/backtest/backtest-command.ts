@@ -33,7 +33,7 @@ import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepToPaper, stepToStress } from "./steps-after.ts";
-import { type Check, pendingFinding } from "../../backtest/checks/subject.ts";
+import { type Check, pendingFinding } from "../../backtest/checks/check.ts";
 import { Interrupted } from "../../backtest/interruption.ts";
 import { LUCK } from "../../backtest/luck/luck.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";

@@ -1,6 +1,6 @@
 import type { CheckedBacktest } from "../../backtest/checked-backtest.ts";
 import { HARDER_MARKETS_HEAD, harderMarketLine } from "../../backtest/checks/harder-markets.ts";
-import { type Check, type CheckOutcome, pendingFinding } from "../../backtest/checks/subject.ts";
+import { type Check, type CheckOutcome, pendingFinding } from "../../backtest/checks/check.ts";
 import { LAYERS, layersText } from "../../backtest/layers/compare-layers.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";

@@ -131,10 +131,10 @@ export class SeriesGraph {
 
   #followInTurn(bars: BarSeries, rank: number, reader: BarReader): void {
     this.spansMarkets = true;
-    bars.follow({ add: (bar) => this.#await({ rank, bar, reader }) });
+    bars.follow({ add: (bar) => this.#enqueue({ rank, bar, reader }) });
   }
 
-  #await(next: Due): void {
+  #enqueue(next: Due): void {
     const due = this.#due;
     if (due.length > 0 && byTurn(due[due.length - 1], next) > 0) this.#isDueInOrder = false;
     due.push(next);
