@@ -10,6 +10,7 @@ import type { DataSources } from "./backtest-data.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
 import { dataFiles, fundingHash, sealed } from "./backtest-manifest.ts";
 import type { BacktestManifest } from "./backtest-manifest.ts";
+import { isPendingFinding } from "./checks/check.ts";
 import type { CheckedBacktest } from "./checked-backtest.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
@@ -145,5 +146,8 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
 }
 
 function writePerformance(directory: RunDirectory, { record, luck, against }: CheckedBacktest, results: Results): void {
-  directory.writeJson("performance.json", { ...resultFigures(results), luck, advisers: record.advisers, against });
+  const pending = (record.findings ?? []).filter((finding) => isPendingFinding(finding));
+  const unfinishedChecks = pending.length === 0 ? undefined : [...new Set(pending.map(({ check }) => check))];
+  const figures = resultFigures(results);
+  directory.writeJson("performance.json", { ...figures, luck, advisers: record.advisers, against, unfinishedChecks });
 }

@@ -66,6 +66,8 @@ test("a pipe gets the figures and the ended checks at once, and Ctrl-C keeps the
   const report = readFileSync(place.file("runs/latest/report.html"), "utf8");
   for (const sentence of ["In 8 starts", "The delay check did not", "The luck check did not"])
     expect(report).toContain(sentence);
+  const { warnings } = (await place.json("compare", "runs/latest", "runs/latest")) as { warnings: string[] };
+  expect(warnings).toContain("A: it was interrupted, or is still being checked: no result yet for luck, delay.");
   expect(await place.json("replay", "runs/latest")).toMatchObject({ proof: "equal" });
 });
 

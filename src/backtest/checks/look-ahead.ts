@@ -52,7 +52,7 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
     const sentence = "A second run asked an adviser other questions: keep Math.random and the clock out of its facts.";
     return { severity: "critical", sentence };
   }
-  const files = [...cutter.files].join(", ");
+  const files = namesText([...cutter.files]);
   const strayMs = firstDifference(checkpoints, repeat.checkpoints);
   if (strayMs !== undefined && isOnlyRerun && files !== "") {
     const sentence = `The agent looks ahead, or acts at random: its orders change when ${files} is cut off at ${timeText(lastMs)}. Read only earlier rows; --check tells the two apart.`;
@@ -81,6 +81,7 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
     sentences.push(
       `It covered ${checkpoints.length} of the first ${wanted.length} bars with orders: ${BUDGET_ADVICE}.`,
     );
+  else if (gaps.length === 0 && wanted.length < subject.checkpoints.length) sentences.push("--check goes further.");
   return { severity: gaps.length > 0 ? "not checked" : "passed", sentence: sentences.join(" ") };
 }
 

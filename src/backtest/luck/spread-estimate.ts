@@ -43,8 +43,10 @@ function returnsOf(series: RealSeries, fromMs: number): Timed {
 function bouncesOf(markets: readonly Timed[]): number[] {
   const reversals = markets.map(({ openMs, values }) => ({ openMs, values: promptReversals(values) }));
   const isCommon = significanceOf(Float64Array.from(sumsByTime(reversals).values())) >= SIGNIFICANCE;
+  // Among many markets, chance alone takes some beyond the usual line. This one is as hard to pass for any of them.
+  const ownSignificance = Math.sqrt(SIGNIFICANCE * SIGNIFICANCE + 2 * ln(markets.length));
   return reversals.map(({ values }) =>
-    isCommon || significanceOf(values) >= SIGNIFICANCE ? Math.max(0, meanOf(values)) : 0,
+    isCommon || significanceOf(values) >= ownSignificance ? Math.max(0, meanOf(values)) : 0,
   );
 }
 

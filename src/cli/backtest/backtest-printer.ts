@@ -31,8 +31,8 @@ export class BacktestPrinter {
   readonly #notices: DataNotices;
   /** The sentences of the findings that it has printed, or has left to the report. */
   readonly #handled = new Set<string>();
-  /** How many findings it has printed that have not passed. */
-  #shown = 0;
+  /** The sentences of those that it has printed. */
+  readonly #shown = new Set<string>();
   #indent = 0;
   /** The head of the table whose row was printed last. */
   #head: string | undefined;
@@ -57,7 +57,7 @@ export class BacktestPrinter {
     const laterLines = LINES_PER_CHECK * pending.length;
     const { lines, shown } = screenOf({ ...results, findings }, { hasTable: this.#isCrowded, laterLines });
     this.#print(lines);
-    this.#shown = shown;
+    for (const { sentence } of shown) this.#shown.add(sentence);
     this.#indent = indentFor(known);
     for (const { sentence } of findings) this.#handled.add(sentence);
 
@@ -81,7 +81,8 @@ export class BacktestPrinter {
     this.#endTable();
     if (this.#isCrowded) this.#printWorst(findings);
     else this.#printNewDoubts(findings);
-    this.#print([tallyLine(findings, this.#shown)]);
+    const hidden = findings.filter(({ severity, sentence }) => severity !== "passed" && !this.#shown.has(sentence));
+    this.#print([tallyLine(withoutAgainst(withoutLuck(results)).findings, hidden)]);
     this.advice(checked);
   }
 
@@ -130,7 +131,7 @@ export class BacktestPrinter {
     this.#indent = Math.max(this.#indent, indentFor([finding]));
     this.#print(findingLines(finding, this.#indent));
     this.#handled.add(finding.sentence);
-    if (finding.severity !== "passed") this.#shown++;
+    this.#shown.add(finding.sentence);
   }
 
   #printLayers(layers: NonNullable<CheckedBacktest["layers"]>): void {

@@ -1,6 +1,7 @@
 // What differs between two stored runs. It reads only their files.
 import { existsSync, globSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { DAY_MS } from "../../core/bar-interval.ts";
 import { errorText, UserError } from "../../core/errors.ts";
 import { equityOf } from "../kinds/stored-equity.ts";
 import { kindOf, runMeantBy, type RunKind } from "../kinds/run-kinds.ts";
@@ -119,7 +120,10 @@ async function describe(run: string, kind: RunKind): Promise<ComparedRun> {
   const { label = kind.label, performance = {} } = kind.describe?.(run) ?? {};
   // Earlier versions kept a backtest's figures only in its report.
   const maxDrawdown = rows.reduce((worst, { drawdown }) => Math.min(worst, drawdown), 0);
-  const known: Readonly<Record<string, unknown>> = { totalReturn: last.gain, maxDrawdown, ...performance };
+  // As in the report, a shorter run is not scaled up to a year.
+  const isYear = last.timeMs - rows[0].timeMs >= 365 * DAY_MS;
+  const shown = { ...performance, ...(!isYear && { cagr: null }) };
+  const known: Readonly<Record<string, unknown>> = { totalReturn: last.gain, maxDrawdown, ...shown };
   const figures = Object.fromEntries(
     FIGURE_NAMES.map((name) => [name, typeof known[name] === "number" ? known[name] : null]),
   ) as ComparedRun["figures"];
@@ -152,8 +156,11 @@ function* warningsOn(a: Side, b: Side): Generator<string> {
     yield `${a.setup.code.length === 0 ? "A" : "B"} lists no code, so no lines were compared.`;
   const [periodA, periodB] = [a, b].map(({ shown }) => periodText(shown));
   if (periodA !== periodB) yield `The runs cover different periods: A ${periodA}, B ${periodB}.`;
-  for (const [letter, { kind }] of Object.entries({ A: a, B: b }))
+  for (const [letter, { kind, shown }] of Object.entries({ A: a, B: b })) {
     if (kind.resultFile === "sweep.json") yield `${letter} stands for its best variant, which was chosen on this data.`;
+    const problem = kind.describe?.(shown.run).problem;
+    if (problem !== undefined) yield `${letter}: ${problem}.`;
+  }
 }
 
 export function periodText({ from, to }: Pick<ComparedRun, "from" | "to">): string {

@@ -21,6 +21,7 @@ const UNFINISHED = "it has no result: it was cut off, or is still going";
 // Only what is shown, so that the files of all versions fit.
 const values = z.record(z.string(), z.unknown()).default({});
 const RESULT = z.object({ performance: values, failure: z.string().optional(), rivals: z.object({}).optional() });
+const CHECKED = z.object({ performance: values, unfinishedChecks: z.array(z.string()).optional() });
 const BACKTEST = z.object({
   data: z.array(z.object({ name: z.string() })),
   settings: z.object({ parameters: values }),
@@ -47,7 +48,10 @@ const SEARCH = z.object({ trials: z.array(z.unknown()), verdict: z.object({ sent
 export function describeBacktest(folder: string): RunDescription {
   const { data, settings } = readRunJson(folder, BACKTEST_FILE, BACKTEST);
   const words = [...pairs(settings.parameters), ...data.map(({ name }) => basename(name))];
-  return { detail: words.join(" "), performance: storedPerformance(folder) };
+  const stored = hasFile(folder, "performance.json") ? readRunJson(folder, "performance.json", CHECKED) : undefined;
+  const unfinished = stored?.unfinishedChecks?.join(", ");
+  const problem = unfinished && `it was interrupted, or is still being checked: no result yet for ${unfinished}`;
+  return { detail: words.join(" "), performance: stored?.performance ?? {}, problem };
 }
 
 export function describeSweep(folder: string): RunDescription {

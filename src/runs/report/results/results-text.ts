@@ -19,8 +19,8 @@ export const LINES_MAX = 21;
 /** What fits on a screen before the count of checks. */
 export interface Screen {
   readonly lines: readonly string[];
-  /** How many findings it shows. */
-  readonly shown: number;
+  /** The findings that are on it. */
+  readonly shown: readonly Finding[];
 }
 
 interface ScreenOptions {
@@ -33,7 +33,8 @@ interface ScreenOptions {
 /** The results for a terminal, in at most 21 lines of 80 columns and the tables of trades, members or a maker. It ends with a line break. */
 export function resultsText(results: Results): string {
   const { lines, shown } = screenOf(results);
-  return screenText([...lines, tallyLine(results.findings, shown)]);
+  const hidden = results.findings.filter((finding) => finding.severity !== "passed" && !shown.includes(finding));
+  return screenText([...lines, tallyLine(results.findings, hidden)]);
 }
 
 /** The figures, and the worst findings. */
@@ -77,16 +78,16 @@ export function screenOf(byLeg: Results, { hasTable = false, laterLines = 0 }: S
   ];
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const indent = indentFor(doubts);
-  let shown = 0;
+  const shown: Finding[] = [];
   for (const finding of doubts) {
     const wrapped = findingLines(finding, indent);
     const reserved = finding.severity === "note" && !leadsWarning(finding, doubts) ? laterLines : 0;
     const room = LINES_MAX + groups.length - 1 - reserved - lines.length;
-    if (wrapped.length > room && (shown > 0 || room < 1 || reserved > 0)) break;
+    if (wrapped.length > room && (shown.length > 0 || room < 1 || reserved > 0)) break;
     // A finding on many symbols can be longer than the screen.
     if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);
     lines.push(...wrapped);
-    shown++;
+    shown.push(finding);
   }
   return { lines, shown };
 }
@@ -105,11 +106,13 @@ export function findingLines({ severity, sentence }: Finding, indent: number): s
   return wrap(sentence, COLUMNS - indent).map((line, at) => (at === 0 ? `  ${severity}` : "").padEnd(indent) + line);
 }
 
-/** @param shown how many of those that have not passed are on the screen */
-export function tallyLine(findings: readonly Finding[], shown: number): string {
+/** @param hidden those that have not passed, and are not on the screen */
+export function tallyLine(findings: readonly Finding[], hidden: readonly Finding[]): string {
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
-  const more = shown < doubts.length ? `; the report has ${plural(doubts.length - shown, "more finding")}` : "";
+  const warnings = hidden.filter(({ severity }) => severity === "critical" || severity === "warning").length;
+  const rest = warnings > 0 ? plural(warnings, "more warning") : plural(hidden.length, "more finding");
+  const more = hidden.length > 0 ? `; the report has ${rest}` : "";
   return `  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${unchecked > 0 ? `, ${unchecked} not checked` : ""}${more}.`;
 }
 

@@ -90,5 +90,16 @@ test("names stay text in the page, the CSV and a summary of 80 by 24", () => {
   expect(page).not.toContain("<img");
   expect(trades).toContain(`,"'=<img>,""`);
   expect(text).toMatch(/^(\P{Cc}{0,80}\n){1,21}$/u);
-  expect(text).toMatch(/\d+ more findings/);
+  expect(text).toMatch(/the report has 1 more warning\./);
+});
+
+test("the summary says how many of the findings that it has no room for are warnings", () => {
+  const findings = Array.from({ length: 30 }, (_, at) => ({
+    check: "own",
+    severity: "warning" as const,
+    sentence: `Doubt ${at}.`,
+  }));
+  const { text } = written({ ...dailyRecord([100, 105], fillsFor([5])), findings });
+  const [, hidden] = /the report has (\d+) more warnings/.exec(text) ?? [];
+  expect(Number(hidden) + text.split("Doubt").length - 1).toBeGreaterThanOrEqual(30);
 });
