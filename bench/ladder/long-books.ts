@@ -45,7 +45,7 @@ export function benchLongBooks(data?: string): BenchRow[] {
   }
 }
 
-function backtestCost(paths: readonly string[], folder: string): Cost {
+function backtestCost(paths: readonly string[], folder: string): Omit<Cost, "clockSeconds"> {
   const terms = ["--maker-fee", "-0.5bp", "--runs", join(folder, "runs"), "--json", "-q"];
   const costs = Array.from({ length: TURNS }, () =>
     costOf(["backtest", AGENT, ...paths.flatMap((path) => ["--data", path]), ...terms]),
