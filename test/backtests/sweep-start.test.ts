@@ -52,7 +52,7 @@ const chained = defineAgent<Lengths>(({ market, indicators, parameters }) => {
   };
 });
 
-const COMMON = { strategy: chained, bars: {}, data: { ACME: rowsOf(1) }, tick: "0.01" } as const;
+const COMMON = { strategy: chained, bars: {}, data: { ACME: rowsOf(1) }, tick: "0.01", seed: 3 } as const;
 const RANDOM = { search: "random", trials: 20, vary: { a: "2..40", b: "2..40" } } as const;
 
 async function counted<Result>(work: () => Promise<Result>): Promise<Result & { candles: number }> {
