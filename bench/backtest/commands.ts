@@ -75,7 +75,7 @@ const JOBS: readonly Job[] = [
   onHours("dip.ts", 100),
   onOtherHistories("stress", 2),
   onOtherHistories("stress", 6),
-  onOtherHistories("backtest", 6, "--luck", "200"),
+  onOtherHistories("backtest", 6, "--luck", "200", "--all-histories"),
   {
     name: "walk-forward of 100",
     prepare: (folder) => {

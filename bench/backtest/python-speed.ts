@@ -12,6 +12,7 @@ import { python } from "./peers.ts";
 
 const bench = "Python";
 const CASH = 1_000_000;
+const YEAR_HOURS = 8_766;
 /** By their packages. */
 const PEERS = { backtrader: "backtrader", backtesting: "backtesting.py" };
 
@@ -54,8 +55,7 @@ export function benchPython(say: (text: string) => void, { turns = 5 } = {}): Be
     say("skipped Python: it is not installed");
     return [];
   }
-  const hours = 6 * 8_766;
-  const jobs = [onCoins(1, hours), onCoins(5, hours), onCoins(20, hours / 6), onShares(100, 2_520)];
+  const jobs = [onCoins(1, 6 * YEAR_HOURS), onCoins(5, 2 * YEAR_HOURS), onCoins(20, YEAR_HOURS), onShares(50, 2_520)];
   return jobs.flatMap((job) => {
     const root = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
     try {

@@ -15,6 +15,8 @@ import type { WholeChange } from "./subject.ts";
 const REMAINING_MS_MIN = 2_000;
 /** The first bars are slow, and tell little about the rest. */
 const ELAPSED_MS_MIN = 500;
+/** A thread gets a copy of the user's tables, and joins them to the markets anew. With more rows that costs what it saves. */
+const OWN_ROWS_MAX = 500_000;
 /** A second run needs as much memory again. */
 const MEMORY_SHARE_MAX = 1 / 4;
 
@@ -28,13 +30,14 @@ export class SpareThread implements AsyncDisposable {
   #last: Promise<unknown> | undefined;
   #firstProgressMs: number | undefined;
 
-  /** @returns undefined if a rerun may cost money, or needs more than a strategy's file and candles */
+  /** @returns undefined if a rerun may cost money, or needs much more than a strategy's file and candles */
   static open(file: string, inputs: BacktestInputs, settings: BacktestSettings): SpareThread | undefined {
     const { agent, services, bars, book } = inputs;
     const hasServices = Object.keys(services).some((name) => name !== remoteOf(agent)?.service);
     const mayPay = hasServices || advisersOf(agent).length > 0 || unrecordedModelOf(file) !== undefined;
     const isPlain = swarmOf(agent) === undefined && bars.kind === "candles" && book === undefined;
-    return isPlain && !mayPay ? new SpareThread(file, inputs, settings) : undefined;
+    const ownRows = (bars.source?.extra ?? []).reduce((sum, { timeMs }) => sum + timeMs.length, 0);
+    return isPlain && !mayPay && ownRows <= OWN_ROWS_MAX ? new SpareThread(file, inputs, settings) : undefined;
   }
 
   private constructor(file: string, inputs: BacktestInputs, settings: BacktestSettings) {
