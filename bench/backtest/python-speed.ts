@@ -32,7 +32,7 @@ interface Run {
 
 const onCoins = (count: number, hours: number): Job => ({
   name: `on_bar, ${count} x ${hours.toLocaleString("en-US")} hours`,
-  file: "cross.py",
+  file: "python/cross.py",
   write: (folder) => {
     mkdirSync(folder);
     for (let seed = 1; seed <= count; seed++)
@@ -42,7 +42,7 @@ const onCoins = (count: number, hours: number): Job => ({
 
 const onShares = (count: number, days: number): Job => ({
   name: `on_bars, ${count} x ${days.toLocaleString("en-US")} days`,
-  file: "cross_together.py",
+  file: "python/cross_together.py",
   write: (folder) => void writeShares(folder, { count, days }),
 });
 
@@ -50,13 +50,15 @@ const onShares = (count: number, days: number): Job => ({
  * One rule in Python: here, in backtrader and in backtesting.py, in turns. Each time is that of a whole program, which
  * starts, reads the files and runs once. Ours also writes its report.
  */
-export function benchPython(say: (text: string) => void, { turns = 5 } = {}): BenchRow[] {
+export function benchPython(say: (text: string) => void, { turns = 3, only = /./ } = {}): BenchRow[] {
   if (spawnSync("python3", ["--version"]).status !== 0) {
     say("skipped Python: it is not installed");
     return [];
   }
   const jobs = [onCoins(1, 6 * YEAR_HOURS), onCoins(5, 2 * YEAR_HOURS), onCoins(20, YEAR_HOURS), onShares(50, 2_520)];
-  return jobs.flatMap((job) => {
+  const inTypeScript = { ...onCoins(20, YEAR_HOURS), name: "TypeScript, 20 x 8,766 hours", file: "sma-cross.ts" };
+  const chosen = [...jobs, inTypeScript].filter(({ name }) => only.test(name));
+  return chosen.flatMap((job) => {
     const root = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
     try {
       return jobRows(job, { root, turns, say });
@@ -89,7 +91,7 @@ function jobRows(
 
 function ownRun({ file }: Job, data: string, runs: string): Run {
   const terms = ["--cash", String(CASH), "--fee", "0.1%", "--no-check", "--runs", runs, "--json", "-q"];
-  const { seconds, output } = costOf(["backtest", join(import.meta.dirname, "python", file), "--data", data, ...terms]);
+  const { seconds, output } = costOf(["backtest", join(import.meta.dirname, file), "--data", data, ...terms]);
   const { performance } = JSON.parse(output) as { performance: Performance };
   return { seconds, trades: performance.trades, profit: (performance.totalReturn ?? NaN) * CASH };
 }
