@@ -150,3 +150,19 @@ test("a copy that fails amid a close is named, with its bar", () => {
     new RegExp(`strategy-2 failed in onBar at ${day}.*ZeroDivisionError`, "s"),
   );
 });
+
+test("an adviser's answer in the warm-up comes before the next copy's turn", () => {
+  const [bars, ...others] = marketsOf(3);
+  const agent = strategyWith("advised", "", [
+    "bars = Bars(warm_up=5)",
+    'advisers = {"risk": {"prompt": "How much?", "answer": {"share": {"min": 0, "max": 1}}, "otherwise": {"share": 0}}}',
+    "turns = []",
+    `def on_bar(self, bar):
+        self.turns.append("bar")
+        if self.is_warming_up: self.ask("risk")
+        else: self.plot("in turn", self.turns[:30] == ["bar", "answer"] * 15)`,
+    'def on_answer(self, advice): self.turns.append("answer")',
+  ]);
+  const { plots = [] } = outcomeOf({ agent, bars, others }).record;
+  expect(plots.map(({ value }) => value)).toEqual(Array<number>(3 * 25).fill(1));
+});

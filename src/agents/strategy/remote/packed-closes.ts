@@ -57,8 +57,8 @@ export class PackedCloses {
       turns.clear();
       return true;
     }
-    // An order may be refused, and a timer be due, before the next copy's turn.
-    const mayHearMore = this.#talks || (this.#hearsOfOrders && strategy.orders.hasChanges);
+    // Before the next copy's turn, a question may be answered, a timer be due, and an order be refused.
+    const mayHearMore = name === "ask" || this.#talks || (this.#hearsOfOrders && strategy.orders.hasChanges);
     if (!mayHearMore || !turns.isAhead) return false;
     turns.pause();
     return true;
