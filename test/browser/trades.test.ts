@@ -105,7 +105,8 @@ test("the first minute of npm start has messages on the map, an order that answe
 
   await page.goto(`${url}&view=decisions&event=${answer?.event}&decision=order-${answer?.id}`);
   await shows(panel(page, "What it saw"), /Heard\s+scout-\d values ACME at/);
-  await page.goto(`${url}&time=${23 * 60e9}`);
+  // The page's delayed write of its address comes between the new link and the event that tells of it.
+  await page.evaluate(`location.hash = "time=${23 * 60e9}"; history.replaceState(null, "", "#view=decisions")`);
   await shows(panel(page, "Alerts"), /Cut off: Sydney.*Link cut: London–Tokyo\s+Alert ended at 09:49:00/s);
   await shows(panel(page, "Map"), /New York.*Sydney\s*Cut off.*scout-\d values ACME at 7\d\d\.\d\d\./s);
   expect(await page.locator(".map .down").count()).toBe(1);

@@ -26,9 +26,10 @@ export type Address = Readonly<
 const WRITE_DELAY_MS = 150;
 
 export function useAddress(): [Address, (change: Address) => void] {
-  const [address, setAddress] = useState(read);
+  const [address, setAddress] = useState(() => read(location.href));
   useEffect(() => {
-    const reread = (): void => setAddress(read());
+    // A delayed write of the earlier address may have replaced the new URL by now.
+    const reread = ({ newURL }: HashChangeEvent): void => setAddress(read(newURL));
     addEventListener("hashchange", reread);
     return () => removeEventListener("hashchange", reread);
   }, []);
@@ -44,8 +45,8 @@ export function useAddress(): [Address, (change: Address) => void] {
 }
 
 /** Moves the token out of the URL, so that a copied link cannot send commands. */
-function read(): Address {
-  const { token, ...address } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+function read(url: string): Address {
+  const { token, ...address } = Object.fromEntries(new URLSearchParams(new URL(url).hash.slice(1)));
   if (token) sessionStorage.setItem("token", token);
   return address;
 }
