@@ -97,7 +97,8 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     const outputs = await Promise.all(workers.map(({ ended }) => ended));
     expect(outputs).toMatchObject([{ code: 0 }, { code: 0 }]);
     const ids = outputs.flatMap(({ stderr }) => stderr.match(/job-\w+/g) ?? []);
-    expect(new Set(ids).size).toBe(starts().length);
+    // One more job reads the variants' warm-ups.
+    expect(new Set(ids).size).toBe(starts().length + 1);
     const stored = globSync(home.file("runs/**/*.*")).map((path) => readFileSync(path, "latin1"));
     expect(stored.join()).toContain("tradeswarm sweep");
     expect(JSON.stringify([stored, outputs])).not.toContain(PASSWORD);
@@ -174,7 +175,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     await until(() => starts().includes("7"));
     const again = submit(SWEEP);
     expect(await resultOf(again)).toEqual(localSweep);
-    expect((await again.ended).stderr).toMatch(/[78] already done/);
+    expect((await again.ended).stderr).toMatch(/[89] already done/);
   });
 
   test.concurrent("an interrupt withdraws waiting jobs, and a stopped worker finishes its own", async () => {
@@ -186,9 +187,9 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     first.child.kill("SIGTERM");
     await first.waitForLog("stopping after");
     openGate();
+    // The first job reads the variants' warm-ups.
     expect((await first.ended).stderr.match(/finished/g)).toHaveLength(5);
-    // The largest value goes first, since it most likely has the longest warm-up.
-    expect(starts()).toBe("81234");
+    expect(starts()).toBe("1234");
   });
 
   test.concurrent.each<[string, string, Act, Act]>([
