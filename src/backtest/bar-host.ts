@@ -180,7 +180,7 @@ export class BarHost implements AgentHost {
 
   /** Whether `report` may have anything to do. */
   get hasNews(): boolean {
-    return this.#hasHeld || this.#reports.length > 0;
+    return this.#hasHeld || this.hasReports;
   }
 
   /** What comes before these bars: their reports, and the orders for their close. It may be called twice. */

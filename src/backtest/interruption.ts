@@ -1,6 +1,5 @@
-import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
-import { swarmOf } from "../runs/inputs/swarm-module.ts";
 import type { AgentFactory } from "../agents/port.ts";
+import { closeProcesses } from "./close-processes.ts";
 
 /** It is no `UserError`, so that no check takes it for a failure of the strategy. */
 export class Interrupted extends Error {}
@@ -22,8 +21,7 @@ export async function playInterruptibly<Result>(
   try {
     return await interruption.during(play);
   } catch (error) {
-    if (error instanceof Interrupted)
-      for (const { create } of swarmOf(agent)?.modules.values() ?? [{ create: agent }]) remoteOf(create)?.close();
+    if (error instanceof Interrupted) closeProcesses(agent);
     throw error;
   }
 }

@@ -78,8 +78,13 @@ function callersOf(file: string | undefined, inputs?: BacktestInputs): Caller[] 
   });
 }
 
-function otherCallsOf(file: string | undefined, { services, agent }: NonNullable<Caller["loaded"]>): string[] {
-  const names = Object.keys(services).filter((name) => name !== remoteOf(agent)?.service);
+/** The names of those that the user has exported. The process of a strategy in Python is a service too, but costs nothing. */
+export function ownServicesOf({ services, agent }: NonNullable<Caller["loaded"]>): string[] {
+  return Object.keys(services).filter((name) => name !== remoteOf(agent)?.service);
+}
+
+function otherCallsOf(file: string | undefined, loaded: NonNullable<Caller["loaded"]>): string[] {
+  const names = ownServicesOf(loaded);
   if (names.length > 0) return names.map((name) => `the service ${name}`);
   return webCallsOf(file);
 }

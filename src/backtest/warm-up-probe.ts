@@ -1,5 +1,4 @@
 // What a backtest would wait for before its first decision, and where that wait ends, without playing the rest.
-import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { swarmOf } from "../runs/inputs/swarm-module.ts";
 import type { BarQuestion } from "./answers.ts";
 import type { BacktestOptions } from "./backtest-record.ts";
@@ -69,11 +68,6 @@ export function probeStart(options: BacktestOptions): ProbedStart {
   }
   if (funded.every(isWaiting)) for (const run of runs) run.finish();
   return { isKnown: true, lateStart: earliestStartOf(funded).lateStart };
-}
-
-/** Ends those of strategies in Python. */
-export function closeProcesses(agent: BacktestOptions["agent"]): void {
-  for (const { create } of swarmOf(agent)?.modules.values() ?? [{ create: agent }]) remoteOf(create)?.close();
 }
 
 /** Among the runs that are warm. */

@@ -1,11 +1,10 @@
 // The whole reruns need nothing of the backtest's record, so a sweep's thread can make them beside it.
-import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { JOB_COUNTS, jobBytesOf, jobSizeOf } from "../../runs/watchdog/job-size.ts";
 import { MACHINE_BYTES } from "../../runs/watchdog/memory-meter.ts";
 import { advisersOf } from "../advice/advised.ts";
 import type { BacktestInputs } from "../backtest-inputs.ts";
-import { unrecordedModelOf } from "../paid-calls.ts";
+import { ownServicesOf, unrecordedModelOf } from "../paid-calls.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { sweepInputsOf } from "../sweep/run-variant.ts";
 import { SweepThread } from "../sweep/sweep-thread.ts";
@@ -32,8 +31,8 @@ export class SpareThread implements AsyncDisposable {
 
   /** @returns undefined if a rerun may cost money, or needs much more than a strategy's file and candles */
   static open(file: string, inputs: BacktestInputs, settings: BacktestSettings): SpareThread | undefined {
-    const { agent, services, bars, book } = inputs;
-    const hasServices = Object.keys(services).some((name) => name !== remoteOf(agent)?.service);
+    const { agent, bars, book } = inputs;
+    const hasServices = ownServicesOf(inputs).length > 0;
     const mayPay = hasServices || advisersOf(agent).length > 0 || unrecordedModelOf(file) !== undefined;
     const isPlain = swarmOf(agent) === undefined && bars.kind === "candles" && book === undefined;
     const ownRows = (bars.source?.extra ?? []).reduce((sum, { timeMs }) => sum + timeMs.length, 0);

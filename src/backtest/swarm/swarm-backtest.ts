@@ -1,9 +1,7 @@
 // A swarm's backtest: each member is an ordinary backtest, and only columns, transfers and loss limits connect them.
-import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { RuleName } from "../../core/changed-rules.ts";
 import { UserError } from "../../core/errors.ts";
 import { payingMembers } from "../../runs/inputs/swarm-file.ts";
-import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import type { BarCommand } from "../bar-command.ts";
 import type { Asking } from "../bar-mail.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
@@ -16,6 +14,7 @@ import type { SwarmEvents } from "./played-swarm.ts";
 import { swarmRecord } from "./swarm-record.ts";
 import { divisionOfSwarm, rebalancedGroups } from "./member-venues.ts";
 import { venueNamesOf } from "../venues/venue-names.ts";
+import { closeProcesses } from "../close-processes.ts";
 
 type SentCommand = readonly [timeMs: number, command: BarCommand, symbol: string | undefined];
 
@@ -61,7 +60,7 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
     options.onMetRules?.([...metRules]);
     return record;
   } finally {
-    for (const { create } of swarmOf(options.agent)?.modules.values() ?? []) remoteOf(create)?.close();
+    closeProcesses(options.agent);
     for (const sent of commands.flat().sort(([a], [b]) => a - b)) options.onCommand?.(...sent);
   }
 }

@@ -1,7 +1,8 @@
 // What a sweep asks about its variants before it runs them.
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
-import { closeProcesses, declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../warm-up-probe.ts";
+import { closeProcesses } from "../close-processes.ts";
+import { declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../warm-up-probe.ts";
 import { beginVariant, type Failure, failureOf, type RunTask, type SharedOptions } from "./run-variant.ts";
 
 /** Asks what several variants need, or where the warm-up of one ends. */

@@ -3,6 +3,7 @@ import { existsSync, globSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { errorText, UserError } from "../../core/errors.ts";
+import type { RunDescription } from "../kinds/descriptions.ts";
 import { equityOf } from "../kinds/stored-equity.ts";
 import { kindOf, runMeantBy, type RunKind } from "../kinds/run-kinds.ts";
 import { type CodeChange, codeChanges } from "./code-changes.ts";
@@ -58,6 +59,7 @@ interface Side {
   readonly shown: ComparedRun;
   readonly kind: RunKind;
   readonly setup: RunSetup;
+  readonly problem: string | undefined;
   /** The folder of its equity and trades. */
   readonly tables: string;
 }
@@ -106,18 +108,19 @@ async function readSide(path: string): Promise<Side> {
     throw new UserError(`${path} is ${kind.noun}, and has ${found}`);
   }
   try {
-    const shown = await describe(run, kind);
-    return { shown, kind, setup: setupOf(run), tables: join(run, dirname(curve[0])) };
+    const description = kind.describe?.(run);
+    const shown = await describe(run, kind, description);
+    return { shown, kind, problem: description?.problem, setup: setupOf(run), tables: join(run, dirname(curve[0])) };
   } catch (error) {
     throw error instanceof UserError ? new UserError(`${path}: ${errorText(error)}`) : error;
   }
 }
 
-async function describe(run: string, kind: RunKind): Promise<ComparedRun> {
+async function describe(run: string, kind: RunKind, description: RunDescription | undefined): Promise<ComparedRun> {
   const rows = await equityOf(run);
   const last = rows.at(-1);
   if (last === undefined) throw new UserError("equity.csv has no rows");
-  const { label = kind.label, performance = {} } = kind.describe?.(run) ?? {};
+  const { label = kind.label, performance = {} } = description ?? {};
   // Earlier versions kept a backtest's figures only in its report.
   const maxDrawdown = rows.reduce((worst, { drawdown }) => Math.min(worst, drawdown), 0);
   // As in the report, a shorter run is not scaled up to a year.
@@ -156,9 +159,8 @@ function* warningsOn(a: Side, b: Side): Generator<string> {
     yield `${a.setup.code.length === 0 ? "A" : "B"} lists no code, so no lines were compared.`;
   const [periodA, periodB] = [a, b].map(({ shown }) => periodText(shown));
   if (periodA !== periodB) yield `The runs cover different periods: A ${periodA}, B ${periodB}.`;
-  for (const [letter, { kind, shown }] of Object.entries({ A: a, B: b })) {
+  for (const [letter, { kind, problem }] of Object.entries({ A: a, B: b })) {
     if (kind.resultFile === "sweep.json") yield `${letter} stands for its best variant, which was chosen on this data.`;
-    const problem = kind.describe?.(shown.run).problem;
     if (problem !== undefined) yield `${letter}: ${problem}.`;
   }
 }
