@@ -41,6 +41,8 @@ export class BacktestPrinter {
   #printedLines = 0;
   /** The table of `--compare` leaves room for few findings, so only a check's warning is printed at once. */
   #isCrowded = false;
+  /** Warnings have left too little room for the checks, so one that passes gets a single line. */
+  #isTight = false;
 
   constructor(terminal: Terminal, bar: ProgressBar, notices: DataNotices) {
     this.#terminal = terminal;
@@ -55,7 +57,8 @@ export class BacktestPrinter {
     this.#isCrowded = layers !== undefined || pending.some(({ name }) => name === LAYERS);
     const findings = this.#isCrowded ? [] : known;
     const laterLines = LINES_PER_CHECK * pending.length;
-    const { lines, shown } = screenOf({ ...results, findings }, { hasTable: this.#isCrowded, laterLines });
+    const { lines, shown, freeLines } = screenOf({ ...results, findings }, { hasTable: this.#isCrowded, laterLines });
+    this.#isTight = freeLines < laterLines;
     this.#print(lines);
     for (const { sentence } of shown) this.#shown.add(sentence);
     this.#indent = indentFor(known);
@@ -129,7 +132,9 @@ export class BacktestPrinter {
   #printFinding(finding: Finding): void {
     this.#endTable();
     this.#indent = Math.max(this.#indent, indentFor([finding]));
-    this.#print(findingLines(finding, this.#indent));
+    const isBrief = this.#isTight && finding.severity === "passed";
+    const sentence = isBrief ? `The ${finding.check} check found nothing.` : finding.sentence;
+    this.#print(findingLines({ ...finding, sentence }, this.#indent));
     this.#handled.add(finding.sentence);
     this.#shown.add(finding.sentence);
   }

@@ -21,6 +21,8 @@ export interface Screen {
   readonly lines: readonly string[];
   /** The findings that are on it. */
   readonly shown: readonly Finding[];
+  /** The lines that still fit. */
+  readonly freeLines: number;
 }
 
 interface ScreenOptions {
@@ -79,17 +81,18 @@ export function screenOf(byLeg: Results, { hasTable = false, laterLines = 0 }: S
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const indent = indentFor(doubts);
   const shown: Finding[] = [];
+  const linesMax = LINES_MAX + groups.length - 1;
   for (const finding of doubts) {
     const wrapped = findingLines(finding, indent);
     const reserved = finding.severity === "note" && !leadsWarning(finding, doubts) ? laterLines : 0;
-    const room = LINES_MAX + groups.length - 1 - reserved - lines.length;
+    const room = linesMax - reserved - lines.length;
     if (wrapped.length > room && (shown.length > 0 || room < 1 || reserved > 0)) break;
     // A finding on many symbols can be longer than the screen.
     if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);
     lines.push(...wrapped);
     shown.push(finding);
   }
-  return { lines, shown };
+  return { lines, shown, freeLines: linesMax - lines.length };
 }
 
 /** A strategy's own notes come before all warnings. */
