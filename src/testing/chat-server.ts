@@ -6,10 +6,12 @@ import { text as readBody } from "node:stream/consumers";
 import { z } from "zod";
 import type { ChatService } from "../desk/monitor/escalation.ts";
 import { CHAT_SERVICES } from "../desk/monitor/escalation.ts";
+import { TelegramUpdates } from "./telegram-updates.ts";
 
 export const CHAT_TOKEN = "s3cret-of_the-chat";
+const BOT_PATH = `/bot4711:${CHAT_TOKEN}/`;
 const PATHS = {
-  telegram: `/bot4711:${CHAT_TOKEN}/sendMessage`,
+  telegram: `${BOT_PATH}sendMessage`,
   slack: `/services/T0/B0/${CHAT_TOKEN}`,
   discord: `/api/v10/webhooks/4711/${CHAT_TOKEN}?wait=true`,
 };
@@ -52,6 +54,8 @@ export class ChatServer {
   readonly texts: Record<ChatService, string[]> = { telegram: [], slack: [], discord: [] };
   /** The statuses of all other answers. */
   readonly refused: number[] = [];
+  /** What people write to the Telegram bot. */
+  readonly telegram = new TelegramUpdates();
   state: "up" | "down" | "silent" = "up";
   /** Until then every message gets a 429. */
   limitedUntilMs = 0;
@@ -59,10 +63,13 @@ export class ChatServer {
   readonly #acceptedMs: Record<ChatService, number[]> = { telegram: [], slack: [], discord: [] };
   readonly #server = createServer((request, response) => {
     if (this.state === "silent") return;
+    const gone = new AbortController();
+    response.on("close", () => gone.abort());
     readBody(request)
-      .then((sent) => {
-        const [status, body, headers] = this.#answer(request, sent);
+      .then(async (sent) => {
+        const [status, body, headers] = (await this.#read(request, sent, gone.signal)) ?? this.#answer(request, sent);
         if (status !== 200) this.refused.push(status);
+        response.setHeader("date", new Date(this.telegram.nowMs).toUTCString());
         return response.writeHead(status, headers).end(typeof body === "string" ? body : JSON.stringify(body));
       })
       .catch(() => response.writeHead(400).end("invalid_payload"));
@@ -93,6 +100,12 @@ export class ChatServer {
   async close(): Promise<void> {
     this.#server.close().closeAllConnections();
     await once(this.#server, "close");
+  }
+
+  /** @returns undefined unless the request reads the bot's messages */
+  async #read({ url = "" }: IncomingMessage, sent: string, gone: AbortSignal): Promise<Answer | undefined> {
+    if (this.state === "down" || !url.startsWith(BOT_PATH)) return undefined;
+    return this.telegram.answer(url.slice(BOT_PATH.length), JSON.parse(sent), gone);
   }
 
   #answer({ url, method, headers }: IncomingMessage, sent: string): Answer {

@@ -10,6 +10,7 @@ const deskTerms = z.strictObject({
   budget: z.number().positive().optional(),
   strategyBudgets: z.record(z.string(), z.number().positive()).optional(),
   notify: z.array(z.enum(CHAT_SERVICES)).optional(),
+  telegramUser: z.int().positive().optional(),
 });
 
 /** What a command has settled at its start, in place of the fields of a desk's scenario. */
@@ -36,14 +37,15 @@ export function withTerms(scenario: Scenario, terms: Terms): Scenario {
   return { ...scenario, agents, desks: scenario.desks.map((desk) => deskWithTerms(desk, terms[desk.name] ?? {})) };
 }
 
-export function deskWithTerms(desk: DeskSpec, { cash, budget, strategyBudgets = {}, notify }: DeskTerms): DeskSpec {
+export function deskWithTerms(desk: DeskSpec, terms: DeskTerms): DeskSpec {
+  const { cash, budget, strategyBudgets = {}, notify, telegramUser } = terms;
   const unlisted = Object.keys(strategyBudgets).filter((name) => desk.strategies.every((each) => each.name !== name));
   const strategies = [...desk.strategies, ...unlisted.map((name) => strategySchema.parse({ name }))];
   return {
     ...desk,
     ...(cash && { cash }),
     ...(budget !== undefined && { budget }),
-    ...(notify && { monitor: { ...desk.monitor, notify } }),
+    monitor: { ...desk.monitor, ...(notify && { notify }), ...(telegramUser !== undefined && { telegramUser }) },
     strategies: strategies.map((each) =>
       Object.hasOwn(strategyBudgets, each.name) ? { ...each, budget: strategyBudgets[each.name] } : each,
     ),

@@ -22,6 +22,7 @@ import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import { serveDesk } from "../../dashboard/desk/desk-dashboard.ts";
 import { chatsOf } from "../../desk/monitor/escalation.ts";
 import { DeskWatch } from "../../live/desk-watch.ts";
+import { ChatListener } from "../chat/chat-listener.ts";
 import { writeEscalation } from "../../live/halt/escalation-file.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import { sectionText } from "../simulate/summary-text.ts";
@@ -299,12 +300,10 @@ async function trade({
     if (pair === undefined) serve();
     else dashboardTimer = setTimeout(serve, DASHBOARD_DELAY_MS);
     const signal = AbortSignal.any([interrupt.signal, ...(venues.over === undefined ? [] : [venues.over])]);
-    const end = await attendDesk(desk, {
-      folder,
-      signal,
-      log,
-      about: () => ({ title, chatProblems: watch?.chatProblems }),
-    });
+    const { telegramUser: user } = monitor;
+    using listener = user === undefined ? undefined : new ChatListener({ folder: folder.path, label, user }, log);
+    const chatProblems = (): string[] => [...(watch?.chatProblems ?? []), ...(listener?.problems ?? [])];
+    const end = await attendDesk(desk, { folder, signal, log, about: () => ({ title, chatProblems: chatProblems() }) });
     const session = results?.finish();
     const peers = summarizePeers(desk.standalone.desk.options.peers.counts);
     const summary = { ...(session ?? summarizeDesk(desk.standalone.desk)), peers };

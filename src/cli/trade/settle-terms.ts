@@ -15,7 +15,7 @@ import { type KeptTerms, readKeptTerms } from "./kept-terms.ts";
 import type { StartingDesk, TradeOptions, TradePlan } from "./trade-plan.ts";
 
 /** The options that set a desk's terms. */
-export type TermsFlags = Pick<TradeOptions, "cash" | "wholeAccount" | "notify" | "fresh">;
+export type TermsFlags = Pick<TradeOptions, "cash" | "wholeAccount" | "notify" | "telegramUser" | "fresh">;
 
 export interface SettledDesk extends StartingDesk {
   readonly terms: DeskTerms;
@@ -73,6 +73,7 @@ async function settleTerms(scenario: Scenario, desk: StartingDesk, flags: TermsF
     budget,
     strategyBudgets: shares.budgets,
     notify: flags.notify && withChats(spec, flags.notify),
+    telegramUser: flags.telegramUser,
   };
   const kept = account && { account, uses, asset, given };
   return { ...desk, terms, kept, isNew, stated, warnings: shares.warnings };

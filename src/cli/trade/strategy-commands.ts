@@ -241,7 +241,7 @@ function argsAfterPaper(
   options: TradeOptions & NamedExchange,
 ): string[] {
   const { exchange, exchanges = [exchange], interval = 0, cash = 500 } = options;
-  const notify = repeated("--notify", options.notify ?? []);
+  const notify = [...repeated("--notify", options.notify ?? []), ...optional("--telegram-user", options.telegramUser)];
   const fullNames = options.symbol?.some((name) => name.includes("@")) === true ? options.symbol : undefined;
   const ownSymbols = namesSymbols === true && exchanges.length > 1 ? [] : (fullNames ?? symbols);
   // Only an edit takes members that name their exchanges elsewhere.

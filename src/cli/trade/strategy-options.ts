@@ -38,6 +38,7 @@ export interface StrategyFlags extends CarriedFlags, ExchangeFlags {
   readonly weight?: readonly string[] | undefined;
   readonly rebalanceNow?: boolean | undefined;
   readonly notify?: readonly ChatService[] | undefined;
+  readonly telegramUser?: number | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
 }
 
@@ -122,7 +123,11 @@ export function addStrategyFlags(command: Command): Command {
     "--notify <service>",
     `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
   ).argParser(chatServices);
-  if (!isSimulated) command.addOption(cash).addOption(notify);
+  const telegramUser = new Option(
+    "--telegram-user <id>",
+    "with --notify telegram, take status, pause, close and flatten from this user in that chat",
+  ).argParser(userId);
+  if (!isSimulated) command.addOption(cash).addOption(notify).addOption(telegramUser);
   if (isRun)
     command.addOption(
       many("--set <path=value>", `a field of a scenario, such as network.links[0].delay=10ms; ${SET_PARAMETER}`),
@@ -202,6 +207,13 @@ export async function isScenarioFile(files: readonly string[]): Promise<boolean>
 export function runLength(text: string): number {
   const ms = (parseDuration(text) ?? 0) / NS_PER_MILLISECOND;
   return ms > 0 && Number.isInteger(ms) ? ms : fixedInterval(text);
+}
+
+function userId(text: string): number {
+  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError(
+    "Expected the user's number, not a name. In a private chat with the bot it equals TELEGRAM_CHAT_ID.",
+  );
 }
 
 function chatServices(text: string, earlier: readonly ChatService[] = []): ChatService[] {

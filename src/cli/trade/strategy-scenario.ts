@@ -59,7 +59,7 @@ export async function scenarioAtExchange(
   flags: StrategyFlags & NamedExchange,
   existing?: ExistingDesk,
 ): Promise<StrategyScenario> {
-  const { testnet, uncheckedKey, notify } = flags;
+  const { testnet, uncheckedKey, notify, telegramUser } = flags;
   const listings = listingsOf(strategy, flags.exchange);
   const [{ exchange }] = listings;
   if ((flags.leverage ?? 1) > 1 && listings.every((each) => isSpotExchange(each.exchange)))
@@ -96,7 +96,12 @@ export async function scenarioAtExchange(
   return buildScenario(strategy, flags, {
     quote: commonQuote(quotes),
     market: { venues },
-    desk: { monitor: notify && { notify }, reconcileEvery, deadManSwitch: flags.deadManSwitch, holds: flags.holds },
+    desk: {
+      monitor: (notify ?? telegramUser) && { notify, telegramUser },
+      reconcileEvery,
+      deadManSwitch: flags.deadManSwitch,
+      holds: flags.holds,
+    },
     existing,
   });
 }

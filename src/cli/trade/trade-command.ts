@@ -27,6 +27,7 @@ import { chatsOfDesk, type SettledPlan, settlePlan } from "./settle-terms.ts";
 import { isScenarioFile } from "./strategy-options.ts";
 import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
 import { type Mode, planOfScenario, type TradeOptions } from "./trade-plan.ts";
+import { checkListeners, listenerTerms } from "../chat/chat-listener.ts";
 import { tryChats } from "./try-chats.ts";
 import { keyWarnings } from "./start-code.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
@@ -60,6 +61,7 @@ export async function tradeCommand(mode: Mode, files: readonly string[], options
   const settled = await settlePlan(plan, { ...options, cash: plan.made?.cash ?? options.cash });
   const start: Start = { ...settled, mode, file, options, advised: await checkedAdvisers(settled, file, options) };
   checkChats(start.desks.flatMap(({ spec }) => chatsOfDesk(spec)));
+  checkListeners(start.desks.map(({ spec }) => spec));
   return tradesHere(start) ? tradeInThisProcess(start) : tradeInOwnProcesses(start);
 }
 
@@ -171,6 +173,7 @@ function announce(start: Start): string {
       termLine("advisers", terms),
     ),
     termLine("control", `tradeswarm status --desk ${shellWord(desk.folder.path)}, and likewise kill and resume`),
+    ...listenerTerms(desk.spec).map((terms) => termLine("", terms)),
   ]);
   terminal.log(lines.join("\n"));
   const warnings = desks.flatMap((desk) => [...accountWarnings(scenario, desk), ...desk.warnings]);

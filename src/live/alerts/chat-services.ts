@@ -30,16 +30,30 @@ export function checkChats(services: readonly ChatService[]): void {
   for (const service of services) chatOf(service);
 }
 
-/** The Bot API's `sendMessage`: 4,096 characters, one message a second, and 20 a minute in a group. */
-function telegram(): Chat {
+/** A Telegram bot, and the chat that it writes to. */
+export interface TelegramBot {
+  readonly urlOf: (method: string) => string;
+  /** The part of each URL that no log may show. */
+  readonly secret: string;
+  readonly chatId: string;
+}
+
+/** @throws {UserError} if a variable is missing or malformed */
+export function telegramBot(): TelegramBot {
   const token = setting("TELEGRAM_BOT_TOKEN", "the token from @BotFather, such as 123456:ABC-DEF", /^\d+:[\w-]+$/);
   const chatId = setting("TELEGRAM_CHAT_ID", "the number of a chat, or @name of a channel", /^(-?\d+|@\w+)$/);
   const api = process.env["TELEGRAM_API_URL"]
     ? address("TELEGRAM_API_URL", "the URL of a Bot API server", /^/).href
     : "https://api.telegram.org";
+  return { urlOf: (method) => `${api.replace(/\/$/, "")}/bot${token}/${method}`, secret: token.split(":")[1], chatId };
+}
+
+/** The Bot API's `sendMessage`: 4,096 characters, one message a second, and 20 a minute in a group. */
+function telegram(): Chat {
+  const { urlOf, secret, chatId } = telegramBot();
   return {
-    url: `${api.replace(/\/$/, "")}/bot${token}/sendMessage`,
-    secret: token.split(":")[1],
+    url: urlOf("sendMessage"),
+    secret,
     variables: "TELEGRAM_BOT_TOKEN and TELEGRAM_CHAT_ID",
     charsMax: 4_096,
     gapMs: /^\d/.test(chatId) ? 1_000 : 3_000,

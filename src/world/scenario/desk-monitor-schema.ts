@@ -97,6 +97,11 @@ export const monitor = z
       .describe(
         "Chats that get entries, exits, a daily result and alerts on paper and live; see docs/live/notifications.md",
       ),
+    telegramUser: z
+      .int()
+      .positive()
+      .optional()
+      .describe("The id of the Telegram user who may send status, pause, close and flatten; needs telegram in notify"),
     health: health.prefault({}),
   })
   .describe("Circuit breakers, volatility halts and alerts");

@@ -1,0 +1,157 @@
+import { randomInt } from "node:crypto";
+import { fullName } from "../../agents/market-name.ts";
+import { errorText } from "../../core/errors.ts";
+import { chatTime } from "../../live/alerts/alert-message.ts";
+import type { TelegramMessage } from "../../live/alerts/telegram-reader.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
+import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
+import { chatStatus, positionLines, positionsOf } from "./chat-status.ts";
+import type { CommandJournal } from "./command-journal.ts";
+import type { DeskRemote } from "./desk-remote.ts";
+import { HOW_TO_RESUME, SILENT } from "./desk-remote.ts";
+import type { TypedCommand } from "./read-command.ts";
+import { readCommand } from "./read-command.ts";
+
+/** A command that took longer to arrive was meant for another market. */
+const AGE_MS_MAX = 60_000;
+const CONFIRM_MS_MAX = 60_000;
+const STRANGER_LOG_MS = 3_600_000;
+const NAMES: ReadonlySet<string> = new Set(["status", "pause", "close", "flatten", "confirm", "resume"]);
+const HELP = [
+  "The desk takes these commands.",
+  "/status shows the profit, the positions and what holds orders back.",
+  "/pause stops entries. Exits and hedges go on.",
+  "/close closes all positions, or those of a symbol or a strategy, as in /close BTCUSDT. Trading goes on.",
+  "/flatten cancels all orders, closes all positions and stops trading.",
+];
+
+export interface ChatCommandsOptions {
+  /** The only person who is heard, and the only chat. */
+  readonly owner: { readonly user: number; readonly chat: number };
+  readonly desk: DeskRemote;
+  readonly journal: CommandJournal;
+  readonly reply: (paragraphs: readonly string[]) => void;
+  readonly log: (text: string) => void;
+}
+
+/** A close or a flatten that waits for its confirmation. */
+interface Proposal {
+  readonly code: string;
+  /** By Telegram's clock. */
+  readonly untilMs: number;
+  readonly carryOut: () => Promise<string[]>;
+}
+
+/** Decides which messages count as commands, asks for confirmations, and journals each command with its answer. */
+export class ChatCommands {
+  readonly #options: ChatCommandsOptions;
+  #proposal: Proposal | undefined;
+  #strangerLoggedMs = -Infinity;
+
+  constructor(options: ChatCommandsOptions) {
+    this.#options = options;
+  }
+
+  async hear(message: TelegramMessage): Promise<void> {
+    const { owner, journal, reply, log } = this.#options;
+    const command = readCommand(message);
+    if (command === undefined) return;
+    if (message.user !== owner.user || message.chat !== owner.chat) return this.#logStranger(message);
+    const isOld = message.isBacklog || message.readMs - message.sentMs > AGE_MS_MAX;
+    if (!NAMES.has(command.name)) {
+      // In a group, an unknown command may be for another bot.
+      if (!isOld && (message.isPrivate || command.name === "help")) reply(HELP);
+      return;
+    }
+    // The desk's last start has ended before it could tell Telegram that it had read this.
+    if (message.isBacklog && journal.hasHeard(message)) return;
+
+    const text = [`/${command.name}`, ...command.words].join(" ");
+    journal.heard(message, text);
+    const answer = isOld
+      ? [oldText(command, message)]
+      : await this.#obey(command, message.readMs).catch((error: unknown) => [`${text} FAILED: ${errorText(error)}`]);
+    journal.answered(message, answer);
+    log(`Telegram user ${owner.user} sent ${text}: ${answer[0]}`);
+    reply(answer);
+  }
+
+  async #obey({ name, words }: TypedCommand, nowMs: number): Promise<string[]> {
+    const { desk } = this.#options;
+    if (name === "confirm") return this.#confirm(words.join(" "), nowMs);
+    if (name === "resume") return [`A chat cannot lift a pause or a halt. ${HOW_TO_RESUME}`];
+    // The owner has changed their mind, so the last code must not work any more.
+    if (name === "close" || name === "flatten") this.#proposal = undefined;
+    if (name !== "close" && words.length > 0)
+      return [`Nothing was done: /${name} is for the whole desk, so send it without further words.`];
+    if (name === "pause") return desk.pause();
+
+    const status = await desk.status();
+    if (name === "flatten") return this.#proposeFlatten(status, nowMs);
+    if (status === undefined) return [`${SILENT} /pause and /flatten also work without it.`];
+    return name === "close" ? this.#proposeClose(status, words, nowMs) : chatStatus(status);
+  }
+
+  #proposeClose(status: DeskStatus, words: readonly string[], nowMs: number): string[] {
+    const all = positionsOf(status);
+    if (all.length === 0) return ["There is no position to close."];
+    const chosen = all.filter((position) => words.every((word) => namesOf(position, status).includes(word)));
+    if (chosen.length === 0)
+      return [
+        `Nothing was done: no position fits "${words.join(" ")}". These are open:`,
+        ...positionLines(all, status),
+      ];
+    const what = chosen.length === 1 ? "this position" : `these ${chosen.length} positions`;
+    const hedges = status.hedges === undefined ? [] : ["If one leg of a hedged pair is closed, the other follows."];
+    return [
+      `To close ${what} at the market, ${this.#propose(() => this.#options.desk.close(chosen), nowMs)}`,
+      ...positionLines(chosen, status),
+      ...hedges,
+    ];
+  }
+
+  #proposeFlatten(status: DeskStatus | undefined, nowMs: number): string[] {
+    const confirmation = this.#propose(() => this.#options.desk.flatten(), nowMs);
+    const question = `To cancel all orders, close all positions at the market and stop trading, ${confirmation}`;
+    if (status === undefined) return [question, `${SILENT} The flatten would go straight to its venues.`];
+    return [question, ...positionLines(positionsOf(status), status)];
+  }
+
+  /** @returns how to confirm it */
+  #propose(carryOut: Proposal["carryOut"], nowMs: number): string {
+    const code = String(randomInt(1_000, 10_000));
+    this.#proposal = { code, untilMs: nowMs + CONFIRM_MS_MAX, carryOut };
+    return `send /confirm ${code} within ${CONFIRM_MS_MAX / 1_000} s.`;
+  }
+
+  async #confirm(code: string, nowMs: number): Promise<string[]> {
+    const proposal = this.#proposal;
+    if (proposal === undefined) return ["Nothing was done: no /close or /flatten waits for a confirmation."];
+    if (nowMs > proposal.untilMs) {
+      this.#proposal = undefined;
+      return ["Nothing was done: the confirmation has expired. Send /close or /flatten again."];
+    }
+    if (code !== proposal.code) return ["Nothing was done: that is not the code of the last /close or /flatten."];
+    this.#proposal = undefined;
+    return proposal.carryOut();
+  }
+
+  /** Anybody can write to a bot. They get no answer, and cannot fill the log. */
+  #logStranger({ user, chat }: TelegramMessage): void {
+    if (performance.now() - this.#strangerLoggedMs < STRANGER_LOG_MS) return;
+    this.#strangerLoggedMs = performance.now();
+    const { owner, log } = this.#options;
+    log(`Telegram user ${user} in chat ${chat} is ignored: only user ${owner.user} in chat ${owner.chat} is heard`);
+  }
+}
+
+/** The words by which `/close` can choose a position, in small letters. */
+function namesOf(position: HoldingStatus, { agents }: DeskStatus): string[] {
+  const strategy = agents.find(({ name }) => name === position.agent)?.strategy ?? position.agent;
+  return [position.symbol, fullName(position), position.agent, strategy].map((name) => name.toLowerCase());
+}
+
+function oldText({ name }: TypedCommand, { sentMs, isBacklog }: TelegramMessage): string {
+  const why = isBacklog ? "before this start of the desk was listening" : "too long ago";
+  return `/${name} of ${chatTime(sentMs)} is ignored, because it was sent ${why}. Send it again if you still want it.`;
+}

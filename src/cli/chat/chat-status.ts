@@ -1,0 +1,72 @@
+import { blockText } from "../../desk/model/block-kinds.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
+import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
+import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
+import { holdingText } from "../../live/desk/holdings-status.ts";
+import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
+import { memberStateText } from "../../runs/summary/swarm-summary.ts";
+
+/** Of each kind of line. A phone shows no more, and Telegram takes a second for each 4,096 characters. */
+const LINES_MAX = 20;
+
+/** How a desk stands, in paragraphs for a phone: the profit and the positions first. */
+export function chatStatus(status: DeskStatus): string[] {
+  const { profit, asset, orders, blocks, alerts, hedges = [], members = [] } = status;
+  const positions = positionsOf(status);
+  const counts = `open positions: ${positions.length}; working orders: ${orders.working}`;
+  // A kill is among the blocks already.
+  const lasting = alerts.filter(
+    ({ alert, endedNs, isFading }) => endedNs === null && isFading !== true && alert !== "killEngaged",
+  );
+  return [
+    `${stateText(status)}; P&L ${moneyText(profit)} ${asset}; ${counts}`,
+    ...positionLines(positions, status),
+    ...firstOf(hedges.map((hedge) => hedgeStatusText(hedge))),
+    ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(each.profit)}; ${memberStateText(each.state)}`)),
+    ...firstOf(blocks.map((block) => blockText(block))),
+    ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
+  ];
+}
+
+/** The strategies' positions. The house has the owner's own coins, and dust. */
+export function positionsOf({ holdings }: DeskStatus): HoldingStatus[] {
+  return holdings.filter(({ agent }) => agent !== "house");
+}
+
+/** Each with its exits and the price at which it could be closed. */
+export function positionLines(positions: readonly HoldingStatus[], status: DeskStatus): string[] {
+  const lines = positions.map((position) => {
+    const { bid, ask } = status.positions[marketOf(position, status)];
+    const price = isLong(position) ? bid : ask;
+    return `${holdingText(position)}; ${price === "" ? "no price now" : `price now ${price}`}`;
+  });
+  return firstOf(lines);
+}
+
+/** The desk's number of a position's market. */
+export function marketOf({ venue, symbol }: HoldingStatus, { positions }: DeskStatus): number {
+  return positions.findIndex((market) => market.venue === venue && market.symbol === symbol);
+}
+
+export function isLong({ qty }: HoldingStatus): boolean {
+  return !qty.startsWith("-");
+}
+
+function stateText({ kills, blocks }: DeskStatus): string {
+  const grades = new Set(kills.filter(({ scope }) => scope === "portfolio").map(({ grade }) => grade));
+  if (grades.has("flatten")) return "stopped by a flatten";
+  if (grades.has("halt")) return "halted";
+  if (grades.has("reduceOnly")) return "paused";
+  if (kills.length > 0) return "partly stopped";
+  return blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery") ? "held back" : "trading";
+}
+
+function moneyText(decimal: string): string {
+  const amount = Number(decimal);
+  return grouped(amount.toFixed(decimalsToShow(amount)));
+}
+
+function firstOf(lines: readonly string[]): string[] {
+  const more = lines.length - LINES_MAX;
+  return more > 0 ? [...lines.slice(0, LINES_MAX), `and ${more} more`] : [...lines];
+}
