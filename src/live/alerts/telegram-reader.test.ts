@@ -134,6 +134,9 @@ test("two readers of one bot each say so once, and the one that is left hears ag
   await second.stop();
   server.telegram.type("/status");
   await until(() => expect(first.texts()).toEqual(["/status"]));
+  // The other reader may only be pausing, so the warning stays for a while.
+  await until(() => expect(server.telegram.waiting).toBe(0));
+  expect(first.problems).toHaveLength(1);
 });
 
 test("names a webhook that takes the messages, and a wrong token without showing it", async () => {
