@@ -88,8 +88,8 @@ test("agents of a desk trade on what one of them sees, and the one that loses go
 describe("the examples are what the documentation shows", () => {
   const read = (path: string): string => readFileSync(fileURLToPath(new URL(path, import.meta.url)), "utf8");
 
-  test("docs/strategies/agents.md has twap-buyer.ts word for word", () => {
-    expect(read("../docs/strategies/agents.md")).toContain(read("./twap-buyer.ts"));
+  test("docs/reference/agents.md has twap-buyer.ts word for word", () => {
+    expect(read("../docs/reference/agents.md")).toContain(read("./twap-buyer.ts"));
   });
 
   test.each(["flow-watcher.ts", "pressure-trader.ts", "touch-maker.ts", "trend-follower.ts", "twap-buyer.ts"])(

@@ -175,7 +175,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onPeerMessage: {
     event: "message",
-    when: "A [peer](../strategies/peers.md) has sent a message to this agent, or to one of its groups.",
+    when: "A [peer](../simulation/peers.md) has sent a message to this agent, or to one of its groups.",
     fields: {
       from: "Name of the sender. It cannot be forged.",
       to: "The agent or group that it was sent to.",
@@ -203,7 +203,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onSignal: {
     event: "signal",
-    when: "Another agent of the same [desk](../strategies/desk-signal.md#signals) has published a signal that this agent follows.",
+    when: "Another agent of the same [desk](desk-signal.md#signals) has published a signal that this agent follows.",
     fields: {
       name: "Name of the signal.",
       from: "Agent that published it.",

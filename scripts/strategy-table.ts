@@ -1,4 +1,4 @@
-// Runs each strategy in each market, and writes the table of docs/strategies/strategies.md: `npm run table:strategies`.
+// Runs each strategy in each market, and writes the table of docs/reference/built-in-strategies.md: `npm run table:strategies`.
 import { readFileSync, writeFileSync } from "node:fs";
 import { estimate, sideOf } from "../src/runs/performance/statistics/estimate.ts";
 import { flyScenario } from "../src/lab/study/fly-scenario.ts";
@@ -8,7 +8,7 @@ import { STRATEGY_MARKETS, strategyScenario } from "../src/testing/strategy-mark
 import { STRATEGY_KINDS } from "../src/world/strategy-kinds.ts";
 
 const SEEDS = 10;
-const PAGE = new URL("../docs/strategies/strategies.md", import.meta.url);
+const PAGE = new URL("../docs/reference/built-in-strategies.md", import.meta.url);
 const MARKETS = Object.keys(STRATEGY_MARKETS) as Trial["market"][];
 const ROWS = [
   ...STRATEGY_KINDS.map(({ kind }) => [kind, ""]),

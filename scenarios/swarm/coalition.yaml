@@ -1,5 +1,5 @@
 # Local order flow pushes the prices at four venues apart. No member can close a gap alone, since each trades at one venue.
-# London's member is down for a minute; Frankfurt's sometimes defects, and is then shunned. See docs/strategies/peers.md.
+# London's member is down for a minute; Frankfurt's sometimes defects, and is then shunned. See docs/simulation/peers.md.
 version: 1
 name: coalition
 description: Four agents at four venues trade together and share the profit

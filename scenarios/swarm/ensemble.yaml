@@ -1,4 +1,4 @@
-# Six strategies trade at three venues through one desk, with one signal pool and one set of limits (docs/strategies/ensemble.md).
+# Six strategies trade at three venues through one desk, with one signal pool and one set of limits (docs/reference/ensemble.md).
 # The trend follower and the mean reverter often disagree, and the desk nets them. The maker heeds the order-flow signal.
 # After 20 minutes a reserve takes over from the trend follower.
 version: 1

@@ -72,7 +72,7 @@ describe("what cannot change", () => {
 });
 
 test("the docs name the parameters that are read once", () => {
-  const page = ["simulation/population", "strategies/peers", "strategies/strategies"]
+  const page = ["simulation/population", "simulation/peers", "reference/built-in-strategies"]
     .map((name) => readFileSync(new URL(`../../docs/${name}.md`, import.meta.url), "utf8"))
     .join("");
   const marked = page.match(/[^.|]*_fixed\sat\sthe\sstart_/g)?.join() ?? "";

@@ -44,7 +44,7 @@ const ARBITRAGE = {
   ...BASKET,
 };
 
-/** The strategy library (docs/strategies/strategies.md). */
+/** The strategy library (docs/reference/built-in-strategies.md). */
 export const STRATEGY_KINDS: readonly PopulationKind[] = [
   describeKind({
     kind: "trend",

@@ -45,7 +45,7 @@ export function installContract(source: "tarball" | "git URL"): void {
     const files = readdirSync(project.file(INSTALLED), { recursive: true, encoding: "utf8" });
     const readme = readFileSync(project.file(`${INSTALLED}/README.md`), "utf8");
     const links = [...readme.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => path);
-    expect(links).toContain("docs/strategies/agents.md");
+    expect(links).toContain("docs/reference/agents.md");
     expect(files).toContain("dist/web/index.html");
     expect(files).toContain("dist/licenses.md");
     expect(links.filter((path) => !files.includes(path))).toEqual([]);

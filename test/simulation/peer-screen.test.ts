@@ -7,7 +7,7 @@ import { extent } from "../../src/testing/extent.ts";
 
 const ROUNDS = 500;
 
-/** One setting of the grid that docs/strategies/peers.md describes. */
+/** One setting of the grid that docs/simulation/peers.md describes. */
 function settingOf(random: RandomStream) {
   const pick = <Item>(...items: Item[]) => items[random.integer(0, items.length - 1)];
   const count = pick(4, 5, 7, 9, 13, 21);

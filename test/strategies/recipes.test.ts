@@ -27,6 +27,7 @@ const PAGES = [
   "strategies/state",
   "backtesting/backtests",
   "live/protection",
+  "reference/desk-orders",
 ];
 const EXAMPLES = PAGES.flatMap((page) => examplesOf(page, "ts"));
 const TERMS = { cash: 100_000, fee: 0, tick: "0.01", lot: "1" };

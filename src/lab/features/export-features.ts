@@ -52,7 +52,7 @@ export async function sampleFeatures(
   const { sampler } = made;
   if (sampler === undefined || sampler.specs.length === 0)
     throw new UserError(
-      "neither the scenario nor an agent has declared a feature of the desk (docs/strategies/desk-signal.md)",
+      "neither the scenario nor an agent has declared a feature of the desk (docs/reference/desk-signal.md)",
     );
   sampler.finish(Math.min(world.kernel.nowNs, world.endNs));
   return { table: sampler.table, specs: sampler.specs, markets: world.markets, isProven: proof === "equal", departure };

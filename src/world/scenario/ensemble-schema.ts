@@ -33,7 +33,7 @@ const reserve = z
   })
   .describe("An agent in reserve");
 
-/** Fields of a desk (docs/strategies/ensemble.md). */
+/** Fields of a desk (docs/reference/ensemble.md). */
 export const ENSEMBLE_FIELDS = {
   allocation: allocation.optional(),
   netting: netting.optional(),

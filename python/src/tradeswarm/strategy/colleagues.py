@@ -32,7 +32,7 @@ class Peers:
 
 
 class Desk:
-    """Signals between the agents of one desk. docs/strategies/desk-signal.md has the rules."""
+    """Signals between the agents of one desk. docs/reference/desk-signal.md has the rules."""
 
     def __init__(self, link: Link) -> None:
         self._link = link

@@ -40,7 +40,7 @@ const DEALS_KEPT = 1_000;
 /**
  * Trades at one venue, in a coalition that buys where it is cheap and sells where it is dear. In phase one every member
  * of a deal tells all others that it agrees; in phase two each trades its leg and reports. A member unwinds what the
- * reports do not offset, and shuns a partner that owes it a report. docs/strategies/peers.md states the bounds.
+ * reports do not offset, and shuns a partner that owes it a report. docs/simulation/peers.md states the bounds.
  */
 export const coalitionMember: AgentFactory<CoalitionParameters> = (setup) => new CoalitionMember(setup);
 

@@ -25,7 +25,7 @@ const COPY_REACH_SHARE = 0.15;
 /** One suspicion of each kind, or one for each other peer. */
 type Suspect = Readonly<Record<Misconduct, readonly Suspicion[]>> & { found: readonly Misconduct[] };
 
-/** Finds a dishonest minority among peers who estimate the same number in rounds. docs/strategies/peers.md defines honesty. */
+/** Finds a dishonest minority among peers who estimate the same number in rounds. docs/simulation/peers.md defines honesty. */
 export class PeerScreen {
   readonly #tolerance: number;
   readonly #suspects: ReadonlyMap<string, Suspect>;
