@@ -71,7 +71,7 @@ test("other data or another period brings a warning, and the previous run is the
   const shorter = await backtest(["--to", "2024-01-05"]);
   expect(shorter.previous).toContain(`differs in period: tradeswarm compare ${first.run}`);
   expect(await compared(first, shorter)).toMatchObject({
-    warnings: ["The runs cover different periods: A 2024-01-01 to 2024-01-11, B 2024-01-01 to 2024-01-05."],
+    warnings: ["The runs cover different periods: A 2024-01-01 to 2024-01-10, B 2024-01-01 to 2024-01-05 00:00."],
     firstDifferentTrade: { number: 2, b: null },
   });
 

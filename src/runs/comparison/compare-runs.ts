@@ -165,6 +165,11 @@ function* warningsOn(a: Side, b: Side): Generator<string> {
   }
 }
 
+/** As in a backtest's summary, a week or more that ends at midnight ends with the day before, and less with its time. */
 export function periodText({ from, to }: Pick<ComparedRun, "from" | "to">): string {
-  return `${momentText(Date.parse(from))} to ${momentText(Date.parse(to))}`;
+  const fromMs = Date.parse(from);
+  const toMs = Date.parse(to);
+  const start = momentText(fromMs);
+  if (toMs % DAY_MS !== 0) return `${start} to ${momentText(toMs)}`;
+  return `${start} to ${toMs - fromMs >= 7 * DAY_MS ? momentText(toMs - DAY_MS) : `${momentText(toMs)} 00:00`}`;
 }
