@@ -90,7 +90,7 @@ test("a bounce between bid and ask is no edge, in a backtest or a sweep, nor wit
   ];
   for (const { luck, findings } of results) {
     expect(luck).toMatchObject({ verdict: "cannot tell", asGood: 0 });
-    expect(luck?.sentence).toMatch(/would take the whole profit: test with --slippage 0\.[34]\d%/);
+    expect(luck?.sentence).toMatch(/closes of A seem to .* the whole profit: test with --slippage 0\.[34]\d%/);
     expect(Math.abs((luck?.spreads?.["A"] ?? 0) - 0.008)).toBeLessThan(0.001);
     expect(findings.find(({ check }) => check === "spread")?.severity).toBe("warning");
   }

@@ -86,7 +86,8 @@ function spreadDoubt(record: TrackRecord, spreads: ReadonlyMap<string, number>):
   if (left > CHANCE_DEVIATIONS * deviation(returns) * Math.sqrt(returns.length)) return undefined;
 
   const halfSpread = whole / turnover;
-  const found = `The closes seem to bounce between bid and ask, which the other histories do not, with a spread of about ${percentText(2 * halfSpread)}.`;
+  const symbols = [...spreads].toSorted((a, b) => b[1] - a[1]).map(([symbol]) => symbol);
+  const found = `The closes of ${namesText(symbols)} seem to bounce between bid and ask, which the other histories do not, with a spread of about ${percentText(2 * halfSpread)}.`;
   const effect =
     left <= 0
       ? "would take the whole profit"
