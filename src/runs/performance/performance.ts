@@ -9,6 +9,7 @@ import { sharpe } from "./statistics/sharpe.ts";
 import { sortino } from "./statistics/sortino.ts";
 import { volatility } from "./statistics/volatility.ts";
 import { winRate } from "./statistics/win-rate.ts";
+import { longestLosingStreak, meanLoss, meanWin } from "./statistics/wins-and-losses.ts";
 import type { TrackRecord } from "./track-record.ts";
 import { excessReturnsOf } from "./statistics/risk-free.ts";
 import { withPairsJoined } from "./hedged-trades.ts";
@@ -32,6 +33,12 @@ export interface Performance {
   /** In the record's currency, as are the fees. */
   readonly expectancy: number | null;
   readonly fees: number;
+  /** The mean profit of the trades that won. Results of earlier releases lack it. */
+  readonly meanWin?: number | null;
+  /** The mean profit of the trades that lost, which is negative. Results of earlier releases lack it. */
+  readonly meanLoss?: number | null;
+  /** The most trades that lost in a row, in order of exit. Results of earlier releases lack it. */
+  readonly longestLosingStreak?: number;
 }
 
 /** Computes the headline statistics, in time linear in days and trades. */
@@ -57,6 +64,9 @@ export function performanceOf(record: TrackRecord): Performance {
     profitFactor: profitFactor(profits),
     expectancy: expectancy(profits),
     fees: record.costs.fees,
+    meanWin: meanWin(profits),
+    meanLoss: meanLoss(profits),
+    longestLosingStreak: longestLosingStreak(profits),
   };
 }
 
