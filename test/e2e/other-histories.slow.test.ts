@@ -23,7 +23,7 @@ test("stress leads with the worst loss and draws it, in the terminal and on its 
   expect(stdout).toMatch(
     /^Worst loss within a month: [^]*It held up to 2\d.\d% of its equity: long [^]*equity {2}[▁-█]{9}/,
   );
-  expect(stdout).toMatch(/gap of 10% +10.0% +-2.6%[^]*40 runs[^]*25% below the peak/);
+  expect(stdout).toMatch(/gap of 10% +-2.6% +10.0%[^]*40 runs[^]*25% below the peak/);
   expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
   const page = readFileSync(place.file(/Report: (.*)/.exec(stdout)?.[1] ?? ""), "utf8");
   expect(page).toMatch(/Worst loss within a month: [^]*<polyline class="own"[^]*Funding and your own series/);

@@ -53,7 +53,14 @@ describeWithRecording(RAW_BOOKS, "a maker's report of a backtest", (folder) => {
     expect(perp.orders).toBeGreaterThan(2);
     expect(spot.unhedgedSeconds).toBeCloseTo(0.01 * perp.orders, 3);
     const page = readFileSync(join(result.run ?? "", "report.html"), "utf8");
-    expect(page.match(/(?<=aria-label=")\w+/g)).toEqual(["Equity", "Drawdown", "Markouts", "Inventory", "Inventory"]);
+    expect(page.match(/(?<=aria-label=")\w+/g)).toEqual([
+      "Equity",
+      "Equity",
+      "Drawdown",
+      "Markouts",
+      "Inventory",
+      "Inventory",
+    ]);
     expect(page).not.toMatch(/% won|Closed trades|NaN/);
   });
 });

@@ -4,12 +4,21 @@ import { performanceOf } from "../../runs/performance/performance.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { trialOf } from "../../runs/performance/trials.ts";
-import type { ReportTable } from "../../runs/report/table.ts";
+import type { Distribution, ReportTable } from "../../runs/report/table.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";
 import { inParallel, type Lane, Lanes, type Workers } from "../sweep/lanes.ts";
 import { endOfData, openInputs, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
-import { type Achieved, LUCK, type Luck, luckFinding, type LuckOutcome, mostlyHolds, testLuck } from "./luck.ts";
+import {
+  type Achieved,
+  isAsGood,
+  LUCK,
+  type Luck,
+  luckFinding,
+  type LuckOutcome,
+  mostlyHolds,
+  testLuck,
+} from "./luck.ts";
 import type { LuckRequest } from "./luck-request.ts";
 import { withPremises } from "./premises.ts";
 
@@ -59,22 +68,49 @@ export async function withLuck<Checked extends CheckedBacktest>(
 }
 
 /** Where the real result stands among those of the histories. Empty if none has a result. */
-export function luckTables({ real, outcomes, method, scoreName, histories, stoppedShortOf }: Luck): ReportTable[] {
+export function luckTables(luck: Luck): ReportTable[] {
+  const { real, outcomes, method, scoreName, histories, stoppedShortOf } = luck;
   const achieved = outcomes.filter((outcome) => "score" in outcome);
   if (achieved.length === 0) return [];
   const isStopped = stoppedShortOf !== undefined;
+  const isReturn = real.score === real.totalReturn;
   // The first few histories cannot show the line that one in twenty passes.
-  const shares = { worst: 0, median: 0.5, ...(!isStopped && { "95% line": 0.95 }), best: 1 };
-  const figuresOf = (name: keyof Achieved): (number | null)[] => {
-    const values = achieved.flatMap((each) => each[name] ?? []);
-    return [real[name], ...Object.values(shares).map((share) => quantile(values, share))];
-  };
-  const scores = [scoreName, ...figuresOf("score").map((score) => numberText(score))];
-  const returns = ["Return", ...figuresOf("totalReturn").map((gain) => signed(percentText(gain)))];
-  const head = ["", "real history", ...Object.keys(shares)];
-  const rows = real.score === real.totalReturn ? [returns] : [scores, returns];
-  const remark = isStopped ? `The test stopped after ${histories} of ${stoppedShortOf} histories. ${method}` : method;
-  return [{ title: "Without an edge", remark, head, rows }];
+  const shares = { best: 1, ...(!isStopped && { "95% line": 0.95 }), median: 0.5, worst: 0 };
+  const valuesOf = (name: keyof Achieved): number[] => achieved.flatMap((each) => each[name] ?? []);
+  const rowOf = (name: string, { score, totalReturn }: Achieved): string[] => [
+    name,
+    ...(isReturn ? [] : [numberText(score)]),
+    signed(percentText(totalReturn)),
+  ];
+  const rows = Object.entries(shares).map(([name, share]) =>
+    rowOf(name, { score: quantile(valuesOf("score"), share), totalReturn: quantile(valuesOf("totalReturn"), share) }),
+  );
+  const distribution = distributionOf(luck);
+  return [
+    {
+      title: "Without an edge",
+      remark: isStopped ? `The test stopped after ${histories} of ${stoppedShortOf} histories. ${method}` : method,
+      head: ["", ...(isReturn ? [] : [scoreName]), "Return"],
+      rows: [rowOf("real history", real), ...rows],
+      ...(distribution.others.length > 0 && { distribution }),
+    },
+  ];
+}
+
+/** Each history is either drawn or counted in a remark. */
+function distributionOf({ real, outcomes, scoreName, failed, asGood, comparesReturns = false }: Luck): Distribution {
+  const others = outcomes.flatMap((outcome) =>
+    "score" in outcome && outcome.score !== null
+      ? { value: outcome.score, isAsGood: isAsGood(outcome, real, comparesReturns) }
+      : [],
+  );
+  const unscored = outcomes.length - failed - others.length;
+  const unscoredAsGood = asGood - failed - others.filter((other) => other.isAsGood).length;
+  const remarks = [
+    ...(failed > 0 ? [`${failed} failed, which counts as doing as well`] : []),
+    ...(unscored > 0 ? [`${unscored} had no ${scoreName}, of which ${unscoredAsGood} did as well`] : []),
+  ];
+  return { name: scoreName, isShare: real.score === real.totalReturn, real: real.score, others, remarks };
 }
 
 /** The verdict, and what the test has found out about the data. */

@@ -50,6 +50,8 @@ export interface Luck {
   readonly pValue: number | null;
   readonly real: Achieved;
   readonly scoreName: string;
+  /** Set if a history also does as well if only its return is as high. */
+  readonly comparesReturns?: boolean | undefined;
   /** By the number of the history. */
   readonly outcomes: readonly LuckOutcome[];
   readonly method: string;
@@ -145,6 +147,7 @@ function countsOf(outcomes: readonly LuckOutcome[], { real, scoreName, comparesR
     pValue: outcomes.length === 0 ? null : (asGood + 1) / (outcomes.length + 1),
     real,
     scoreName,
+    ...(comparesReturns && { comparesReturns }),
     outcomes,
     method: HISTORY_RULES.flipped + (comparesReturns ? " A history with as high a return does as well too." : ""),
   };
@@ -159,7 +162,7 @@ export function mostlyHolds(record: TrackRecord): boolean {
   return staysInvested(record) || Math.abs(correlation(returnsOf(equity), returnsOf(price))) > HOLDING_CORRELATION;
 }
 
-function isAsGood(outcome: LuckOutcome, real: Achieved, comparesReturns: boolean): boolean {
+export function isAsGood(outcome: LuckOutcome, real: Achieved, comparesReturns: boolean): boolean {
   if ("failure" in outcome) return true;
   const realReturn = real.totalReturn ?? 0;
   const earnsAsMuch = (outcome.totalReturn ?? 0) >= realReturn - RETURN_TOLERANCE * Math.abs(realReturn);

@@ -47,11 +47,11 @@ export function stressTables(stress: CandleStress): ReportTable[] {
             `The episodes let its orders fill first, and begin with ${percentText(ordered.exposure)} on ${clock.brief(ordered.atMs - 1)}.`,
           ]),
     ].join(" "),
-    head: ["", "move against it", "loss", "loss back then"],
+    head: ["", "loss", "move against it", "loss back then"],
     rows: blows.map(({ kind, name, move, loss, realLoss, isLiquidated }) => [
       isLiquidated === true ? `${name}, liquidated` : name,
-      percentText(move),
       loss === null ? "failed" : percentText(loss),
+      percentText(move),
       kind === "episode" ? percentText(realLoss) : "",
     ]),
   }));

@@ -10,7 +10,7 @@ const BINS_MAX = 20;
 export const HEAT_MAP_STYLE = `
 .panel .heat { border-collapse: separate; border-spacing: 1px; font-size: 11px; }
 .panel .heat tr > :is(td, th) { border: 0; padding: 4px; text-align: center; }
-.panel .heat tr > th:first-child { position: sticky; left: -16px; width: 1%; text-align: right; background: var(--paper); }
+.panel .heat tr > th:first-child { position: sticky; left: -12px; width: 1%; text-align: right; background: var(--paper); }
 .heat .best { outline: 2px solid var(--ink); outline-offset: -2px; font-weight: 700; }
 `;
 

@@ -23,7 +23,11 @@ const MAPS_MAX = 6;
 /** A sweep as one self-contained HTML file. */
 export function sweepPage(sweep: JudgedSweep, command: string): string {
   const { best, results, luck, walkForward } = sweep;
-  const [head, ...rows] = rankingRows(sweep, RANKED_MAX);
+  // The score comes before the parameters, which could push it off a phone's screen.
+  const scoreAt = 1 + sweep.plan.space.axes.length;
+  const [head, ...rows] = rankingRows(sweep, RANKED_MAX).map((row) =>
+    row.toSpliced(scoreAt, 1).toSpliced(1, 0, row[scoreAt]),
+  );
   const panels: Panel[] = [
     ...(luck === undefined ? [] : luckTables(luck).map(tablePanel)),
     ...mapPanels(sweep),
@@ -58,10 +62,10 @@ function walkForwardPanels({ record, folds, trainDays, testDays }: WalkForward):
   const clock = new ReportClock(record);
   const rows = folds.map((fold) => [
     clock.full(fold.fromMs),
-    parametersText(fold.parameters),
-    numberText(fold.inSampleSharpe),
-    numberText(fold.sharpe),
     FIGURES.totalReturn.text(fold.totalReturn),
+    numberText(fold.sharpe),
+    numberText(fold.inSampleSharpe),
+    parametersText(fold.parameters),
   ]);
   return [
     {
@@ -72,7 +76,7 @@ function walkForwardPanels({ record, folds, trainDays, testDays }: WalkForward):
     },
     {
       title: "Walk-forward windows",
-      html: tableOf(["traded from", "chosen", "Sharpe in training", "Sharpe traded", "return"], rows),
+      html: tableOf(["traded from", "return", "Sharpe traded", "Sharpe in training", "chosen"], rows),
     },
   ];
 }

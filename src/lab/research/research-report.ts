@@ -4,7 +4,8 @@ import { stateKind } from "../../runs/kinds/run-files.ts";
 import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { escapeHtml, tableOf } from "../../runs/report/html.ts";
-import { findingsHtml, panelHtml, panelPage, tilesHtml } from "../../runs/report/results/panel-page.ts";
+import { findingsHtml, panelHtml, panelPage, tablePanel, tilesHtml } from "../../runs/report/results/panel-page.ts";
+import { luckTables } from "../../backtest/luck/backtest-luck.ts";
 import { luckFinding } from "../../backtest/luck/luck.ts";
 import { feedbackOf } from "./brief.ts";
 import { isHindsightCheck } from "./hindsight.ts";
@@ -16,7 +17,7 @@ import { bestOf, deflated } from "./verdict.ts";
 
 export const READ_IT =
   "Read the strategy before you run it: outside of research it has no sandbox, and all your rights.";
-const STYLE = `.results pre{white-space:pre-wrap;overflow-wrap:anywhere}.results td{white-space:normal}
+const STYLE = `.results pre{white-space:pre-wrap;overflow-wrap:anywhere}.results .left td:first-child,.results .left td:last-child{min-width:0;overflow-wrap:normal}.results td:nth-child(3){min-width:16em}
 .results>h2{grid-column:1/-1;margin:0;padding:12px 16px;font-size:18px;text-transform:none;letter-spacing:0;color:inherit}`;
 
 export interface ResearchFiles {
@@ -48,6 +49,8 @@ function researchPage(search: Search, cautions: readonly string[]): string {
   const { trials, verdict, opened, cutMs } = state;
   const best = trials.find(({ number }) => number === opened?.trial) ?? bestOf(trials);
   const luck = verdict?.luck;
+  // Research has always compared returns too, also where its stored test does not say so.
+  const luckPanels = luck ? luckTables({ ...luck, comparesReturns: true }).map(tablePanel) : [];
   const tiles = [
     ["Trials", String(trials.length), `${counted} in all on this data`],
     [opened ? "Candidate's edge" : "Best edge", numberText(best?.figures?.edge ?? null), "Sharpe ratio beyond holding"],
@@ -58,8 +61,8 @@ function researchPage(search: Search, cautions: readonly string[]): string {
   ];
   const rows = trials.map(({ number, hypothesis, figures, refused }) => [
     String(number),
-    hypothesis,
     figures ? numberText(figures.edge) : refused ? "refused" : "failed",
+    hypothesis,
     percentText(figures ? deflated(figures, counted) : null),
     numberText(figures?.sharpe ?? null),
     percentText(figures?.totalReturn ?? null),
@@ -75,7 +78,7 @@ function researchPage(search: Search, cautions: readonly string[]): string {
     severity: "warning",
     sentence,
   }));
-  const head = ["Trial", "Hypothesis", "Edge", "Deflated", "Sharpe", "Return", "Bets", "Fills"];
+  const head = ["Trial", "Edge", "Hypothesis", "Deflated", "Sharpe", "Return", "Bets", "Fills"];
   const link = verdict?.holdOut
     ? ' &middot; <a class="gain" href="hold-out/report.html">report of the hold-out</a>'
     : "";
@@ -88,6 +91,7 @@ function researchPage(search: Search, cautions: readonly string[]): string {
       `<h2>${escapeHtml(verdict?.sentence ?? "The search has not finished. The same command resumes it.")}</h2>`,
       findingsHtml([...verdictFindings(search), ...warnings, ...plan.data.dataFindings]),
       tilesHtml(tiles),
+      ...luckPanels.map(panelHtml),
       panelHtml({
         title: "All trials",
         remark: "before the hold-out",

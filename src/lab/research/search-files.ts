@@ -57,6 +57,7 @@ const LUCK = z.object({
     .optional(),
   spreads: z.record(z.string(), z.number()).optional(),
   scoreName: z.string(),
+  comparesReturns: z.boolean().optional(),
   method: z.string(),
 });
 

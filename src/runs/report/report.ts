@@ -12,6 +12,7 @@ import { marketCharts } from "./market-charts.ts";
 import { REPORT_SCRIPT, REPORT_STYLE } from "./report-assets.ts";
 import { RESULTS_STYLE } from "./results/results-assets.ts";
 import { resultsHtml } from "./results/results-page.ts";
+import { rivalsSection } from "./rivals-section.ts";
 import { shadesOf } from "./shades.ts";
 import type { SummarySection } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
@@ -29,13 +30,21 @@ export function renderReport(world: World, summary: Summary, manifest: Manifest,
   const plotScript = readFileSync(require.resolve("uplot/dist/uPlot.iife.min.js"), "utf8");
   const plotStyle = readFileSync(require.resolve("uplot/dist/uPlot.min.css"), "utf8");
   const hasVerdict = results !== undefined && summary.rivals === undefined;
+  const { rivals, ...market } = summary;
+  // A terminal ends with the rivals' results, and a page begins with them.
+  const sections = [
+    ...(rivals === undefined ? [] : [rivalsSection(rivals)]),
+    ...summarySections(market),
+    ...behaviourSections(summary.behaviour),
+    originSection(summary, manifest),
+  ];
   const body = `${hasVerdict ? resultsHtml(results) : ""}
 <header>
 <h1>${escape(summary.scenario)}</h1>
 <p>${escape(manifest.scenario.description)}</p>
 <p class="facts">${escape(timeText(summary.simulatedNs))} simulated &middot; ${countText(summary.agents)} agents &middot; ${countText(summary.events)} events &middot; seed ${summary.seed} &middot; ended: ${escape(summary.ended)}</p>
 </header>
-${[...summarySections(summary), ...behaviourSections(summary.behaviour), originSection(summary, manifest)].map(sectionHtml).join("\n")}
+${sections.map(sectionHtml).join("\n")}
 <script>${plotScript}</script>
 <script>const SHADES = ${JSON.stringify(shadesOf(summary)).replaceAll("<", "\\u003c")};</script>
 <script>const CHARTS = ${JSON.stringify(charts).replaceAll("<", "\\u003c")};${REPORT_SCRIPT}</script>`;

@@ -22,6 +22,21 @@ export interface ReportTable extends TextTable {
   readonly title: string;
   /** Shown beside the title: units, or how to read the table. */
   readonly remark?: string;
+  /** What the table sums up, which a page draws beside it. */
+  readonly distribution?: Distribution;
+}
+
+/** A figure of the real history among those of other histories. */
+export interface Distribution {
+  /** Such as "Sharpe ratio". */
+  readonly name: string;
+  /** Whether the figures are fractions, to be shown in percent. */
+  readonly isShare: boolean;
+  readonly real: number | null;
+  /** At least one. */
+  readonly others: readonly { readonly value: number; readonly isAsGood: boolean }[];
+  /** For the legend, such as what could not be drawn. */
+  readonly remarks: readonly string[];
 }
 
 export function tableHtml({ head, rows, align, isFigures, isProse, terminalRows }: TextTable): string {

@@ -18,13 +18,15 @@ const RIVALS = deskScenario({ inside: { ann: trader }, outside: { bob: trader, m
 async function run(scenario: Scenario) {
   using folder = new RunsFolder();
   const { summary, directory } = await folder.record(scenario, { factories });
-  const hasVerdict = readFileSync(directory.report, "utf8").includes("Equity and drawdown");
+  const page = readFileSync(directory.report, "utf8");
+  const hasVerdict = page.includes("Equity and drawdown");
   expect("totalReturn" in (describeSimulation(directory.path).performance ?? {})).toBe(hasVerdict);
-  return { summary, hasVerdict };
+  return { summary, hasVerdict, page };
 }
 
 test("rivals get their own figures, and no verdict", async () => {
-  const { summary, hasVerdict } = await run(RIVALS);
+  const { summary, hasVerdict, page } = await run(RIVALS);
+  expect(/<h2>(.*?)</.exec(page)?.[1]).toContain("rivals");
   expect(hasVerdict).toBe(false);
   expect(summary.rivals?.parties).toMatchObject([
     { isDesk: true, profit: summary.desks[0].profit, trading: { fills: 2, trades: 1, winRate: 1 } },

@@ -10,7 +10,7 @@ const STYLE = `
 .scores { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(25em, 100%), 1fr)); gap: 20px 28px; margin-top: 12px; }
 .scores h3 { margin: 0; font-size: 13px; color: var(--ink); } .scores h3::first-letter { text-transform: uppercase; }
 .scores .plot { height: 130px; } .scores :is(.plot, .axis) { margin-right: 3.5em; } .scores .axis { margin-top: 0; }
-.scores .plot svg { overflow: hidden; } .scores .axis span:nth-child(even) { display: inline; }
+.scores .plot svg { overflow: hidden; } .scores figure .axis span:nth-child(even) { display: inline; }
 .real { color: var(--ink); } .twin { color: var(--gain); } .otherHalf { color: var(--dim); } .default { color: var(--loss); }
 .scores svg .bars { fill: currentColor; stroke: none; opacity: .8; } .scores svg :is(.real, .twin) { stroke-width: 2; }
 .scores svg .default { stroke-dasharray: 4 2; } .scores svg .otherHalf { stroke-dasharray: 1.5 2; }
@@ -18,7 +18,6 @@ const STYLE = `
 .scores figcaption span::before { content: ""; display: inline-block; width: 12px; margin: 0 3px 2px 0; border-top: 4px solid; }
 .scores figcaption .default::before { border-top: 2px dashed; } .scores figcaption .otherHalf::before { border-top: 2px dotted; }
 .panel ul { margin: 0; padding-left: 1.2em; overflow-wrap: anywhere; }
-@media screen and (max-width: 640px) { .panel td:first-child { white-space: normal; overflow-wrap: normal; min-width: 8em; } }
 `;
 
 const HOW_TO_READ = {

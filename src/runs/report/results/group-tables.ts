@@ -19,7 +19,15 @@ const FIGURE_COLUMNS = [7, 6, 13, 8, 8, 9];
 
 /** Its P&L adds up to the net profit. */
 export function groupTable(results: Results, list: GroupList): string {
-  return tableOf(["Name", ...HEAD], [...groupRows(results, list, PAGE_ROWS_MAX), ...remainderRows(results)]);
+  const rows = [...groupRows(results, list, PAGE_ROWS_MAX), ...remainderRows(results)];
+  const profitFirst = ([name, trades, won, profit, ...means]: string[]): string[] => [
+    name,
+    profit,
+    trades,
+    won,
+    ...means,
+  ];
+  return tableOf(profitFirst(["Name", ...HEAD]), rows.map(profitFirst));
 }
 
 /** The tables for a terminal. One with a single group would repeat the totals, and is left out. */

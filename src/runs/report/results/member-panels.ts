@@ -64,10 +64,10 @@ export function membersTable(members: readonly MemberResult[]): string {
   const showsReruns = hasReruns(members);
   const head = [
     "Name",
-    "Weight",
     "Profit",
-    ...(hasTransfers ? ["Received"] : []),
     "Return",
+    "Weight",
+    ...(hasTransfers ? ["Received"] : []),
     "Drawdown",
     "Sharpe",
     "Closed",
@@ -77,10 +77,10 @@ export function membersTable(members: readonly MemberResult[]): string {
   ];
   const rows = members.map((member) => [
     member.name,
-    percentText(member.weight),
     signed(moneyText(member.profit)),
-    ...(hasTransfers ? [signed(moneyText(member.transferred))] : []),
     signed(percentText(member.return)),
+    percentText(member.weight),
+    ...(hasTransfers ? [signed(moneyText(member.transferred))] : []),
     percentText(member.drawdown),
     numberText(member.sharpe),
     numberText(member.trades, 0),

@@ -4,7 +4,10 @@ import type { Finding } from "../../performance/track-record.ts";
 import { escapeHtml as escape, pageOf } from "../html.ts";
 import { REPORT_STYLE } from "../report-assets.ts";
 import { type ReportTable, tableHtml } from "../table.ts";
+import { histogram } from "./histogram.ts";
 import { RESULTS_SCRIPT, RESULTS_STYLE } from "./results-assets.ts";
+
+const ROW_WIDTH = 6;
 
 /** The layout that the reports of backtests, sweeps, research and the like share: a header above a grid of panels. */
 export interface PanelArticle {
@@ -29,7 +32,7 @@ export interface Panel {
   readonly title: string;
   readonly remark?: string;
   /** In sixths of the page. */
-  readonly width?: 2 | 3 | 4;
+  readonly width?: number;
   /** Other panels start folded on a phone. */
   readonly isEssential?: boolean;
   /** False leaves the panel out. */
@@ -62,12 +65,29 @@ export function tilesHtml(rows: readonly (readonly string[])[]): string {
 
 /** A table without rows is left out. */
 export function tablePanel(table: ReportTable): Panel {
-  return { title: escape(table.title), remark: table.remark ?? "", html: table.rows.length > 0 && tableHtml(table) };
+  const { title, remark = "", rows, distribution } = table;
+  const panel = { title: escape(title), remark, html: rows.length > 0 && tableHtml(table) };
+  if (distribution === undefined) return panel;
+  const html = `<div class="beside">${histogram(distribution)}${tableHtml(table)}</div>`;
+  return { ...panel, width: ROW_WIDTH, isEssential: true, html };
+}
+
+/** The panels that have content. The last one of each row takes what is left of it, so that no row has a hole. */
+export function panelsHtml(panels: readonly Panel[]): string[] {
+  const shown = panels.filter(({ html }) => html !== false);
+  let taken = 0;
+  return shown.map((panel, at) => {
+    const room = ROW_WIDTH - taken;
+    const { width = ROW_WIDTH } = panel;
+    const endsRow = width + (shown.at(at + 1)?.width ?? ROW_WIDTH) > room;
+    taken = endsRow ? 0 : taken + width;
+    return panelHtml({ ...panel, width: endsRow ? room : width });
+  });
 }
 
 export function panelHtml({ title, remark = "", width, isEssential, html }: Panel): string {
   if (html === false) return "";
-  const classes = `panel w${width ?? 6}${isEssential === true ? "" : " folds"}`;
+  const classes = `panel w${width ?? ROW_WIDTH}${isEssential === true ? "" : " folds"}`;
   return `<details open class="${classes}"><summary><h2>${title}</h2><span>${escape(remark)}</span></summary><div>${html}</div></details>`;
 }
 

@@ -13,7 +13,7 @@ import {
   articleHtml,
   type PanelArticle,
   type Panel,
-  panelHtml,
+  panelsHtml,
   findingsHtml,
 } from "./panel-page.ts";
 import { instrumentsTable, weightsChart } from "./portfolio-panels.ts";
@@ -63,7 +63,7 @@ function articleOf(byLeg: Results): PanelArticle {
     parts: [
       findingsHtml(results.findings),
       `<div class="tiles">${tiles.join("")}</div>`,
-      ...panelsOf(results, clock).map(panelHtml),
+      ...panelsHtml(panelsOf(results, clock)),
     ],
   };
 }
@@ -82,7 +82,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
     { ...profitPanel(results), remark: currency, width: 2, isEssential: true },
     ...(maker === undefined ? [] : makerPanels(record, maker, clock)),
     ...memberPanels(results, clock),
-    ...(record.tables ?? []).map((table): Panel => ({ ...tablePanel(table), width: 3, isEssential: true })),
+    ...(record.tables ?? []).map((table): Panel => ({ width: 3, ...tablePanel(table), isEssential: true })),
     ...(maker === undefined ? tradePanels(results, clock) : accountPanels(record, clock)),
     { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
   ];
@@ -104,14 +104,16 @@ function yearsOf(record: TrackRecord): ReturnType<typeof resultsByPeriod> | fals
 }
 
 function tradePanels(results: Results, clock: ReportClock): Panel[] {
-  const { record, portfolio } = results;
+  const { record, portfolio, tradeGroups } = results;
   const { currency, trades, openTrades, weights } = record;
   // A portfolio's curve has the price of its first instrument, and a named benchmark is not what was traded.
   const lone = portfolio.instruments.length === 1 ? portfolio.instruments[0].symbol : undefined;
   const charted =
     record.curve.leadPrice === undefined ? record.instrument : (weights?.symbols.length ?? 1) === 1 ? lone : undefined;
   const all = [...trades, ...openTrades];
-  const agents = new Set(all.map(({ agent }) => agent)).size;
+  const agents = new Set([...all.map(({ agent }) => agent), ...record.overheads.keys()]).size;
+  // A table of one row would repeat the totals, unless a part of the profit belongs to no trade.
+  const hasRemainder = Math.abs(portfolio.otherProfit - (record.interest ?? 0)) >= 0.01;
   const years = yearsOf(record);
   const marked = all.length > MARKED_TRADES_MAX ? `, the ${MARKED_TRADES_MAX} largest by P&L` : "";
   return [
@@ -131,9 +133,15 @@ function tradePanels(results: Results, clock: ReportClock): Panel[] {
       html: checklistTable(results),
     },
     {
+      title: "Weights",
+      remark: `% of equity; annual turnover ${numberText(portfolio.turnover, 1)}`,
+      isEssential: true,
+      html: weights !== undefined && weights.rows.length > 0 && weightsChart(record, weights, clock),
+    },
+    {
       title: "Against buy and hold",
       remark: `${record.instrument}, over the same days`,
-      ...(trades.length > 0 && { width: 3 }),
+      width: 3,
       isEssential: true,
       html: comparisonTable(results),
     },
@@ -141,25 +149,19 @@ function tradePanels(results: Results, clock: ReportClock): Panel[] {
       title,
       remark: `${currency}; return, run-up and drawdown are means`,
       width: 3,
-      html: trades.length > 0 && groupTable(results, list),
+      html: tradeGroups[list].length > 1 && groupTable(results, list),
     })),
-    {
-      title: "Weights",
-      remark: `% of equity; annual turnover ${numberText(portfolio.turnover, 1)}`,
-      isEssential: true,
-      html: weights !== undefined && weights.rows.length > 0 && weightsChart(record, weights, clock),
-    },
+    { title: "By year", width: 3, html: years && years.length > 1 && yearsTable(record, years) },
+    { title: "Worst drawdowns", width: 3, html: years && drawdownsTable(record, clock) },
     {
       title: "Trades on the chart",
       remark: `${charted}${marked}`,
       html: charted !== undefined && tradesChart(record, charted, clock),
     },
-    { title: "By year", width: 3, html: years && yearsTable(record, years) },
-    { title: "Worst drawdowns", width: 3, html: years && drawdownsTable(record, clock) },
     {
       title: "By instrument",
       remark: `${currency}, including open trades and dividends${results.carry === undefined ? "" : "; the legs of a pair count apart here"}`,
-      html: instrumentsTable(portfolio, record.interest),
+      html: (portfolio.instruments.length > 1 || hasRemainder) && instrumentsTable(portfolio, record.interest),
     },
     // An agent for each of many instruments would repeat that table at full length, and a swarm has its members.
     {
@@ -167,6 +169,7 @@ function tradePanels(results: Results, clock: ReportClock): Panel[] {
       remark: "including open trades",
       html:
         record.members === undefined &&
+        agents > 1 &&
         (weights === undefined || agents < portfolio.instruments.length) &&
         agentsTable(record),
     },

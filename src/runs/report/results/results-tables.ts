@@ -1,7 +1,15 @@
 import { quantile, ratio, sum } from "../../../core/statistics/descriptive.ts";
 import type { PeriodResult } from "../../performance/breakdown.ts";
 import { resultsByPeriod } from "../../performance/breakdown.ts";
-import { amountText, moneyText, numberText, percentText, signed, spanText } from "../../performance/figure-text.ts";
+import {
+  amountText,
+  moneyText,
+  numberText,
+  percentText,
+  plural,
+  signed,
+  spanText,
+} from "../../performance/figure-text.ts";
 import { daysOf, netProfit, periodsPerYear, excessReturns } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
 import { bootstrapSharpe } from "../../performance/statistics/bootstrap.ts";
@@ -22,7 +30,7 @@ import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
 import { tableOf } from "../html.ts";
 import type { ReportClock } from "./clock.ts";
 import { intervalText } from "./headline.ts";
-import { GROUP_NAMES } from "../../performance/trade-groups.ts";
+import { GROUP_NAMES, groupOf } from "../../performance/trade-groups.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
@@ -100,12 +108,12 @@ export function yearsTable(record: TrackRecord, years: readonly PeriodResult[]):
 export function drawdownsTable({ drawdowns, endMs }: TrackRecord, clock: ReportClock): string {
   const rows = drawdowns.map(({ depth, peakMs, bottomMs, recoveredMs }) => [
     percentText(depth),
+    spanText((recoveredMs ?? endMs) - peakMs),
     clock.closing(peakMs),
     clock.closing(bottomMs),
     recoveredMs === null ? "not yet" : clock.closing(recoveredMs),
-    spanText((recoveredMs ?? endMs) - peakMs),
   ]);
-  return tableOf(["Depth", "Peak", "Bottom", "Recovered", "Length"], rows);
+  return tableOf(["Depth", "Length", "Peak", "Bottom", "Recovered"], rows);
 }
 
 /** The P&L includes open trades and overheads. A last row reconciles it with the equity. */
@@ -118,38 +126,40 @@ export function agentsTable(record: TrackRecord): string {
     const trades = all.get(name) ?? [];
     return [
       name,
+      signed(moneyText(sum(trades.map(({ profit }) => profit)) - (overheads.get(name) ?? 0))),
       numberText(profits.length, 0),
       percentText(winRate(profits)),
       moneyText(sum(trades.map(({ fees }) => fees))),
-      signed(moneyText(sum(trades.map(({ profit }) => profit)) - (overheads.get(name) ?? 0))),
     ];
   });
   const attributed = sum([...all.values()].flat().map(({ profit }) => profit)) - sum([...overheads.values()]);
   const rest = netProfit(record) - attributed - interest;
-  if (interest !== 0) rows.push(["(interest on cash)", "", "", "", signed(moneyText(interest))]);
-  if (Math.abs(rest) >= 0.01) rows.push(["(valuation, other costs)", "", "", "", signed(moneyText(rest))]);
-  return tableOf(["Name", "Closed", "Won", "Fees", "P&L"], rows);
+  if (interest !== 0) rows.push(["(interest on cash)", signed(moneyText(interest)), "", "", ""]);
+  if (Math.abs(rest) >= 0.01) rows.push(["(valuation, other costs)", signed(moneyText(rest)), "", "", ""]);
+  return tableOf(["Name", "P&L", "Closed", "Won", "Fees"], rows);
 }
 
 export function tradesTable(trades: readonly RoundTrip[], clock: ReportClock): string {
   const rows = trades.map((trade) => [
     clock.full(trade.entryMs),
-    trade.agent,
+    signed(moneyText(trade.profit)),
+    signed(percentText(trade.return ?? null)),
     `${GROUP_NAMES.bySide(trade)} ${amountText(trade.qty)} ${trade.instrument}`,
     spanText(trade.exitMs - trade.entryMs),
     amountText(trade.entryPrice),
     amountText(trade.exitPrice),
     trade.exitReason ?? "",
-    ...[trade.runUp, trade.drawdown, trade.return].map((share) => signed(percentText(share ?? null))),
-    signed(moneyText(trade.profit)),
+    ...[trade.runUp, trade.drawdown].map((share) => signed(percentText(share ?? null))),
+    trade.agent,
   ]);
   return tableOf(
-    ["Opened", "Agent", "Position", "Held", "Entry", "Exit", "Reason", "Run-up", "Drawdown", "Return", "P&L"],
+    ["Opened", "P&L", "Return", "Position", "Held", "Entry", "Exit", "Reason", "Run-up", "Drawdown", "Agent"],
     rows,
   );
 }
 
-export function statisticsTables({ record, performance, returns, estimate }: Results): string {
+export function statisticsTables({ record, performance, portfolio, returns, estimate }: Results): string {
+  const { meanReturn, meanRunUp, meanDrawdown } = groupOf("all", record.trades);
   const heldMs = record.trades.map(({ entryMs, exitMs }) => exitMs - entryMs);
   const isYear = daysOf(record) >= 365;
   const growth = [
@@ -161,6 +171,9 @@ export function statisticsTables({ record, performance, returns, estimate }: Res
     ["Omega ratio", numberText(profitFactor(returns))],
     ["Probabilistic Sharpe", percentText(estimate && probabilisticSharpe(estimate, 0))],
     ["Sharpe, bootstrap 95%", intervalText(estimate && bootstrapSharpe(excessReturns(record), periodsPerYear(record)))],
+    ["Fills", numberText(record.fills.length, 0)],
+    ["Annual turnover", numberText(turnover(record), 1)],
+    ...(portfolio.dividends === 0 ? [] : [["Dividends", moneyText(portfolio.dividends)]]),
   ];
   const risk = [
     ["Annual volatility", percentText(performance.volatility)],
@@ -172,16 +185,21 @@ export function statisticsTables({ record, performance, returns, estimate }: Res
     ["Tail ratio", numberText(tailRatio(returns))],
     ["Longest drawdown", spanText(record.longestDrawdownMs)],
     ["Time in the market", percentText(exposure(record))],
+    ["Mean holding time", spanText(ratio(sum(heldMs), heldMs.length))],
+    ["Median holding time", spanText(quantile(heldMs, 0.5))],
   ];
+  const streak = performance.longestLosingStreak;
   const trading = [
-    ["Fills", numberText(record.fills.length, 0)],
     ["Win rate", percentText(performance.winRate)],
     ["Profit factor", numberText(performance.profitFactor)],
     ["Expectancy", moneyText(performance.expectancy)],
     ["Expectancy / mean loss", numberText(expectancyRatio(record.trades.map(({ profit }) => profit)))],
-    ["Mean holding time", spanText(ratio(sum(heldMs), heldMs.length))],
-    ["Median holding time", spanText(quantile(heldMs, 0.5))],
-    ["Annual turnover", numberText(turnover(record), 1)],
+    ["Mean win", signed(moneyText(performance.meanWin ?? null))],
+    ["Mean loss", moneyText(performance.meanLoss ?? null)],
+    ["Longest losing streak", streak === undefined ? "-" : plural(streak, "trade")],
+    ["Mean return of a trade", signed(percentText(meanReturn))],
+    ["Mean run-up of a trade", signed(percentText(meanRunUp))],
+    ["Mean drawdown of a trade", percentText(meanDrawdown)],
   ];
   return `<div class="columns">${[growth, risk, trading].map((rows) => tableOf([], rows)).join("")}</div>`;
 }

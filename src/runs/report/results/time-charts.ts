@@ -15,22 +15,21 @@ interface Scale {
   readonly isLog: boolean;
 }
 
-/** Equity against buying and holding, with the drawdown below it on the same time axis. */
+/** Equity against buying and holding, which the reader can hide, with the drawdown below it on the same time axis. */
 export function equityChart(record: TrackRecord, clock: ReportClock): string {
   const { timeMs, equity, price, drawdown } = record.curve;
   const firstPrice = price.find((each) => !Number.isNaN(each)) ?? NaN;
   const held = price.map((each) => (each / firstPrice) * record.startingCash);
-  // An account that is barely invested would be a flat line beside the benchmark.
-  const showsHeld =
-    firstPrice > 0 && (rangeOf(equity) === 0 || rangeOf(price.map(Math.log)) < 20 * rangeOf(equity.map(Math.log)));
-  const scale = scaleOf(showsHeld ? [...equity, ...held] : equity, 5);
+  const alone = scaleOf(equity, 5);
+  const against = scaleOf([...equity, ...held], 5);
+  // An account that is barely invested would be a flat line beside the benchmark, which therefore starts hidden.
+  const showsHeld = rangeOf(equity) === 0 || rangeOf(price.map(Math.log)) < 20 * rangeOf(equity.map(Math.log));
   const depth = scaleOf(
     drawdown.map((each) => each * 100),
     3,
     "%",
   );
   const zero = depth.y(0).toFixed(2);
-  const lines = `${showsHeld ? line(record, held.map(scale.y), "market") : ""}${line(record, equity.map(scale.y), "own")}`;
   const area = `<polygon points="0,${zero} ${points(
     record,
     drawdown.map((each) => depth.y(each * 100)),
@@ -39,8 +38,24 @@ export function equityChart(record: TrackRecord, clock: ReportClock): string {
     record,
     (at) => `${clock.full(timeMs[at])}: ${moneyText(equity[at])}, drawdown ${percentText(drawdown[at])}`,
   );
-  return `<figure data-readouts="${readouts}"><figcaption><span class="gain">━ strategy</span>${showsHeld ? "<span>━ buy and hold</span>" : ""}<span class="loss">━ drawdown</span>${scale.isLog ? "<span>log scale</span>" : ""}<output></output></figcaption>
-<div class="plot">${plot(scale, { name: "Equity", shapes: lines })}</div><div class="plot low">${plot(depth, { name: "Drawdown", shapes: area })}</div>${timeAxis(record, clock)}</figure>`;
+  const own = (scale: Scale): string => line(record, equity.map(scale.y), "own");
+  const logNote = (scale: Scale, view: string): string => (scale.isLog ? `<span class="${view}">log scale</span>` : "");
+  const legend = [
+    '<span class="gain">━ strategy</span>',
+    '<span class="loss">━ drawdown</span>',
+    logNote(alone, "alone"),
+  ];
+  const plots = [`<div class="plot alone">${plot(alone, { name: "Equity", shapes: own(alone) })}</div>`];
+  if (firstPrice > 0) {
+    // The style sheet shows one of the two plots, as the box says, so that it works without a script.
+    const box = `<label><input type="checkbox"${showsHeld ? " checked" : ""}><span aria-hidden="true">━ </span>buy and hold</label>`;
+    const shapes = line(record, held.map(against.y), "market") + own(against);
+    legend.splice(1, 0, box);
+    legend.push(logNote(against, "against"));
+    plots.push(`<div class="plot against">${plot(against, { name: "Equity against buy and hold", shapes })}</div>`);
+  }
+  return `<figure data-readouts="${readouts}"><figcaption>${legend.join("")}<output></output></figcaption>
+${plots.join("")}<div class="plot low">${plot(depth, { name: "Drawdown", shapes: area })}</div>${timeAxis(record, clock)}</figure>`;
 }
 
 /** An instrument's price with the entries and exits of the largest trades. */

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 
 import { RunsFolder } from "../../../testing/recorded-run.ts";
 import { dailyRecord, fillOn, fillsFor } from "../../../testing/track-records.ts";
-import type { TrackRecord } from "../../performance/track-record.ts";
+import { performanceOf } from "../../performance/performance.ts";
+import type { TrackFill, TrackRecord } from "../../performance/track-record.ts";
 import { resultsText } from "./results-text.ts";
 import { writeResults } from "./write-results.ts";
 
@@ -61,6 +62,36 @@ test("a portfolio's report counts points, dividends and prices below zero, and s
   expect(page).toContain("30 held, 58.0% long, 50.0% short, &lt;OIL&gt; -50.0%");
   expect(page).toContain("(10 others)</td><td>+155.00");
   expect(page).not.toContain("<OIL>");
+});
+
+test.each([
+  [
+    [30, -10, -20, 0, -5, -6, -4, 15, -3],
+    { meanWin: 22.5, meanLoss: -8, longestLosingStreak: 3 },
+    "+22.50 -8.00 3 trades",
+  ],
+  [[4, -1, -2], { meanWin: 4, meanLoss: -1.5, longestLosingStreak: 2 }, "+4.00 -1.50 2 trades"],
+  [[-7], { meanWin: null, meanLoss: -7, longestLosingStreak: 1 }, "- -7.00 1 trade"],
+  [[0], { meanWin: null, meanLoss: null, longestLosingStreak: 0 }, "- - 0 trades"],
+])("the trades %j have a mean win, a mean loss and a losing streak", (profits, figures, shown) => {
+  const record = dailyRecord([100, 101], fillsFor(profits));
+  expect(performanceOf(record)).toMatchObject(figures);
+  const cells = written(record).page.match(/(?<=(?:Mean win|Mean loss|losing streak)<\/td><td>)[^<]+/g);
+  expect(cells?.join(" ")).toBe(shown);
+});
+
+test("a table that would have one row is left out", () => {
+  const tablesOf = (fills: TrackFill[]): unknown =>
+    written(dailyRecord([100, 103, 108], fills)).page.match(/(?<=<h2>By )[^<]+/g);
+  const fills = fillsFor([5, 3]);
+  expect(tablesOf(fills)).toBeNull();
+  const other = { agent: "bob", instrument: "BOLT", tag: "dip" };
+  expect(tablesOf(fills.map((fill, at) => (at < 2 ? fill : { ...fill, ...other })))).toEqual([
+    "exit reason",
+    "tag",
+    "instrument",
+    "agent",
+  ]);
 });
 
 test("profit that no trade explains gets a row of its own", () => {
