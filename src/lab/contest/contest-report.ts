@@ -1,6 +1,7 @@
 import { escapeHtml, pageOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import { sectionHtml } from "../../runs/report/report.ts";
+import { fittedChart } from "../study/chart-style.ts";
 import type { IntervalRow } from "../study/interval-chart.ts";
 import { drawIntervals } from "../study/interval-chart.ts";
 import type { ContestResult, RankedEntrant } from "./contest-result.ts";
@@ -11,20 +12,22 @@ export function renderContestReport(result: ContestResult): string {
   const { ranking, pairs, asset } = result;
   const heading = contestTitle(result);
   const chart = (title: string, rows: readonly IntervalRow[]): string =>
-    result.seeds.length < 2 ? "" : `<section><h2>${title}</h2>${drawIntervals(rows, { title, unit: asset })}</section>`;
+    result.seeds.length < 2
+      ? ""
+      : `<section><h2>${title}</h2>${fittedChart((width) => drawIntervals(rows, { title, unit: asset, width }))}</section>`;
   const profits = ranking.map((entrant) => ({ label: entrantLabel(entrant), found: entrant.profit }));
   const gaps = pairs.map(({ entrant, against, profit }) => ({ label: `${entrant} - ${against}`, found: profit }));
   const body = `<header><h1>${escapeHtml(heading)}</h1><p>${escapeHtml(result.description)}</p><p class="facts">${escapeHtml(result.command)}</p></header>
 ${contestSections(result).map(sectionHtml).join("\n")}
 ${chart("Mean profit, with intervals", profits)}
 ${chart("Gaps, with intervals", gaps)}
-<section><h2>Profit of each run</h2><table>
+<section><h2>Profit of each run</h2><div class="scrolls"><table>
 <tr><th>seed</th>${result.seeds.map((seed) => `<th>${seed}</th>`).join("")}</tr>
 ${ranking.map(runLinks).join("\n")}
-</table></section>`;
+</table></div></section>`;
   return pageOf({
     title: heading,
-    style: `${REPORT_STYLE} section { overflow-x: auto; } td { white-space: nowrap; }`,
+    style: `${REPORT_STYLE} table:not(.left) td + td { white-space: nowrap; }`,
     body,
   });
 }

@@ -4,14 +4,14 @@ import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import { tableHtml } from "../../runs/report/table.ts";
-import { LINE_COLOURS } from "../study/chart-style.ts";
+import { fittedChart, LINE_COLOURS } from "../study/chart-style.ts";
 import { type Curve, drawCurves } from "../study/curve-chart.ts";
 import { drawIntervals } from "../study/interval-chart.ts";
 import { type Interval, isConstant, type ScenarioSweepResult, type SweptMeasure } from "./sweep-result.ts";
 import { chosenMeasures, HOW_TO_READ, measureTable, sweepTitle } from "./sweep-tables.ts";
 
 const STYLE = `
-main table { font-size: .85rem; } section { overflow-x: auto; } .measure td { white-space: nowrap; } svg { width: 100%; height: auto; }
+main table { font-size: .85rem; } .measure td + td { white-space: nowrap; } svg { width: 100%; height: auto; }
 h3 { font-size: .9rem; font-weight: 500; color: var(--dim); margin: 1rem 0 0; } details { margin: .5rem 0; } summary { cursor: pointer; }`;
 const TIME_UNITS = [
   ["minutes", NS_PER_MINUTE],
@@ -81,8 +81,11 @@ function measureHtml(result: ScenarioSweepResult, measure: SweptMeasure, axis: D
     const found = intervals.map(estimateOf);
     const options = { title: `${name}: ${heading}`, unit };
     const rows = labels.map((label, variant) => ({ label, found: found[variant] }));
-    const svg =
-      axis === undefined ? drawIntervals(rows, options) : drawCurves(curvesOf(axis, found), { ...options, ...axis });
+    const svg = fittedChart((width) =>
+      axis === undefined
+        ? drawIntervals(rows, { ...options, width })
+        : drawCurves(curvesOf(axis, found), { ...options, ...axis, width }),
+    );
     return `<h3>${escapeHtml(heading)}</h3>${svg}`;
   };
   const differences = points.map(({ difference }) => difference ?? { mean: 0, low: 0, high: 0 });

@@ -44,7 +44,8 @@ test("pairs show a difference that the intervals of the levels hide", () => {
   expect(result.notes).toEqual(["In 1 run, it rained: first with delay=500ms and seed 3."]);
   expect(sweepCsv(result)).toMatch(/^delay,seed,P&L of a \(USD\)\n1ms,1,100\n1ms,2,200\n[^]*\n2s,3,\n$/);
   const page = renderSweepReport(result, undefined);
-  expect(page.match(/<polyline/g)).toHaveLength(2);
+  // The means and the differences, each for a desktop and for a phone.
+  expect(page.match(/<polyline/g)).toHaveLength(4);
   expect(page).toContain(">delay (s)<");
   expect(page).not.toMatch(/NaN|Infinity/);
 });

@@ -70,7 +70,9 @@ describe("the report of many days", () => {
   });
 
   it("draws each day, even a single one, and keeps an agent's text as text", () => {
-    expect(stressPage(result).match(/<path /g)).toHaveLength(20);
+    const drawings = stressPage(result).match(/<svg .*?<\/svg>/gs) ?? [];
+    // One is for a desktop, and one for a phone.
+    expect(drawings.map((drawing) => drawing.match(/<path /g)?.length)).toEqual([20, 20]);
     const page = stressPage(resultOf({ calm: [0] }, { failure: "<b>boom" }));
     expect(page).toContain("&lt;b&gt;boom");
     expect(page).not.toMatch(/NaN|Infinity|<b>/);

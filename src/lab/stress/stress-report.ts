@@ -4,6 +4,7 @@ import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import type { SummarySection } from "../../runs/report/summary-section.ts";
 import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
+import { fittedChart } from "../study/chart-style.ts";
 import { drawIntervals } from "../study/interval-chart.ts";
 import { stressFindings } from "./stress-findings.ts";
 import { type ConditionResult, type Day, type StressResult, worstDayOf } from "./stress-result.ts";
@@ -74,14 +75,12 @@ export function stressPage(result: StressResult): string {
   const { conditions, asset, settings, command } = result;
   const title = stressTitle(result);
   const chartTitle = "Each day's profit, and the mean with its 95% interval";
-  const chart = drawIntervals(
-    conditions.map(({ name, meanProfit, days }) => ({
-      label: name,
-      found: meanProfit,
-      values: days.map(({ profit }) => profit),
-    })),
-    { title: chartTitle, unit: asset },
-  );
+  const profits = conditions.map(({ name, meanProfit, days }) => ({
+    label: name,
+    found: meanProfit,
+    values: days.map(({ profit }) => profit),
+  }));
+  const chart = fittedChart((width) => drawIntervals(profits, { title: chartTitle, unit: asset, width }));
   const bySeed = {
     head: ["seed", ...conditions.map(({ name }) => name)],
     rows: conditions[0].days.map(({ seed }, at) => [

@@ -11,24 +11,27 @@ export interface AxisOptions {
   readonly from: number;
   readonly to: number;
   readonly scale?: "linear" | "log" | undefined;
+  /** Whether there is room for only half as many ticks. */
+  readonly isShort?: boolean;
 }
 
 /** Values beside an axis, about. */
 const TICKS = 6;
 
 /** An axis whose ticks are round and whose ends are `low` and `high`. On a logarithmic one both are above 0. */
-export function axisOf({ low, high, from, to, scale = "linear" }: AxisOptions): Axis {
+export function axisOf({ low, high, from, to, scale = "linear", isShort = false }: AxisOptions): Axis {
   const at = scale === "log" ? Math.log : (value: number): number => value;
   const [first, last] = [at(low), at(high)];
   const span = last > first ? last - first : 1;
   const place = (value: number): number => from + ((at(value) - first) / span) * (to - from);
-  const ticks = scale === "log" ? logTicks(low, high) : linearTicks(low, high);
+  const count = isShort ? TICKS / 2 + 1 : TICKS;
+  const ticks = scale === "log" ? logTicks(low, high, count) : linearTicks(low, high, count);
   return { place, ticks: ticks.map((value) => ({ value, text: tickText(value) })) };
 }
 
 /** Multiples of 1, 2 or 5 times a power of ten within [low, high]. */
-function linearTicks(low: number, high: number): number[] {
-  const rough = (high - low) / TICKS;
+function linearTicks(low: number, high: number, count: number): number[] {
+  const rough = (high - low) / count;
   if (!(rough > 0)) return [low];
   const power = 10 ** Math.floor(Math.log10(rough));
   const step = power * ([1, 2, 5].find((factor) => factor * power >= rough) ?? 10);
@@ -38,9 +41,9 @@ function linearTicks(low: number, high: number): number[] {
 }
 
 /** 1, 2 and 5 times powers of ten; powers alone where these would be many. */
-function logTicks(low: number, high: number): number[] {
+function logTicks(low: number, high: number, count: number): number[] {
   const decades = Math.log10(high / low);
-  const factors = decades > TICKS / 2 ? [1] : [1, 2, 5];
+  const factors = decades > count / 2 ? [1] : [1, 2, 5];
   const ticks: number[] = [];
   for (let power = Math.floor(Math.log10(low)); power <= Math.ceil(Math.log10(high)); power++) {
     for (const factor of factors) {

@@ -11,7 +11,8 @@ export interface Curve {
 }
 
 const HEIGHT = 340;
-const [LEFT, RIGHT, TOP, BOTTOM] = [76, CHART_WIDTH - 24, 30, HEIGHT - 52];
+const [LEFT, TOP, BOTTOM] = [76, 30, HEIGHT - 52];
+const LEGEND_LINE = 18;
 
 /** Means over doses, one line for each measure, with intervals as bands; 0 is always in sight. @returns SVG */
 export function drawCurves(
@@ -21,35 +22,56 @@ export function drawCurves(
     readonly unit: string;
     readonly doseLabel: string;
     readonly scale?: "linear" | "log" | undefined;
+    readonly width?: number;
   },
 ): string {
+  const { width = CHART_WIDTH } = options;
+  const isNarrow = width < CHART_WIDTH;
+  const right = width - 24;
   const points = curves.flatMap((curve) => curve.points);
   const doses = points.map(({ dose }) => dose);
   const ends = points.flatMap(({ found: { mean, low, high } }) => [mean, low, high]).filter(Number.isFinite);
   const [x, y] = [
-    axisOf({ low: Math.min(...doses), high: Math.max(...doses), from: LEFT, to: RIGHT, scale: options.scale }),
+    axisOf({
+      low: Math.min(...doses),
+      high: Math.max(...doses),
+      from: LEFT,
+      to: right,
+      scale: options.scale,
+      isShort: isNarrow,
+    }),
     axisOf({ low: Math.min(0, ...ends), high: Math.max(0, ...ends), from: BOTTOM, to: TOP }),
   ];
   const rows = y.ticks.map(({ value, text }) => {
     const at = px(y.place(value));
-    const line = `<line class="${value === 0 ? "zero" : "grid"}" x1="${LEFT}" x2="${RIGHT}" y1="${at}" y2="${at}"/>`;
+    const line = `<line class="${value === 0 ? "zero" : "grid"}" x1="${LEFT}" x2="${right}" y1="${at}" y2="${at}"/>`;
     return `${line}<text x="${LEFT - 8}" y="${px(y.place(value) + 4)}" text-anchor="end">${text}</text>`;
   });
   const columns = x.ticks.map(
     ({ value, text }) => `<text x="${px(x.place(value))}" y="${BOTTOM + 18}" text-anchor="middle">${text}</text>`,
   );
   const names = [
-    `<text x="${(LEFT + RIGHT) / 2}" y="${BOTTOM + 40}" text-anchor="middle">${escapeHtml(options.doseLabel)}</text>`,
+    `<text x="${isNarrow ? width / 2 : (LEFT + right) / 2}" y="${BOTTOM + 40}" text-anchor="middle">${escapeHtml(options.doseLabel)}</text>`,
     `<text x="${LEFT}" y="14" text-anchor="end">${escapeHtml(options.unit)}</text>`,
-    ...legendOf(curves),
+    ...(isNarrow ? legendBelow(curves) : legendOf(curves, right)),
   ];
   const lines = curves.map((curve, index) => curveMark(curve, { x, y, colour: colourOf(index) }));
-  return svgOf(HEIGHT, escapeHtml(options.title), [...rows, ...columns, ...names, ...lines]);
+  const height = isNarrow ? HEIGHT + LEGEND_LINE * curves.length : HEIGHT;
+  return svgOf(height, escapeHtml(options.title), [...rows, ...columns, ...names, ...lines], width);
+}
+
+/** Names below the drawing, a line each. */
+function legendBelow(curves: readonly Curve[]): string[] {
+  return curves.map(({ label }, index) => {
+    const y = HEIGHT + LEGEND_LINE * index + 8;
+    const dot = `<circle cx="6" cy="${y}" r="4.5" fill="${colourOf(index)}"/>`;
+    return label === "" ? "" : `${dot}<text x="16" y="${y + 4}">${escapeHtml(label)}</text>`;
+  });
 }
 
 /** Names in a row above the drawing, from the right. */
-function legendOf(curves: readonly Curve[]): string[] {
-  let right = RIGHT;
+function legendOf(curves: readonly Curve[], end: number): string[] {
+  let right = end;
   return curves
     .map(({ label }, index) => {
       const text = `<text x="${px(right)}" y="14" text-anchor="end">${escapeHtml(label)}</text>`;

@@ -24,7 +24,8 @@ test("tables have a row for each arm, and mark significant differences", () => {
 test("a report needs no other file, and holds charts, tables, the paragraph and the command", () => {
   const page = renderStudyReport(STUDY, RESULT);
   expect(page).not.toMatch(/\b(src|href)=/);
-  expect(page.match(/<svg /g)).toHaveLength(2);
+  // Each chart is drawn for a desktop and for a phone.
+  expect(page.match(/(?<=viewBox="0 0 )\d+/g)).toEqual(["860", "360", "860", "360"]);
   expect(page).toContain("Sums &amp; doses");
   expect(page).toContain(`<p>${RESULT.found.join(" ")}</p>`);
   expect(page).toContain("<td>tradeswarm study toy</td>");

@@ -1,13 +1,14 @@
 import { escapeHtml, pageOf, tableOf } from "../../runs/report/html.ts";
 import { REPORT_STYLE } from "../../runs/report/report-assets.ts";
 import { type ReportTable, tableHtml } from "../../runs/report/table.ts";
+import { fittedChart } from "./chart-style.ts";
 import { drawChart } from "./study-charts.ts";
 import type { StudyResult } from "./study-result.ts";
 import { tablesOf } from "./study-tables.ts";
 import type { Study } from "./study.ts";
 
 const STYLE = `
-main table { font-size: .85rem; } main td { white-space: nowrap; } main section { overflow-x: auto; } svg { width: 100%; height: auto; }`;
+main table { font-size: .85rem; } main table:not(.left) td + td { white-space: nowrap; } main td:first-child { min-width: 9em; } svg { width: 100%; height: auto; }`;
 
 /** A study as one HTML file that needs nothing else: what was asked and found, charts, tables, how to make it again. */
 export function renderStudyReport(study: Study, result: StudyResult): string {
@@ -26,9 +27,9 @@ export function renderStudyReport(study: Study, result: StudyResult): string {
 </header>
 <main>
 <section><h2>What was found</h2><p>${escapeHtml(result.found.join(" "))}</p></section>
-${study.charts.map((chart) => `<section class="chart"><h3>${escapeHtml(chart.title)}</h3>${drawChart(study, result, chart)}</section>`).join("\n")}
+${study.charts.map((chart) => `<section class="chart"><h3>${escapeHtml(chart.title)}</h3>${fittedChart((width) => drawChart(study, result, chart, width))}</section>`).join("\n")}
 ${tablesOf(study, result).map(tableSection).join("\n")}
-<section><h2>Parameters</h2>${tableOf(["parameter", "value", ""], settings)}</section>
+<section><h2>Parameters</h2>${tableOf(["parameter", "value", ""], settings, "left")}</section>
 <section><h2>How it was made</h2>
 ${tableOf(
   ["", ""],
@@ -37,6 +38,7 @@ ${tableOf(
     ["program", `tradeswarm ${versions.tradeswarm}, Node ${versions.node}${commit === "" ? "" : `, commit ${commit}`}`],
     ...(study.reference === undefined ? [] : [["reference", study.reference]]),
   ],
+  "left",
 )}
 </section>
 </main>`;

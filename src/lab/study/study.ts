@@ -65,7 +65,8 @@ export interface CurveLine {
 export interface OwnChart {
   readonly kind: "own";
   readonly title: string;
-  readonly draw: (samples: Samples) => string;
+  /** It may ignore the width, in pixels, and then scrolls on a phone. */
+  readonly draw: (samples: Samples, width: number) => string;
 }
 
 export type StudyChart = IntervalChart | CurveChart | OwnChart;

@@ -26,7 +26,7 @@ export const marketImpact: Study = defineStudy({
   parameters: {},
   arms: [{ name: "market", label: "the market", treatment: undefined }],
   measures: measuresOf(PURCHASES),
-  charts: [{ kind: "own", title: TITLE, draw: ({ market }) => drawPeaks(market) }],
+  charts: [{ kind: "own", title: TITLE, draw: ({ market }, width) => drawPeaks(market, width) }],
   tables: ({ market }) => [
     tableOf(market, "Peak impact in basis points", peak),
     tableOf(market, "Share left an hour later", impactLeft),
@@ -64,10 +64,10 @@ function tableOf(days: Days, title: string, formulaOf: (purchase: Purchase) => F
   };
 }
 
-function drawPeaks(days: Days): string {
+function drawPeaks(days: Days, width: number): string {
   const curves = WAYS.map(({ label, purchases }) => ({
     label,
     points: purchases.map((purchase) => ({ dose: purchase.percent, found: estimateOver(days, peak(purchase)) })),
   }));
-  return drawCurves(curves, { title: TITLE, unit: "bp", doseLabel: "% of the day's volume" });
+  return drawCurves(curves, { title: TITLE, unit: "bp", doseLabel: "% of the day's volume", width });
 }
