@@ -15,7 +15,17 @@ const TREND = "examples/strategies/trend.ts";
 const harness = new Harness();
 const runs = { luck: "", swarm: "", stress: "", maker: "" };
 beforeAll(() => {
-  runs.luck = harness.record(TREND, ["backtest", ...DATA, "--no-check", "--luck", "19", "--workers", "1"]);
+  runs.luck = harness.record(TREND, [
+    "backtest",
+    ...DATA,
+    "--no-check",
+    "--luck",
+    "19",
+    "--seed",
+    "2",
+    "--workers",
+    "1",
+  ]);
   runs.swarm = harness.record("examples/swarm/faber.ts", [
     "backtest",
     "examples/swarm/turtle.ts",
@@ -87,7 +97,7 @@ test("the keyboard hides the benchmark inside the dashboard, and the strategy th
 
 test("luck's bars count the histories of a stopped test, on the proper side of the real one", async () => {
   const { luck } = JSON.parse(readFileSync(join(runs.luck, "performance.json"), "utf8")) as { luck: Luck };
-  expect(luck).toMatchObject({ histories: 8, stoppedShortOf: 19 });
+  expect(luck).toMatchObject({ histories: 8, asGood: 6, stoppedShortOf: 19 });
   const page = await openReport(runs.luck, DESKTOP);
   const [line] = await boxesOf(page, ".histogram .real");
   const [none, one] = await boxesOf(page, ".histogram i");

@@ -7,7 +7,7 @@ import type { TrainingReport } from "./train-model.ts";
 import { reasonsOf, taskText, trainingTables } from "./training-text.ts";
 
 const STYLE = `.verdict{grid-column:1/-1;margin:0;padding:12px 16px}.verdict b{display:block;font-size:22px}
-.verdict b::first-letter{text-transform:uppercase}.results td{white-space:normal}
+.verdict b::first-letter{text-transform:uppercase}
 .results svg.dots{width:100%;height:auto;fill:currentColor;font-size:12px}.dots line{stroke:currentColor;opacity:.4}
 @media screen and (max-width:640px){.results svg.dots{box-sizing:border-box;padding-left:24px;overflow:visible;font-size:20px}}`;
 

@@ -20,7 +20,7 @@ td { white-space: pre-wrap; } .prose td { vertical-align: top; overflow-wrap: no
 @media screen { .list { max-height: 40rem; overflow: auto; } .list th { position: sticky; top: 0; background: var(--paper); } }
 .uplot, .u-legend { color: var(--ink); }
 @media screen and (max-width: 640px) {
-  body { margin: 1rem auto; } h1 { font-size: 1.3rem; } section table { font-size: 13px; } th, td { padding: .3rem .4rem; }
+  body { margin: 1rem auto; } h1 { font-size: 1.3rem; } section table, main table { font-size: 13px; } th, td { padding: .3rem .4rem; }
   /* A shadow at the right edge says that there is more. The paper's colour covers it at the end. */
   .scrolls { background: linear-gradient(var(--paper) 0 0) right / 14px 100% local no-repeat, linear-gradient(to left, var(--line), transparent) right / 14px 100% no-repeat; }
   td { white-space: pre; } td:first-child, td:last-child, .left td, .prose td { white-space: pre-wrap; }
