@@ -99,21 +99,20 @@ export function rankingRows(
   return [["#", ...space.axes.map(({ name }) => name), ...titles, ...(isMaker ? ["fills"] : [])], ...rows];
 }
 
-/** These come last in sweep.csv, so that the columns of earlier releases keep their places. */
-const LAST_COLUMNS: readonly (keyof Performance)[] = ["meanWin", "meanLoss", "longestLosingStreak"];
+/** sweep.csv keeps the columns of earlier releases, so that a repeated sweep gives the same file. The JSON has these too. */
+const NOT_IN_CSV: readonly (keyof Performance)[] = ["meanWin", "meanLoss", "longestLosingStreak"];
 
 /** Every run of the ranked variants, then the failed runs. */
 export function sweepCsv({ plan, variants, failures }: Sweep): string {
   const axes = plan.space.axes.map(({ name }) => name);
   const all = Object.keys(variants[0].performance) as (keyof Performance)[];
-  const names = all.filter((name) => !LAST_COLUMNS.includes(name));
+  const names = all.filter((name) => !NOT_IN_CSV.includes(name));
   const rows = [...variants.flatMap(({ runs }) => runs), ...failures].map((run) => [
     ...axes.map((name) => run.parameters[name]).map((value) => (typeof value === "boolean" ? String(value) : value)),
     run.seed,
     ...names.map((name) => ("failure" in run ? NaN : (run.performance[name] ?? NaN))),
     "failure" in run ? run.failure : "",
     "failure" in run ? "" : String(run.lacksHistory),
-    ...LAST_COLUMNS.map((name) => ("failure" in run ? NaN : (run.performance[name] ?? NaN))),
   ]);
-  return `${[[...axes, "seed", ...names, "failure", "lacksHistory", ...LAST_COLUMNS], ...rows].map((row) => csvRow(row)).join("\n")}\n`;
+  return `${[[...axes, "seed", ...names, "failure", "lacksHistory"], ...rows].map((row) => csvRow(row)).join("\n")}\n`;
 }
