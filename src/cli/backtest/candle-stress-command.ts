@@ -109,7 +109,7 @@ async function stressStrategy(
   ).finally(() => bar.clear());
   if (loaded.usualLayer !== undefined)
     throw new UserError(
-      "stress --data redraws candles, and cannot serve a strategy with books: backtest it on the recording of a wild day",
+      "stress --data redraws candles, and cannot serve a strategy with books: backtest it on the recording of a wild day, or stress it on a twin with --market",
     );
   checkCandles([loaded.bars, ...loaded.others], "stress --data");
   const unadvised = { file, inputs: loaded, settings: { ...given, marketModel: marketModelOf(options, loaded) } };

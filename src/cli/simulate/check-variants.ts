@@ -10,7 +10,7 @@ import type { ManifestFile } from "../../runs/manifest.ts";
 import { BACKTEST_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import { World } from "../../world/world.ts";
 import type { ProgressBar } from "../shell/progress.ts";
-import { type OpenedScenario, openScenario, refuseLiveMarket } from "./open-scenario.ts";
+import { hasOnlyAiTrader, type OpenedScenario, openScenario, refuseLiveMarket } from "./open-scenario.ts";
 
 /** Different faults after which the check gives up. */
 const FAULTS_MAX = 10;
@@ -64,10 +64,7 @@ async function checkVariant(
   const set = [...common.set, ...settingsOf(variant)];
   // This comes first, since the paths of somebody who means a backtest lead nowhere.
   const recordings = set.filter((text) => text.startsWith("recorded"));
-  if (data !== undefined && (await openScenario(file, { seed, set: recordings })).scenario.recorded === undefined)
-    throw new UserError(
-      `--data: ${file} has no recorded book. To sweep its agents on candles, name their files, or list them under members in a YAML file`,
-    );
+  if (data !== undefined) requireRecordedBook(file, await openScenario(file, { seed, set: recordings }));
   const opened = await openScenario(file, { seed, set });
   const { scenario, settings } = opened;
   if (settings.some(({ path }) => path[0] === "seed"))
@@ -86,4 +83,14 @@ async function checkVariant(
     for (const create of factories.values()) remoteOf(create)?.close();
   }
   return { ...opened, set, files };
+}
+
+/** @throws {UserError} */
+function requireRecordedBook(file: string, { scenario }: OpenedScenario): void {
+  if (scenario.recorded !== undefined) return;
+  throw new UserError(
+    hasOnlyAiTrader(scenario)
+      ? `${file} is an AI trader, and a sweep on candles would pay its model anew for each variant: compare two settings with backtest --against`
+      : `--data: ${file} has no recorded book. To sweep its agents on candles, name their files, or list them under members in a YAML file`,
+  );
 }

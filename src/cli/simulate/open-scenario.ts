@@ -51,11 +51,16 @@ export async function openScenario(
 }
 
 /** @throws {UserError} */
-export function refuseLiveMarket(scenario: Scenario): void {
+export function refuseLiveMarket(scenario: Scenario, wayOn = ""): void {
   if (liveBooksOf(scenario).length > 0)
     throw new UserError(
-      `${scenario.name} follows a live market, so it goes by the clock: start it with paper or serve`,
+      `${scenario.name} follows a live market, so it goes by the clock: start it with paper or serve${wayOn}`,
     );
+}
+
+/** Whether the user's part in it is one AI trader, as in the file that `new trader` writes. */
+export function hasOnlyAiTrader({ population, agents }: Scenario): boolean {
+  return agents.length === 0 && population.filter(({ kind }) => kind === "aiTrader").length === 1;
 }
 
 /** What is allowed, and probably not meant. */

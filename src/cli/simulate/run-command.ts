@@ -19,7 +19,7 @@ import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import type { ContestOptions } from "../../lab/contest/contest.ts";
 import { planContest } from "../../lab/contest/contest.ts";
 import { costText, flyContest } from "./contest-flight.ts";
-import { openScenario, refuseLiveMarket, scenarioWarnings } from "./open-scenario.ts";
+import { hasOnlyAiTrader, openScenario, refuseLiveMarket, scenarioWarnings } from "./open-scenario.ts";
 import { dayEstimates, modelUsersOf, requireModels } from "../../runs/inputs/scenario-models.ts";
 import { earlierAnswers } from "../../runs/paid-answers.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
@@ -57,7 +57,8 @@ export async function runCommand(
 ): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
   const { scenario, settings } = built === undefined ? await openScenario(file, options) : { ...built, settings: [] };
-  refuseLiveMarket(scenario);
+  const asMember = `. To simulate its AI trader, run a YAML file with the line members: { ai: { file: ${file} } }`;
+  refuseLiveMarket(scenario, hasOnlyAiTrader(scenario) ? asMember : "");
   for (const setting of settings) terminal.log(`set ${settingText(setting)}`);
   const args = built?.args ?? repeated("--set", options.set ?? []);
   announceStandIns(scenario, terminal);

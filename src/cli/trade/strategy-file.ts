@@ -168,7 +168,9 @@ export async function openStrategyFile(
   const hasShortCandles = [flags.exchange, ...exchanges].includes("local-usdm");
   if (readsFunding && hasPerpetuals && !hasShortCandles && (intervalMs ?? Infinity) < 60_000)
     warnings.push(`${file} reads the funding rate, which bars shorter than a minute may lack: use --interval 1m`);
-  if (readsFunding && !hasPerpetuals)
+  if (readsFunding && flags.exchange === undefined)
+    warnings.push(`${file} reads the funding rate, which is 0 in a simulation: backtest it, or try it on paper`);
+  else if (readsFunding && !hasPerpetuals)
     warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
   const chosen = offered.map((each) => ({
     symbols: each.isNamed || isPortfolio ? each.symbols : each.symbols.slice(0, 1),
