@@ -2,7 +2,8 @@ import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 
 /** Where files are that take seconds: they start processes, or fly whole scenarios. */
-const LONG = /\/(test\/(e2e|scenarios|recordings|simulation)|src\/lab\/studies)\/|\/(forge|wallet-commands)\.chain\./;
+const LONG =
+  /\/(test\/(e2e|modes|scenarios|recordings|simulation)|src\/lab\/studies)\/|\/(forge|wallet-commands)\.chain\./;
 
 /**
  * Begins with the long test files, so that no core is left with one of them when the others are done. The test runner

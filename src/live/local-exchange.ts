@@ -50,7 +50,7 @@ async function joinOrStart(runs: string): Promise<{ readonly url: string; readon
   }
 }
 
-function localScenario(): Scenario {
+export function localScenario(): Scenario {
   const terms = { balances: { USDT: 1_000_000 }, madeUpPast: true };
   const fields = {
     version: 1,

@@ -5,12 +5,9 @@ import { marketOf } from "../histories/markets.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
 const place = new Workplace();
-for (const [seed, symbol] of ["AAAUSD", "BBBUSD"].entries()) {
-  const rows = marketOf({ seed, count: 1_400 });
-  place.write(`data/${symbol}.csv`, [Object.keys(rows[0]), ...rows.map((row) => Object.values(row))].join("\n"));
-}
-for (const name of ["dip.ts", "dip.py", "rotation.ts", "rotation.py"])
-  place.write(name, readFileSync(join(ROOT, "examples/strategies", name)));
+const rows = marketOf({ seed: 0, count: 1_400 });
+place.write("data/AAAUSD.csv", [Object.keys(rows[0]), ...rows.map((row) => Object.values(row))].join("\n"));
+for (const name of ["dip.ts", "dip.py"]) place.write(name, readFileSync(join(ROOT, "examples/strategies", name)));
 place.write("trader.yaml", readFileSync(join(ROOT, "scenarios/ai/trader.yaml")));
 place.write("trades.csv", "time,price,size\n1700000000000,100,1\n1700000100000,101,1\n1700000250000,102,1\n");
 const ONE = "--data data/AAAUSD.csv --interval 4h";
@@ -28,21 +25,6 @@ test("stress leads with the worst loss and draws it, in the terminal and on its 
   const page = readFileSync(place.file(/Report: (.*)/.exec(stdout)?.[1] ?? ""), "utf8");
   expect(page).toMatch(/Worst loss within a month: [^]*<polyline class="own"[^]*Funding and your own series/);
 });
-
-test.each([
-  ["dip", ONE],
-  ["rotation", "--data data --set look=20 --set top=1"],
-])(
-  "%s is stressed with its backtest's fees and warm-up, alike in Python and on any number of threads",
-  async (name, data) => {
-    const { worst, struck, redrawn, real, from } = await json(`stress ${name}.ts ${data} --histories 2 --workers 1`);
-    expect(await json(`stress ${name}.py ${data} --histories 2`)).toMatchObject({ worst, struck, redrawn });
-    const tested = await json(`backtest ${name}.ts ${data} --no-check`);
-    const { maxDrawdown } = tested["performance"] as { maxDrawdown: number };
-    expect(real).toMatchObject({ whole: { drawdown: { worst: expect.closeTo(maxDrawdown, 9) as unknown } } });
-    expect(from).toBe(tested["from"]);
-  },
-);
 
 test("a backtest and a sweep print their luck, and the backtest replays", async () => {
   expect((await run(`backtest dip.ts ${ONE} --luck 19`)).stdout).toMatch(

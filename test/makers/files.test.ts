@@ -10,13 +10,6 @@ let files = 0;
 const file = (top: string, handlers: string) =>
   place.write(`m${++files}.ts`, `${top}\nexport default ({ market }) => ({ ${handlers} });\n`);
 
-test("the ladder's template trades in a simulation, which replays", async () => {
-  await place.run("new", "strategy", "ladder", "--from", "ladder");
-  const { stdout } = await place.run("run", "ladder.ts", "--duration", "2m");
-  expect(stdout).toMatch(/Fills +[1-9]\d+ +100.0% passive/);
-  expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
-});
-
 test.each([
   ["", "onBook needs order books"],
   ["export const books = { every: 100 };", 'books.every: expected a length such as "100ms" or "1s", found 100'],

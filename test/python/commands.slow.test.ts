@@ -1,23 +1,7 @@
-import { readFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
-
-test("run gives the same fills in both languages, and its replay needs no Python", async () => {
-  const fills: string[] = [];
-  await place.run("new", "strategy", "mine");
-  await place.run("new", "strategy", "mine", "--python");
-  for (const file of ["mine.ts", "mine.py"]) {
-    await place.json("run", file, "--duration", "6h");
-    fills.push(readFileSync(place.file("runs/latest/fills.csv"), "utf8"));
-  }
-  expect(fills[0]).toMatch(/,dip,\d{4}-\d\d-\d\d\n/);
-  expect(fills[1]).toBe(fills[0]);
-  vi.stubEnv("TRADESWARM_PYTHON", place.file("no-python"));
-  expect((await place.run("replay", "runs/latest")).stdout).toMatch(/^equal/);
-  expect((await place.run("run", "mine.py")).stderr).toContain("install Python 3.10 or newer");
-});
 
 test("live: a process that dies raises an alert, and comes back to its position and its stop", async () => {
   vi.stubEnv("MAIN_API_SECRET", "hidden").stubEnv("MINE", "shown").stubEnv("TRADESWARM_PYTHON_ENV", "MINE");
