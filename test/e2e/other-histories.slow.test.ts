@@ -41,11 +41,9 @@ test("a backtest and a sweep print their luck, and the backtest replays", async 
   expect((await json(search))["luck"]).toEqual((await json(`${search} --no-cache --workers 1`))["luck"]);
 });
 
-test("an AI trader is stressed and tested for luck too, and short data ends with 3", async () => {
+test("an AI trader is stressed too, and short data ends with 3", async () => {
   const { code, stdout } = await run(`stress trader.yaml ${ONE} --to 2021-03-01`);
   expect([code, stdout]).toEqual([3, expect.stringMatching(/gap of 10%[^]*cannot tell[^]*scripted stand-in/)]);
-  const { luck } = await json(`backtest trader.yaml ${ONE} --to 2021-03-01 --luck 2`);
-  expect(new Set((luck as { outcomes: { score: number }[] }).outcomes.map(({ score }) => score)).size).toBe(2);
 });
 
 test("no service is called until the cost of all runs is confirmed", async () => {

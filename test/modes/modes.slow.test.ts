@@ -56,14 +56,14 @@ describe.for(TEMPLATES.filter(({ files }) => files.length > 1))("$from in Python
     const [typeScript, python] = files.map((file) => trialOf(file));
     for (const mode of ["backtest", "simulation"] as const) expect(python.fillsOf(mode)).toBe(typeScript.fillsOf(mode));
     if (typeScript.outcomes.stress?.word === "refused") return;
-    const { worst, struck, redrawn } = typeScript.resultOf<CandleStress>("stress");
+    const { worst, struck, redrawn } = typeScript.resultOf("stress") as CandleStress;
     expect(python.resultOf("stress")).toMatchObject({ worst, struck, redrawn });
   });
 });
 
 test.for(["dip.ts", "rotation.ts"])("%s is stressed with its backtest's fees and warm-up", (file) => {
-  const { real, from } = trialOf(file).resultOf<CandleStress & { from: string }>("stress");
-  const tested = trialOf(file).resultOf<{ from: string; performance: { maxDrawdown: number } }>("backtest");
+  const { real, from } = trialOf(file).resultOf("stress") as CandleStress & { from: string };
+  const tested = trialOf(file).resultOf("backtest") as { from: string; performance: { maxDrawdown: number } };
   expect(real.whole?.drawdown.worst).toBeCloseTo(tested.performance.maxDrawdown, 9);
   expect(from).toBe(tested.from);
 });

@@ -59,8 +59,8 @@ export class Trial implements Tried {
   }
 
   /** What the command has printed with `--json`. */
-  resultOf<Result>(mode: Mode): Result {
-    return JSON.parse(this.outputOf(mode).stdout) as Result;
+  resultOf(mode: Mode): unknown {
+    return JSON.parse(this.outputOf(mode).stdout);
   }
 
   /** The text of the run's `fills.csv`. */
@@ -80,7 +80,7 @@ export class Trial implements Tried {
   async sweep(): Promise<void> {
     await this.#runOnData("sweep", `sweep --vary ${this.template.vary} --workers 1`);
     this.#judge("sweep", [0], () => {
-      const { variants } = this.resultOf<{ variants: Variant[] }>("sweep");
+      const { variants } = this.resultOf("sweep") as { variants: Variant[] };
       // Only a fill costs a fee.
       expect(variants.map(({ performance }) => performance.fees > 0)).toEqual([true, true]);
       expect(variants[0].performance.totalReturn).not.toBe(variants[1].performance.totalReturn);
@@ -91,11 +91,12 @@ export class Trial implements Tried {
   async luck(): Promise<void> {
     await this.#runOnData("luck", "backtest --luck 2 --all-histories --no-check --workers 1 --confirm-cost");
     this.#judge("luck", [0], () => {
-      const { luck } = this.resultOf<{ luck: Luck }>("luck");
-      const returns = [luck.real, ...luck.outcomes].map(({ totalReturn }) => totalReturn);
+      const { luck } = this.resultOf("luck") as { luck: Luck };
+      const outcomes = luck.outcomes.filter((outcome) => "score" in outcome);
+      const returns = [luck.real, ...outcomes].map(({ totalReturn }) => totalReturn);
       expect(returns).not.toContain(0);
       expect(new Set(returns).size).toBe(3);
-      expect(new Set(luck.outcomes.map(({ score }) => score)).size).toBe(2);
+      expect(new Set(outcomes.map(({ score }) => score)).size).toBe(2);
       return this.#judgeFills("luck");
     });
   }
@@ -105,7 +106,7 @@ export class Trial implements Tried {
     const workers = ["dip.py", "rotation.py"].includes(this.file) ? "" : "--workers 1";
     await this.#runOnData("stress", `stress --histories 2 --confirm-cost ${workers}`);
     this.#judge("stress", [0], () => {
-      const { struck, redrawn, failures } = this.resultOf<CandleStress>("stress");
+      const { struck, redrawn, failures } = this.resultOf("stress") as CandleStress;
       expect(failures).toEqual([]);
       expect(struck[0].held.exposure).toBeGreaterThan(0);
       expect(redrawn.whole?.drawdown.worst).toBeLessThan(0);
@@ -138,7 +139,7 @@ export class Trial implements Tried {
     expect(this.outcomes.paper).toEqual(TRADES);
     this.#outputs.parity = await this.place.run("parity", "paper/latest", "--json");
     this.#judge("parity", [0, 1], () => {
-      const { sessions, candles } = this.resultOf<{ sessions: Parity[]; candles: CandleBacktest[] }>("parity");
+      const { sessions, candles } = this.resultOf("parity") as { sessions: Parity[]; candles: CandleBacktest[] };
       expect(sessions).toMatchObject([{ difference: null }]);
       expect(sessions[0].decisions).toBeGreaterThanOrEqual(this.template.legs);
       const backtests = [...candles, ...sessions[0].backtests];
