@@ -132,7 +132,7 @@ export function addStrategyFlags(command: Command): Command {
     command.addOption(
       many("--set <path=value>", `a field of a scenario, such as network.links[0].delay=10ms; ${SET_PARAMETER}`),
     );
-  const simulatedLength = "that of --market, or 200 bars, at most 3d";
+  const simulatedLength = "that of --market, or 200 bars, at most 3d unless a bar is longer";
   const options = [
     ...(isSimulated ? simulated : atExchange),
     ...(command.name() === "live" ? [deadMan] : []),
