@@ -73,7 +73,15 @@ export function clockText(run: RunInfo, timeNs: number): string {
       .slice(0, Math.round(ns / 1e6) % 86_400_000 === 0 && run.barNs >= DAY_NS ? 10 : run.barNs >= 60e9 ? 16 : 19)
       .replace("T", " ");
   const time = new Date(ns / 1e6).toISOString().slice(11, 19);
-  return ns < DAY_NS ? time : `${time} +${Math.floor(ns / DAY_NS)}d`;
+  const days = Math.floor(ns / DAY_NS);
+  return days === 0 ? time : `${time} ${days > 0 ? "+" : "−"}${Math.abs(days)}d`;
+}
+
+/** A time of a run with its date, unless the run has none. */
+export function momentText(run: RunInfo, originMs: number | null, timeMs: number): string {
+  if (originMs === null || originMs < DAY_NS / 1e6) return clockText(run, timeMs * 1e6);
+  const date = new Date(Math.round(originMs + timeMs));
+  return dateText(date.getTime()) + date.toISOString().slice(16, 19).replace(":00", "");
 }
 
 /** Of a date with a time, the half that matters on an axis of this length. */

@@ -9,7 +9,9 @@ import type { RunStatus } from "../runs/dashboard/state.ts";
 import { Access, secretIn } from "./access.ts";
 import { Commands } from "./commands.ts";
 import { PAGE_POLICY, REPORT_POLICY, sendAsset, sendError, sendFile, sendJson } from "./files.ts";
+import { END } from "./playback/playback.ts";
 import type { RunArchive } from "./run-archive.ts";
+import type { Seek } from "./seeker.ts";
 import type { DashboardSource, ProjectRuns } from "./source.ts";
 import type { Detail } from "./update-stream.ts";
 import { UpdateStream } from "./update-stream.ts";
@@ -209,15 +211,8 @@ export class DashboardServer {
         response.writeHead(200, { "content-type": "text/event-stream", connection: "close" });
         this.#stream.add(response, String(request.headers["last-event-id"]));
         return this.#publish();
-      case "/api/moment": {
-        const gone = new AbortController();
-        response.on("close", () => gone.abort());
-        await this.#source.reach?.({ event, timeNs });
-        return sendJson(
-          response,
-          await this.#archive.moment({ to: { event, timeNs }, after, status: this.#status }, gone.signal),
-        );
-      }
+      case "/api/moment":
+        return sendJson(response, await this.#replayed({ to: { event, timeNs }, after }, response));
       case "/api/checkpoint": {
         const kept = this.#source.checkpoints?.findLast((each) => each.event <= event && each.timeNs <= timeNs);
         return sendJson(response, JSON.stringify(kept ?? null));
@@ -225,6 +220,8 @@ export class DashboardServer {
       case "/api/trades":
       case "/api/trade":
         return sendJson(response, JSON.stringify(await tradesFor(this.#source, url)));
+      case "/api/chart":
+        return sendJson(response, await this.#chart(url, response));
       case "/api/list":
         return sendJson(response, JSON.stringify(await this.#project.list()));
       case "/api/curve":
@@ -244,6 +241,30 @@ export class DashboardServer {
       default:
         return sendAsset(response, url);
     }
+  }
+
+  /** @returns JSON */
+  async #replayed(seek: Pick<Seek, "to" | "after" | "chart">, response: ServerResponse): Promise<string> {
+    const gone = new AbortController();
+    response.on("close", () => gone.abort());
+    await this.#source.reach?.(seek.to);
+    return this.#archive.moment({ ...seek, status: this.#status }, gone.signal);
+  }
+
+  /** @returns a `StrategyChart` as JSON */
+  async #chart(url: URL, response: ServerResponse): Promise<string> {
+    const agent = url.searchParams.get("agent") ?? "";
+    const market = numberIn(url, "market") ?? 0;
+    const timeNs = numberIn(url, "timeNs");
+    const query = { agent, market, timeMs: timeNs === undefined ? undefined : timeNs / 1e6 };
+    const { charts, status } = this.#source;
+    // A backtest has its charts only at its end.
+    if (status.phase === "loading") await this.#source.reach?.(END);
+    const chart = await charts?.chart(query);
+    if (chart === undefined)
+      throw new UserError(`agent: expected one that decides on the bars of market ${market}, found "${agent}"`);
+    if (!chart.isForgotten || timeNs === undefined || !status.can.includes("seek")) return JSON.stringify(chart);
+    return this.#replayed({ to: { event: Infinity, timeNs }, chart: query }, response);
   }
 }
 

@@ -72,6 +72,10 @@ export class RecordedSource implements DashboardSource {
     return isSession(folder) ? new SessionTrades(folder) : this.#feed?.trades;
   }
 
+  get charts(): DashboardSource["charts"] {
+    return this.#feed?.charts;
+  }
+
   get status(): DashboardSource["status"] {
     return { phase: this.#phase, folder: this.#options.folder, pace: null, can: this.#can, problems: this.#problems };
   }

@@ -5,6 +5,7 @@ import { VirtualDriver } from "../kernel/virtual-driver.ts";
 import type { WrittenTape } from "../backtest/parity/session-tape.ts";
 import { DashboardFeed } from "../runs/dashboard/feed.ts";
 import type { RunStatus } from "../runs/dashboard/state.ts";
+import type { ChartQuery } from "../runs/dashboard/trades/trade-views.ts";
 import { fly, guardsOf } from "../runs/flight.ts";
 import { reloadFiles } from "../runs/inputs/load-files.ts";
 import { isBacktest, isSession } from "../runs/kinds/run-files.ts";
@@ -25,6 +26,8 @@ export interface Seek {
   readonly reached: Point | WrittenTape;
   readonly after?: number | undefined;
   readonly status: RunStatus;
+  /** Asks for this chart in place of the update. */
+  readonly chart?: ChartQuery;
 }
 
 /** Replays a run to any point, one seek at a time. Going forward continues the replay; going back restarts it. */
@@ -41,8 +44,13 @@ export class Seeker {
     this.#location = location;
   }
 
-  /** @returns an `Update` as JSON; undefined if only a new process can get there */
-  async seek({ to, reached, after, status }: Seek): Promise<string | undefined> {
+  /** @returns an `Update` or the chart as JSON; undefined if only a new process can get there */
+  async seek({ to, reached, after, status, chart }: Seek): Promise<string | undefined> {
+    // A replay that plays on is a little ahead of the chart that the page asks for, and must not be restarted for it.
+    if (chart !== undefined && this.#cursor !== undefined && this.#cursor.clock.nowNs >= to.timeNs) {
+      const recent = await this.#cursor.feed.charts.chart(chart);
+      if (recent?.isForgotten === false) return JSON.stringify(recent);
+    }
     const kept = to.timeNs === Infinity ? this.#trail.get(to.event) : undefined;
     if (kept !== undefined) return JSON.stringify({ ...(JSON.parse(kept) as object), status });
     const { folder } = this.#location;
@@ -70,6 +78,7 @@ export class Seeker {
     const end = event === Infinity &&
       "manifest" in origin && { event: origin.end?.events ?? Infinity, timeNs: origin.lastTimeNs };
     await this.#advance(cursor, end || { ...to, event });
+    if (chart !== undefined) return JSON.stringify((await cursor.feed.charts.chart(chart)) ?? null);
     return JSON.stringify(cursor.feed.update({ ...status, problems: cursor.problems }, after));
   }
 

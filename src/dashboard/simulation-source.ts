@@ -56,6 +56,10 @@ export class SimulationSource implements DashboardSource {
     return this.#feed.trades;
   }
 
+  get charts(): DashboardSource["charts"] {
+    return this.#feed.charts;
+  }
+
   get status(): DashboardSource["status"] {
     const { phase, pace } = this.#driver ?? ({ phase: "loading", pace: Infinity } as const);
     const { desks, network, failures } = this.#world;

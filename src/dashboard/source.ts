@@ -3,7 +3,7 @@ import type { Command, ListedRun, Update } from "../runs/dashboard/protocol.ts";
 import type { Moment, RunStatus } from "../runs/dashboard/state.ts";
 import type { Point } from "./playback/playback.ts";
 import type { RunArchive } from "./run-archive.ts";
-import type { TradeSource } from "../runs/dashboard/trades/trade-views.ts";
+import type { ChartSource, TradeSource } from "../runs/dashboard/trades/trade-views.ts";
 
 /** What a dashboard's server shows and controls: a simulation, a recorded run or a desk's process. */
 export interface DashboardSource {
@@ -14,6 +14,7 @@ export interface DashboardSource {
   readonly archive?: RunArchive | undefined;
   readonly checkpoints?: readonly Moment[] | undefined;
   readonly trades?: TradeSource | undefined;
+  readonly charts?: ChartSource | undefined;
   /** Only where no run was named. */
   readonly project?: ProjectRuns;
   /** Set if the run is in another process. */

@@ -5,6 +5,8 @@ import { AlertsPanel } from "./alerts.tsx";
 import { SwarmMapPanel } from "./swarm-map.tsx";
 import { AgentsPanel } from "./agents.tsx";
 import { PriceChart } from "./price-chart.tsx";
+import { StrategyCandles } from "./strategy-chart.tsx";
+import { chartChoice, MARKET_CHART } from "./chart-choice.ts";
 import { MarketPanel } from "./market.tsx";
 import { PositionsPanel } from "./positions.tsx";
 import { BookPanel } from "./book.tsx";
@@ -43,8 +45,10 @@ const WITH_DESK_AND_MAP: Layout = [
   tile(102, tile(17, [80, "price"], [22, "book"]), tile(22, [52, "agents"], tile(50, [20, "map"], [9, "orders"]))),
   tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"]),
 ];
-const ON_BARS: Layout = [tile(102, [37, "price"], AGENTS_AND_ORDERS), tile(36, [7, "positions"], [12, "decisions"])];
-const SWARM_ON_BARS: Layout = [tile(1, [22, "price"], AGENTS_AND_ORDERS)];
+const CHART_AND_ORDERS = tile(102, [37, "price"], tile(15, [50, "agents"], [52, "orders"]));
+const WITHOUT_BOOK: Layout = [CHART_AND_ORDERS, tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"])];
+const ON_BARS: Layout = [CHART_AND_ORDERS, tile(36, [7, "positions"], [12, "decisions"])];
+const SWARM_ON_BARS: Layout = [tile(1, [33, "price"], AGENTS_AND_ORDERS)];
 const withoutDesk = (top: Layout, middle: "orders" | "market" | "swarm"): Layout => [
   tile(1, tile(22, ...top), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
 ];
@@ -59,7 +63,8 @@ const PRICE_AND_MAP: Layout = [
 ];
 
 export function FlightDeck(): ReactNode {
-  const { run, desk, now, history, status, live } = useFlight();
+  const flight = useFlight();
+  const { run, desk, now, history, status, live } = flight;
   if (now.markets.length === 0)
     return (
       <Empty title={status.phase === "loading" ? "Loading the run" : "Nothing to show"}>
@@ -68,14 +73,19 @@ export function FlightDeck(): ReactNode {
     );
   const hasMap = (live.now.network?.conversations.length ?? 0) > 0;
   const middle = history.fills.length > 0 ? "orders" : now.swarm ? "swarm" : "market";
-  const withDesk = hasMap ? WITH_DESK_AND_MAP : WITH_DESK;
+  // A desk asks the exchange only for the best prices, unless a strategy decides on the book.
+  const hasBook = run.mode === "SIM" || chartChoice(flight).agent?.charts?.hasOnBook !== false;
+  const withDesk = hasMap ? WITH_DESK_AND_MAP : hasBook ? WITH_DESK : WITHOUT_BOOK;
   const onBook = desk ? withDesk : withoutDesk(hasMap ? PRICE_AND_MAP : PRICE, middle);
   const onBars = desk ? ON_BARS : SWARM_ON_BARS;
   return <Tiles layout={run.isOnBars === true ? onBars : onBook} panels={PANELS} />;
 }
 
 function PricePanel(): ReactNode {
-  const { run, now, history, market, go } = useFlight();
+  const flight = useFlight();
+  const { run, now, history, market, go } = flight;
+  const { strategies, name, agent } = chartChoice(flight);
+  const barNs = agent?.charts ? agent.charts.intervalMs * 1e6 : run.barNs;
   const labels = now.markets.map(({ lastTicks, phase }, index) => (
     <>
       {marketText(run, index)} <span className="muted">{priceText(run, index, lastTicks)}</span>{" "}
@@ -85,10 +95,26 @@ function PricePanel(): ReactNode {
   return (
     <Panel
       title="Price"
-      note={`${durationText(run.barNs)} bars`}
+      note={
+        <>
+          {durationText(barNs)} bars
+          {strategies.size > 0 && (
+            <>
+              {" of "}
+              <select aria-label="Chart" value={name} onChange={({ target }) => go({ chart: target.value })}>
+                {[...strategies.keys(), MARKET_CHART].map((each) => (
+                  <option key={each}>{each}</option>
+                ))}
+              </select>
+            </>
+          )}
+        </>
+      }
       tabs={<Tabs labels={labels} selected={market} onSelect={(index) => go({ market: String(index) })} />}
     >
-      {history.bars.some((bar) => bar.market === market) ? (
+      {agent !== undefined ? (
+        <StrategyCandles key={`${agent.name} ${market}`} agent={agent} />
+      ) : history.bars.some((bar) => bar.market === market) ? (
         <Chart key={market} />
       ) : (
         <Empty title="No prices yet">The chart starts with the first price.</Empty>

@@ -6,6 +6,7 @@ export function candleChart(
   element: HTMLElement,
   timeFormatter: (seconds: number) => string,
   prices: { minMove: number; formatter: (price: number) => string },
+  tickFormatter: typeof timeFormatter = timeFormatter,
 ): { api: IChartApi; candles: ISeriesApi<"Candlestick"> } {
   const [grey, line, panel] = ["market", "line", "panel"].map(cssToken);
   const api = createChart(element, {
@@ -28,9 +29,9 @@ export function candleChart(
       timeVisible: true,
       barSpacing: 7,
       minBarSpacing: 0.1,
-      tickMarkMaxCharacterLength: timeFormatter(60).length,
+      tickMarkMaxCharacterLength: tickFormatter(60).length,
       rightOffset: 12,
-      tickMarkFormatter: timeFormatter,
+      tickMarkFormatter: tickFormatter,
     },
   });
   const candles = api.addSeries(CandlestickSeries, {

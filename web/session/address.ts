@@ -9,6 +9,7 @@ export type Address = Readonly<
       | "time"
       | "event"
       | "market"
+      | "chart"
       | "desk"
       | "decision"
       | "play"

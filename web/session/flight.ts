@@ -34,10 +34,15 @@ export function flightOf(connection: Connection, selection: Selection): Flight |
     0,
     shown.now.desks.findIndex(({ name }) => name === address.desk),
   );
-  const market = Number(address.market) in run.markets ? Number(address.market) : 0;
   const desk = shown.now.desks.at(deskIndex);
+  const market = Number(address.market) in run.markets ? Number(address.market) : firstMarket(live, desk);
   const position = desk?.positions.find((each) => each.market === market);
   return { ...shown, ...connection, ...selection, run, status, live, desk, deskIndex, market, position };
+}
+
+/** A strategy may only watch the run's first market. */
+function firstMarket({ now }: DashboardState, desk: DeskView | undefined): number {
+  return now.agents.find((agent) => agent.desk === desk?.name)?.charts?.markets.at(0) ?? 0;
 }
 
 export const FlightContext = createContext<Flight | undefined>(undefined);

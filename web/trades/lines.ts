@@ -1,3 +1,4 @@
+import { lineColour } from "../parts/drawing.ts";
 import type { Candle, TradeChart, TradeView } from "../../src/runs/dashboard/trades/trade-views.ts";
 
 export interface ChartLine {
@@ -7,13 +8,15 @@ export interface ChartLine {
   readonly isPrice: boolean;
 }
 
+export type ColouredLine = ChartLine & { readonly colour: string };
+
 const PRICE_INDICATOR =
   /^(?:[serwh]ma|[dt]ema|trima|kama|vwap|linearReg|highest|lowest|sar|supertrend|ichimoku|bollinger|keltner|donchian)\(/;
 /** A plot that always stays this near the close is taken for a price. */
 const NEAR = 0.3;
 
 /** The indicators and plots of some candles, and whether each belongs on the scale of the prices. */
-export function linesOf(candles: readonly Candle[]): ChartLine[] {
+function linesOf(candles: readonly Candle[]): ChartLine[] {
   return Array.from(new Set(candles.flatMap(({ lines }) => Object.keys(lines))), (name) => {
     const indicator = /^\w+\(.*\)/.exec(name)?.[0];
     const isPrice =
@@ -22,6 +25,19 @@ export function linesOf(candles: readonly Candle[]): ChartLine[] {
         : PRICE_INDICATOR.test(name) && !/volume|direction$/.test(name);
     return { name, group: indicator ?? name, isPrice };
   });
+}
+
+/** The lines of one indicator on the prices share a colour. */
+export function colouredLinesOf(candles: readonly Candle[]): ColouredLine[] {
+  const lines = linesOf(candles);
+  const ownerOf = ({ name, group, isPrice }: ChartLine): string => (isPrice ? group : name);
+  const owners = [...new Set(lines.map(ownerOf))];
+  return lines.map((line) => Object.assign(line, { colour: lineColour(owners.indexOf(ownerOf(line))) }));
+}
+
+/** The groups that need a scale of their own, below the prices. */
+export function panesOf(lines: readonly ChartLine[]): string[] {
+  return [...new Set(lines.filter(({ isPrice }) => !isPrice).map(({ group }) => group))];
 }
 
 /** The index of the candle in which a time falls, or of the nearest before. */

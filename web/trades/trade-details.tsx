@@ -4,10 +4,11 @@ import { atTime } from "../session/address.ts";
 import { useFetched } from "../session/fetched.ts";
 import { FactList, Profit } from "../parts/figures.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
-import { TradeCandles } from "./trade-chart.tsx";
+import { Candles } from "./trade-chart.tsx";
 import type { Candle, TradeChart, TradeView } from "../../src/runs/dashboard/trades/trade-views.ts";
 import type { ReactNode } from "react";
-import { priceBeforeSplit } from "./lines.ts";
+import { candleAt, priceBeforeSplit } from "./lines.ts";
+import type { Drawing } from "./chart-series.ts";
 import { OpeningAdvicePanel } from "../decisions/question.tsx";
 
 export const RENEW_MS = 2_000;
@@ -71,7 +72,11 @@ export function TradeDetails({
         }
       >
         {chart && candles.length > 0 ? (
-          <TradeCandles trade={trade} chart={{ ...chart, candles }} timeText={timeText} />
+          <Candles
+            label={`${candles.length} candles of ${trade.instrument} around the trade`}
+            drawing={tradeDrawing(trade, { ...chart, candles })}
+            timeText={timeText}
+          />
         ) : (
           <Empty title={chart || error ? "No candles" : "Loading the candles"}>
             {error ?? (chart && "None were kept for the time of this trade.")}
@@ -139,6 +144,25 @@ export function TradeDetails({
       {chart?.question && <OpeningAdvicePanel record={chart.question} />}
     </>
   );
+}
+
+function tradeDrawing(trade: TradeView, { candles, exits, fills }: TradeChart): Drawing {
+  const { entryMs, exitMs, entryPrice, side, tag, exitReason } = trade;
+  const isEntry = (fill: (typeof fills)[number]): boolean => (fill.side === "buy") === (side === "long");
+  const labels = new Map([
+    [fills.find(isEntry), tag],
+    [fills.findLast((fill) => !isEntry(fill)), exitReason],
+  ]);
+  return {
+    candles,
+    exits,
+    fills: fills.map((fill) => ({ ...fill, label: labels.get(fill) })),
+    trade: { entryMs, exitMs, entryPrice },
+    firstSight: {
+      from: Math.max(-2, candleAt(candles, entryMs) - 50),
+      to: Math.min(candleAt(candles, exitMs) + 25, candles.length + 10),
+    },
+  };
 }
 
 /** The deck's candles, for an agent that has none of its own; none if they begin after the trade. */

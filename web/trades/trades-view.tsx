@@ -1,4 +1,4 @@
-import { clockText, countText, dateText } from "../format.ts";
+import { countText, momentText } from "../format.ts";
 import { useFlight, type Flight } from "../session/flight.ts";
 import { useFetched } from "../session/fetched.ts";
 import { useKeys } from "../session/keys.ts";
@@ -49,12 +49,7 @@ export function TradesView(): ReactNode {
     // A new trade must not replace the one that is being read.
     select(current);
   }, [trade?.key]);
-  const timeText = (timeMs: number): string => {
-    const originMs = list?.originMs ?? null;
-    if (originMs === null) return clockText(run, timeMs * 1e6);
-    const date = new Date(Math.round(originMs + timeMs));
-    return dateText(date.getTime()) + date.toISOString().slice(16, 19).replace(":00", "");
-  };
+  const timeText = (timeMs: number): string => momentText(run, list?.originMs ?? null, timeMs);
   const curve = list?.curve;
   const curveTitle = run.isOnBars === true ? "P&L of the swarm" : "P&L over all starts";
   return (

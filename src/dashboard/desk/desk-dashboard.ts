@@ -5,6 +5,7 @@ import type { SessionRecorder } from "../../backtest/parity/session-recorder.ts"
 import { smallHeapFlags } from "../../live/desk/small-processes.ts";
 import type { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
+import type { ChartAnswer } from "./desk-charts.ts";
 import type { DeskMessage } from "./desk-source.ts";
 import type { DeskDashboardOptions, ServerMessage } from "./server-main.ts";
 
@@ -26,6 +27,10 @@ export function serveDesk(
   child.on("message", (message: ServerMessage) => {
     if ("log" in message) return log(message.log);
     try {
+      if ("query" in message) {
+        child.send({ id: message.id, chart: feed.charts.chart(message.query) } satisfies ChartAnswer);
+        return;
+      }
       const tape = recorder?.written;
       const status: RunStatus = {
         phase: "running",

@@ -15,6 +15,7 @@ import type { Point } from "../playback/playback.ts";
 import { RunArchive } from "../run-archive.ts";
 import type { Action, ControlCommand, DashboardSource } from "../source.ts";
 import { SessionTrades } from "../trades/session-trades.ts";
+import type { DeskCharts } from "./desk-charts.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
 import { earlierStarts, joined } from "./earlier-starts.ts";
 
@@ -33,6 +34,7 @@ export interface DeskMessage {
 export class DeskSource implements DashboardSource {
   readonly archive: RunArchive | undefined;
   trades: SessionTrades | undefined;
+  charts: DeskCharts | undefined;
   #earlierFills: ReadonlyMap<string, number> = new Map();
   #problems: string[] = [];
   readonly #folder: DeskFolder;

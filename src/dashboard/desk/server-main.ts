@@ -7,6 +7,7 @@ import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
+import { type ChartAnswer, type ChartQuestion, DeskCharts } from "./desk-charts.ts";
 import { type DeskMessage, DeskSource } from "./desk-source.ts";
 import type { DeskResultsPlace } from "./earlier-starts.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
@@ -19,8 +20,8 @@ export interface DeskDashboardOptions {
   readonly address: DashboardAddress | undefined;
 }
 
-/** The server's process asks for the next update, or has a line for the log. */
-export type ServerMessage = { readonly after: number | undefined } | { readonly log: string };
+/** The server's process asks for the next update or for a chart, or has a line for the log. */
+export type ServerMessage = { readonly after: number | undefined } | ChartQuestion | { readonly log: string };
 
 const options = JSON.parse(process.argv[2]) as DeskDashboardOptions;
 const folder = new DeskFolder(options.folder);
@@ -38,7 +39,10 @@ send({ after: undefined });
 
 async function serve(snapshot: DeskMessage): Promise<void> {
   const source = new DeskSource(folder, snapshot, (after) => send({ after }));
-  process.on("message", (update: DeskMessage) => source.receive(update));
+  source.charts = new DeskCharts(send);
+  process.on("message", (message: DeskMessage | ChartAnswer) =>
+    "update" in message ? source.receive(message) : source.charts?.receive(message),
+  );
   if (options.results !== undefined) await source.recall(options.results);
   const { host, port } = options.address ?? { host: "127.0.0.1", port: 0 };
   const open = (at: number): Promise<DashboardServer> => DashboardServer.open(source, { host, port: at }, folder.path);

@@ -18,6 +18,7 @@ import type { DeskView, IntentRow, PointRow, RunInfo, RunStatus } from "../../ru
 import type { BarFill, BarOrder } from "../../backtest/bars/bar-order.ts";
 import { signOf } from "../../backtest/bars/bar-order.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import type { BacktestCharts } from "../trades/backtest-charts.ts";
 import { backtestHoldings, type BacktestTrades } from "../trades/backtest-trades.ts";
 import type { OpenBacktest } from "../../backtest/run-backtest.ts";
 import { Prompts } from "../../runs/decisions/decision-record.ts";
@@ -36,6 +37,7 @@ export class BacktestFeed {
   agents: readonly HostedAgent[] = [];
   /** Set at the end. */
   trades: BacktestTrades | undefined;
+  readonly charts: BacktestCharts;
   readonly clock = { events: 0, nowNs: 0 };
   readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
   readonly #onStep = decisionListener(DESK, this.#tables);
@@ -63,7 +65,9 @@ export class BacktestFeed {
       currency,
       ofVenues,
     }: Pick<OpenBacktest, "currency" | "ofVenues"> & { name: string; seed: number; bars: BarFacts },
+    charts: BacktestCharts,
   ) {
+    this.charts = charts;
     const spanMs = bars.lastMs - bars.firstMs;
     const stepMs = Math.max(1_000, bars.intervalMs);
     this.#desk = desks[0];
@@ -101,6 +105,7 @@ export class BacktestFeed {
       }),
       parameters: {},
     };
+    charts.list(name, this.#run, bars.intervalMs);
     for (const position of this.#positions)
       position.desk.observer = {
         onDecided: (order, leg, lots, decision) => this.#onDecided(position, order, { ...leg, lots }, decision),
@@ -229,6 +234,7 @@ export class BacktestFeed {
       fills: this.#fills,
       denied: Object.values(this.#denials).reduce((sum, count) => sum + count, 0),
       state: "trading",
+      charts: this.charts.of(name),
     };
     const markets = this.#positions.map(({ closeTicks }) => ({
       phase: "continuous",

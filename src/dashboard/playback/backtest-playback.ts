@@ -11,6 +11,7 @@ import { SwarmFeed } from "./swarm-feed.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
+import { BacktestCharts } from "../trades/backtest-charts.ts";
 import { BacktestTrades } from "../trades/backtest-trades.ts";
 import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 import { SwarmQuestions } from "./swarm-questions.ts";
@@ -71,9 +72,13 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
 function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Played {
   const agents: HostedAgent[] = [];
   const questions = new TradedQuestions();
+  const charts = new BacktestCharts();
   const { desks, cursors, originMs, currency, ofVenues, nextMs, step, finish } = openBacktest({
     ...options,
-    onAgent: (agent) => void agents.push(agent),
+    onAgent: (agent) => {
+      agents.push(agent);
+      charts.watch(agent);
+    },
     onDecision: (event) => {
       feed.onDecision(event);
       questions.onStep(event);
@@ -82,12 +87,16 @@ function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Pl
   const lastMs = Math.max(
     ...[options.bars, ...options.others].filter(({ role }) => role === undefined).map((bars) => bars.lastMs),
   );
-  const feed: BacktestFeed = new BacktestFeed(desks, {
-    ofVenues,
-    ...options,
-    currency,
-    bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, toMs) },
-  });
+  const feed: BacktestFeed = new BacktestFeed(
+    desks,
+    {
+      ofVenues,
+      ...options,
+      currency,
+      bars: { ...options.bars, firstMs: originMs, lastMs: Math.min(lastMs, toMs) },
+    },
+    charts,
+  );
   feed.agents = agents;
   const rows = (function* (): Generator<number, void> {
     for (let openMs = nextMs(); openMs < Infinity; openMs = nextMs()) {
@@ -100,6 +109,7 @@ function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Pl
     }
     const record = finish();
     feed.trades = new BacktestTrades(record, originMs, load, questions);
+    charts.trades = feed.trades;
     onFinished(record);
   })();
   return { feed, rows };
@@ -108,17 +118,20 @@ function playStrategy({ options, load, onFinished }: Rerun, toMs = Infinity): Pl
 function playSwarm({ options, load, onFinished }: Rerun): Played {
   const asked = new SwarmQuestions();
   const traded = new TradedQuestions();
+  const charts = new BacktestCharts();
   const record = runBacktest({
     ...options,
     plots: "none",
+    onAgent: (agent) => charts.watch(agent),
     onDecision: (event) => {
       asked.add(event);
       traded.onStep(event);
     },
   });
   onFinished(record);
-  const feed = new SwarmFeed(record, options, asked);
-  feed.trades = new BacktestTrades(record, feed.originMs, load, traded);
+  const feed = new SwarmFeed(record, options, asked, charts);
+  charts.trades = new BacktestTrades(record, feed.originMs, load, traded);
+  feed.trades = charts.trades;
   const rows = (function* (): Generator<number, void> {
     while (feed.nextMs < Infinity) {
       yield (feed.nextMs - feed.originMs) * 1e6;

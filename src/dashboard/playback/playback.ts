@@ -1,6 +1,6 @@
 import type { Update } from "../../runs/dashboard/protocol.ts";
 import type { Moment, RunStatus } from "../../runs/dashboard/state.ts";
-import type { TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
+import type { ChartSource, TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 
 /** A run's folder, and where its recording and agents are if they have moved. */
 export interface RunLocation {
@@ -23,6 +23,7 @@ export interface Playback {
   readonly feed: {
     readonly checkpoints?: readonly Moment[];
     readonly trades?: TradeSource | undefined;
+    readonly charts: ChartSource;
     update(status: RunStatus, after?: number): Update;
   };
   /** What has turned out to be missing so far. */

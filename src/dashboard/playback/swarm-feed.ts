@@ -11,6 +11,7 @@ import type { TradeSource } from "../../runs/dashboard/trades/trade-views.ts";
 import { percentText } from "../../runs/performance/figure-text.ts";
 import type { MemberTrack } from "../../runs/performance/track-record.ts";
 import { decisionListener } from "../../runs/dashboard/decision-rows.ts";
+import type { BacktestCharts } from "../trades/backtest-charts.ts";
 import type { SwarmQuestions } from "./swarm-questions.ts";
 
 const VENUE = "backtest";
@@ -35,6 +36,7 @@ interface ShownMember {
  */
 export class SwarmFeed {
   trades: TradeSource | undefined;
+  readonly charts: BacktestCharts;
   readonly clock = { events: 0, nowNs: 0 };
   readonly originMs: number;
   readonly #tables = new HistoryTables(this.clock, BACKTEST_BARS_MAX);
@@ -50,7 +52,8 @@ export class SwarmFeed {
   #fillsShown = 0;
   #day = 0;
 
-  constructor(record: BacktestRecord, options: BacktestOptions, questions: SwarmQuestions) {
+  constructor(record: BacktestRecord, options: BacktestOptions, questions: SwarmQuestions, charts: BacktestCharts) {
+    this.charts = charts;
     const instruments = instrumentsOf(options);
     const traded = instruments.filter(({ bars }) => bars.role === undefined);
     const rates = new Rates(record.currency, instruments, options.fixedRates);
@@ -92,6 +95,7 @@ export class SwarmFeed {
       })),
       parameters: {},
     };
+    for (const { track } of this.#members) charts.list(track.name, this.#run, options.bars.intervalMs, track.agents);
   }
 
   /** When the next rows open; Infinity at the end. */
@@ -168,6 +172,7 @@ export class SwarmFeed {
       fills,
       denied: null,
       state: "trading",
+      charts: this.charts.of(track.name),
     };
   }
 }

@@ -1,3 +1,4 @@
+import type { Bar } from "../../agents/bar.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
@@ -10,9 +11,13 @@ import { runBacktest } from "../../backtest/run-backtest.ts";
 import type { BacktestOptions, BacktestRecord } from "../../backtest/run-backtest.ts";
 import { settingsOf } from "../../backtest/settings.ts";
 import type { HoldingView } from "../../runs/dashboard/state.ts";
-import { candleOf, ownerKey, tradeChart, tradeViews } from "../../runs/dashboard/trades/trade-chart.ts";
+import { candleOf, chartUntil, ownerKey, tradeChart, tradeViews } from "../../runs/dashboard/trades/trade-chart.ts";
 import type {
+  Candle,
   ChartRow,
+  ExitLevels,
+  Owner,
+  StrategyChart,
   TradeChart,
   TradeList,
   TradeSource,
@@ -25,13 +30,16 @@ const REACH_BARS = 40_000;
 
 type Levels = Partial<Record<"stopTicks" | "profitTicks", number | undefined>>;
 
+/** What a rerun is for: a trade, or one moment of an agent in a market. */
+type Span = Owner & Pick<TradeView, "entryMs" | "exitMs">;
+
 /** The trades of a backtest. Its candles may be too many to keep, so it is run again for those around a trade. */
 export class BacktestTrades implements TradeSource {
   readonly #record: BacktestRecord;
   readonly #originMs: number;
   readonly #load: () => Promise<BacktestOptions>;
   readonly #questions: TradedQuestions;
-  #kept: { readonly trade: TradeView; readonly rows: Promise<ChartRow[]> } | undefined;
+  #kept: { readonly trade: Span; readonly rows: Promise<ChartRow[]> } | undefined;
 
   /** @param load gives a fresh copy of the agent each time */
   constructor(
@@ -60,30 +68,52 @@ export class BacktestTrades implements TradeSource {
   }
 
   async chart(trade: TradeView): Promise<TradeChart> {
-    const serves = (kept: TradeView): boolean =>
-      ownerKey(kept) === ownerKey(trade) &&
-      [trade.entryMs, trade.exitMs].every((timeMs) => this.#barsFrom(kept, timeMs) < REACH_BARS / 2);
-    if (this.#kept === undefined || !serves(this.#kept.trade)) this.#kept = { trade, rows: this.#rerun(trade) };
-    const rows = await this.#kept.rows.catch((error: unknown) => {
-      this.#kept = undefined;
-      throw error;
-    });
     const chart = await tradeChart(
       trade,
-      rows,
+      await this.#rowsAround(trade),
       this.#record.fills.map((fill) => ({ ...fill, timeMs: fill.timeMs - this.#originMs })),
     );
     return this.#questions.addedTo(chart, trade, { originMs: this.#originMs, barMs: this.#record.barMs });
   }
 
-  #barsFrom({ entryMs, exitMs }: TradeView, timeMs: number): number {
-    return Math.min(Math.abs(timeMs - entryMs), Math.abs(timeMs - exitMs)) / this.#record.barMs;
+  /** What an agent had seen of a market by a time. */
+  async chartUntil(owner: Owner, timeMs: number): Promise<StrategyChart> {
+    const originMs = this.#originMs;
+    const { startMs, endMs } = this.#record;
+    const untilMs = Math.min(timeMs, endMs - originMs);
+    const rows = await this.#rowsAround({ ...owner, entryMs: untilMs, exitMs: untilMs });
+    const all = { candles: [] as Candle[], exits: [] as ExitLevels[] };
+    for (const row of rows)
+      if ("close" in row) all.candles.push(row);
+      else all.exits.push(row);
+    const { candles, exits } = chartUntil(all, untilMs);
+    const marked = candles.map((candle) =>
+      candle.timeMs + candle.lengthMs <= startMs - originMs ? Object.assign({ isWarmUp: true }, candle) : candle,
+    );
+    return { agent: owner.agent, originMs, candles: marked, exits, isForgotten: false };
   }
 
-  async #rerun(trade: TradeView): Promise<ChartRow[]> {
+  #rowsAround(trade: Span): Promise<ChartRow[]> {
+    const serves = (kept: Span): boolean =>
+      ownerKey(kept) === ownerKey(trade) &&
+      [trade.entryMs, trade.exitMs].every((timeMs) => this.#barsFrom(kept, timeMs) < REACH_BARS / 2);
+    if (this.#kept === undefined || !serves(this.#kept.trade)) this.#kept = { trade, rows: this.#rerun(trade) };
+    return this.#kept.rows.catch((error: unknown) => {
+      this.#kept = undefined;
+      throw error;
+    });
+  }
+
+  /** A swarm's member may have longer bars than the record. */
+  #barsFrom({ entryMs, exitMs }: Span, timeMs: number, lengthMs = 0): number {
+    return Math.min(Math.abs(timeMs - entryMs), Math.abs(timeMs - exitMs)) / Math.max(lengthMs, this.#record.barMs);
+  }
+
+  async #rerun(trade: Span): Promise<ChartRow[]> {
     const [options, originMs, { barMs }] = [await this.#load(), this.#originMs, this.#record];
     const owner = { agent: trade.agent, instrument: trade.instrument };
-    const isNear = (unixMs: number): boolean => this.#barsFrom(trade, unixMs - originMs) < REACH_BARS;
+    const isNear = ({ openMs, closeMs }: Bar): boolean =>
+      this.#barsFrom(trade, openMs - originMs, closeMs - openMs) < REACH_BARS;
     const rows: ChartRow[] = [];
     let market: Market | undefined;
     // What the agent has just asked for. It may be reached before the next close.
@@ -103,7 +133,7 @@ export class BacktestTrades implements TradeSource {
         const bar = sight.bars.find((each) => each.market === market);
         if (bar === undefined) return;
         if (isSwarm) for (const command of unsentBy(agent, bar.market)) take(command);
-        if (isNear(bar.openMs)) {
+        if (isNear(bar)) {
           const { stopTicks, profitTicks } = { ...agent.host.port.holding(bar.market), ...asked };
           const [stop, target] = [stopTicks, profitTicks].map((ticks) =>
             typeof ticks === "number" ? priceOf(bar.market, ticks) : undefined,

@@ -18,6 +18,7 @@ import { ROWS_MAX } from "./reduce.ts";
 import { runInfo } from "./run-info.ts";
 import type { AgentView, FillRow, Moment, Row, RunInfo, RunStatus } from "./state.ts";
 import { SwarmLog } from "./swarm-log.ts";
+import { RecentCharts } from "./trades/recent-charts.ts";
 import { WorldTrades } from "./trades/world-trades.ts";
 import { groupAgents, groupProfits, isCrashed, venueMarkets } from "./world-view.ts";
 
@@ -43,6 +44,7 @@ export class DashboardFeed {
   readonly checkpoints: Moment[] = [];
   /** A desk in its own process keeps its trades in its results. */
   readonly trades: WorldTrades | undefined;
+  readonly charts: RecentCharts = new RecentCharts();
   readonly #swarm: SwarmLog;
   readonly #isThorough: boolean;
   readonly #run: RunInfo;
@@ -83,6 +85,7 @@ export class DashboardFeed {
     if (this.#world === undefined) this.#watchFeeds(desk);
     new DeskRows(desk, this.#tables, this.#swarm).attach((fill) => this.#addFill(fill));
     this.#marks.watch(desk);
+    this.charts.watch(desk);
     this.#swarm.watch(desk.options.peers);
   }
 
@@ -134,9 +137,11 @@ export class DashboardFeed {
   }
 
   #agentsOf(desk: Desk, failed: ReadonlySet<string>): AgentView[] {
-    return deskAgents(desk, failed).map((agent) =>
-      Object.assign(agent, { fills: (agent.fills ?? 0) + (this.#earlierFills.get(agent.name) ?? 0) }),
-    );
+    return deskAgents(desk, failed).map((agent) => {
+      const charts = this.charts.of(agent.name);
+      const fills = (agent.fills ?? 0) + (this.#earlierFills.get(agent.name) ?? 0);
+      return Object.assign(agent, { fills }, charts && { charts });
+    });
   }
 
   #profits(): (number | null)[] {

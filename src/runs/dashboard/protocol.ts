@@ -10,6 +10,7 @@
 //   GET  /report                      likewise its report.html; with `desk=NAME`, that of a paper desk if there is one
 //   GET  /api/trades?desk=NAME        a `TradeList`
 //   GET  /api/trade?desk=NAME&key=K   the `TradeChart` of one of them
+//   GET  /api/chart?agent=A&market=M  the `StrategyChart` of an agent that has `charts`; with `&timeNs=T`, as it was then
 //   GET  /api/list                    without a run: a `ListedRun` for each of the project's
 //   GET  /api/curve?run=FOLDER        the returns of one of them, as pairs of Unix milliseconds and a fraction
 //   GET  /api/differences?a=FOLDER&b=FOLDER   the `ComparisonTables` of two of them

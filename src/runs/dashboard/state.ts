@@ -173,6 +173,16 @@ export interface AgentView {
   readonly denied: number | null;
   /** `trading`, `disabled`, `shadow`, `failed`, `crashed`, or the grade of the kill that stops it. */
   readonly state: string;
+  /** Only of an agent that decides on bars. */
+  readonly charts?: AgentCharts | undefined;
+}
+
+/** The markets for which `/api/chart` has an agent's own candles. */
+export interface AgentCharts {
+  readonly markets: readonly number[];
+  readonly intervalMs: number;
+  /** Whether it decides on order books as well. */
+  readonly hasOnBook: boolean;
 }
 
 export interface ScopeName {

@@ -89,6 +89,7 @@ class RemoteLife {
     });
     this.#agent = new HostedAgent(member.name, member.handlers, this.#view.host);
     Object.defineProperty(this.#agent, "onSight", { get: () => member.onSight });
+    Object.defineProperty(this.#agent, "onFollow", { get: () => member.onFollow });
   }
 
   /** Undefined once the strategy has failed. */

@@ -23,13 +23,22 @@ interface Lane {
 export class ChartRecorder {
   readonly #desk: Desk;
   readonly #add: (row: ChartRow) => void;
+  readonly #handsOutAll: boolean;
   readonly #lanes = new Map<number, Lane>();
 
-  constructor(desk: Desk, add: (row: ChartRow) => void) {
+  /** With `handsOutAll`, also the candles that are near no trade. */
+  constructor(desk: Desk, add: (row: ChartRow) => void, { handsOutAll = false } = {}) {
+    this.#handsOutAll = handsOutAll;
     this.#desk = desk;
     this.#add = add;
-    for (const [agent, member] of desk.agents.members.entries())
-      if (member !== undefined) member.onSight = (sight) => this.#onSight(agent, sight);
+    for (const [agent, member] of desk.agents.members.entries()) {
+      if (member === undefined) continue;
+      const otherWatcher = member.onSight;
+      member.onSight = (sight) => {
+        otherWatcher?.(sight);
+        this.#onSight(agent, sight);
+      };
+    }
     desk.observers.add({ onValued: () => this.#lanes.forEach((lane) => this.#look(lane)) });
     watchFills(desk, ({ market, venueTimeNs }, agent) => {
       const lane = this.#laneOf(agent, market);
@@ -42,8 +51,9 @@ export class ChartRecorder {
     const { options, agents } = this.#desk;
     for (const bar of sight.bars) {
       const lane = this.#laneOf(agent, options.markets.indexOf(bar.market));
-      if (lane.waiting.push(candleOf(bar, agents.onBars.bars.originMs, sight.linesOf(bar.market))) > BARS_BEFORE)
-        lane.waiting.shift();
+      const candle = candleOf(bar, agents.onBars.bars.originMs, sight.linesOf(bar.market));
+      if (this.#handsOutAll) this.#add({ ...lane.owner, ...candle });
+      else if (lane.waiting.push(candle) > BARS_BEFORE) lane.waiting.shift();
       if (sight.isPast) continue;
       this.#look(lane);
       lane.due--;

@@ -6,6 +6,8 @@ export const BARS_BEFORE = 200;
 export const BARS_AFTER = 50;
 /** Of a longer trade, so many bars are shown at each end. */
 export const BARS_WITHIN = 2_500;
+/** A strategy's chart on the deck has up to so many. */
+export const CHART_BARS = 300;
 
 export function ownerKey({ agent, instrument, venue = "" }: Owner): string {
   return `${agent} ${instrument} ${venue}`.trim();
@@ -29,6 +31,15 @@ export function candleOf(
   lines: Candle["lines"],
 ): Candle {
   return { timeMs: openMs - originMs, lengthMs: closeMs - openMs, open, high, low, close, volume, lines };
+}
+
+/** The last candles that had closed by a time, with the stops and targets that held during them. */
+export function chartUntil(all: Pick<TradeChart, "candles" | "exits">, untilMs: number): typeof all {
+  const end = all.candles.findLastIndex(({ timeMs, lengthMs }) => timeMs + lengthMs <= untilMs) + 1;
+  const candles = all.candles.slice(Math.max(0, end - CHART_BARS), end);
+  const lastBy = (byMs: number): number => all.exits.findLastIndex(({ timeMs }) => timeMs <= byMs);
+  const first = Math.max(0, lastBy(candles.at(0)?.timeMs ?? untilMs));
+  return { candles, exits: all.exits.slice(first, lastBy(untilMs) + 1) };
 }
 
 /** Picks what belongs to a trade out of a run's rows and fills. */

@@ -38,6 +38,8 @@ export interface Candle extends Readonly<
   Record<"timeMs" | "lengthMs" | "open" | "high" | "low" | "close" | "volume", number>
 > {
   readonly lines: Readonly<Record<string, number>>;
+  /** Only in a `StrategyChart`: it had closed before the strategy started. */
+  readonly isWarmUp?: boolean;
 }
 
 /** The nearest stop and target from this time on. */
@@ -48,6 +50,28 @@ export interface ExitLevels {
 }
 
 export type ChartRow = Owner & (Candle | ExitLevels);
+
+/** `agent` is named as in `Moment.agents`, and `market` is an index. Without a time it asks for the present. */
+export interface ChartQuery {
+  readonly agent: string;
+  readonly market: number;
+  readonly timeMs?: number | undefined;
+}
+
+/** The latest candles that a strategy had seen in one market at some moment. */
+export interface StrategyChart extends Pick<TradeChart, "candles" | "exits"> {
+  /** The copy of the strategy that trades there. */
+  readonly agent: string;
+  /** The Unix time of the run's start. A simulation without a date starts on the first day of 1970. */
+  readonly originMs: number;
+  /** Whether the moment is too long ago for its source, so that only a replay has its candles. */
+  readonly isForgotten: boolean;
+}
+
+export interface ChartSource {
+  /** @returns undefined if that agent has no chart of that market */
+  chart(query: ChartQuery): StrategyChart | undefined | Promise<StrategyChart | undefined>;
+}
 
 export interface TradeSource {
   list(desk: string | null): TradeList | Promise<TradeList>;
