@@ -26,6 +26,17 @@ export async function holdEnter(page: Page, until: RegExp): Promise<void> {
   await page.keyboard.up("Enter");
 }
 
+/** What lies beyond the window's right edge, needs scrolling sideways, or is a figure that does not fit its cell. */
+export function overflowing(page: Page): Promise<string[]> {
+  return page.evaluate(`[document.documentElement, ...document.querySelectorAll(".app *")]
+    .filter((each) => !each.closest("svg, .chart, .clip, .text, .mapped") && each.checkVisibility())
+    .filter((each) => {
+      const holds = each.matches("html, td, th") || getComputedStyle(each).overflowX === "auto";
+      return each.getBoundingClientRect().right > innerWidth + 1 || (holds && each.scrollWidth > each.clientWidth + 1);
+    })
+    .map((each) => each.outerHTML.slice(0, 160))`);
+}
+
 export async function shownEvent(page: Page): Promise<number> {
   return Number((await page.locator(".event").innerText()).replaceAll(/\D/g, ""));
 }

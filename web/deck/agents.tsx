@@ -18,15 +18,15 @@ export function AgentsPanel(): ReactNode {
   return (
     <Panel title="Agents" note={desk && run.isOnBars !== true && "The desk’s P&L at exit prices"}>
       <div className="footed">
-        {" "}
         <Table
           rows={ranked}
           rowPx={42}
           empty={["No agents", "This scenario has no population."]}
+          minor={["Trend", "Fills", "Denied"]}
           columns={[
             [
               "Agent",
-              22,
+              27,
               ({ name, count, isAi, strategy }) => (
                 <>
                   <b title={name}>
@@ -39,11 +39,11 @@ export function AgentsPanel(): ReactNode {
               ),
               "text",
             ],
-            ["Trend", 15, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
+            ["Trend", 11, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
             ["P&L", 20, ({ profit }) => <Profit value={profit} />],
             [
               "Position",
-              13,
+              16,
               ({ positionLots }) => {
                 const held = [...positionLots.keys()].filter((each) => positionLots[each] !== 0);
                 const shown = held.includes(market) ? market : held.at(0);
@@ -60,11 +60,11 @@ export function AgentsPanel(): ReactNode {
                 );
               },
             ],
-            ["Fills", 9, ({ fills }) => numberText(fills)],
-            ["Denied", 10, ({ denied }) => numberText(denied)],
+            ["Fills", 10, ({ fills }) => numberText(fills)],
+            ["Denied", 12, ({ denied }) => numberText(denied)],
             [
               "State",
-              14,
+              15,
               ({ state }) =>
                 state === "trading" ? (
                   <span className="muted">{hasEnded ? "Ended" : "Trading"}</span>

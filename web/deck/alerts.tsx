@@ -1,11 +1,30 @@
 import { clockText, durationText, labelText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { atEvent } from "../session/address.ts";
+import { useIsPhone } from "../session/phone.ts";
+import { ALERT_KINDS, type AlertName } from "../../src/desk/monitor/alert-kinds.ts";
 import { Empty, Panel } from "../parts/panel.tsx";
 import type { AlertView, DeskView, MarkRow, Moment } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
 const MARKS_SHOWN = 30;
+const MEANINGS = new Map<string, string>(ALERT_KINDS.map(({ name, meaning }) => [name, meaning]));
+/** For the alerts whose names say little as words. */
+const TITLES = new Map<string, string>(
+  Object.entries({
+    deskBehind: "Desk overloaded",
+    journalBehind: "Slow disk",
+    feedStale: "No prices",
+    feedDegraded: "Late or patchy prices",
+    feedFailedOver: "Prices from a fallback",
+    providerDown: "Market data disconnected",
+    providerDegraded: "Poor market data",
+    strayEvent: "Unknown order",
+    fillQuarantined: "Fills without an order",
+    reconciliationHalted: "Account differs",
+    skillDecayed: "Model does worse",
+  } satisfies Partial<Record<AlertName, string>>),
+);
 
 /** Those of the network and of the selected desk, the critical ones first and then the newest. */
 export function activeAlerts({ network }: Moment, desk: DeskView | undefined): AlertView[] {
@@ -15,13 +34,20 @@ export function activeAlerts({ network }: Moment, desk: DeskView | undefined): A
   );
 }
 
-/** "Link cut: London–Tokyo" for an alert's mark. */
+/** "Link cut: London–Tokyo". An alert about the whole desk needs no subject. */
+export function alertText(name: string, subject: string): string {
+  const title = TITLES.get(name) ?? labelText(name);
+  return subject === "" || subject === "desk" ? title : `${title}: ${subject}`;
+}
+
 export function markText({ kind, label }: MarkRow): string {
-  return kind === "alert" ? label.replace(/^\S+/, (name) => `${labelText(name)}:`) : label;
+  const [name, ...subject] = label.split(" ");
+  return kind === "alert" ? alertText(name, subject.join(" ")) : label;
 }
 
 export function AlertsPanel(): ReactNode {
   const { run, now, desk, history, status, go } = useFlight();
+  const isPhone = useIsPhone();
   const alerts = activeAlerts(now, desk);
   const marks = history.marks
     .filter(({ kind, endNs, hasAlert }) => hasAlert !== true && (kind !== "alert" || endNs !== null))
@@ -32,30 +58,38 @@ export function AlertsPanel(): ReactNode {
     if (endNs <= timeNs) return `${labelText(kind)} at ${clockText(run, timeNs)}`;
     return `${labelText(kind)} ended at ${clockText(run, endNs)}, after ${durationText(endNs - timeNs)}`;
   };
+  const entryOf = (mark: MarkRow): ReactNode => (
+    <button
+      className="entry"
+      key={mark.id}
+      disabled={!status.can.includes("seek")}
+      onClick={() => go(atEvent(mark.event))}
+    >
+      {markText(mark)}
+      <small>{spanText(mark)}</small>
+    </button>
+  );
+  const lasting = marks.filter(({ endNs }) => endNs === null);
+  const ended = marks.filter(({ endNs }) => endNs !== null);
   return (
-    <Panel title="Alerts" note={`${alerts.length + marks.filter(({ endNs }) => endNs === null).length} active`}>
+    <Panel title="Alerts" note={`${alerts.length + lasting.length} active`}>
       {alerts.length + marks.length === 0 && <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>}
       {alerts.map(({ alert, severity, subject, detail, sinceNs }, index) => (
         <div className="entry" key={index}>
-          <b className={severity}>
-            {labelText(alert)}: {subject}
-          </b>
+          <b className={severity}>{alertText(alert, subject)}</b>
           <p className="muted">
             {labelText(severity)} since {clockText(run, sinceNs)}: {detail}
           </p>
+          {MEANINGS.has(alert) && <small>{MEANINGS.get(alert)}</small>}
         </div>
       ))}
-      {marks.map((mark) => (
-        <button
-          className="entry"
-          key={mark.id}
-          disabled={!status.can.includes("seek")}
-          onClick={() => go(atEvent(mark.event))}
-        >
-          {markText(mark)}
-          <small>{spanText(mark)}</small>
-        </button>
-      ))}
+      {lasting.map(entryOf)}
+      {ended.length > 0 && (
+        <details className="group" open={!isPhone}>
+          <summary>{ended.length} ended</summary>
+          {ended.map(entryOf)}
+        </details>
+      )}
     </Panel>
   );
 }

@@ -45,7 +45,7 @@ const WITH_DESK_AND_MAP: Layout = [
   tile(102, tile(17, [80, "price"], [22, "book"]), tile(22, [52, "agents"], tile(50, [20, "map"], [9, "orders"]))),
   tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"]),
 ];
-const CHART_AND_ORDERS = tile(102, [37, "price"], tile(15, [50, "agents"], [52, "orders"]));
+const CHART_AND_ORDERS = tile(102, [37, "price"], tile(15, [48, "agents"], [54, "orders"]));
 const WITHOUT_BOOK: Layout = [CHART_AND_ORDERS, tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"])];
 const ON_BARS: Layout = [CHART_AND_ORDERS, tile(36, [7, "positions"], [12, "decisions"])];
 const SWARM_ON_BARS: Layout = [tile(1, [33, "price"], AGENTS_AND_ORDERS)];

@@ -44,7 +44,7 @@ const ORDER_COLUMNS: LiveColumn<OrderView | FillRow | IntentRow>[] = [
   ["Agent", 20, ({ agent }) => [[agent, PENS.text]], "text"],
   [
     "Price",
-    17,
+    19,
     ({ market, priceTicks }, { run }) => [
       [priceTicks === null ? "Market" : priceText(run, market, priceTicks), PENS.figures],
     ],
@@ -53,18 +53,19 @@ const ORDER_COLUMNS: LiveColumn<OrderView | FillRow | IntentRow>[] = [
 
 const HISTORY_COLUMNS: LiveColumn<FillRow | IntentRow>[] = [
   ...ORDER_COLUMNS,
-  ["Size", 13, ({ market, lots }, { run }) => [[quantityText(run, market, lots), PENS.figures]]],
-  ["Time", 25, ({ timeNs }, { run }) => [[clockText(run, timeNs), PENS.figures]]],
+  ["Size", 15, ({ market, lots }, { run }) => [[quantityText(run, market, lots), PENS.figures]]],
+  ["Time", 34, ({ timeNs }, { run }) => [[clockText(run, timeNs), PENS.figures]]],
 ];
 
 const WorkingOrders = liveTable<OrderView>({
   rowsOf: ({ desk }) =>
     desk?.orders.toSorted((a, b) => a.market - b.market || (b.priceTicks ?? 0) - (a.priceTicks ?? 0)) ?? [],
   empty: ["No working orders", "An order stays here until it is filled or canceled."],
+  minor: ["Agent", "Filled"],
   columns: [
     ...ORDER_COLUMNS,
-    ["Open", 12, ({ market, openLots }, { run }) => [[quantityText(run, market, openLots), PENS.figures]]],
-    ["Filled", 11, ({ market, filledLots }, { run }) => [[quantityText(run, market, filledLots), PENS.figures]]],
+    ["Open", 15, ({ market, openLots }, { run }) => [[quantityText(run, market, openLots), PENS.figures]]],
+    ["Filled", 15, ({ market, filledLots }, { run }) => [[quantityText(run, market, filledLots), PENS.figures]]],
     ["Age", 15, ({ sentNs }, { now }) => [[durationText(sentNs === null ? null : now.timeNs - sentNs), PENS.figures]]],
   ],
 });
@@ -74,6 +75,7 @@ const Fills = liveTable<FillRow>({
     history.fills.filter((fill) => fill.desk === null || fill.desk === desk?.name).reverse(),
   empty: ["No fills", "Fills of a desk or of your own agents appear here."],
   columns: HISTORY_COLUMNS,
+  minor: ["Agent"],
   onRow: (fill, { go }) => go(atFill(fill)),
 });
 
@@ -83,6 +85,7 @@ const Denials = liveTable<IntentRow>({
       .filter((intent) => intent.verdict === "denied" && intent.desk === desk?.name && !intent.isShadow)
       .reverse(),
   empty: ["No recent denials", "Orders that the risk stage refuses appear here."],
+  minor: ["Agent", "Price", "Size"],
   columns: [
     ...HISTORY_COLUMNS,
     ["Reason", 28, ({ rule, explanation }) => [[labelText(rule ?? ""), PENS.warning, explanation ?? ""]], "text"],

@@ -1,9 +1,10 @@
 import { type Flight, useFlight } from "../session/flight.ts";
 import { paced, useLive } from "../session/paced.tsx";
+import { useIsPhone } from "../session/phone.ts";
 import { Canvas } from "./canvas.tsx";
 import { Empty } from "./panel.tsx";
 import { ACROSS, type Cell, type Pen, PENS, type Place, rule, styleOf } from "./surface.ts";
-import { type Column, TableRows, useVisibleRows } from "./table.tsx";
+import { type Column, type Minor, TableRows, useVisibleRows, withoutMinor } from "./table.tsx";
 import { type ComponentType, type MouseEvent, type ReactNode, useCallback, useRef, useState } from "react";
 
 export type Line = readonly [text: string, pen: Pen, tooltip?: string];
@@ -20,6 +21,7 @@ interface Definition<Row> {
   readonly rowsOf: (flight: Flight) => readonly Row[];
   readonly columns: readonly LiveColumn<Row>[];
   readonly onRow?: (row: Row, flight: Flight) => void;
+  readonly minor?: Minor;
   readonly linesPerRow?: number;
   readonly empty: readonly [title: string, text: string];
 }
@@ -30,7 +32,15 @@ const SPARE_ROWS_MAX = 30;
 const SPOKEN_ROWS_MAX = 30;
 
 /** Makes a table that is painted live while the run moves. Otherwise it is an ordinary one, to copy from. */
-export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty, onRow }: Definition<Row>): ComponentType {
+export function liveTable<Row>(definition: Definition<Row>): ComponentType {
+  const Whole = tableOf(definition);
+  const Narrow = tableOf({ ...definition, columns: withoutMinor(definition.columns, definition.minor ?? []) });
+  return function FittedTable(): ReactNode {
+    return useIsPhone() ? <Narrow /> : <Whole />;
+  };
+}
+
+function tableOf<Row>({ rowsOf, columns, linesPerRow = 1, empty, onRow }: Definition<Row>): ComponentType {
   const rowPx = linesPerRow * LINE_PX + 2 * ROW_PADDING_PX;
   const places = placesOf(columns);
 

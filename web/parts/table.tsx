@@ -1,3 +1,4 @@
+import { useIsPhone } from "../session/phone.ts";
 import { Empty } from "./panel.tsx";
 import { type ReactNode, type RefObject, useRef } from "react";
 import { useVirtualizer } from "@tanstack/react-virtual";
@@ -19,18 +20,34 @@ interface Content<T> {
   readonly order?: { readonly by: string; readonly isRising: boolean; readonly onSort: (heading: string) => void };
 }
 
+/** The headings of the columns for which a phone has no room. */
+export type Minor = readonly string[];
+
 const ROW_PX = 24;
+
+export function withoutMinor<Each extends readonly [heading: string, ...unknown[]]>(
+  columns: readonly Each[],
+  minor: Minor,
+): Each[] {
+  return columns.filter(([heading]) => !minor.includes(heading));
+}
 
 /** Renders only the rows in sight. */
 export function Table<T>({
   empty,
+  minor = [],
   ...content
-}: Content<T> & { empty: readonly [title: string, text: string] }): ReactNode {
+}: Content<T> & { empty: readonly [title: string, text: string]; minor?: Minor }): ReactNode {
   const { rows, rowPx = ROW_PX } = content;
+  const columns = useIsPhone() ? withoutMinor(content.columns, minor) : content.columns;
   const visible = useVisibleRows({ count: rows.length, rowPx });
   return (
     <div className="scroll" ref={visible.ref} tabIndex={0}>
-      {rows.length === 0 ? <Empty title={empty[0]}>{empty[1]}</Empty> : <TableRows {...content} visible={visible} />}
+      {rows.length === 0 ? (
+        <Empty title={empty[0]}>{empty[1]}</Empty>
+      ) : (
+        <TableRows {...content} columns={columns} visible={visible} />
+      )}
     </div>
   );
 }

@@ -72,7 +72,13 @@ const VIEWS: readonly View[] = [
     Content: paced(NetworkAndLedger, 250),
     applies: ({ now }) => (now.network ?? now.ledger) !== undefined,
   },
-  { name: "system", icon: <Activity size={20} />, Content: paced(SystemView, 250) },
+  {
+    name: "system",
+    icon: <Activity size={20} />,
+    Content: paced(SystemView, 250),
+    // A backtest on bars has no process, feeds or commands to watch.
+    applies: ({ run }) => run.isOnBars !== true,
+  },
   {
     name: "results",
     icon: <FileChartColumn size={20} />,
@@ -124,14 +130,16 @@ export function Navigation(): ReactNode {
             {labelText(name)}
           </button>
         ))}
-        <button className="settings" onClick={() => setShowsHelp(true)}>
-          <Keyboard size={20} />
-          Help
-        </button>
-        <button onClick={toggleTheme}>
-          <SunMoon size={20} />
-          Theme
-        </button>
+        <div className="settings">
+          <button onClick={() => setShowsHelp(true)}>
+            <Keyboard size={20} />
+            Help
+          </button>
+          <button onClick={toggleTheme}>
+            <SunMoon size={20} />
+            Theme
+          </button>
+        </div>
       </nav>
       {showsHelp && (
         <Dialog title="Keyboard shortcuts" onClose={() => setShowsHelp(false)}>

@@ -1,5 +1,5 @@
-import { clockText, countText, labelText, moneyText, numberText, UNKNOWN } from "../format.ts";
-import { activeAlerts } from "../deck/alerts.tsx";
+import { clockText, countText, moneyText, numberText, UNKNOWN } from "../format.ts";
+import { activeAlerts, alertText } from "../deck/alerts.tsx";
 import { KillSwitch } from "./kill-switch.tsx";
 import { useFlight } from "../session/flight.ts";
 import { Profit } from "../parts/figures.tsx";
@@ -34,6 +34,8 @@ export function RunBar(): ReactNode {
     ended: now === live.now ? "Ended" : "Replay",
     running: status.pace === null ? "Max" : `${status.pace}×`,
   }[status.phase];
+  const hasSeed = run.mode === "SIM" || (run.mode === "BACKTEST" && run.isOnBars !== true);
+  const isSwarmOnBars = run.isOnBars === true && desk === undefined;
   const inverted = theme === "dark" ? "light" : "dark";
   return (
     <header className="run-bar" data-theme={run.mode === "LIVE" ? inverted : theme}>
@@ -54,7 +56,8 @@ export function RunBar(): ReactNode {
         ) : (
           now.markets.length > 0 && (
             <small className="clip">
-              Seed {run.seed} · {countText(run.agents, "agent")}
+              {hasSeed && `Seed ${run.seed} · `}
+              {countText(run.agents, isSwarmOnBars ? "member" : "agent")}
             </small>
           )
         )}
@@ -67,7 +70,8 @@ export function RunBar(): ReactNode {
         </small>
       </div>
       {desk && <Stakes desk={desk} now={now} />}
-      {(desk ?? now.network) && <AlertCount alerts={activeAlerts(now, desk)} />}
+      {isSwarmOnBars && <SwarmProfit now={now} />}
+      {run.isOnBars !== true && (desk ?? now.network) && <AlertCount alerts={activeAlerts(now, desk)} />}
       {desk && status.can.includes("kill") && <KillSwitch key={desk.name} desk={desk} />}
     </header>
   );
@@ -77,7 +81,7 @@ function Stakes({ desk, now }: { desk: DeskView; now: Moment }): ReactNode {
   const { run } = useFlight();
   // The last day says little about years of bars, and the account's day little about a part of it.
   const isTotal = run.isOnBars === true || run.capital !== undefined;
-  const total = desk.equity === null ? NaN : now.agents.reduce((sum, agent) => sum + Number(agent.profit ?? NaN), 0);
+  const total = desk.equity === null ? NaN : totalProfit(now);
   const profit = isTotal ? String(total) : desk.dayProfit;
   const equity = run.capital === undefined ? desk.equity : String(run.capital + total);
   const percent = (100 * Number(profit)) / (Number(equity) - Number(profit));
@@ -106,16 +110,27 @@ function Stakes({ desk, now }: { desk: DeskView; now: Moment }): ReactNode {
   );
 }
 
+function SwarmProfit({ now }: { now: Moment }): ReactNode {
+  return (
+    <div className="pnl">
+      <small>Members’ P&L at the last day’s end</small>
+      <b className="headline">
+        <Profit value={String(totalProfit(now))} />
+      </b>
+    </div>
+  );
+}
+
+function totalProfit({ agents }: Moment): number {
+  return agents.reduce((sum, agent) => sum + Number(agent.profit ?? NaN), 0);
+}
+
 function AlertCount({ alerts }: { alerts: readonly AlertView[] }): ReactNode {
   const alert = alerts.at(0);
   return (
     <div className="alerts" role="status">
       <b className={alert?.severity}>{alert ? countText(alerts.length, "alert") : "No alerts"}</b>
-      {alert && (
-        <small className="clip">
-          {labelText(alert.alert)}: {alert.subject}
-        </small>
-      )}
+      {alert && <small className="clip">{alertText(alert.alert, alert.subject)}</small>}
     </div>
   );
 }

@@ -7,7 +7,7 @@ import { Receipt } from "../parts/dialog.tsx";
 import { ForkButton } from "./fork.tsx";
 import { Track } from "./track.tsx";
 import { type ReactNode, useEffect, useEffectEvent, useState } from "react";
-import { ChevronLeft, ChevronRight, type LucideIcon, Pause, Play, SkipBack, SkipForward } from "lucide-react";
+import { ChevronLeft, ChevronRight, History, type LucideIcon, Pause, Play, SkipBack, SkipForward } from "lucide-react";
 
 const SPEEDS = [0.1, 1, 10, 60, 100, 1_000];
 const PLAYBACK_TICK_MS = 100;
@@ -18,6 +18,9 @@ export function Timeline(): ReactNode {
   const [receipt, send] = useCommand(status.commands);
   const [replaySpeed, setReplaySpeed] = useState(10);
   const isPast = (address.time ?? address.event) !== undefined;
+  // Only a narrow window folds it. In the past it opens by itself, since the panels could be taken for the present.
+  const [opened, setOpened] = useState<boolean>();
+  const isOpen = opened ?? isPast;
   const canSeek = status.can.includes("seek");
   const steersRun = !isPast && status.can.includes("pace");
   const canPlay = steersRun || (canSeek && (isPast || status.phase === "ended"));
@@ -63,7 +66,11 @@ export function Timeline(): ReactNode {
     );
 
   return (
-    <section className="timeline" aria-label="Timeline">
+    <section className={isOpen ? "timeline" : "timeline folded"} aria-label="Timeline">
+      <button className={isPast ? "fold warning" : "fold"} aria-expanded={isOpen} onClick={() => setOpened(!isOpen)}>
+        <History size={20} />
+        {isSeeking && !address.play ? "Seeking…" : "Timeline"}
+      </button>
       <div className="controls">
         <div className="row">
           {control(",", "Previous decision or mark", SkipBack)}

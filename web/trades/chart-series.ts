@@ -187,17 +187,19 @@ function formatOf(size: number): { type: "custom"; minMove: number; formatter: t
   };
 }
 
-/** The library joins a line's values across those that are missing, unless the last one before them is transparent. */
+/** The library joins a line's values across those that are missing, so both edges of a gap are transparent. */
 function withGaps(
   slots: readonly Slot[],
   valueOf: (slot: Slot) => number | undefined,
 ): { time: UTCTimestamp; value?: number; color?: string }[] {
   const values = slots.map(valueOf);
+  const lastKnown = values.findLastIndex((value) => value !== undefined);
   return slots.map(({ time }, at) => {
     const value = values[at];
-    if (value === undefined) return { time };
-    const isBeforeGap = values[at + 1] === undefined && values.findLastIndex((each) => each !== undefined) > at;
-    return isBeforeGap ? { time, value, color: "transparent" } : { time, value };
+    const next = values.at(at + 1);
+    if (value !== undefined && (next !== undefined || at === lastKnown)) return { time, value };
+    const edge = value ?? next;
+    return edge === undefined ? { time } : { time, value: edge, color: "transparent" };
   });
 }
 

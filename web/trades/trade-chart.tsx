@@ -62,7 +62,7 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
       <div className="row" role="group" aria-label="Legend">
         {levels && (
           <span className="muted">
-            {read.isWarmUp === true ? "Warm-up’s close" : "Close"} at {timeText(read.timeMs + read.lengthMs)}{" "}
+            {read.isWarmUp === true ? "Warm-up bar" : "Bar"} of {timeText(read.timeMs)}, close{" "}
             <b>{plainText(read.close)}</b>
           </span>
         )}

@@ -12,6 +12,7 @@ export function ForecastsPanel({ forecasts }: { forecasts: readonly Standing[] }
       <Table
         rows={forecasts}
         empty={["No models", "The trained models of strategies appear here."]}
+        minor={["Scored", "Forecast", "Outcome"]}
         columns={[
           ["Model", 4, ({ agent, model }) => <b>{`${agent}/${model}`}</b>, "text"],
           ["Scored", 2, ({ right, wrong }) => numberText(right + wrong)],

@@ -41,6 +41,7 @@ export function RiskView(): ReactNode {
           rows={desk.limits.toSorted((a, b) => (b.share ?? -1) - (a.share ?? -1))}
           rowPx={42}
           empty={["No limits", "Set them under the desk’s limits in the scenario."]}
+          minor={["Use"]}
           columns={[
             [
               "Limit",

@@ -102,11 +102,12 @@ export function RunsView(): ReactNode {
                   ? ["No runs", "Backtests, sweeps, simulations and desks appear here."]
                   : ["Loading", "Reading the project’s folders."]
               }
+              minor={["Sharpe", "Drawdown", "Trades", "Kind", "Folder"]}
               columns={[
                 ["Run", 28, nameCell, "text"],
                 [
                   "Return",
-                  8,
+                  11,
                   ({ figures }) => (
                     <span
                       className={(figures.totalReturn ?? 0) < 0 ? "loss" : figures.totalReturn ? "gain" : undefined}
@@ -118,7 +119,7 @@ export function RunsView(): ReactNode {
                 ["Sharpe", 7, ({ figures }) => numberText(figures.sharpe?.toFixed(2))],
                 ["Drawdown", 8, ({ figures }) => percentText(figures.maxDrawdown)],
                 ["Trades", 7, ({ figures }) => numberText(figures.trades)],
-                ["Time, UTC", 15, ({ timeMs }) => dateText(timeMs)],
+                ["Time, UTC", 20, ({ timeMs }) => dateText(timeMs)],
                 ["Kind", 10, ({ kind }) => <span className="tag">{labelText(kind)}</span>, "text"],
                 [
                   "Folder",

@@ -37,6 +37,7 @@ export function StrategiesPanel({ desk }: { desk: DeskView }): ReactNode {
         rows={desk.strategies}
         rowPx={34}
         empty={["No strategies", "A desk’s strategies appear here."]}
+        minor={["Weight"]}
         columns={[
           [members ? "Member" : "Strategy", 2, ({ name }) => <b>{name}</b>, "text"],
           ...figures,

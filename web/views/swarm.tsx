@@ -38,6 +38,7 @@ export function SwarmView(): ReactNode {
             rows={talks}
             rowPx={42}
             empty={["No messages", "Messages, notes and signals between agents appear here."]}
+            minor={["Count", "Orders", "Last"]}
             columns={[
               [
                 "What",
