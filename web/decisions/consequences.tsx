@@ -97,7 +97,7 @@ export function FillsPanel({ entry: { intents, record } }: { entry: DecisionEntr
           ],
           ["Price", 1, ({ price }) => price],
           ["Size", 1, ({ quantity }) => <b>{quantity}</b>],
-          [record?.adviser === undefined ? "Time" : "Reported", 1, ({ atNs }) => clockText(run, atNs)],
+          [record?.adviser === undefined ? "Time" : "Reported", 1.8, ({ atNs }) => clockText(run, atNs)],
         ]}
       />
     </Panel>

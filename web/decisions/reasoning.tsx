@@ -115,17 +115,17 @@ export function CostPanel({ entry: { record, agent } }: { entry: DecisionEntry }
   const parameters = Object.entries(run.parameters).flatMap(([path, value]) =>
     path.startsWith(prefix) ? [[path.slice(prefix.length), value] as const] : [],
   );
-  if (record === undefined && parameters.length > 0)
+  if (record === undefined)
     return (
-      <Panel title="Parameters" note="At the start">
-        <FactList facts={Object.fromEntries(parameters)} />
-      </Panel>
+      parameters.length > 0 && (
+        <Panel title="Parameters" note="At the start">
+          <FactList facts={Object.fromEntries(parameters)} />
+        </Panel>
+      )
     );
   return (
     <Panel title="Cost of the model">
-      {record === undefined ? (
-        <Empty title="No model">This order needed no request to a model.</Empty>
-      ) : record.adviser !== undefined && record.isStandIn ? (
+      {record.adviser !== undefined && record.isStandIn ? (
         <Empty title="No model">Name one with --model.</Empty>
       ) : (
         <FactList

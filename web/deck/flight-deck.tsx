@@ -15,6 +15,7 @@ import { useFlight } from "../session/flight.ts";
 import { Empty, Panel, Tabs } from "../parts/panel.tsx";
 import { DecisionList } from "../decisions/decision-list.tsx";
 import { useEntries } from "../decisions/entries.ts";
+import { intervalText } from "../../src/core/bar-interval.ts";
 import type { IntentRow } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 import { PeersPanel } from "../views/swarm.tsx";
@@ -45,7 +46,7 @@ const WITH_DESK_AND_MAP: Layout = [
   tile(102, tile(17, [80, "price"], [22, "book"]), tile(22, [52, "agents"], tile(50, [20, "map"], [9, "orders"]))),
   tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"]),
 ];
-const CHART_AND_ORDERS = tile(102, [37, "price"], tile(15, [48, "agents"], [54, "orders"]));
+const CHART_AND_ORDERS = tile(102, [37, "price"], tile(17, [48, "agents"], [54, "orders"]));
 const WITHOUT_BOOK: Layout = [CHART_AND_ORDERS, tile(36, [17, "positions"], [15, "decisions"], [8, "alerts"])];
 const ON_BARS: Layout = [CHART_AND_ORDERS, tile(36, [7, "positions"], [12, "decisions"])];
 const SWARM_ON_BARS: Layout = [tile(1, [33, "price"], AGENTS_AND_ORDERS)];
@@ -85,7 +86,9 @@ function PricePanel(): ReactNode {
   const flight = useFlight();
   const { run, now, history, market, go } = flight;
   const { strategies, name, agent } = chartChoice(flight);
-  const barNs = agent?.charts ? agent.charts.intervalMs * 1e6 : run.barNs;
+  const interval = agent?.charts
+    ? intervalText(agent.charts.intervalMs).replace(/^\d+/, "$& ")
+    : durationText(run.barNs);
   const labels = now.markets.map(({ lastTicks, phase }, index) => (
     <>
       {marketText(run, index)} <span className="muted">{priceText(run, index, lastTicks)}</span>{" "}
@@ -97,7 +100,7 @@ function PricePanel(): ReactNode {
       title="Price"
       note={
         <>
-          {durationText(barNs)} bars
+          {interval} bars
           {strategies.size > 0 && (
             <>
               {" of "}

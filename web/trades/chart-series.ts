@@ -93,7 +93,8 @@ export class ChartSeries {
     const steps = (title: keyof typeof LEVEL_COLOURS): ISeriesApi<"Line"> =>
       api.addSeries(LineSeries, {
         ...QUIET,
-        ...(trade && { title, lastValueVisible: true }),
+        // Without a trade, the exits of long ago must not flatten the candles.
+        ...(trade ? { title, lastValueVisible: true } : { autoscaleInfoProvider: () => null }),
         priceFormat,
         color: cssToken(LEVEL_COLOURS[title]),
         lineWidth: trade ? 2 : 1,

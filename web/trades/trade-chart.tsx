@@ -26,6 +26,10 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
   const series = useRef<ChartSeries>(undefined);
   const range = useRef<IRange<number>>(null);
   const [chosen, setChosen] = useState<ReadonlyMap<string, boolean>>(new Map());
+  // A far stop or target flattens the candles.
+  const [hiddenExits, setHiddenExits] = useState<readonly string[]>([]);
+  const toggleExit = (name: string): void =>
+    setHiddenExits(hiddenExits.includes(name) ? hiddenExits.filter((each) => each !== name) : [...hiddenExits, name]);
   const [pointedAt, setPointedAt] = useState<number>();
   const lines = useMemo(() => colouredLinesOf(candles), [candles]);
   const isShown = ({ name, group, isPrice }: ChartLine): boolean =>
@@ -54,7 +58,8 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
   // A running chart is fetched again and again, mostly unchanged.
   const version = JSON.stringify([candles.length, candles.at(-1), exits.at(-1), fills.length, fills.at(-1)]);
   useLayoutEffect(() => series.current?.show(drawing), [version]);
-  useLayoutEffect(() => levels && series.current?.showLevels(levels), [setup, JSON.stringify(levels)]);
+  const drawnLevels = levels && { ...levels, ...Object.fromEntries(hiddenExits.map((name) => [name, undefined])) };
+  useLayoutEffect(() => drawnLevels && series.current?.showLevels(drawnLevels), [setup, JSON.stringify(drawnLevels)]);
 
   const read = candles[pointedAt ?? -1] ?? candles[candles.length - 1];
   return (
@@ -80,9 +85,11 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
         {(["Stop", "Target"] as const).map(
           (name) =>
             levels?.[name] !== undefined && (
-              <Swatch key={name} colour={LEVEL_COLOURS[name]}>
-                {name} <b>{plainText(levels[name])}</b>
-              </Swatch>
+              <button key={name} aria-pressed={!hiddenExits.includes(name)} onClick={() => toggleExit(name)}>
+                <Swatch colour={LEVEL_COLOURS[name]}>
+                  {name} <b>{plainText(levels[name])}</b>
+                </Swatch>
+              </button>
             ),
         )}
         {!levels && <Swatch colour="market-soft">Volume</Swatch>}

@@ -19,7 +19,8 @@ export function ComparisonView(): ReactNode {
   const [tab, setTab] = useState(0);
   const runs = useFetched<string[]>("api/runs", other);
   const end = useFetched<DashboardState>(other && `api/end?run=${encodeURIComponent(other)}`, other);
-  let content = <Notice title="No run chosen" text={runs.error ?? "Choose another run above, or fork this one."} />;
+  const hint = `Choose another run above${status.can.includes("fork") ? ", or fork this one" : ""}.`;
+  let content = <Notice title="No run chosen" text={runs.error ?? hint} />;
   if (other && tab === 1)
     content = (
       <div className="view pair">

@@ -3,7 +3,7 @@ import { UNKNOWN, labelText, moneyText, numberText, scopeText } from "../format.
 import { KillProgress } from "../shell/kill-switch.tsx";
 import { StrategiesPanel } from "./strategies.tsx";
 import { LimitDialog } from "./limit-dialog.tsx";
-import type { LimitView } from "../../src/runs/dashboard/state.ts";
+import type { DeskView, LimitView } from "../../src/runs/dashboard/state.ts";
 import { useFlight } from "../session/flight.ts";
 import { SeriesChart, sampled } from "../parts/series-chart.tsx";
 import { Table } from "../parts/table.tsx";
@@ -32,20 +32,25 @@ export function RiskView(): ReactNode {
     });
   }, [points, deskIndex]);
   if (desk === undefined) return null;
-  const isPart = run.capital !== undefined && run.isOnBars !== true;
+  // A backtest on bars has no kill switch, and no strategies to switch.
+  const isOnBars = run.isOnBars === true;
+  const isPart = run.capital !== undefined && !isOnBars;
   const accountNote = isPart ? `Whole account, ${desk.asset}` : desk.asset;
   return (
-    <div className="view risk">
+    <div className={isOnBars ? "view risk-on-bars" : "view risk"}>
       <Panel title="Limits" note="Tightest first">
         <Table
           rows={desk.limits.toSorted((a, b) => (b.share ?? -1) - (a.share ?? -1))}
           rowPx={42}
-          empty={["No limits", "Set them under the desk’s limits in the scenario."]}
+          empty={[
+            "No limits",
+            isOnBars ? "Set them with --limit." : "Set them under the desk’s limits in the scenario.",
+          ]}
           minor={["Use"]}
           columns={[
             [
               "Limit",
-              3,
+              4,
               (limit) => (
                 <>
                   <b>{labelText(limit.limit)}</b>
@@ -82,20 +87,7 @@ export function RiskView(): ReactNode {
         />
         {edited && <LimitDialog desk={desk.name} edited={edited} onClose={() => setEdited(undefined)} />}
       </Panel>
-      <Panel title="Stopped">
-        {desk.kills.length === 0 && desk.blocks === undefined ? (
-          <Empty title="Nothing is stopped">Whatever holds orders back appears here.</Empty>
-        ) : (
-          <div className="stack">
-            {desk.kills.map((kill) => (
-              <KillProgress key={scopeText(kill)} kill={kill} />
-            ))}
-            {[...new Set(desk.blocks?.map((block) => blockText(block)))].map((text) => (
-              <p key={text}>{text}</p>
-            ))}
-          </div>
-        )}
-      </Panel>
+      {!isOnBars && <StoppedPanel desk={desk} />}
       <Panel title="Exposure" note={desk.asset}>
         <FactList
           facts={{
@@ -126,8 +118,27 @@ export function RiskView(): ReactNode {
           ]}
         />
       </Panel>
-      <StrategiesPanel desk={desk} />
+      {!isOnBars && <StrategiesPanel desk={desk} />}
       {desk.forecasts && <ForecastsPanel forecasts={desk.forecasts} />}
     </div>
+  );
+}
+
+function StoppedPanel({ desk }: { desk: DeskView }): ReactNode {
+  return (
+    <Panel title="Stopped">
+      {desk.kills.length === 0 && desk.blocks === undefined ? (
+        <Empty title="Nothing is stopped">Whatever holds orders back appears here.</Empty>
+      ) : (
+        <div className="stack">
+          {desk.kills.map((kill) => (
+            <KillProgress key={scopeText(kill)} kill={kill} />
+          ))}
+          {[...new Set(desk.blocks?.map((block) => blockText(block)))].map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </div>
+      )}
+    </Panel>
   );
 }
