@@ -1,6 +1,7 @@
 import { join } from "node:path";
 
 import { Harness, settled } from "../test/browser/harness.ts";
+import type { TradeList } from "../src/runs/dashboard/trades/trade-views.ts";
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 
 // Renews the pictures in the docs from real runs.
@@ -15,6 +16,11 @@ const PICTURES = [
   },
 ] as const;
 
+const STRATEGY_PICTURES = {
+  "dashboard-strategy": { width: 1440, height: 900 },
+  "dashboard-phone": { width: 390, height: 844 },
+};
+
 const pathOf = (name: string): string => join(import.meta.dirname, "..", "docs", "pictures", `${name}.png`);
 const harness = new Harness();
 try {
@@ -23,6 +29,18 @@ try {
     const page = await harness.open(`${url}&${address}`, { colorScheme });
 
     if (address === "view=trades") await page.locator(".legended").waitFor();
+    await settled(page);
+    await page.screenshot({ path: pathOf(name) });
+  }
+  const backtest = ["backtest", "--data", "examples/synthetic-1d.csv", "--no-check"];
+  const strategy = await harness.serve(["dashboard", harness.record("examples/strategies/rsi-bollinger.ts", backtest)]);
+  const reader = new DashboardClient(strategy.url);
+  await reader.until(({ status }) => status.phase === "ended");
+  const { trades } = await reader.get<TradeList>("/api/trades");
+  for (const [name, viewport] of Object.entries(STRATEGY_PICTURES)) {
+    // The last bar but one of a trade, which still has its stop.
+    const page = await harness.open(`${strategy.url}&time=${trades[0].exitMs * 1e6 - 1e9}`, { viewport });
+    await page.getByRole("button", { name: /^Stop/ }).waitFor();
     await settled(page);
     await page.screenshot({ path: pathOf(name) });
   }

@@ -264,7 +264,9 @@ export class DashboardServer {
     if (chart === undefined)
       throw new UserError(`agent: expected one that decides on the bars of market ${market}, found "${agent}"`);
     if (!chart.isForgotten || timeNs === undefined || !status.can.includes("seek")) return JSON.stringify(chart);
-    return this.#replayed({ to: { event: Infinity, timeNs }, chart: query }, response);
+    const replayed = await this.#replayed({ to: { event: Infinity, timeNs }, chart: query }, response);
+    // The strategy had not started by then.
+    return replayed === "null" ? JSON.stringify({ ...chart, candles: [], exits: [], isForgotten: false }) : replayed;
   }
 }
 

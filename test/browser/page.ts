@@ -1,7 +1,9 @@
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 
-import { settled, WAIT_MS } from "./harness.ts";
+import { settled, violations, WAIT_MS } from "./harness.ts";
+
+export const PHONE = { width: 390, height: 844 };
 
 export function panel(page: Page, name: string): Locator {
   return page.getByRole("region", { name, exact: true });
@@ -35,6 +37,23 @@ export function overflowing(page: Page): Promise<string[]> {
       return each.getBoundingClientRect().right > innerWidth + 1 || (holds && each.scrollWidth > each.clientWidth + 1);
     })
     .map((each) => each.outerHTML.slice(0, 160))`);
+}
+
+/** Narrows the page to a phone, whose first screen must begin with the P&L and then this panel. */
+export async function expectPhoneDeck(page: Page, first: string): Promise<void> {
+  await page.setViewportSize(PHONE);
+  await settled(page);
+  const [main, profit, positions] = await Promise.all(
+    [page.getByRole("main"), page.locator(".pnl"), panel(page, first)].map(
+      async (each) => (await each.boundingBox()) ?? expect.unreachable("it is not shown"),
+    ),
+  );
+  expect(main.height).toBeGreaterThan(0.72 * PHONE.height);
+  expect(profit.y).toBeLessThan(main.y);
+  expect(positions.y + positions.height).toBeLessThan(main.y + main.height);
+  expect(positions.y).toBeLessThan((await panel(page, "Price").boundingBox())?.y ?? 0);
+  expect(await overflowing(page)).toEqual([]);
+  expect(await violations(page)).toEqual([]);
 }
 
 export async function shownEvent(page: Page): Promise<number> {

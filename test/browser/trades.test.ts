@@ -1,10 +1,10 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
-import type { TradeChart, TradeList } from "../../src/runs/dashboard/trades/trade-views.ts";
+import type { StrategyChart, TradeChart, TradeList } from "../../src/runs/dashboard/trades/trade-views.ts";
 import { DashboardClient } from "../../src/testing/dashboard-client.ts";
 import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
-import { button, panel, shows } from "./page.ts";
+import { button, expectPhoneDeck, overflowing, panel, PHONE, shows } from "./page.ts";
 
 const DATA = "examples/synthetic-1d.csv";
 const STRATEGY = `export default ({ market, indicators }) => {
@@ -34,6 +34,9 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
   writeFileSync(other, lines.toSpliced(1, 40).join("\n"));
   const { url, stop } = await harness.serve(["backtest", file, "--data", one, "--data", other, "--no-check"]);
   const page = await harness.open(url);
+  const legend = page.getByRole("group", { name: "Legend" });
+  await shows(panel(page, "Price"), /1 d bars of.*sma\(3\) \d.*<i>gap<\/i> −?\d/s);
+  expect(await overflowing(page)).toEqual([]);
   await panel(page, "Orders")
     .getByRole("row", { name: /Sell OTHER/ })
     .first()
@@ -56,8 +59,67 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
     for (const exit of exits) expect(exit).toMatchObject({ stop: expect.closeTo(c.close * 0.97, 1) as number });
     expect(exits[0].target).toBeCloseTo(c.close * 1.05, 1);
   }
+
+  // The deck follows the timeline into a trade of the second symbol, and shows nothing later.
+  const held = byLength.findLast(({ instrument }) => instrument === "OTHER") ?? expect.unreachable();
+  const timeNs = held.entryMs * 1e6;
+  const { candles } = await client.get<StrategyChart>(`/api/chart?agent=up&market=1&timeNs=${timeNs}`);
+  const [before, signal, entry] = candles.slice(-3);
+  expect(entry.timeMs).toBe(held.entryMs);
+  await page.goto(`${url}&view=deck&market=1&time=${timeNs}`);
+  await shows(legend, new RegExp(`close ${entry.close.toLocaleString("en")}\\s`));
+  const figures = (await legend.innerText()).replaceAll(",", "");
+  const [mean, stopPrice, targetPrice] = /sma\(3\) (\S+).*Stop (\S+)\s+Target (\S+)/s.exec(figures)?.slice(1) ?? [];
+  expect(Number(mean)).toBeCloseTo((before.close + signal.close + entry.close) / 3);
+  expect(Number(stopPrice)).toBeCloseTo(signal.close * 0.97, 1);
+  expect(Number(targetPrice)).toBeCloseTo(signal.close * 1.05, 1);
+  expect((await fetch(new URL("/api/chart?agent=down", url))).status).toBe(400);
+  await page.keyboard.press("n");
+  await expectPhoneDeck(page, "Positions");
   await page.close();
   await stop();
+});
+
+test("the deck of a swarm has each member's own chart, on paper from the start, and in a backtest", async () => {
+  const [slow, fast] = ["slow.mjs", "fast.mjs"].map((name) => join(harness.folder, name));
+  const entering = STRATEGY.replace("qty: 1", "qty: 0.01");
+  writeFileSync(
+    slow,
+    `export const bars = { interval: "1w" };\n${STRATEGY.replace("sma(3)", "sma(4)").replace("close > mean.value", "false")}`,
+  );
+  writeFileSync(fast, `export const bars = { interval: "1s" };\n${entering.replace(" && close > mean.value", "")}`);
+  const market = ["--exchange", "local", "--symbol", "BTCUSDT", "--desks", join(harness.folder, "desks")];
+  const paper = await harness.serve(["paper", slow, fast, ...market]);
+  const page = await harness.open(`${paper.url}&chart=slow`);
+  const price = panel(page, "Price");
+  await shows(price, /1 w bars of.*sma\(4\) [\d,]+.*<i>gap<\/i> −?\d/s);
+  await price.getByRole("img", { name: /^\d{2,} candles of BTCUSDT, \d{2,} of them from the warm-up/ }).waitFor();
+  expect(await panel(page, "Book").count()).toBe(0);
+  expect(await page.getByRole("banner").innerText()).not.toMatch(/Seed/);
+  await page.getByLabel("Chart", { exact: true }).selectOption("fast");
+  await shows(price, /1 s bars of.*sma\(3\) [\d,]+.*Stop [\d,.]+\s+Target [\d,.]+/s);
+  await page.getByLabel("Chart", { exact: true }).selectOption("the market");
+  await panel(page, "Book").waitFor();
+  await page.getByLabel("Chart", { exact: true }).selectOption("fast");
+  await expectPhoneDeck(page, "Positions");
+  expect(await page.getByRole("slider").count()).toBe(0);
+  await button(page, "Timeline").click();
+  await page.getByRole("slider").waitFor();
+  await button(page, /KILL/).click();
+  await shows(page.getByRole("dialog"), /Hold here/);
+  expect(await overflowing(page)).toEqual([]);
+  await page.close();
+  await paper.stop();
+
+  writeFileSync(fast, STRATEGY);
+  const backtest = await harness.serve(["backtest", slow, fast, "--data", DATA, "--no-check"]);
+  const replay = await harness.open(`${backtest.url}&chart=slow`);
+  await shows(panel(replay, "Price"), /1 w bars of.*sma\(4\) \d/s);
+  await replay.getByLabel("Chart", { exact: true }).selectOption("fast");
+  await shows(panel(replay, "Price"), /1 d bars of.*sma\(3\) \d/s);
+  await expectPhoneDeck(replay, "Agents");
+  await replay.close();
+  await backtest.stop();
 });
 
 test("the first screen has stops and limits, and one position is closed with the token, also in the replay", async () => {
@@ -73,6 +135,10 @@ test("the first screen has stops and limits, and one position is closed with the
   const page = await harness.open(url);
   await shows(panel(page, "Positions"), /dip-1 long 1 ACME.*\s+Stop [\d.]+ waits at the desk · Target/);
   await shows(panel(page, "Agents"), /analyst-1 AI.*of 5,000\.00/s);
+  // Among other agents in a simulated market, a strategy's chart is a choice.
+  await page.getByRole("img", { name: /^Price of ACME/ }).waitFor();
+  await page.getByLabel("Chart", { exact: true }).selectOption("dip");
+  await shows(panel(page, "Price"), /10 s bars of.*sma\(3\) 7\d\d.*Stop 7[\d.]+\s+Target 7/s);
   const close = { key: "1", kind: "close", desk: "alpha", agent: "dip-1", market: 0 };
   expect((await new DashboardClient(new URL(url).origin).post(close)).error).toMatch(/token/);
   expect((await new DashboardClient(url).post({ ...close, market: 3 })).error).toMatch(/market: expected 0 to 2/);
@@ -111,6 +177,9 @@ test("the first minute of npm start has messages on the map, an order that answe
   await shows(panel(page, "Map"), /New York.*Sydney\s*Cut off.*scout-\d values ACME at 7\d\d\.\d\d\./s);
   expect(await page.locator(".map .down").count()).toBe(1);
   expect(await violations(page)).toEqual([]);
+  await page.setViewportSize(PHONE);
+  await shows(panel(page, "Alerts"), /Cut off: Sydney.*\d ended\s*$/s);
+  expect(await overflowing(page)).toEqual([]);
   await page.close();
   await stop();
 });

@@ -5,7 +5,7 @@ import type { BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 
 import { Harness, settled, violations } from "./harness.ts";
-import { shows } from "./page.ts";
+import { overflowing, PHONE, shows } from "./page.ts";
 
 const SCENARIO = "test/browser/two-desks.yaml";
 
@@ -23,7 +23,7 @@ const VIEWS = [
 
 const SCREENS: Record<string, BrowserContextOptions> = {
   "a dark desktop": { colorScheme: "dark" },
-  "a light phone": { colorScheme: "light", viewport: { width: 390, height: 844 } },
+  "a light phone": { colorScheme: "light", viewport: PHONE },
 };
 
 const harness = new Harness();
@@ -110,6 +110,6 @@ async function walk(page: Page, { column, always }: { column?: 1 | 2; always: Re
     expect.soft(await page.locator(".view").innerText(), name).not.toMatch(/panel failed|NaN|undefined|Infinity/);
     expect.soft(await violations(page), name).toEqual([]);
     expect.soft(await page.evaluate(MOUSE_ONLY), name).toEqual([]);
-    expect.soft(await page.evaluate("document.documentElement.scrollWidth - innerWidth"), name).toBe(0);
+    expect.soft(await overflowing(page), name).toEqual([]);
   }
 }

@@ -14,7 +14,7 @@ const RENEW_MS = 1_000;
 /** What a strategy has seen of the selected market up to the moment shown. Give each strategy and market its own key. */
 export function StrategyCandles({ agent }: { agent: AgentView }): ReactNode {
   const flight = useFlight();
-  const { run, market, status, go } = flight;
+  const { run, market, go } = flight;
   const { chart, error } = useChart(agent.name);
   if (chart === undefined)
     return (
@@ -22,12 +22,7 @@ export function StrategyCandles({ agent }: { agent: AgentView }): ReactNode {
     );
   const { candles, exits, originMs } = chart;
   if (candles.length === 0)
-    return (
-      <Empty title="No candles yet">
-        {status.phase === "running" ? "The" : "At this moment, the"} strategy has no history, and waits for its first
-        close.
-      </Empty>
-    );
+    return <Empty title="No candles yet">The strategy waits for its history, or for its first close.</Empty>;
   const warmUp = candles.filter(({ isWarmUp }) => isWarmUp).length;
   return (
     <Candles
@@ -48,7 +43,7 @@ function useChart(agent: string): { chart: StrategyChart | undefined; error: str
   // A moment that is only passed on the way to another is not worth a replay.
   const isWaiting = status.phase === "loading" || (isSeeking && address.play === undefined);
   const isMoving = past === undefined && status.phase === "running";
-  const { value, error } = useFetched<StrategyChart | null>(
+  const { value, error } = useFetched<StrategyChart>(
     isWaiting ? undefined : `api/chart?${query.toString()}`,
     isMoving ? undefined : String(now.event),
     isMoving ? RENEW_MS : undefined,

@@ -149,7 +149,7 @@ export class BacktestTrades implements TradeSource {
     const onCommand: BacktestOptions["onCommand"] = (_timeMs, command, symbol) => {
       if (!isSwarm && symbol === trade.instrument) take(command);
     };
-    const toMs = originMs + trade.exitMs + REACH_BARS * barMs;
+    const toMs = Math.min(options.toMs ?? Infinity, originMs + trade.exitMs + REACH_BARS * barMs);
     await withConsole("nowhere", () => runBacktest({ ...options, onAgent, onCommand, toMs }));
     const data = [options.bars, ...(options.others ?? [])].find(({ symbol }) => symbol === trade.instrument);
     if (rows.length > 0 || data === undefined || market === undefined) return rows;
