@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { StrategyChart } from "../../src/runs/dashboard/trades/trade-views.ts";
 import { DashboardClient } from "../../src/testing/dashboard-client.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { Workplace } from "./command-line.ts";
@@ -17,7 +18,15 @@ place.write(
     },
   });`,
 );
-place.write("own.yaml", scenarioText({ duration: "2m", agents: ["{ file: ./buyer.ts, name: buyer }"] }));
+place.write("clock.ts", `export default () => ({ onBar: (agent, bar) => agent.plot("time", bar.closeMs) });`);
+place.write(
+  "own.yaml",
+  scenarioText({
+    duration: "6m",
+    desks: ["{ name: alpha, cash: { USD: 1000 } }"],
+    agents: ["{ file: ./buyer.ts, name: buyer }", "{ file: ./clock.ts, name: clock, desk: alpha, barInterval: 1s }"],
+  }),
+);
 place.write("plain.yaml", scenarioText({ duration: "2m" }));
 
 async function recordAndOpen(scenario: string): Promise<DashboardClient> {
@@ -35,6 +44,11 @@ test("seeking back is exact for an agent that keeps state in its module", async 
   for (const atNs of [90e9, 60e9]) {
     const past = await client.get(`/api/moment?timeNs=${atNs}`);
     expect(past.history.fills).toEqual(history.fills.filter(({ timeNs }) => timeNs <= atNs));
+  }
+  // The run's own chart has forgotten its first minute, so these candles come from the replay.
+  for (const seconds of [30, 50]) {
+    const { candles, originMs } = await client.get<StrategyChart>(`/api/chart?agent=clock-1&timeNs=${seconds + 0.9}e9`);
+    expect(candles.at(-1)?.lines).toEqual({ time: originMs + seconds * 1e3 });
   }
 });
 
