@@ -199,6 +199,10 @@ test("downloads bring their venues and their funding, and the run replays", asyn
   const { run: shown, now } = reduce(undefined, playback.feed.update({} as never));
   expect(shown.markets.map(({ venue }) => venue)).toEqual(["binance", "binance-usdm"]);
   expect(Number(now.agents[0].profit)).toBe(-6.92);
+  for (const [market, { lastTicks }] of now.markets.entries()) {
+    const chart = await playback.feed.charts.chart({ agent: now.agents[0].name, market });
+    expect(chart?.candles.at(-1)?.close).toBeCloseTo(Number(lastTicks) * Number(shown.markets[market].tick));
+  }
 });
 
 test("downloads of one symbol for different periods are joined", async () => {

@@ -155,7 +155,10 @@ test("one command compares with and without lessons, and leaves ordinary backtes
   const playback = await backtestPlayback({ folder: place.file("runs/latest") });
   await playback.advance({ timeNs: Infinity, event: Infinity });
   expect(playback.problems).toEqual([]);
-  const { decisions, intents } = reduce(undefined, playback.feed.update({} as never)).history;
+  const { now, history } = reduce(undefined, playback.feed.update({} as never));
+  const { decisions, intents } = history;
+  const chart = await playback.feed.charts.chart({ agent: now.agents[0].name, market: 0 });
+  expect(chart?.candles.at(-1)?.lengthMs).toBe(now.agents[0].charts?.intervalMs ?? NaN);
   const ordering = decisions.findLast(({ record }) => record.calls.some(({ tool }) => tool === "place_market_order"));
   expect(ordering?.timeNs).toBe(intents[intents.length - 1].timeNs);
   appendFileSync(place.file("runs/latest/answers.jsonl"), "{}");

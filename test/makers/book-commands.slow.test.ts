@@ -27,6 +27,7 @@ test("a hedged maker on two venues and days is backtested, replayed, shown, and 
   const { now } = reduce(undefined, playback.feed.update({} as never));
   expect(playback.problems).toEqual([]);
   expect(stdout).toContain(`${Number(now.agents[0].profit).toFixed(2)} USDT`);
+  expect(now.agents[0].charts).toBeUndefined();
   const swept = await place.json("sweep", HEDGED, ...TERMS, "--vary", "edgeBp=2,90");
   expect(swept).toMatchObject({ best: { parameters: { edgeBp: 90 } } });
 });
