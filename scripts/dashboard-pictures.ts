@@ -32,7 +32,8 @@ try {
     await settled(page);
     await page.screenshot({ path: pathOf(name) });
   }
-  const backtest = ["backtest", "--data", "examples/synthetic-1d.csv", "--no-check"];
+  const daily = "--interval 1d --set slow=1w --set oversold=45 --set width=1.5".split(" ");
+  const backtest = ["backtest", "--data", "examples/synthetic-1d.csv", ...daily, "--no-check"];
   const strategy = await harness.serve(["dashboard", harness.record("examples/strategies/rsi-bollinger.ts", backtest)]);
   const reader = new DashboardClient(strategy.url);
   await reader.until(({ status }) => status.phase === "ended");

@@ -46,7 +46,7 @@ export function RiskView(): ReactNode {
             "No limits",
             isOnBars ? "Set them with --limit." : "Set them under the desk’s limits in the scenario.",
           ]}
-          minor={["Use"]}
+          minor={["Use", "Used"]}
           columns={[
             [
               "Limit",
@@ -68,7 +68,7 @@ export function RiskView(): ReactNode {
             ["Used", 2, ({ used }) => numberText(used)],
             [
               "Allowed",
-              2,
+              2.6,
               (limit) =>
                 status.can.includes("limit") ? (
                   <button className="button" title="Change this limit" onClick={() => setEdited(limit)}>
