@@ -86,7 +86,7 @@ export function FillsPanel({ entry: { intents, record } }: { entry: DecisionEntr
         columns={[
           [
             "Side",
-            1,
+            1.2,
             ({ side, isExit }) => (
               <span className={`arrow ${side}`}>
                 {labelText(side)}
@@ -97,7 +97,11 @@ export function FillsPanel({ entry: { intents, record } }: { entry: DecisionEntr
           ],
           ["Price", 1, ({ price }) => price],
           ["Size", 1, ({ quantity }) => <b>{quantity}</b>],
-          [record?.adviser === undefined ? "Time" : "Reported", 1.8, ({ atNs }) => clockText(run, atNs)],
+          [
+            record?.adviser === undefined ? "Time" : "Reported",
+            run.isOnBars === true ? 2 : 1.1,
+            ({ atNs }) => clockText(run, atNs),
+          ],
         ]}
       />
     </Panel>

@@ -58,6 +58,7 @@ export class ChartSeries {
   readonly #fillMarkers: ISeriesMarkersPluginApi<Time>;
   readonly #startMarker: ISeriesMarkersPluginApi<Time>;
   readonly #levelLines = new Map<string, IPriceLine>();
+  #version = "";
   #levels: Levels = {};
   #slots: readonly Slot[] = [];
   #fills: readonly DrawnFill[] = [];
@@ -110,6 +111,12 @@ export class ChartSeries {
 
   show({ candles, exits, fills, trade }: Drawing): void {
     const last = candles[candles.length - 1];
+    // A running chart is fetched again and again, mostly unchanged.
+    const version = JSON.stringify([candles.length, last, exits.at(-1), fills.length, fills.at(-1), trade?.entryPrice]);
+    if (version === this.#version) return;
+    // New candles move the chart of the present along, but must not push a trade out of sight.
+    const sight = trade !== undefined && this.#version !== "" ? this.api.timeScale().getVisibleLogicalRange() : null;
+    this.#version = version;
     // The candle of a fresh fill has not closed yet.
     const slots = [...candles, { ...last, timeMs: last.timeMs + last.lengthMs }].map((candle) =>
       Object.assign({ time: (candle.timeMs / 1e3) as UTCTimestamp }, candle),
@@ -138,6 +145,7 @@ export class ChartSeries {
       color: cssToken("text-3"),
     } as const;
     this.#startMarker.setMarkers(lastOfWarmUp ? [{ ...start, time: lastOfWarmUp.time }] : []);
+    if (sight !== null) this.api.timeScale().setVisibleLogicalRange(sight);
   }
 
   /** Draws each of them across the chart, and keeps it in sight. */

@@ -20,7 +20,7 @@ interface Subject {
 
 /** A strategy's candles with its indicators, plots, fills and exits. The legend switches lines on and off. */
 export function Candles({ label, drawing, timeText, levels, onFill }: Subject): ReactNode {
-  const { candles, exits, fills, trade } = drawing;
+  const { candles, trade } = drawing;
   const { theme } = useFlight();
   const ref = useRef<HTMLDivElement>(null);
   const series = useRef<ChartSeries>(undefined);
@@ -55,9 +55,7 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
       made.api.remove();
     };
   }, [setup]);
-  // A running chart is fetched again and again, mostly unchanged.
-  const version = JSON.stringify([candles.length, candles.at(-1), exits.at(-1), fills.length, fills.at(-1)]);
-  useLayoutEffect(() => series.current?.show(drawing), [version]);
+  useLayoutEffect(() => series.current?.show(drawing), [drawing]);
   const drawnLevels = levels && { ...levels, ...Object.fromEntries(hiddenExits.map((name) => [name, undefined])) };
   useLayoutEffect(() => drawnLevels && series.current?.showLevels(drawnLevels), [setup, JSON.stringify(drawnLevels)]);
 

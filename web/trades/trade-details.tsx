@@ -40,7 +40,7 @@ export function TradeDetails({
   const path = `api/trade?${new URLSearchParams({ key, desk: desk?.name ?? "" }).toString()}`;
   const { value: chart, error } = useFetched<TradeChart>(
     path,
-    exitReason,
+    `${exitReason} ${status.phase}`,
     status.phase === "running" ? RENEW_MS : undefined,
   );
   const market = run.markets.findIndex(
