@@ -115,8 +115,8 @@ test.concurrent("status, pause, close and flatten do their job, and nothing else
 
   // During a pause a take-profit fills, the stops stay, and the next entries are denied.
   await say("/pause", /Paused.*Exits and hedges go on/);
-  await say("/pause", /paused already/);
   await say("/resume", /cannot lift a pause/);
+  await say("/pause", /paused already/);
   await market.move(ETH, 3_060);
   await holds(0.6);
   await market.move(ETH, 3_000);
@@ -153,7 +153,7 @@ test.concurrent("status, pause, close and flatten do their job, and nothing else
     .map((line) => JSON.parse(line) as { command?: string; user?: number });
   const commands = lines.filter((line) => line.command !== undefined);
   expect(commands.map((line) => line.command?.replace(/\d{4}/, "N")).join(", ")).toBe(
-    "/pause, /pause far, /pause, /status, /close xrpusdt, /close third, /confirm 1, /confirm N, /confirm N, /pause, /pause, /resume, /flatten, /confirm N, /flatten, /confirm N, /status, /flatten, /confirm N, /status",
+    "/pause, /pause far, /pause, /status, /close xrpusdt, /close third, /confirm 1, /confirm N, /confirm N, /pause, /resume, /pause, /flatten, /confirm N, /flatten, /confirm N, /status, /flatten, /confirm N, /status",
   );
   expect([lines.length, new Set(commands.map(({ user }) => user))]).toEqual([2 * commands.length, new Set([42])]);
   expect(journal + output.log).not.toContain(CHAT_TOKEN);

@@ -1,5 +1,5 @@
 // What a chat can do while no desk answers. test/e2e/chat-commands.slow.test.ts has a desk that trades.
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -33,7 +33,8 @@ function openGroup() {
     await commands.hear({ ...message, isPrivate: false, isBacklog: false });
     return replies.splice(0).join("\n");
   };
-  const propose = async (): Promise<string> => /\/confirm \d+/.exec(await say("/flatten"))?.[0] ?? "no code";
+  const propose = async (atMs = 0): Promise<string> =>
+    /\/confirm \d+/.exec(await say("/flatten", { atMs }))?.[0] ?? "no code";
   const grades = (): string[] => new KillLatch(folder).read().map(({ grade }) => grade);
   return { folder, lines, say, propose, grades };
 }
@@ -46,6 +47,15 @@ test("a pause is written down for the desk's return, even if the journal of comm
   expect(lines[0]).toMatch(/commands.ndjson cannot be written .* so it lacks .*"command":"\/pause"/);
 });
 
+test("a command that is repeated within its second is journaled, and leaves the first one's code valid", async () => {
+  const { folder, say, propose, grades } = openGroup();
+  const confirmation = await propose();
+  expect(await say("/flatten")).toBe("");
+  await say(confirmation);
+  expect(grades()).toEqual(["flatten"]);
+  expect(readFileSync(folder.file("commands.ndjson"), "utf8").match(/"command":"\/flatten"/g)).toHaveLength(2);
+});
+
 test("talk in a group and other bots' commands get no answer", async () => {
   const { say, grades } = openGroup();
   expect([await say("pause"), await say("/weather"), await say("/pause", { user: 7 })]).toEqual(["", "", ""]);
@@ -56,7 +66,7 @@ test("talk in a group and other bots' commands get no answer", async () => {
 test("a flatten takes only its owner's code, in time, and none that a later command has replaced", async () => {
   const { say, propose, grades } = openGroup();
   expect(await say(await propose(), { user: 7 })).toBe("");
-  expect(await say(await propose(), { atMs: 60_001 })).toContain("has expired");
+  expect(await say(await propose(1_000), { atMs: 61_001 })).toContain("has expired");
   const replaced = await propose();
   await say("/close");
   expect(await say(replaced)).toContain("no /close or /flatten waits");

@@ -46,6 +46,8 @@ interface Proposal {
 export class ChatCommands {
   readonly #options: ChatCommandsOptions;
   #proposal: Proposal | undefined;
+  /** Telegram dates a message to the second. */
+  #last: { readonly text: string; readonly sentMs: number } | undefined;
   #strangerLoggedMs = -Infinity;
 
   constructor(options: ChatCommandsOptions) {
@@ -68,6 +70,10 @@ export class ChatCommands {
 
     const text = [`/${command.name}`, ...command.words].join(" ");
     journal.heard(message, text);
+    // A double tap or a flood gets one answer. A confirmation works only once anyway.
+    const isRepeat = command.name !== "confirm" && this.#last?.text === text && this.#last.sentMs === message.sentMs;
+    this.#last = { text, sentMs: message.sentMs };
+    if (isRepeat) return journal.answered(message, ["Nothing was done: it repeats the command before."]);
     const answer = isOld
       ? [oldText(command, message)]
       : await this.#obey(command, message.readMs).catch((error: unknown) => [`${text} FAILED: ${errorText(error)}`]);
