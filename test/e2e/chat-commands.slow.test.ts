@@ -103,6 +103,7 @@ test.concurrent("status, pause, close and flatten do their job, and nothing else
 
   // A close takes one member's position, and that member goes on trading.
   await say("/close XRPUSDT", /no position fits "xrpusdt"/);
+  await propose("/close ETH/USDT");
   const closeThird = await propose("/close third");
   await say("/confirm 1", /not the code/);
   expect((await market.records(ETH)).fills.filter(({ side }) => side === "sell")).toEqual([]);
@@ -115,15 +116,18 @@ test.concurrent("status, pause, close and flatten do their job, and nothing else
 
   // During a pause a take-profit fills, the stops stay, and the next entries are denied.
   await say("/pause", /Paused.*Exits and hedges go on/);
-  await say("/resume", /cannot lift a pause/);
+  await say("/resume", /cannot lift a pause.*tradeswarm resume --desk .\/desk/);
   await say("/pause", /paused already/);
   await market.move(ETH, 3_060);
   await holds(0.6);
+  await eventually(async () => expect((await look()).holdings).toHaveLength(2));
+  await say("/status", /holds 0.50* ETHUSDT.*price now 3060.00, \+2.0% before fees/);
   await market.move(ETH, 3_000);
   await eventually(async () =>
     expect((await look()).agents.some(({ denied }) => denied["reducingOnly"] > 0)).toBe(true),
   );
   expect((await look()).holdings.map(({ restingQty }) => Number(restingQty))).toEqual([0.5, 0.1]);
+  expect((await place.run("status", "--desk", "desk")).stdout).toContain("PAUSED");
   expect((await look()).kills).toMatchObject([{ grade: "reduceOnly", by: "Telegram user 42" }]);
 
   const late = await propose("/flatten");
@@ -153,7 +157,7 @@ test.concurrent("status, pause, close and flatten do their job, and nothing else
     .map((line) => JSON.parse(line) as { command?: string; user?: number });
   const commands = lines.filter((line) => line.command !== undefined);
   expect(commands.map((line) => line.command?.replace(/\d{4}/, "N")).join(", ")).toBe(
-    "/pause, /pause far, /pause, /status, /close xrpusdt, /close third, /confirm 1, /confirm N, /confirm N, /pause, /resume, /pause, /flatten, /confirm N, /flatten, /confirm N, /status, /flatten, /confirm N, /status",
+    "/pause, /pause far, /pause, /status, /close xrpusdt, /close eth/usdt, /close third, /confirm 1, /confirm N, /confirm N, /pause, /resume, /pause, /status, /flatten, /confirm N, /flatten, /confirm N, /status, /flatten, /confirm N, /status",
   );
   expect([lines.length, new Set(commands.map(({ user }) => user))]).toEqual([2 * commands.length, new Set([42])]);
   expect(journal + output.log).not.toContain(CHAT_TOKEN);

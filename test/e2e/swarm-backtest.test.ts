@@ -239,6 +239,8 @@ test("new swarm leads to a backtest, also without Python", async () => {
   expect(stdout).toContain("connors is in TypeScript too");
   expect(existsSync(place.file("connors.py"))).toBe(false);
   const [, download] = /Next: tradeswarm (.*)/.exec(stdout) ?? [];
+  // These are newer, but candles of one market would not do for them.
+  for (const template of ["ladder", "carry"]) await place.run("new", "strategy", template, "--from", template);
   const next = await place.run(...download.split(" "), "--exchange", "local", "--to", "2023-03-01");
   expect(next.stdout).toContain("Next: tradeswarm backtest book.yaml --data data/BTCUSDT.parquet");
   const { members } = await place.json("backtest", "book.yaml", "--data", "data/BTCUSDT.parquet", "--no-check");

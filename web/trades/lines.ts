@@ -1,31 +1,8 @@
 import { lineColour } from "../parts/drawing.ts";
 import type { Candle, TradeChart, TradeView } from "../../src/runs/dashboard/trades/trade-views.ts";
-
-export interface ChartLine {
-  readonly name: string;
-  /** Lines of one indicator share it. */
-  readonly group: string;
-  readonly isPrice: boolean;
-}
+import { type ChartLine, linesOf } from "./chart-lines.ts";
 
 export type ColouredLine = ChartLine & { readonly colour: string };
-
-const PRICE_INDICATOR =
-  /^(?:[serwh]ma|[dt]ema|trima|kama|vwap|linearReg|highest|lowest|sar|supertrend|ichimoku|bollinger|keltner|donchian)\(/;
-/** A plot that always stays this near the close is taken for a price. */
-const NEAR = 0.3;
-
-/** The indicators and plots of some candles, and whether each belongs on the scale of the prices. */
-function linesOf(candles: readonly Candle[]): ChartLine[] {
-  return Array.from(new Set(candles.flatMap(({ lines }) => Object.keys(lines))), (name) => {
-    const indicator = /^\w+\(.*\)/.exec(name)?.[0];
-    const isPrice =
-      indicator === undefined
-        ? candles.every(({ close, lines }) => !(Math.abs(lines[name] / close - 1) > NEAR))
-        : PRICE_INDICATOR.test(name) && !/volume|direction$/.test(name);
-    return { name, group: indicator ?? name, isPrice };
-  });
-}
 
 /** The lines of one indicator on the prices share a colour. */
 export function colouredLinesOf(candles: readonly Candle[]): ColouredLine[] {

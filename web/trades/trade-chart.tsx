@@ -2,7 +2,8 @@ import { plainText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { Swatch } from "../parts/figures.tsx";
 import { ChartSeries, type Drawing, type DrawnFill, LEVEL_COLOURS, type Levels } from "./chart-series.ts";
-import { type ChartLine, colouredLinesOf, panesOf } from "./lines.ts";
+import { colouredLinesOf, panesOf } from "./lines.ts";
+import type { ChartLine } from "./chart-lines.ts";
 import { type ReactNode, useEffectEvent, useLayoutEffect, useMemo, useRef, useState } from "react";
 import type { IRange, MouseEventParams } from "lightweight-charts";
 

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { fullName } from "../../agents/market-name.ts";
 import { errorText } from "../../core/errors.ts";
+import { joinedPair } from "../../core/symbol-spelling.ts";
 import { chatTime } from "../../live/alerts/alert-message.ts";
 import type { TelegramMessage } from "../../live/alerts/telegram-reader.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
@@ -8,7 +9,7 @@ import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { chatStatus, positionLines, positionsOf } from "./chat-status.ts";
 import type { CommandJournal } from "./command-journal.ts";
 import type { DeskRemote } from "./desk-remote.ts";
-import { HOW_TO_RESUME, SILENT } from "./desk-remote.ts";
+import { SILENT } from "./desk-remote.ts";
 import type { TypedCommand } from "./read-command.ts";
 import { readCommand } from "./read-command.ts";
 
@@ -18,7 +19,6 @@ const CONFIRM_MS_MAX = 60_000;
 const STRANGER_LOG_MS = 3_600_000;
 const NAMES: ReadonlySet<string> = new Set(["status", "pause", "close", "flatten", "confirm", "resume"]);
 const HELP = [
-  "The desk takes these commands.",
   "/status shows the profit, the positions and what holds orders back.",
   "/pause stops entries. Exits and hedges go on.",
   "/close closes all positions, or those of a symbol or a strategy, as in /close BTCUSDT. Trading goes on.",
@@ -62,7 +62,7 @@ export class ChatCommands {
     const isOld = message.isBacklog || message.readMs - message.sentMs > AGE_MS_MAX;
     if (!NAMES.has(command.name)) {
       // In a group, an unknown command may be for another bot.
-      if (!isOld && (message.isPrivate || command.name === "help")) reply(HELP);
+      if (!isOld && (message.isPrivate || command.name === "help")) reply([introTo(command), ...HELP]);
       return;
     }
     // The desk's last start has ended before it could tell Telegram that it had read this.
@@ -85,7 +85,7 @@ export class ChatCommands {
   async #obey({ name, words }: TypedCommand, nowMs: number): Promise<string[]> {
     const { desk } = this.#options;
     if (name === "confirm") return this.#confirm(words.join(" "), nowMs);
-    if (name === "resume") return [`A chat cannot lift a pause or a halt. ${HOW_TO_RESUME}`];
+    if (name === "resume") return [`A chat cannot lift a pause or a halt. ${desk.howToResume}`];
     // The owner has changed their mind, so the last code must not work any more.
     if (name === "close" || name === "flatten") this.#proposal = undefined;
     if (name !== "close" && words.length > 0)
@@ -95,13 +95,13 @@ export class ChatCommands {
     const status = await desk.status();
     if (name === "flatten") return this.#proposeFlatten(status, nowMs);
     if (status === undefined) return [`${SILENT} /pause and /flatten also work without it.`];
-    return name === "close" ? this.#proposeClose(status, words, nowMs) : chatStatus(status);
+    return name === "close" ? this.#proposeClose(status, words, nowMs) : chatStatus(status, desk.folder.path);
   }
 
   #proposeClose(status: DeskStatus, words: readonly string[], nowMs: number): string[] {
     const all = positionsOf(status);
     if (all.length === 0) return ["There is no position to close."];
-    const chosen = all.filter((position) => words.every((word) => namesOf(position, status).includes(word)));
+    const chosen = all.filter((position) => words.every((word) => isNamed(position, word, status)));
     if (chosen.length === 0)
       return [
         `Nothing was done: no position fits "${words.join(" ")}". These are open:`,
@@ -151,10 +151,16 @@ export class ChatCommands {
   }
 }
 
-/** The words by which `/close` can choose a position, in small letters. */
-function namesOf(position: HoldingStatus, { agents }: DeskStatus): string[] {
+/** Whether a word of `/close`, in small letters, is a position's symbol or strategy. A pair may be written as btc/usdt. */
+function isNamed(position: HoldingStatus, word: string, { agents }: DeskStatus): boolean {
   const strategy = agents.find(({ name }) => name === position.agent)?.strategy ?? position.agent;
-  return [position.symbol, fullName(position), position.agent, strategy].map((name) => name.toLowerCase());
+  const names = [position.symbol, fullName(position), position.agent, strategy].map((name) => name.toLowerCase());
+  return names.includes(word) || joinedPair(word) === position.symbol;
+}
+
+function introTo({ name }: TypedCommand): string {
+  const isAsked = name === "help" || name === "start";
+  return isAsked ? "The desk takes these commands." : "Nothing was done: the desk takes only these commands.";
 }
 
 function oldText({ name }: TypedCommand, { sentMs, isBacklog }: TelegramMessage): string {

@@ -3,17 +3,18 @@ import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { holdingText } from "../../live/desk/holdings-status.ts";
+import { percentText, signed } from "../../runs/performance/figure-text.ts";
 import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
 import { memberStateText } from "../../runs/summary/swarm-summary.ts";
 
 /** Of each kind of line. A phone shows no more, and Telegram takes a second for each 4,096 characters. */
 const LINES_MAX = 20;
 
-/** How a desk stands, in paragraphs for a phone: the profit and the positions first. */
-export function chatStatus(status: DeskStatus): string[] {
+/** How a desk stands, in paragraphs for a phone: the profit and the positions first. @param desk its folder */
+export function chatStatus(status: DeskStatus, desk: string): string[] {
   const { profit, asset, orders, blocks, alerts, hedges = [], members = [] } = status;
   const positions = positionsOf(status);
-  const counts = `open positions: ${positions.length}; working orders: ${orders.working}`;
+  const counts = `open positions: ${positions.length}; orders besides stops: ${orders.working}`;
   // A kill is among the blocks already.
   const lasting = alerts.filter(
     ({ alert, endedNs, isFading }) => endedNs === null && isFading !== true && alert !== "killEngaged",
@@ -21,9 +22,9 @@ export function chatStatus(status: DeskStatus): string[] {
   return [
     `${stateText(status)}; P&L ${moneyText(profit)} ${asset}; ${counts}`,
     ...positionLines(positions, status),
-    ...firstOf(hedges.map((hedge) => hedgeStatusText(hedge))),
+    ...firstOf(positions.length === 0 ? [] : hedges.map((hedge) => hedgeStatusText(hedge))),
     ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(each.profit)}; ${memberStateText(each.state)}`)),
-    ...firstOf(blocks.map((block) => blockText(block))),
+    ...firstOf(blocks.map((block) => blockText(block, desk))),
     ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
   ];
 }
@@ -38,7 +39,9 @@ export function positionLines(positions: readonly HoldingStatus[], status: DeskS
   const lines = positions.map((position) => {
     const { bid, ask } = status.positions[marketOf(position, status)];
     const price = isLong(position) ? bid : ask;
-    return `${holdingText(position)}; ${price === "" ? "no price now" : `price now ${price}`}`;
+    if (price === "") return `${holdingText(position)}; no price now`;
+    const gain = (isLong(position) ? 1 : -1) * (Number(price) / Number(position.entryPrice) - 1);
+    return `${holdingText(position)}; price now ${price}, ${signed(percentText(gain))} before fees`;
   });
   return firstOf(lines);
 }

@@ -1,5 +1,6 @@
 import { fullName } from "../../agents/market-name.ts";
 import { UserError } from "../../core/errors.ts";
+import { shellQuoted } from "../../core/shell-quote.ts";
 import type { ControlAnswer, ControlRequest } from "../../live/control/control-requests.ts";
 import { requestDesk } from "../../live/control/control-socket.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
@@ -12,7 +13,6 @@ import { isLong, marketOf, positionsOf } from "./chat-status.ts";
 const PATIENCE_MS = 3_000;
 const EVERYTHING = { scope: "portfolio", name: "portfolio" } as const;
 export const SILENT = "The desk does not answer.";
-export const HOW_TO_RESUME = "To trade again, use tradeswarm resume or the dashboard.";
 
 /** All that a chat can ask of a desk. None of it can add to a position, or release a kill. */
 type Allowed =
@@ -21,13 +21,15 @@ type Allowed =
 
 /** Works the controls of `tradeswarm kill` and of the dashboard for a chat. Each action returns its answer, in paragraphs. */
 export class DeskRemote {
-  readonly #folder: DeskFolder;
+  readonly folder: DeskFolder;
+  readonly howToResume: string;
   readonly #by: string;
 
   /** @param by whom the desk names as the author of a kill */
   constructor(folder: DeskFolder, by: string) {
-    this.#folder = folder;
+    this.folder = folder;
     this.#by = by;
+    this.howToResume = `To trade again, use the dashboard or tradeswarm resume --desk ${shellQuoted(folder.path)}`;
   }
 
   /** @returns undefined if the desk does not answer */
@@ -39,15 +41,16 @@ export class DeskRemote {
   async pause(): Promise<string[]> {
     const kill = { ...EVERYTHING, grade: "reduceOnly", by: this.#by } as const;
     const { kills = [] } = (await this.status()) ?? {};
-    if (kills.some(({ scope, grade }) => scope === kill.scope && grade === kill.grade))
-      return [`The desk is paused already. ${HOW_TO_RESUME}`];
+    const grades = kills.filter(({ scope }) => scope === kill.scope).map(({ grade }) => grade);
+    if (grades.includes("flatten")) return [`A flatten has stopped the desk already. ${this.howToResume}`];
+    if (grades.includes("reduceOnly")) return [`The desk is paused already. ${this.howToResume}`];
     const answer = await this.#ask({ ask: "kill", ...kill });
     if (answer !== undefined && "problem" in answer) return [`NOT PAUSED: ${answer.problem}`];
     const isHalted = kills.some(({ grade }) => grade === "halt");
     const exits = isHalted ? "The halt that was there before still holds." : "Exits and hedges go on.";
-    if (answer !== undefined) return [`Paused: no position is opened or added to. ${exits} ${HOW_TO_RESUME}`];
+    if (answer !== undefined) return [`Paused: no position is opened or added to. ${exits} ${this.howToResume}`];
     try {
-      new KillLatch(this.#folder).engage({ ...kill, at: new Date().toISOString() });
+      new KillLatch(this.folder).engage({ ...kill, at: new Date().toISOString() });
       return [`${SILENT} The pause is written down, and holds as soon as the desk is back.`];
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
@@ -82,14 +85,14 @@ export class DeskRemote {
     const answer = await this.#ask({ ask: "kill", ...EVERYTHING, grade: "flatten", by: this.#by });
     if (answer !== undefined && "problem" in answer) return [`NOT FLATTENED: ${answer.problem}`];
     if (answer !== undefined)
-      return [`Flattening: orders are canceled, and positions closed. /status shows what is left. ${HOW_TO_RESUME}`];
+      return [`Flattening: orders are canceled, and positions closed. /status shows what is left. ${this.howToResume}`];
     const { haltFromOutside } = await import("../../live/halt/halt-from-outside.ts");
-    const halt = await haltFromOutside(this.#folder, this.#by, undefined, { grade: "flatten" });
+    const halt = await haltFromOutside(this.folder, this.#by, undefined, { grade: "flatten" });
     return [`${SILENT} The flatten went straight to its venues.`, ...haltText(halt).split("\n")];
   }
 
   async #ask(request: Allowed): Promise<ControlAnswer | undefined> {
-    const answer = await requestDesk(this.#folder, request, { patienceMs: PATIENCE_MS }).catch(() => undefined);
+    const answer = await requestDesk(this.folder, request, { patienceMs: PATIENCE_MS }).catch(() => undefined);
     return typeof answer === "string" ? undefined : answer;
   }
 }

@@ -20,6 +20,7 @@ import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } 
 import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
 
 const DEFINES_STRATEGY = /export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
+const READS_BOOKS = /^export const books\b|^ +books = /m;
 
 export type DownloadOptions = DataOptions &
   NamedExchange &
@@ -63,7 +64,7 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
         }),
       );
     const paths = downloads.filter(({ kind }) => kind !== "fundingRate").map((download) => download.out);
-    const next = paths.length === 0 || options.quiet === true ? [] : [stepAfter(paths)];
+    const next = paths.length === 0 || options.quiet === true ? [] : [stepAfter(paths, withPerpetual)];
     return {
       json: answers.length === 1 ? answers[0].json : answers.map(({ json }) => json),
       text: [...answers.map(({ text }) => text), ...next].join("\n"),
@@ -160,14 +161,16 @@ function makeFolder(path: string): void {
   }
 }
 
-/** Backtests the strategy or swarm of the current folder that was changed last. */
-function stepAfter(paths: readonly string[]): string {
+/** Backtests the strategy or swarm of the current folder that was changed last, among those that suit the download. */
+function stepAfter(paths: readonly string[], hasPair: boolean): string {
+  const suits = (source: string): boolean =>
+    DEFINES_STRATEGY.test(source) && !READS_BOOKS.test(source) && (hasPair || !source.includes(".hedge("));
   const [strategy] = readdirSync(".", { withFileTypes: true })
     .filter((entry) => entry.isFile() && (isStrategyFile(entry.name) || isSwarmFile(entry.name)))
     .map(({ name }) => ({ name, stats: statSync(name), isSwarm: isSwarmFile(name) }))
     .filter(
       ({ name, stats, isSwarm }) =>
-        isSwarm || (stats.size < BytesMax.note && DEFINES_STRATEGY.test(boundedFile(name, BytesMax.note).toString())),
+        isSwarm || (stats.size < BytesMax.note && suits(boundedFile(name, BytesMax.note).toString())),
     )
     .toSorted((a, b) => b.stats.mtimeMs - a.stats.mtimeMs || Number(b.isSwarm) - Number(a.isSwarm));
   return nextStep(

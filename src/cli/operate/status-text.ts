@@ -156,7 +156,13 @@ function sessionText({ venue, isUp }: DeskStatus["sessions"][number], blocks: re
 function tradingText(kills: readonly KillProgress[], blocks: readonly Block[]): string {
   const isHeldBack = blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery");
   if (kills.length === 0) return isHeldBack ? styled("yellow", "held back") : styled("green", "trading");
+  if (isPaused(kills)) return styled("yellow", "PAUSED");
   return styled("red", kills.some(({ scope }) => scope === "portfolio") ? "STOPPED" : "partly stopped");
+}
+
+/** Whether the whole desk may only reduce, and nothing more is stopped. */
+export function isPaused(kills: readonly KillProgress[]): boolean {
+  return kills.length > 0 && kills.every(({ scope, grade }) => scope === "portfolio" && grade === "reduceOnly");
 }
 
 function unknownText(ids: readonly string[]): string {

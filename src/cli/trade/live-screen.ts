@@ -1,6 +1,6 @@
 import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
 import type { PaperDesk, Quiet } from "../../live/paper/paper-trading.ts";
-import { statusText } from "../operate/status-text.ts";
+import { isPaused, statusText } from "../operate/status-text.ts";
 import { styled } from "../shell/terminal.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { marketName } from "../../agents/market-name.ts";
@@ -107,7 +107,7 @@ export class LiveScreen {
 }
 
 function stoppageText({ kills, blocks }: DeskStatus): string {
-  if (kills.length > 0) return ", STOPPED";
+  if (kills.length > 0) return isPaused(kills) ? ", PAUSED" : ", STOPPED";
   const block = blocks.find(({ waitsFor }) => waitsFor === "person");
   return block === undefined ? "" : `, HELD BACK (${block.name})`;
 }
