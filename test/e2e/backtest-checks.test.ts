@@ -57,7 +57,9 @@ function severitiesOf(json: string): Record<string, string> {
 test("a pipe gets the figures and the ended checks at once, and Ctrl-C keeps them with a run that replays", async () => {
   const { output, ctrlC } = start(stuckAt(11), "--luck", "19");
   await expect.poll(() => output.stderr).toContain(STUCK);
-  await expect.poll(() => output.stdout).toMatch(/Net return.*passed +The look-ahead check.*passed +The warm-up check/s);
+  await expect
+    .poll(() => output.stdout)
+    .toMatch(/Net return.*passed +The look-ahead check.*passed +The warm-up check/s);
   const { stdout, stderr, code } = await ctrlC();
   expect(stdout).toMatch(/not checked +The delay check did not.*not checked +The luck check did not.*\nReport: /s);
   const lines = stdout.split("\n").filter((line) => line !== "");
