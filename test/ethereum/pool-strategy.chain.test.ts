@@ -2,7 +2,10 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { requestDesk } from "../../src/live/control/control-socket.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { AnvilStage } from "../positions/pools/anvil-stage.ts";
 
@@ -41,13 +44,15 @@ test("it enters and leaves on paper, and its session replays", async () => {
   const file = place.write("pool.yaml", stage.bench.rig.scenario.replace("agent.ts", DIP));
   const paper = place.start("paper", file, "--desk", "desk");
   await paper.waitForLog("epoch 1");
-  await dipAndRecover(
-    (move) => sleep(1_000).then(() => stage.block(move)),
-    async () => {
-      const { positions } = await place.json("status", "--desk", "desk");
-      return (positions as { lots: number }[])[0].lots / 1e4;
-    },
-  );
+  const held = async (): Promise<number> => {
+    // `tradeswarm status` would give a busy machine only a second.
+    const answer = await requestDesk(new DeskFolder(place.file("desk")), { ask: "status" }, { patienceMs: 9_000 });
+    if (typeof answer === "string" || "problem" in answer) throw new Error(`no status: ${JSON.stringify(answer)}`);
+    return answer.status.positions[0].lots / 1e4;
+  };
+  // A desk logs its epoch a moment before it opens its socket.
+  await eventually(held);
+  await dipAndRecover((move) => sleep(1_000).then(() => stage.block(move)), held);
   paper.child.kill("SIGINT");
   expect((await paper.ended).code).toBe(130);
   expect((await stage.look()).held).toBe(0);
