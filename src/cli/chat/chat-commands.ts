@@ -13,7 +13,7 @@ import { SILENT } from "./desk-remote.ts";
 import type { TypedCommand } from "./read-command.ts";
 import { readCommand } from "./read-command.ts";
 
-/** A command that took longer to arrive was meant for another market. */
+/** A command that took longer to arrive is ignored, since prices and positions have moved on. */
 const AGE_MS_MAX = 60_000;
 const CONFIRM_MS_MAX = 60_000;
 const STRANGER_LOG_MS = 3_600_000;
@@ -46,7 +46,7 @@ interface Proposal {
 export class ChatCommands {
   readonly #options: ChatCommandsOptions;
   #proposal: Proposal | undefined;
-  /** Telegram dates a message to the second. */
+  /** The previous command, to recognise a repeat. Telegram dates a message to the second. */
   #last: { readonly text: string; readonly sentMs: number } | undefined;
   #strangerLoggedMs = -Infinity;
 
@@ -65,7 +65,7 @@ export class ChatCommands {
       if (!isOld && (message.isPrivate || command.name === "help")) reply([introTo(command), ...HELP]);
       return;
     }
-    // The desk's last start has ended before it could tell Telegram that it had read this.
+    // An earlier start of the desk has handled this command, but ended before it could confirm that to Telegram.
     if (message.isBacklog && journal.hasHeard(message)) return;
 
     const text = [`/${command.name}`, ...command.words].join(" ");

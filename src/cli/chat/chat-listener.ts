@@ -45,7 +45,7 @@ export class ChatListener implements Disposable {
   }
 }
 
-/** What a start says about them. */
+/** The line of a desk's terms that says who may send commands, if anybody may. */
 export function listenerTerms({ monitor: { telegramUser } }: DeskSpec): string[] {
   return telegramUser === undefined
     ? []

@@ -3,9 +3,9 @@ import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { holdingText } from "../../live/desk/holdings-status.ts";
-import { percentText, signed } from "../../runs/performance/figure-text.ts";
-import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
+import { moneyText, percentText, signed } from "../../runs/performance/figure-text.ts";
 import { memberStateText } from "../../runs/summary/swarm-summary.ts";
+import { isHeldBack } from "../operate/status-text.ts";
 
 /** Of each kind of line. A phone shows no more, and Telegram takes a second for each 4,096 characters. */
 const LINES_MAX = 20;
@@ -20,10 +20,12 @@ export function chatStatus(status: DeskStatus, desk: string): string[] {
     ({ alert, endedNs, isFading }) => endedNs === null && isFading !== true && alert !== "killEngaged",
   );
   return [
-    `${stateText(status)}; P&L ${moneyText(profit)} ${asset}; ${counts}`,
+    `${stateText(status)}; P&L ${moneyText(Number(profit))} ${asset}; ${counts}`,
     ...positionLines(positions, status),
     ...firstOf(positions.length === 0 ? [] : hedges.map((hedge) => hedgeStatusText(hedge))),
-    ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(each.profit)}; ${memberStateText(each.state)}`)),
+    ...firstOf(
+      members.map((each) => `${each.name}: P&L ${moneyText(Number(each.profit))}; ${memberStateText(each.state)}`),
+    ),
     ...firstOf(blocks.map((block) => blockText(block, desk))),
     ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
   ];
@@ -61,12 +63,7 @@ function stateText({ kills, blocks }: DeskStatus): string {
   if (grades.has("halt")) return "halted";
   if (grades.has("reduceOnly")) return "paused";
   if (kills.length > 0) return "partly stopped";
-  return blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery") ? "held back" : "trading";
-}
-
-function moneyText(decimal: string): string {
-  const amount = Number(decimal);
-  return grouped(amount.toFixed(decimalsToShow(amount)));
+  return isHeldBack(blocks) ? "held back" : "trading";
 }
 
 function firstOf(lines: readonly string[]): string[] {

@@ -154,10 +154,14 @@ function sessionText({ venue, isUp }: DeskStatus["sessions"][number], blocks: re
 }
 
 function tradingText(kills: readonly KillProgress[], blocks: readonly Block[]): string {
-  const isHeldBack = blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery");
-  if (kills.length === 0) return isHeldBack ? styled("yellow", "held back") : styled("green", "trading");
+  if (kills.length === 0) return isHeldBack(blocks) ? styled("yellow", "held back") : styled("green", "trading");
   if (isPaused(kills)) return styled("yellow", "PAUSED");
   return styled("red", kills.some(({ scope }) => scope === "portfolio") ? "STOPPED" : "partly stopped");
+}
+
+/** Whether orders wait for a person or for a fault to pass. */
+export function isHeldBack(blocks: readonly Block[]): boolean {
+  return blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery");
 }
 
 /** Whether the whole desk may only reduce, and nothing more is stopped. */
