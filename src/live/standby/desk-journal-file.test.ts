@@ -136,10 +136,10 @@ test("a leader that is busy with its start still beats for a while, so only one 
   using database = new DatabaseSync(path());
   const beats = (): number => leaderOf(database).beat;
   leader.lead();
-  const first = beats();
   const untilMs = performance.now() + patience.timeout;
-  blockUntil(() => beats() > first + 10 || performance.now() > untilMs);
-  expect(beats()).toBeGreaterThan(first + 10);
+  // The lead's own beat and all 40 of a start: a slow disk can make the lease look vacant between two of them.
+  blockUntil(() => beats() >= 41 || performance.now() > untilMs);
+  expect(beats()).toBeGreaterThanOrEqual(41);
   blockUntil(() => standby.isVacant || performance.now() > untilMs);
   expect(standby.isVacant).toBe(true);
 });
