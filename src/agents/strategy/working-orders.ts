@@ -92,7 +92,7 @@ export class WorkingOrders {
   readonly byId = new Map<number, OwnOrder>();
   /** The reduce-only market orders. */
   readonly sales = new Set<OwnOrder>();
-  readonly #byMarket = new Map<Market, OwnOrder[]>();
+  readonly #byMarket = new Map<Market, Set<OwnOrder>>();
 
   add(id: number, market: Market, order: NewOrder | SizedOrder): OwnOrder {
     const leavesLots = "qtyLots" in order ? order.qtyLots : 0;
@@ -105,21 +105,20 @@ export class WorkingOrders {
     this.byId.set(own.id, own);
     if (own.order.reduceOnly === true && own.order.orderType === "market") this.sales.add(own);
     const others = this.#byMarket.get(own.market);
-    if (others === undefined) this.#byMarket.set(own.market, [own]);
-    else if (!others.includes(own)) others.push(own);
+    if (others === undefined) this.#byMarket.set(own.market, new Set([own]));
+    else others.add(own);
   }
 
   drop(own: OwnOrder): void {
     this.byId.delete(own.id);
     this.sales.delete(own);
-    const all = this.#byMarket.get(own.market);
-    if (all?.at(-1) === own) all.pop();
-    else if (all?.includes(own) === true) all.splice(all.indexOf(own), 1);
+    this.#byMarket.get(own.market)?.delete(own);
   }
 
   /** Oldest first. */
   in(market: Market): OwnOrder[] {
-    return this.#byMarket.get(market)?.slice() ?? [];
+    const all = this.#byMarket.get(market);
+    return all === undefined || all.size === 0 ? [] : [...all];
   }
 
   /** @returns the report, with its order's tag if that has one */
