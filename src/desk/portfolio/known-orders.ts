@@ -3,7 +3,7 @@ import type { Lots, Nanos } from "../../core/units.ts";
 import type { ExpectedOrder, KnownOrderState } from "../model/entries/portfolio-entry.ts";
 
 /** Orders that fills may still come for. */
-export const KNOWN_ORDERS_MAX = 1_000_000;
+const KNOWN_ORDERS_MAX = 1_000_000;
 
 /** An order's fills. */
 export interface KnownOrder {
@@ -24,13 +24,17 @@ export interface KnownOrder {
 export class KnownOrders {
   readonly #orders = new Map<string, KnownOrder>();
 
+  get capacity(): number {
+    return KNOWN_ORDERS_MAX;
+  }
+
   /** Whether a new order may be registered. The last twentieth is kept for exits, second attempts and strays. */
   get hasRoom(): boolean {
-    return this.#orders.size < 0.95 * KNOWN_ORDERS_MAX;
+    return this.#orders.size < 0.95 * this.capacity;
   }
 
   get isNearlyFull(): boolean {
-    return this.#orders.size >= 0.9 * KNOWN_ORDERS_MAX;
+    return this.#orders.size >= 0.9 * this.capacity;
   }
 
   /** The agent of each registered order. */
@@ -42,7 +46,7 @@ export class KnownOrders {
   expect(expected: ExpectedOrder): void {
     const known = this.#orders.get(expected.clientOrderId);
     if (known === undefined) {
-      assert(this.#orders.size < KNOWN_ORDERS_MAX, "orders are forgotten when they are done and reconciled");
+      assert(this.#orders.size < this.capacity, "orders are forgotten when they are done and reconciled");
       this.#orders.set(expected.clientOrderId, { expected, fillIds: undefined, filledLots: 0 });
       return;
     }
@@ -71,7 +75,7 @@ export class KnownOrders {
   of(clientOrderId: string): KnownOrder {
     let known = this.#orders.get(clientOrderId);
     if (known === undefined) {
-      assert(this.#orders.size < KNOWN_ORDERS_MAX, "orders are forgotten when they are done and reconciled");
+      assert(this.#orders.size < this.capacity, "orders are forgotten when they are done and reconciled");
       known = { expected: undefined, fillIds: undefined, filledLots: 0 };
       this.#orders.set(clientOrderId, known);
     }

@@ -4,7 +4,6 @@ import type { ParentOrders } from "../../desk/execution/algorithms/parent-orders
 import { CONTINGENT_ORDERS_MAX } from "../../desk/contingent/contingent-orders.ts";
 import { PARENT_ORDERS_MAX } from "../../desk/execution/algorithms/parent-orders.ts";
 import { OUTBOX_MESSAGES_MAX } from "../../desk/execution/outbox.ts";
-import { KNOWN_ORDERS_MAX } from "../../desk/portfolio/known-orders.ts";
 import { WORKING_ORDERS_MAX } from "../../desk/risk/reservations.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
@@ -36,7 +35,7 @@ export function sharedTables(path: OrderPath, contingent: ContingentOrders, pare
     },
     {
       holds: `recent orders at ${name}`,
-      entriesMax: KNOWN_ORDERS_MAX,
+      entriesMax: portfolio.orders[venue].capacity,
       // Its entries outlast their agent, so the others need what room is left.
       isFull: () => portfolio.orders[venue].isNearlyFull,
       owners: () => portfolio.orders[venue].owners,
