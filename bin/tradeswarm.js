@@ -53,9 +53,10 @@ function runsSources() {
   const src = fileURLToPath(new URL("../src/", import.meta.url));
   if (!existsSync(`${src}cli/launch.ts`)) return false;
   if (/^(?:bench|soak)$/.test(process.argv[2]) || process.getBuiltinModule("node:inspector").url()) return true;
-  // Looking at every source is not free, and a supervisor has done so for its child.
+  // Looking at every source is not free. A supervisor has done so for its child, and CI never edits the folder that it names.
+  const checked = process.env["TRADESWARM_BUNDLE_CHECKED"];
   const isSupervised = process.env["TRADESWARM_CULPRITS"] !== undefined;
-  if (isSupervised && process.env["TRADESWARM_BUNDLE_CHECKED"] === String(process.ppid)) return false;
+  if (checked === src || (isSupervised && checked === String(process.ppid))) return false;
   if (differsFromBundle(src)) return true;
   process.env["TRADESWARM_BUNDLE_CHECKED"] = String(process.pid);
   return false;

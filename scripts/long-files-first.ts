@@ -5,6 +5,9 @@ import { BaseSequencer } from "vitest/node";
 const LONG =
   /\/(test\/(e2e|modes|scenarios|recordings|simulation)|src\/lab\/studies)\/|\/(forge|wallet-commands)\.chain\./;
 
+/** Each sandbox of these sets off a full garbage collection, which takes longer the more files a worker has loaded. */
+const FIRST = /\/test\/research\//;
+
 /**
  * Begins with the long test files, so that no core is left with one of them when the others are done. The test runner
  * does so by itself where it remembers the times of an earlier run; on a clean checkout it goes by the files' sizes.
@@ -12,6 +15,11 @@ const LONG =
 export class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    return [true, false].flatMap((isLong) => sorted.filter(({ moduleId }) => LONG.test(moduleId) === isLong));
+    return sorted.toSorted((a, b) => rankOf(a) - rankOf(b));
   }
+}
+
+function rankOf({ moduleId }: TestSpecification): number {
+  if (FIRST.test(moduleId)) return 0;
+  return LONG.test(moduleId) ? 1 : 2;
 }

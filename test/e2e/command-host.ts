@@ -1,14 +1,12 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
 import { enableCompileCache } from "node:module";
 
 import type * as Program from "../../src/cli/main.ts";
+import { isBundleFresh } from "../fresh-bundle.ts";
 import type { CommandLine } from "./warm-program.ts";
 
 // The program, started once for many command lines: `warm-program.ts` sends them, one at a time.
 
-const SOURCES = new URL("../../src/", import.meta.url);
 const BUNDLE = new URL("../../dist/cli/main.js", import.meta.url);
-const STAMPS = new URL("../../dist/sources.json", import.meta.url);
 
 enableCompileCache();
 const entry = isBundleFresh() ? BUNDLE : new URL("../../src/cli/main.ts", import.meta.url);
@@ -31,13 +29,3 @@ process.on("message", ({ args, cwd, env, mark }: CommandLine) => {
 
 // A command that is still running, or a socket that one has left open, must not outlive the tests.
 process.on("disconnect", () => process.exit());
-
-/** The rule of bin/tradeswarm.js. Each thread of a command loads the program anew, and the bundle loads much faster. */
-function isBundleFresh(): boolean {
-  if (!existsSync(BUNDLE) || !existsSync(STAMPS)) return false;
-  const stamps = JSON.parse(readFileSync(STAMPS, "utf8")) as [path: string, size: number, mtimeMs: number][];
-  return stamps.every(([path, size, mtimeMs]) => {
-    const stats = statSync(new URL(path, SOURCES), { throwIfNoEntry: false });
-    return stats?.size === size && stats.mtimeMs === mtimeMs;
-  });
-}

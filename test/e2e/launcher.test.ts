@@ -1,5 +1,15 @@
 import { spawn, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -66,6 +76,12 @@ test("a checkout runs its bundle until a source changes, but never under a debug
   };
   expect(supervisedBy(process.pid), "a child takes its supervisor's word").toBe(42);
   expect(supervisedBy(process.ppid), "but not another process's").toBe(0);
+  const vouchedFor = (folder: string) => {
+    const env = { ...process.env, TRADESWARM_BUNDLE_CHECKED: join(realpathSync(folder), "src/") };
+    return spawnSync(process.execPath, [LAUNCHER, "exit", "0"], { cwd: checkout, env }).status;
+  };
+  expect(vouchedFor(checkout), "CI vouches for its own checkout").toBe(42);
+  expect(vouchedFor("."), "but not for a copy").toBe(0);
   rmSync(edited);
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
 });

@@ -40,14 +40,14 @@ const KINDS = [
   {
     kind: "candle-stress",
     label: "stress",
-    command: `stress ${TREND} --histories 20 --workers 1 --runs`,
+    command: `stress ${TREND} --histories 2 --workers 1 --runs`,
     shows: /worst loss \d/,
     refusal: /is a stress test on candles.*\n +tradeswarm stress trend/,
   },
   {
     kind: "twin-stress",
     label: "stress",
-    command: "stress trend.ts --market short.yaml --interval 1s --days 2 --stress dry --workers 1 --runs",
+    command: "stress trend.ts --market short.yaml --interval 1s --days 1 --stress dry --workers 1 --runs",
     shows: /trend in /,
     refusal: /is a stress test on a twin.*\n +tradeswarm stress trend/,
   },

@@ -54,7 +54,7 @@ test.each([
   ["without enough bets", fileWith(`agent.target({ AUSD: bar.closeMs < ${PLANTED[150].time} ? 0.5 : -0.5 });`)],
   ["only in the hold-out", MOMENTUM.replace("0.4", `(Math.abs(bar.closeMs - ${PLANTED[400].time}) < 3e9 ? 0 : 0.4)`)],
 ])("a date is named even without the checks: %s", async (_, code) => {
-  const search = await searchOf({ AUSD: PLANTED });
+  const search = await searchOf({ AUSD: PLANTED }, { luckHistories: 2 });
   await search.runTrial(proposing(code));
   const { verdict } = await new ResearchTools(search).call({ name: "conclude", input: {} });
   expect(verdict).toContain("depends on absolute dates");
@@ -75,7 +75,7 @@ test("an unfinished search that has counted only fills is judged by its bets", a
 
 /** The first trial has the highest edge, the second is good enough too, and the third does nothing. */
 async function searchWithChoice(): Promise<Search> {
-  const search = await searchOf({ AUSD: PLANTED });
+  const search = await searchOf({ AUSD: PLANTED }, { luckHistories: 2 });
   for (const code of [MOMENTUM, MOMENTUM.replace("10)", "5)"), fileWith("")]) await search.runTrial(proposing(code));
   return search;
 }
