@@ -20,6 +20,8 @@ if (existsSync(compiler)) {
   process.exitCode = spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1;
   const { bundleProgram } = await import("./bundle-program.ts");
   await bundleProgram(root);
+  // Under any other value that the shell may have, the dashboard is built for debugging, with this machine's paths in it.
+  process.env["NODE_ENV"] = "production";
   const { build } = await import("vite");
   await build({ configFile: join(root, "vite.config.ts") });
 } else if (!isInstalling) {
