@@ -2,8 +2,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
 import { deskWithTerms } from "../trade/desk-terms.ts";
@@ -75,6 +76,20 @@ test("a flatten takes only its owner's code, in time, and none that a later comm
 
   expect(await say(await propose(), { atMs: 60_000 })).toMatch(/NOT HALTED: .*venues.json is missing/);
   expect(grades()).toEqual(["flatten"]);
+});
+
+test("a flatten's question also names what no strategy owns", async () => {
+  const { say } = openGroup();
+  const market = { venue: "LOCAL", symbol: "ETHUSDT", bid: "3000", ask: "3001" };
+  const own = { ...market, agent: "dip", qty: "0.5", entryPrice: "2900", stopPrices: [], targetPrices: [] };
+  const holding = (...holdings: object[]): unknown =>
+    vi
+      .spyOn(DeskRemote.prototype, "status")
+      .mockResolvedValue({ positions: [market], holdings } as unknown as DeskStatus);
+  holding(own);
+  expect(await say("/flatten")).toMatch(/dip holds 0.5 ETHUSDT.* before fees$/);
+  holding(own, { ...own, agent: "house", qty: "-0.2" });
+  expect(await say("/flatten", { atMs: 2_000 })).toMatch(/dip holds 0.5[^]*closed too.*\n-0.2 ETHUSDT at LOCAL$/);
 });
 
 test("two desks of a scenario cannot both take commands", () => {

@@ -6,7 +6,7 @@ import { chatTime } from "../../live/alerts/alert-message.ts";
 import type { TelegramMessage } from "../../live/alerts/telegram-reader.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
-import { chatStatus, positionLines, positionsOf } from "./chat-status.ts";
+import { chatStatus, flattenLines, positionLines, positionsOf } from "./chat-status.ts";
 import type { CommandJournal } from "./command-journal.ts";
 import type { DeskRemote } from "./desk-remote.ts";
 import { SILENT } from "./desk-remote.ts";
@@ -120,7 +120,7 @@ export class ChatCommands {
     const confirmation = this.#propose(() => this.#options.desk.flatten(), nowMs);
     const question = `To cancel all orders, close all positions at the market and stop trading, ${confirmation}`;
     if (status === undefined) return [question, `${SILENT} The flatten would go straight to its venues.`];
-    return [question, ...positionLines(positionsOf(status), status)];
+    return [question, ...flattenLines(status)];
   }
 
   /** @returns how to confirm it */

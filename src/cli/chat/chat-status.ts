@@ -36,6 +36,18 @@ export function positionsOf({ holdings }: DeskStatus): HoldingStatus[] {
   return holdings.filter(({ agent }) => agent !== "house");
 }
 
+/** What a flatten would close. The status does not tell coins from contracts, so the house's holdings are all listed. */
+export function flattenLines(status: DeskStatus): string[] {
+  const lines = positionLines(positionsOf(status), status);
+  const ofHouse = status.holdings.filter(({ agent }) => agent === "house");
+  if (ofHouse.length === 0) return lines;
+  return [
+    ...lines,
+    "No strategy owns the following. Contracts among them are closed too, and coins on a real spot account stay:",
+    ...firstOf(ofHouse.map(({ qty, symbol, venue }) => `${qty} ${symbol} at ${venue}`)),
+  ];
+}
+
 /** Each with its exits and the price at which it could be closed. */
 export function positionLines(positions: readonly HoldingStatus[], status: DeskStatus): string[] {
   const lines = positions.map((position) => {
