@@ -5,7 +5,7 @@ import { BaseSequencer } from "vitest/node";
 const LONG =
   /\/(test\/(e2e|modes|scenarios|recordings|simulation)|src\/lab\/studies)\/|\/(forge|wallet-commands)\.chain\./;
 
-/** Each sandbox of these sets off a full garbage collection, which takes longer the more files a worker has loaded. */
+/** These took twice as long in a worker that had run many other files. */
 const FIRST = /\/test\/research\//;
 
 /**
