@@ -1,6 +1,6 @@
 // The shipped strategies as a user runs them. examples.test.ts does the same on given prices, where nothing may differ.
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { afterAll, test, vi } from "vitest";
+import { afterAll, test } from "vitest";
 import type { BarComparison } from "../../src/backtest/parity/compare-on-bars.ts";
 import type { Parity } from "../../src/backtest/parity/parity.ts";
 import type { FillRow } from "../../src/runs/summary/session-results.ts";
@@ -10,10 +10,7 @@ import { ROOT, Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
 const exchange = await TestExchange.start({ limits: 20, edit: (text) => text.replace("warmUp: 20s", "warmUp: 6m") });
-afterAll(async () => {
-  vi.unstubAllEnvs();
-  await exchange.close();
-});
+afterAll(() => exchange.close());
 
 /** The price can wander away from a grid for good. Another trader then takes the book up to its oldest order in Bitcoin. */
 async function tradeWith(owner: TestAccount, trader: TestAccount): Promise<void> {
@@ -42,7 +39,8 @@ test.concurrent.for([
       const timer = setInterval(() => void tradeWith(account, exchange.account(`trader${++traders}`)), 20_000);
       onTestFinished(() => clearInterval(timer));
     }
-    vi.stubEnv(`${keys}_API_KEY`, apiKey).stubEnv(`${keys}_API_SECRET`, secret);
+    place.env[`${keys}_API_KEY`] = apiKey;
+    place.env[`${keys}_API_SECRET`] = secret;
     const scenario = place.write(
       `${name}.yaml`,
       `version: 1
@@ -61,11 +59,13 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
         .slice(0, -1)
         .map((line) => JSON.parse(line) as FillRow);
     const first = place.start(...live);
+    await first.waitForLog("alpha trades, epoch 1");
     // The tape is written each second.
     await eventually(() => expect(fills().length > 0 ? Date.now() - statSync(path).mtimeMs : 0).toBeGreaterThan(1_200));
     first.child.kill("SIGKILL");
     await first.ended;
     const second = place.start(...live);
+    await second.waitForLog("alpha trades, epoch 2");
     await eventually(() => expect(fills().at(-1)?.epoch).toBe(2));
     second.child.kill("SIGINT");
     expect((await second.ended).stderr).not.toMatch(/agentFailed|too little history/);

@@ -78,6 +78,18 @@ test("no test is tried again, by its options, the configuration or a flag", () =
   expect(paths.flatMap((path) => findMark(mark, path, readText(path)))).toEqual([]);
 });
 
+// The runner undoes these whenever another test begins, which may be in the middle of this one.
+test("no concurrent test stubs a variable or spies", () => {
+  const found = sourceFiles().flatMap(({ path, withoutLiterals }) =>
+    withoutLiterals
+      .split(/^(?=[a-z])/m)
+      .filter((statement) => /^\w+\.concurrent\b/.test(statement))
+      .flatMap((statement) => statement.match(/\bvi\.(?:stubEnv|spyOn)\b/g) ?? [])
+      .map((call) => `${path} ${call}`),
+  );
+  expect(found).toEqual([]);
+});
+
 test("no code is untyped", () => {
   const mark = { name: "any", pattern: UNTYPED };
   expect(sourceFiles().flatMap(({ path, withoutLiterals }) => findMark(mark, path, withoutLiterals))).toEqual([]);
