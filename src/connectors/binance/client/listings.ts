@@ -29,14 +29,8 @@ export async function readListings(
   market: BinanceMarket,
   symbols: readonly string[],
 ): Promise<Listing[]> {
-  const request = market === "spot" ? { query: { symbols: JSON.stringify(symbols) }, weight: 20 } : { weight: 1 };
-  const info =
-    market === "spot" && symbols.length > SYMBOLS_AT_ONCE
-      ? undefined
-      : await rest.send(
-          { ...request, path: "exchangeInfo", security: "none", absentCodes: [NO_SUCH_SYMBOL] },
-          exchangeInfoAnswer.optional(),
-        );
+  const areTooMany = market === "spot" && symbols.length > SYMBOLS_AT_ONCE;
+  const info = areTooMany ? undefined : await readExchangeInfo(rest, market, symbols);
   if (info !== undefined) {
     rest.budget.setLimits(info.rateLimits);
     return info.symbols.filter(({ symbol }) => symbols.includes(symbol)).map((row) => listingOf(row, market));
@@ -45,6 +39,21 @@ export async function readListings(
   // Spot refuses the whole list for one unknown symbol, and does not say which.
   const halves = [symbols.slice(0, symbols.length >> 1), symbols.slice(symbols.length >> 1)];
   return (await Promise.all(halves.map((half) => readListings(rest, market, half)))).flat();
+}
+
+/** @returns undefined if spot does not know one of the symbols */
+function readExchangeInfo(
+  rest: BinanceRest,
+  market: BinanceMarket,
+  symbols: readonly string[],
+): Promise<z.infer<typeof exchangeInfoAnswer> | undefined> {
+  const request = market === "spot" ? { query: { symbols: JSON.stringify(symbols) }, weight: 20 } : { weight: 1 };
+  const kind = rest.budget.hasAskedForLimits ? "read" : "limits";
+  rest.budget.hasAskedForLimits = true;
+  return rest.send(
+    { ...request, kind, path: "exchangeInfo", security: "none", absentCodes: [NO_SUCH_SYMBOL] },
+    exchangeInfoAnswer.optional(),
+  );
 }
 
 /** A stop's limit, at most halfway to the edge of the band; undefined if it goes to the market. */

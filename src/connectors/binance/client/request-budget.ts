@@ -4,8 +4,11 @@ import type { RateLimit } from "../../../desk/execution/send-budget.ts";
 import { readRetryAfterMs } from "../../../store/retry-after.ts";
 import type { PlainAnswer } from "./lean-requests.ts";
 
-/** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
-const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8, history: 0.6 } as const;
+/**
+ * The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones.
+ * The first request for the limits has no bound, because the limit that would refuse it is only assumed.
+ */
+const SHARES = { limits: Infinity, cancel: 1, exit: 0.95, read: 0.9, order: 0.8, history: 0.6 } as const;
 /** The same for the count of orders, of which the rest is kept for exits. */
 const ORDERS_SHARE = 0.9;
 const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: DAY_MS } as const;
@@ -37,6 +40,8 @@ interface Counter {
 export class RequestBudget {
   /** Whether the clock has been set. */
   hasClock = false;
+  /** Whether the one request of the kind `limits` has been made. */
+  hasAskedForLimits = false;
   readonly #steadyMs: () => number;
   #offsetMs: number;
   #counters: readonly Counter[] = [];

@@ -18,13 +18,13 @@ const ORDER = {
   cancelsOwn: false,
 } as const;
 
-async function answering(answer: (url: URL) => readonly [status: number, body: unknown]) {
+async function answering(answer: (url: URL) => readonly [status: number, body: unknown], usedWeight = 0) {
   const urls: URL[] = [];
   const server = createServer((request, response) => {
     urls.push(new URL(request.url ?? "", "http://127.0.0.1"));
     const [status, body] = answer(urls[urls.length - 1]);
     response
-      .writeHead(status, { "retry-after": "60", connection: "close" })
+      .writeHead(status, { "retry-after": "60", connection: "close", "x-mbx-used-weight-1m": usedWeight })
       .end(typeof body === "string" ? body : JSON.stringify(body));
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -89,6 +89,33 @@ test("requests carry the exchange's time", async () => {
   await connector.synchronize();
   await connector.openOrders("BTCUSDT");
   expect(urls[1].searchParams.get("timestamp")).toMatch(/^1000000\d{6}$/);
+});
+
+/** An exchange with this limit, of which other clients have used 7,000. That is more than Binance's own. */
+async function sharedExchange(limit: number) {
+  const rateLimits = [{ rateLimitType: "REQUEST_WEIGHT", interval: "MINUTE", intervalNum: 1, limit }];
+  // The middle of a minute, so that all requests fall into one window.
+  const answers = { time: { serverTime: 6e11 + 20_000 }, exchangeInfo: { rateLimits, symbols: [] }, openOrders: [] };
+  const nameOf = ({ pathname }: URL) => pathname.split("/").at(-1) as keyof typeof answers;
+  const { connector, urls } = await answering((url) => [200, answers[nameOf(url)]], 7_000);
+  // The first answer sets the clock, and the second counts in that clock's window.
+  await connector.synchronize();
+  await connector.synchronize();
+  return { connector, asked: () => urls.map((url) => nameOf(url)).filter((name) => name !== "time") };
+}
+
+test("an assumed limit does not hold up a start at an exchange that allows more", async () => {
+  const { connector, asked } = await sharedExchange(120_000);
+  await connector.filters?.();
+  await connector.openOrders("BTCUSDT");
+  expect(asked()).toEqual(["exchangeInfo", "openOrders"]);
+});
+
+test("an exchange whose limit is used up is asked for it only once", async () => {
+  const { connector, asked } = await sharedExchange(7_100);
+  await connector.filters?.();
+  await expect(connector.filters?.()).rejects.toMatchObject({ outcome: "limited" });
+  expect(asked()).toEqual(["exchangeInfo"]);
 });
 
 test("fills are read page by page, and long order ids keep their digits", async () => {
