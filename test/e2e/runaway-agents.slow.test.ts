@@ -5,11 +5,21 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 
 import type { Summary } from "../../src/runs/summary/summary.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 
 /** The test runner cannot end a test that waits synchronously. */
 const HANG_MS = 600_000;
+
+/** Filling a book of the real size, and replaying that, takes minutes. */
+const BOOK = extent({
+  suite: {
+    flags: [`--import=${import.meta.resolve("./small-book.js")}`],
+    reason: /its 5242\d\d orders left no room in the book/,
+  },
+  soak: { flags: ["--max-old-space-size=4096"], reason: /its 4194\d{3} orders left no room in the book/ },
+});
 
 const onTimer = (body: string): string =>
   `export default () => ({ kept: [], onStart(agent) { agent.setTimer(1e9); }, onTimer(agent) { ${body} } });`;
@@ -27,7 +37,7 @@ test.each([
       for (let order = 0; order < 90; order++) agent.submit(market, { side: "buy", qtyLots: 1, priceTicks: 1 });
       agent.setTimer(1e6);
     } });`,
-    "left no room in the book",
+    BOOK.reason,
     1,
   ],
   ["loops during Ctrl-C", onTimer(`${shell("kill -INT $0")} for (;;);`), "did not return", 130],
@@ -44,18 +54,18 @@ test.each([
     1,
   ],
   ["hangs in a regular expression", onTimer("/(a+)+$/.test('a'.repeat(60) + '!');"), "did not return", 1],
-])("an agent that %s is set aside, and the run replays", (_, source, reason, exitCode) => {
+])("an agent that %s is set aside, and the run replays", (deed, source, reason, exitCode) => {
   using folder = new RunsFolder();
   const scenario = scenarioText({ population: FEW, duration: "1m", agents: ["{ file: bad.mjs, name: bad }"] });
   writeFileSync(join(folder.path, "bad.mjs"), source);
   writeFileSync(join(folder.path, "s.yaml"), scenario);
-  // A full book needs more.
-  const program = [`--max-old-space-size=${reason.includes("book") ? 4096 : 768}`, resolve("bin/tradeswarm.js")];
+  const flags = deed === "fills the book" ? BOOK.flags : ["--max-old-space-size=768"];
+  const program = [...flags, resolve("bin/tradeswarm.js")];
   const options = { cwd: folder.path, encoding: "utf8", timeout: HANG_MS, killSignal: "SIGKILL" } as const;
 
   const run = spawnSync(process.execPath, [...program, "run", "s.yaml", "--json"], options);
   expect(run.status).toBe(exitCode);
-  expect((JSON.parse(run.stdout) as Summary).setAside?.[0].reason).toContain(reason);
+  expect((JSON.parse(run.stdout) as Summary).setAside?.[0].reason).toMatch(reason);
   expect(spawnSync(process.execPath, [...program, "replay", "runs/latest"], options).stdout).toMatch(/^equal/);
 });
 
