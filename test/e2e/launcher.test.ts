@@ -70,18 +70,16 @@ test("a checkout runs its bundle until a source changes, but never under a debug
   expect(runsBundle(LAUNCHER, "bench")).toBe(false);
   utimesSync(edited, 1, 1);
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
-  const supervisedBy = (pid: number) => {
-    const env = { ...process.env, TRADESWARM_CULPRITS: "[]", TRADESWARM_BUNDLE_CHECKED: String(pid) };
+  const exitWith = (variables: NodeJS.ProcessEnv) => {
+    const env = { ...process.env, ...variables };
     return spawnSync(process.execPath, [LAUNCHER, "exit", "0"], { cwd: checkout, env }).status;
   };
-  expect(supervisedBy(process.pid), "a child takes its supervisor's word").toBe(42);
-  expect(supervisedBy(process.ppid), "but not another process's").toBe(0);
-  const vouchedFor = (folder: string) => {
-    const env = { ...process.env, TRADESWARM_BUNDLE_CHECKED: join(realpathSync(folder), "src/") };
-    return spawnSync(process.execPath, [LAUNCHER, "exit", "0"], { cwd: checkout, env }).status;
-  };
-  expect(vouchedFor(checkout), "CI vouches for its own checkout").toBe(42);
-  expect(vouchedFor("."), "but not for a copy").toBe(0);
+  const supervisedBy = (pid: number) => ({ TRADESWARM_CULPRITS: "[]", TRADESWARM_BUNDLE_CHECKED: String(pid) });
+  expect(exitWith(supervisedBy(process.pid)), "a child takes its supervisor's word").toBe(42);
+  expect(exitWith(supervisedBy(process.ppid)), "but not another process's").toBe(0);
+  const vouchedFor = (folder: string) => ({ TRADESWARM_BUNDLE_CHECKED: join(realpathSync(folder), "src/") });
+  expect(exitWith(vouchedFor(checkout)), "CI vouches for its own checkout").toBe(42);
+  expect(exitWith(vouchedFor(".")), "but not for a copy").toBe(0);
   rmSync(edited);
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
 });
