@@ -83,7 +83,7 @@ test("no concurrent test stubs a variable or spies", () => {
   const found = sourceFiles().flatMap(({ path, withoutLiterals }) =>
     withoutLiterals
       .split(/^(?=[a-z])/m)
-      .filter((statement) => /^\w+\.concurrent\b/.test(statement))
+      .filter((statement) => /^\w+\.concurrent\b|\bconcurrent: true\b/.test(statement))
       .flatMap((statement) => statement.match(/\bvi\.(?:stubEnv|spyOn)\b/g) ?? [])
       .map((call) => `${path} ${call}`),
   );
