@@ -64,16 +64,16 @@ test("a checkout runs its bundle until a source changes, but never under a debug
   mkdirSync(join(checkout, "dist", "cli"), { recursive: true });
   writeFileSync(join(checkout, "dist", "cli", "launch.js"), "export const launch = () => 42;");
   writeFileSync(join(checkout, "dist", "sources.json"), JSON.stringify([["edited.ts", size, mtimeMs]]));
-  const runsBundle = (...args: string[]) => spawnSync(process.execPath, args, { cwd: checkout }).status === 42;
+  const exitWith = (variables: NodeJS.ProcessEnv, args = [LAUNCHER, "exit", "0"]) => {
+    const env = { ...process.env, ...variables };
+    return spawnSync(process.execPath, args, { cwd: checkout, env }).status;
+  };
+  const runsBundle = (...args: string[]) => exitWith({}, args) === 42;
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(true);
   expect(runsBundle("--inspect=127.0.0.1:0", LAUNCHER, "exit", "0")).toBe(false);
   expect(runsBundle(LAUNCHER, "bench")).toBe(false);
   utimesSync(edited, 1, 1);
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
-  const exitWith = (variables: NodeJS.ProcessEnv) => {
-    const env = { ...process.env, ...variables };
-    return spawnSync(process.execPath, [LAUNCHER, "exit", "0"], { cwd: checkout, env }).status;
-  };
   const supervisedBy = (pid: number) => ({ TRADESWARM_CULPRITS: "[]", TRADESWARM_BUNDLE_CHECKED: String(pid) });
   expect(exitWith(supervisedBy(process.pid)), "a child takes its supervisor's word").toBe(42);
   expect(exitWith(supervisedBy(process.ppid)), "but not another process's").toBe(0);

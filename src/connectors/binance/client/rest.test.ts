@@ -91,7 +91,7 @@ test("requests carry the exchange's time", async () => {
   expect(urls[1].searchParams.get("timestamp")).toMatch(/^1000000\d{6}$/);
 });
 
-/** An exchange with this limit, of which other clients have used 7,000. That is more than Binance's own. */
+/** An exchange with this limit. Other clients have used 7,000 of it, while a start assumes a limit of 6,000. */
 async function sharedExchange(limit: number) {
   const rateLimits = [{ rateLimitType: "REQUEST_WEIGHT", interval: "MINUTE", intervalNum: 1, limit }];
   // The middle of a minute, so that all requests fall into one window.
