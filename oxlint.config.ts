@@ -71,7 +71,7 @@ export default defineConfig({
     },
     {
       // The launcher imports by a computed path and has no types but its comments.
-      files: ["bin/*.js"],
+      files: ["bin/**/*.js"],
       rules: { "typescript/no-unsafe-assignment": "off" },
     },
     {

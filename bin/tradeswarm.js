@@ -1,9 +1,8 @@
 #!/usr/bin/env node
-// The launcher is plain JavaScript for any Node from 18 on, because it must be able to say that a Node is too old.
+// The launcher is plain JavaScript for any Node from 18 on, because it finds a newer Node for the program.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import * as nodeModule from "node:module";
-import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const NODE_MAJOR_MIN = 24;
@@ -11,12 +10,23 @@ const EXIT_USAGE = 2;
 const LINGER_MS = 2_000;
 const LOOK_MS = 100;
 
-if (majorOf(process.versions.node) >= NODE_MAJOR_MIN) {
-  await runHere();
-} else {
-  const executable = findBundledNode();
-  if (executable === undefined) failForOldNode();
-  else runUnder(executable);
+const isOldNode = Number.parseInt(process.versions.node) < NODE_MAJOR_MIN;
+const node = isOldNode || isUnfinishedCheckout() ? await setUp() : process.execPath;
+if (isOldNode) runUnder(node);
+else await runHere();
+
+/** @returns {Promise<string>} a Node that can run the program */
+async function setUp() {
+  const { exitFor } = await import("./set-up/programs.js");
+  if (isUnfinishedCheckout()) await (await import("./set-up/checkout.js")).setUpCheckout().catch(exitFor);
+  return (await import("./set-up/node.js")).findNode().catch(exitFor);
+}
+
+/** Packages that are merely out of date are left to `npm start` and `npm test`: a `kill` must not wait for npm. */
+function isUnfinishedCheckout() {
+  /** @param {string} path */
+  const has = (path) => existsSync(new URL(`../${path}`, import.meta.url));
+  return has("package-lock.json") && (!has("node_modules/.package-lock.json") || has(".setting-up"));
 }
 
 async function runHere() {
@@ -76,23 +86,6 @@ function differsFromBundle(src) {
   }
 }
 
-/**
- * @returns {string | undefined} the executable of the npm package `node`, which a checkout has among its own
- *   dependencies. A project that uses this package may depend on an older one for itself, which is no use here.
- */
-function findBundledNode() {
-  const require = nodeModule.createRequire(import.meta.url);
-  try {
-    const manifestPath = require.resolve("node/package.json");
-    /** @type {{ version: string }} */
-    const { version } = require(manifestPath);
-    const executable = join(dirname(manifestPath), "bin", process.platform === "win32" ? "node.exe" : "node");
-    return majorOf(version) >= NODE_MAJOR_MIN && existsSync(executable) ? executable : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** @param {string} executable */
 function runUnder(executable) {
   const launcher = fileURLToPath(import.meta.url);
@@ -118,18 +111,4 @@ function runUnder(executable) {
     for (const [name, handler] of Object.entries(handlers)) process.off(name, handler);
     process.kill(process.pid, signal);
   });
-}
-
-function failForOldNode() {
-  process.stderr.write(
-    `tradeswarm needs Node ${NODE_MAJOR_MIN} or newer and this is ${process.version} (${process.execPath}).\n` +
-      `Install Node ${NODE_MAJOR_MIN}, or in a checkout run \`npm ci\`, which brings its own.\n` +
-      `In your own project, \`npm install node@${NODE_MAJOR_MIN}\` does that and leaves the machine's Node as it is.\n`,
-  );
-  process.exitCode = EXIT_USAGE;
-}
-
-/** @param {string} version for example `20.20.2` */
-function majorOf(version) {
-  return Number(version.split(".")[0]);
 }

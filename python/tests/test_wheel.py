@@ -1,6 +1,7 @@
 """The wheel as its user meets it: outside the checkout, not activated, and with nothing but Node on PATH."""
 
 import json
+import os
 import re
 import shlex
 import shutil
@@ -96,7 +97,7 @@ def test_the_dashboard_is_served_until_ctrl_c(machine: Machine) -> None:
 def test_a_new_agent_is_tested_as_the_command_says(machine: Machine) -> None:
     output = machine.run("tradeswarm new agent mine")
     assert "npx" not in output
-    (command,) = re.findall(r"test it +(.+?)   ", output)
+    (command,) = re.findall(r"test it +(.+)", output)
     assert "pass 1" in machine.run(command.replace("--test", "--test --test-name-pattern='seed 1'"))
 
 
@@ -108,14 +109,33 @@ def test_an_optional_package_is_found_where_the_advice_puts_it(machine: Machine)
     machine.run("tradeswarm audit A.sol")
 
 
-def test_without_node_it_says_where_to_get_one(machine: Machine) -> None:
-    output = machine.run("tradeswarm --version", code=2, PATH="")
-    assert re.fullmatch(r"error: .*needs Node 24 or newer, but none was found.*conda-forge.*installer.*\n", output)
+def test_under_node_20_it_fetches_node_24_once(machine: Machine) -> None:
+    subprocess.run(["npm", "install", "--prefix", "old", "--no-audit", "node@20"], check=True)
+    old = Path("old/node_modules/node/bin").resolve()
+    for program in ("npm", "sh"):
+        (old / program).symlink_to(str(shutil.which(program)))
+    # npm needs this machine's settings to reach the registry.
+    variables = {**os.environ, "PATH": str(old), "TRADESWARM_NODE_FOLDER": "node"}
+    first = machine.run("tradeswarm new strategy dip", 0, **variables)
+    assert re.match(r"tradeswarm: this is Node 20\.\S+, so fetching Node 24", first)
+    data = shlex.quote(str(ROOT / "examples/synthetic-1d.csv"))
+    backtest = f"tradeswarm backtest dip.ts --data {data} --interval 1d --no-check --json --quiet"
+    assert json.loads(machine.run(backtest, 0, **variables))["performance"]["trades"] > 100
+
+
+def test_without_node_it_names_a_command_that_works(machine: Machine) -> None:
+    venv.create("fresh", symlinks=True, with_pip=True)
+    subprocess.run(["fresh/bin/pip", "install", "-q", "--no-index", "--no-compile", machine.wheel], check=True)
+    refusal = machine.run("fresh/bin/tradeswarm --version", code=2, PATH="")
+    (command,) = re.findall(r"^error: .*needs Node 24 or newer, but none was found.*\n  (.+)\n$", refusal)
+    subprocess.run(command, shell=True, check=True)
+    version = machine.run("fresh/bin/tradeswarm --version", PATH="")
+    assert machine.wheel.name.startswith(f"tradeswarm-{version.strip()}-")
 
 
 def test_an_old_node_does_not_hide_a_newer_one(machine: Machine) -> None:
-    Path("node").write_text("#!/bin/sh\necho v20.1.0\n")
+    Path("node").write_text("#!/bin/sh\necho v16.1.0\n")
     Path("node").chmod(0o755)
-    assert "is Node 20. Install it" in machine.run("tradeswarm --version", code=2, PATH=str(Path.cwd()))
+    assert "is Node 16. This command installs one" in machine.run("tradeswarm --version", code=2, PATH=str(Path.cwd()))
     version = machine.run("tradeswarm --version", PATH=f"{Path.cwd()}:{machine.home / 'bin'}")
     assert machine.wheel.name.startswith(f"tradeswarm-{version.strip()}-")

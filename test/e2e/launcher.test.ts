@@ -16,11 +16,10 @@ import { createInterface } from "node:readline";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { OLD_NODE } from "./old-node.ts";
+
 const ROOT = join(import.meta.dirname, "..", "..");
 const LAUNCHER = join("bin", "tradeswarm.js");
-
-/** Makes the launcher believe that it runs under an old Node. The child that it starts does not load this. */
-const OLD_NODE = `Object.defineProperty(process, "versions", { value: { ...process.versions, node: "20.1.0" } });`;
 
 /** A stand-in for the command line: it prints what it receives and exits on request. */
 const COMMAND_LINE = `
@@ -130,16 +129,4 @@ describe.each([
     }
     expect(printed.slice(1)).toEqual(["ready"]);
   });
-});
-
-test("without a Node that is new enough, the launcher says what to do", () => {
-  rmSync(join(checkout, "node_modules", "node"));
-  const { status, stderr } = spawnSync(process.execPath, ["--import", "./old-node.js", LAUNCHER], {
-    cwd: checkout,
-    encoding: "utf8",
-  });
-  expect(stderr).toMatch(
-    /^tradeswarm needs Node 24 or newer .*\nInstall Node 24, or in a checkout run `npm ci`.*\n.*`npm install node@24`/,
-  );
-  expect(status).toBe(2);
 });

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { pythonCommand } from "../../runs/python/python-process.ts";
@@ -26,7 +26,6 @@ const EXAMPLES = join(import.meta.dirname, "../../../examples");
 const NAME_A_MODEL = "Name its language model with --model. Without one, each answer is the adviser's otherwise.";
 const PYTHON_START_MS_MAX = 30_000;
 const REGISTER_URL = pathToFileURL(join(PACKAGE_ROOT, "bin", "register.js")).href;
-const NODE = IS_IN_WHEEL ? `node --import ${shellWord(REGISTER_URL)}` : "node";
 
 /** `tradeswarm new strategy` @returns the exit code */
 export function newStrategyCommand(path: string, template = "dip", extension: "ts" | "py" = "ts"): number {
@@ -139,7 +138,7 @@ export function newAgentCommand(path: string): number {
   createTerminal({}).out(`Wrote ${agent}, ${scenario} and ${test}.
 
   run it    ${COMMAND} run ${scenario}
-  test it   ${NODE} --test ${test}   (Node 24)`);
+  test it   ${nodeCommand()} --test ${test}`);
   return ExitCode.ok;
 }
 
@@ -176,4 +175,14 @@ function isInModule(folder: string): boolean {
   if (existsSync(manifest))
     return (JSON.parse(boundedFile(manifest, BytesMax.note).toString()) as { type?: unknown }).type === "module";
   return dirname(folder) !== folder && isInModule(dirname(folder));
+}
+
+/** Starts the Node that runs this command. The shell's own `node` may be too old for TypeScript. */
+function nodeCommand(): string {
+  // npx adds the folders of packages to the path, and the user's shell does not have them.
+  const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => basename(folder) !== ".bin");
+  const ofShell = folders.map((folder) => join(folder, basename(process.execPath))).find((path) => existsSync(path));
+  const isSame = ofShell !== undefined && realpathSync(ofShell) === process.execPath;
+  const node = isSame ? "node" : shellWord(process.execPath);
+  return IS_IN_WHEEL ? `${node} --import ${shellWord(REGISTER_URL)}` : node;
 }
