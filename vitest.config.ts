@@ -4,11 +4,12 @@ import { defineConfig } from "vitest/config";
 import { JsonReporter } from "vitest/node";
 
 import { BriefReporter } from "./scripts/brief-reporter.ts";
+import { readCosts } from "./scripts/ci/costs.ts";
+import { PARTS } from "./scripts/ci/parts.ts";
 import { LongFilesFirst } from "./scripts/long-files-first.ts";
 import { SlowestFiles } from "./scripts/slowest-files.ts";
-import { thoroughFiles } from "./scripts/suites/suite-files.ts";
 import type { Suite } from "./scripts/suites/suites.ts";
-import { SUITES } from "./scripts/suites/suites.ts";
+import { ALL_TESTS, SOAK } from "./scripts/suites/suites.ts";
 
 const NODE_MAJOR_MIN = 24;
 
@@ -44,7 +45,7 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    ...filePatterns(mode),
+    ...suiteOf(mode),
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
     expect: { poll: { timeout: POLL_TIMEOUT_MS } },
@@ -55,15 +56,14 @@ export default defineConfig(({ mode }) => ({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     restoreMocks: true,
     unstubEnvs: true,
-    // One more than there are cores, because tests of real processes mostly wait for leases and timeouts.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: availableParallelism(),
     globalSetup: "test/global-setup.ts",
-    setupFiles: ["test/compile-cache.ts", "test/property-seed.ts"],
+    setupFiles: ["test/measure-cpu.ts", "test/compile-cache.ts", "test/property-seed.ts"],
     execArgv: ["--import", new URL("test/thread-start.js", import.meta.url).href],
     env: { ...NO_KEYS, MODE: mode, ...(mode === "soak" ? {} : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },
     sequence: { sequencer: LongFilesFirst },
     reporters: [
-      mode === "quick" || mode === "thorough" ? new BriefReporter() : "default",
+      mode === "commit" || mode === "simulated" ? new BriefReporter() : "default",
       new SlowestFiles(),
       ...(reportFile === undefined ? [] : [new JsonReporter({ outputFile: reportFile })]),
     ],
@@ -71,10 +71,12 @@ export default defineConfig(({ mode }) => ({
   },
 }));
 
-/** Without a mode, any unit test runs at the size that CI gives it. */
-function filePatterns(mode: string): { include: string[]; exclude: string[] } {
-  if (mode === "thorough") return { include: thoroughFiles(import.meta.dirname), exclude: [] };
-  const suites: Readonly<Partial<Record<string, Suite>>> = SUITES;
-  const { include, exclude } = suites[mode] ?? SUITES.unit;
-  return { include: [...include], exclude: [...exclude] };
+/** A mode is a part of CI, or the soak. Without one, any test file runs, at the size that CI gives it. */
+function suiteOf(mode: string): Suite {
+  if (mode === "soak") return SOAK;
+  if (mode === "test") return ALL_TESTS;
+  const names = PARTS.map(({ name }) => name);
+  if (!names.includes(mode)) throw new Error(`--mode: expected soak, ${names.join(", ")}, but found ${mode}`);
+  const rows = readCosts(import.meta.dirname).filter(({ part, file }) => part === mode && file.endsWith(".ts"));
+  return { include: rows.map(({ file }) => file), exclude: [] };
 }

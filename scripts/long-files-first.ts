@@ -1,25 +1,18 @@
+import { relative } from "node:path";
+
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 
-/** Where files are that take seconds: they start processes, or fly whole scenarios. */
-const LONG =
-  /\/(test\/(e2e|modes|scenarios|recordings|simulation)|src\/lab\/studies)\/|\/(forge|wallet-commands)\.chain\./;
+import { readCosts } from "./ci/costs.ts";
 
-/** These took twice as long in a worker that had run many other files. */
-const FIRST = /\/test\/research\//;
-
-/**
- * Begins with the long test files, so that no core is left with one of them when the others are done. The test runner
- * does so by itself where it remembers the times of an earlier run; on a clean checkout it goes by the files' sizes.
- */
+/** Begins with the dearest files of test/costs.tsv, so that no core is left with one of them when the others are done. */
 export class LongFilesFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    return sorted.toSorted((a, b) => rankOf(a) - rankOf(b));
+  override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { root, mode } = this.ctx.config;
+    const rows = readCosts(root).filter(({ part }) => part === mode);
+    const seconds = new Map(rows.map(({ file, cpuSeconds }) => [file, cpuSeconds]));
+    const secondsOf = ({ moduleId }: TestSpecification): number =>
+      seconds.get(relative(root, moduleId).replaceAll("\\", "/")) ?? 0;
+    return Promise.resolve(files.toSorted((a, b) => secondsOf(b) - secondsOf(a) || (a.moduleId < b.moduleId ? -1 : 1)));
   }
-}
-
-function rankOf({ moduleId }: TestSpecification): number {
-  if (FIRST.test(moduleId)) return 0;
-  return LONG.test(moduleId) ? 1 : 2;
 }

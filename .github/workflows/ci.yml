@@ -1,4 +1,4 @@
-# All logic is in .ci/run, which runs the same on a developer's machine.
+# Runs every part, due or not. All logic is in .ci/run, which runs the same on a developer's machine.
 name: CI
 
 on:
@@ -21,22 +21,33 @@ jobs:
       fail-fast: false
       matrix:
         part:
-          - unit
-          - thorough
+          - commit
+          - lint
+          - simulated
           - examples
-          - model
-          - simulations
-          - long
-          - workflow
-          - site
-          - slow
+          - python
+          - processes
           - connectors
+          - statistics
+          - studies
+          - learning
+          - simulator
+          - commands
+          - advisers
+          - desks
+          - exchanges
+          - modes
+          - languages
+          - tools
+          - package
+          - wheel
           - chain
           - fleet
-          - python
-          - ppo
-          - package
           - browser
+          - model
+          - ppo
+          - site
+          - workflow
     steps:
       - uses: actions/checkout@v5
         with:

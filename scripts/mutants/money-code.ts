@@ -12,7 +12,7 @@ export const MONEY_CODE: readonly Area[] = [
     name: "a backtest's account",
     sources: ["backtest/bars/margin-account", "backtest/{portfolio/shared-account,instruments/rates}"],
     tests: [
-      "margin-account shared-account instruments/rates",
+      "margin-account portfolio/shared-account simulation/shared-account instruments/rates",
       "test/backtests src/backtest/run-backtest src/backtest/portfolio test/strategies/portfolios",
     ],
   },
@@ -34,7 +34,7 @@ export const MONEY_CODE: readonly Area[] = [
   {
     name: "a desk's margin",
     sources: ["desk/risk/{contract-margin,funds,checks/free-balance}"],
-    tests: ["contract-margin risk/funds", "src/desk/risk", "test/futures test/backtests/on-a-desk"],
+    tests: ["contract-margin risk/funds", "src/desk/risk", "test/futures/trading-day test/backtests/on-a-desk"],
   },
   {
     name: "a venue's ledger and fees",
@@ -57,6 +57,6 @@ export const MONEY_CODE: readonly Area[] = [
   {
     name: "a flatten without the desk",
     sources: ["live/halt/position-{closer,tally}"],
-    tests: ["position-closer", "--mode slow test/exchange/kill test/exchange/flatten"],
+    tests: ["position-closer", "test/exchange/kill test/exchange/flatten"],
   },
 ];

@@ -1,7 +1,7 @@
 import { isAbsolute, posix, relative } from "node:path";
 
 import { filesOf, soakFiles } from "../suites/suite-files.ts";
-import { SUITES } from "../suites/suites.ts";
+import { SOAK } from "../suites/suites.ts";
 import { SoakError } from "./soak-error.ts";
 
 /** What a soak is asked to run. */
@@ -23,7 +23,7 @@ export const SEED_VARIABLE = "TRADESWARM_PROPERTY_SEED";
 export function chosenFiles(root: string, paths: readonly string[], print: (line: string) => void): string[] {
   const differing = soakFiles(root);
   if (paths.length === 0) return differing;
-  const all = filesOf(root, SUITES.soak);
+  const all = filesOf(root, SOAK);
   const chosen = paths.flatMap((path) => {
     const part = posix.normalize((isAbsolute(path) ? relative(root, path) : path).replaceAll("\\", "/"));
     const named = all.filter((file) => part === "." || file.includes(part));

@@ -1,13 +1,8 @@
-import { join } from "node:path";
-
 import { expect, test } from "vitest";
 
 import { madeUpProject } from "./made-up-project.ts";
-import { filesOf, soakFiles, thoroughFiles } from "./suite-files.ts";
-import { SUITES } from "./suites.ts";
-import { THOROUGH_ONLY } from "./thorough-only.ts";
+import { filesWithQuickSize, soakFiles } from "./suite-files.ts";
 
-const ROOT = join(import.meta.dirname, "../..");
 const EXTENT = 'import { extent } from "./testing/extent.ts";\n';
 const FAST_CHECK = 'import fc from "fast-check";\n';
 
@@ -27,7 +22,6 @@ const PROJECT = {
   "src/node_modules/foreign.test.ts": `${EXTENT}extent({ quick: 1, suite: 2, soak: 3 });`,
   "test/browser/page.test.ts": `${FAST_CHECK}fc.assert(property);`,
   "test/soak/long.soak.ts": "",
-  [THOROUGH_ONLY[0]]: "",
 };
 
 test("the soak takes its own files, and those with its size or a property, also by way of imports", () => {
@@ -41,20 +35,10 @@ test("the soak takes its own files, and those with its size or a property, also 
   ]);
 });
 
-test("the thorough tests are the unit tests that npm test leaves out or runs small, also by way of imports", () => {
-  const expected = [THOROUGH_ONLY[0], "src/by-contract.test.ts", "src/small.test.ts"];
-  expect(new Set(thoroughFiles(madeUpProject(PROJECT)))).toEqual(new Set(expected));
-});
-
-test("every test file of this project runs in npm test or in another part of CI", () => {
-  const { quick, slow, model, browser, chain, fleet } = SUITES;
-  const inSuites = [quick, slow, SUITES.package, model, browser, chain, fleet].flatMap((suite) => filesOf(ROOT, suite));
-  const inCi = new Set([...inSuites, ...thoroughFiles(ROOT)]);
-  const all = filesOf(ROOT, { include: SUITES.unit.include, exclude: [] });
-  expect(all.length).toBeGreaterThan(900);
-  expect(all.filter((file) => !inCi.has(file))).toEqual([]);
-});
-
-test("each file that npm test leaves out exists", () => {
-  expect(new Set(filesOf(ROOT, { include: THOROUGH_ONLY, exclude: [] }))).toEqual(new Set(THOROUGH_ONLY));
+test("a quick size is found, also by way of imports", () => {
+  expect(filesWithQuickSize(madeUpProject(PROJECT))).toEqual([
+    "src/by-contract.test.ts",
+    "src/large.slow.test.ts",
+    "src/small.test.ts",
+  ]);
 });

@@ -1,33 +1,29 @@
-// An older Node lacks `globSync`, and a named import would fail before vitest.config.ts can say which Node it needs.
-import * as fs from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
 import type { Suite } from "./suites.ts";
-import { SUITES } from "./suites.ts";
-import { THOROUGH_ONLY } from "./thorough-only.ts";
+import { ALL_TESTS, SOAK } from "./suites.ts";
 
 const RELATIVE_SOURCE = /\b(?:from|import|new URL)[\s(]+"(\.{1,2}\/[^"\n]+\.ts)"/g;
 const IMPORTS_EXTENT = /^import .*\/extent\.ts";$/m;
 const IMPORTS_FAST_CHECK = /^(?:import|\}) .*"fast-check";$/m;
 const DRAWS_CASES = /\b(?:assert|check|sample)\(/;
 
-/** The unit tests that `npm test` runs small or leaves out. */
-export function thoroughFiles(root: string): string[] {
-  const leftOut = filesOf(root, { include: THOROUGH_ONLY, exclude: [] });
-  const hasQuickSize = sourceSearch(root, (text) => namesSize(text, "quick"));
-  return filesOf(root, SUITES.unit).filter((file) => leftOut.includes(file) || hasQuickSize(file));
+/** The tests that have a smaller size for `npm test`. */
+export function filesWithQuickSize(root: string): string[] {
+  return filesOf(root, ALL_TESTS).filter(sourceSearch(root, (text) => namesSize(text, "quick")));
 }
 
 /** The tests that only the soak runs, or that it runs at another size or with other seeds than CI. */
 export function soakFiles(root: string): string[] {
   const differs = sourceSearch(root, (text) => namesSize(text, "soak") || hasProperty(text));
-  return filesOf(root, SUITES.soak).filter((file) => file.endsWith(".soak.ts") || differs(file));
+  return filesOf(root, SOAK).filter((file) => file.endsWith(".soak.ts") || differs(file));
 }
 
 /** A suite's files in alphabetical order, from the root and with forward slashes. */
 export function filesOf(root: string, { include, exclude }: Suite): string[] {
   const found = (patterns: readonly string[]): string[] =>
-    fs.globSync(patterns, { cwd: root }).map((file) => file.replaceAll("\\", "/"));
+    globSync(patterns, { cwd: root }).map((file) => file.replaceAll("\\", "/"));
   // Matching each file against each pattern takes seconds, and so would listing the folders that are excluded whole.
   const folders = exclude.filter((pattern) => pattern.endsWith("/**"));
   const excluded = new Set(found(exclude.filter((pattern) => !folders.includes(pattern))));
@@ -55,7 +51,7 @@ function sourceSearch(root: string, matches: (text: string) => boolean): (file: 
     for (const path of reached) {
       let source = sources.get(path);
       if (source === undefined) {
-        const text = fs.existsSync(join(root, path)) ? fs.readFileSync(join(root, path), "utf8") : "";
+        const text = existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "";
         source = { isMatch: matches(text), imports: importsOf(path, text) };
         sources.set(path, source);
       }

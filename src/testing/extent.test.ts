@@ -12,9 +12,9 @@ test("the suite tries less than the soak", () => {
 });
 
 test.each([
-  ["quick", 2],
-  ["thorough", 6],
-  ["slow", 6],
+  ["commit", 2],
+  ["simulated", 6],
+  ["test", 6],
   ["soak", 200],
 ])("the mode %s has its size, or the suite's if the test names none for it", (mode, size) => {
   vi.stubEnv("MODE", mode);

@@ -1,5 +1,5 @@
 interface Sizes<Value> {
-  /** For `npm test`. A file that names it runs again in `npm run test:thorough`, at the suite's size. */
+  /** For `npm test`. A file that names it has a second row in test/costs.tsv, for the suite's size. */
   readonly quick?: Value;
   /** Enough to catch regressions: for CI, and for a file that is run by itself. */
   readonly suite: Value;
@@ -13,6 +13,6 @@ interface Sizes<Value> {
  */
 export function extent<Value>({ suite, quick = suite, soak = suite }: Sizes<Value>): Value {
   const mode = process.env["MODE"];
-  if (mode === "quick") return quick;
+  if (mode === "commit") return quick;
   return mode === "soak" ? soak : suite;
 }

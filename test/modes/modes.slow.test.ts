@@ -1,4 +1,4 @@
-// Gives each template to each command. `vitest run --mode slow test/modes -u` writes the outcomes into the manual.
+// Gives each template to each command. `vitest run --mode modes -u` writes the outcomes into the manual.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
