@@ -56,6 +56,18 @@ describe.each([
     expect(profitOf(result)).toBe(-5_200);
   });
 
+  test("a candle that reaches a target, and the stop that this moves to the entry, takes both", async () => {
+    const at = (gain: number) => 100 + sign * gain;
+    const exits = { stopLoss: "10%", targets: [{ at: "5%", share: 0.5, thenStop: "entry" }] } as const;
+    const enter: Step = (agent, market) => agent[sign > 0 ? "buy" : "sell"](market, { qty: 10, exits });
+    const wide = [at(1), Math.max(at(6), at(-2)), Math.min(at(6), at(-2)), at(4)] as const;
+    const { fills } = await scripted({ A: days([100, 100, [...wide], at(4)]) }, [[enter]]);
+    expect(fills.slice(1)).toMatchObject([
+      { qty: 5, price: at(5), exit: "target1" },
+      { qty: 5, price: at(0), exit: "breakEven" },
+    ]);
+  });
+
   // The euro opens at 2 and closes at 3 on the day of the entry, and opens at 4 and closes at 5 on that of the exit.
   const rates = { EURUSD: days([1, [2, 3, 2, 3], [4, 5, 4, 5], 6]) };
   test.each([

@@ -327,6 +327,20 @@ test.concurrent("a paper account needs only a symbol, and lasts through a kill a
   expect(await read("allOrders")).toEqual([]);
 });
 
+test.concurrent("a lower --cash at a restart holds at later starts", async () => {
+  const { start } = await setUp();
+  async function termsAtStart(flags: string, epoch: number): Promise<string> {
+    const desk = start(`paper desk.yaml${flags}`);
+    await eventually(() => expect(desk.output).toContain(`alpha trades, epoch ${epoch}`));
+    desk.child.kill("SIGINT");
+    await desk.exit;
+    return desk.output;
+  }
+  expect(await termsAtStart("", 1)).toMatch(/cash +100000 USDT/);
+  expect(await termsAtStart(" --cash 2000", 2)).toMatch(/budget +2000 USDT/);
+  expect(await termsAtStart("", 3)).toMatch(/budget +2000 USDT/);
+});
+
 test.concurrent("each recorded file can be read alone, and backtest and paper take them", async () => {
   const { exchange, folder, start, run, tradeOnPaper } = await setUp();
   expect(await run(`record binance NOSUCH --address ${exchange.url}`, 2)).toContain("Invalid symbol");

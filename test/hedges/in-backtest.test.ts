@@ -164,6 +164,15 @@ test("the first leg fills no faster than the hedge's volume allows", async () =>
   ]);
 });
 
+test("once a pair is ended, the hedge's volume no longer holds the first leg back", async () => {
+  const endAndBuy: Call = (agent, spot) => [agent.hedge(spot, null), agent.buy(spot, { qty: 10 })];
+  const { fills } = await run([() => {}, endAndBuy], {
+    data: [pair(FLAT)[0], `binance-usdm=${candles(FLAT, { volume: 60 })}`],
+    volumeShare: 0.1,
+  });
+  expect(fills).toEqual(["3: buy 10 spot at 100"]);
+});
+
 test.each<[string, Call]>([
   ["the hedges would go in a circle", (agent, spot, perp) => agent.hedge(perp, { in: spot })],
   ["BTCUSDT at binance cannot be its own hedge", (agent, spot) => agent.hedge(spot, { in: spot })],

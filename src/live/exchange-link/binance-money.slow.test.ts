@@ -1,4 +1,7 @@
+import { syncBuiltinESMExports } from "node:module";
+import timers from "node:timers/promises";
 import { afterEach, expect, test, vi } from "vitest";
+import { BinanceConnector } from "../../connectors/binance/client/binance-connector.ts";
 import { ConnectedDesk, eventually } from "../../testing/desk/connected-desk.ts";
 import { openBinance } from "../../connectors/binance/client/open-binance.ts";
 import { UsdmConnector } from "../../connectors/binance/client/usdm-connector.ts";
@@ -7,7 +10,10 @@ import { ExchangeTerms } from "./exchange-terms.ts";
 const SPOT = { exchange: "binance", product: "spot" } as const;
 const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
 
-afterEach(() => void vi.restoreAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
 
 /** The server charges no fee in BNB, so it charges none, and each fill gets one on its way. BNB costs 60,000 here. */
 async function withBnbFee(subject: typeof SPOT | typeof USDM, fee: string): Promise<ConnectedDesk> {
@@ -34,6 +40,18 @@ test.each([SPOT, USDM])(
     expect(subAccounts.map(({ fees }) => fees.of(listing.assets.indexOf("USDT")))).toContain(600_000n);
   },
 );
+
+test("the price of BNB is read again each minute", async () => {
+  const { setTimeout: sleep } = timers;
+  vi.spyOn(timers, "setTimeout").mockImplementation((ms, ...rest) => sleep(ms === 60_000 ? 200 : ms, ...rest));
+  syncBuiltinESMExports();
+  const rig = await withBnbFee(SPOT, "0.00001");
+  await rig.start();
+  const prices = vi.spyOn(BinanceConnector.prototype, "feePrices").mockResolvedValue(new Map([["BNB/USDT", "66000"]]));
+  await eventually(() => expect(prices).toHaveResolved());
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 100 });
+  await eventually(() => expect(rig.feeUnits).toEqual([660_000]));
+});
 
 test("a fee in BNB counts against the loss limit", async () => {
   const rig = await withBnbFee(SPOT, "0.001");

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { PairedClosers } from "./paired-closers.ts";
 
 type State = "works" | "unreachable" | "without prices" | "half sold";
@@ -16,18 +16,23 @@ function closerOf(lots: number, state: State) {
   return closer;
 }
 
-test.each<[State, State, number[]]>([
-  ["works", "works", [0, 0]],
-  ["works", "unreachable", [1_000, -10]],
-  ["works", "without prices", [1_000, -10]],
-  ["unreachable", "works", [1_000, -10]],
-  ["half sold", "works", [500, -5]],
-])("one leg %s, the other %s", async (...[first, second, left]) => {
-  const closers = [closerOf(1_000, first), closerOf(-10, second)];
-  const reached = [1, 0].filter((market) => [first, second][market] !== "unreachable");
-  const paired = new PairedClosers([{ markets: [0, 1], lots: [1_000, -10] }], async (market) =>
-    reached.includes(market) ? closers[market] : undefined,
-  );
-  await Promise.all(reached.map((market) => paired.close(market, closers[market])));
-  expect(closers.map(({ leftLots }) => leftLots)).toEqual(left);
+describe.each([
+  ["long", 1],
+  ["short", -1],
+])("with the first leg %s", (_, sign) => {
+  test.each<[State, State, number[]]>([
+    ["works", "works", [0, 0]],
+    ["works", "unreachable", [1_000, -10]],
+    ["works", "without prices", [1_000, -10]],
+    ["unreachable", "works", [1_000, -10]],
+    ["half sold", "works", [500, -5]],
+  ])("one leg %s, the other %s", async (...[first, second, left]) => {
+    const closers = [closerOf(sign * 1_000, first), closerOf(sign * -10, second)];
+    const reached = [1, 0].filter((market) => [first, second][market] !== "unreachable");
+    const paired = new PairedClosers([{ markets: [0, 1], lots: [sign * 1_000, sign * -10] }], async (market) =>
+      reached.includes(market) ? closers[market] : undefined,
+    );
+    await Promise.all(reached.map((market) => paired.close(market, closers[market])));
+    expect(closers.map(({ leftLots }) => leftLots)).toEqual(left.map((lots) => (lots === 0 ? 0 : sign * lots)));
+  });
 });

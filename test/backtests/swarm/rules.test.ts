@@ -162,6 +162,13 @@ describe("rebalancing", () => {
     expect(seen).toEqual([1_000, 1_500]);
   });
 
+  test("a member that keeps winning sells in every period", () => {
+    const rising = [100, 100, ...[200, 400, 800, 1_600, 3_200].flatMap((price) => flat(4, price))];
+    const { fills } = run(swarm({ a: acting({ 1: buy(100) }), b: idle() }, every4h), rising, { cash: 20_000 });
+    const saleHours = fills.filter((fill) => fill.endsWith("rebalance")).map((fill) => Number.parseInt(fill));
+    expect(saleHours).toEqual([4, 8, 12, 16, 20]);
+  });
+
   test("a giver that leaves by itself is not sold short", () => {
     const a = acting({ 1: buy(10), 4: (agent, market) => agent.sell(market, { qty: 10 }) });
     const { fills, members, record } = run(swarm({ a, b: idle() }, every4h), doubles);
