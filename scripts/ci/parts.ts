@@ -38,6 +38,7 @@ export const PARTS: readonly Part[] = [
       "src/backtest/luck",
       "src/backtest/stress",
       "src/lab/stress",
+      "test/histories",
     ],
   },
   {
@@ -55,7 +56,15 @@ export const PARTS: readonly Part[] = [
   {
     name: "learning",
     tier: "full",
-    own: ["src/learning", "src/lab/environments", "src/lab/features", "src/lab/research", "src/lab/train"],
+    own: [
+      "src/learning",
+      "src/lab/environments",
+      "src/lab/features",
+      "src/lab/research",
+      "src/lab/train",
+      "test/learning",
+      "test/research",
+    ],
   },
 
   // These repeat what a landing shows for other templates, languages and modes, or try large inputs and limits.
@@ -88,19 +97,31 @@ export const PARTS: readonly Part[] = [
     own: ["src/connectors", "src/exchange", "src/live/live-feed", "src/store/import"],
   },
   { name: "modes", tier: "full", own: ["examples/strategies", "examples/swarm", "src/cli/start", "test/modes"] },
-  { name: "languages", tier: "full", own: ["python/src", "src/runs/python", "src/agents/strategy/remote"] },
+  {
+    name: "languages",
+    tier: "full",
+    own: ["python/src", "src/runs/python", "src/agents/strategy/remote", "test/python"],
+  },
   { name: "tools", tier: "full", own: ["bench", "soak", "scripts/soak", "scripts/lint", "oxlint.config.ts"] },
 
   // These need a registry, or programs beyond Node and Python.
   {
     name: "package",
     tier: "full",
-    own: [...PACKAGING, "package.json", "scripts/prepare.js", "scripts/set-up.js", "ops/Dockerfile"],
+    own: [...PACKAGING, "package.json", "scripts/prepare.js", "scripts/set-up.js", "ops/Dockerfile", "test/package"],
   },
   { name: "wheel", tier: "full", own: [...PACKAGING, "scripts/build-wheel.ts", "python/src/tradeswarm/engine.py"] },
-  { name: "chain", tier: "full", own: ["src/chain", "src/connectors/ethereum", "src/cli/ethereum", "contracts"] },
-  { name: "fleet", tier: "full", own: ["src/lab/fleet", "src/live/bus", "src/live/standby", "src/store/s3", "ops"] },
-  { name: "browser", tier: "full", own: ["web", "src/dashboard"] },
+  {
+    name: "chain",
+    tier: "full",
+    own: ["src/chain", "src/connectors/ethereum", "src/cli/ethereum", "contracts", "test/contracts", "test/ethereum"],
+  },
+  {
+    name: "fleet",
+    tier: "full",
+    own: ["src/lab/fleet", "src/live/bus", "src/live/standby", "src/store/s3", "ops", "test/fleet", "test/fix"],
+  },
+  { name: "browser", tier: "full", own: ["web", "src/dashboard", "test/browser"] },
   { name: "model", tier: "full", own: ["src/llm", "test/real-model"] },
   { name: "ppo", tier: "full", own: ["src/lab/environments", "python/src/tradeswarm/envs"] },
   { name: "site", tier: "full", own: ["site", "src/api"] },
