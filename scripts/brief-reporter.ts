@@ -7,6 +7,8 @@ import { isSkipNotice, skipSummary } from "./skip-notices.ts";
 /** A run of fewer files is reported file by file. */
 const SUITE_FILES_MIN = 20;
 const PROGRESS_LINES = 10;
+const NO_SUCH_FILE =
+  "No such test file has a row for this tier in test/costs.tsv. `npx vitest run FILE` runs a file of any tier, or a new one.";
 
 /**
  * The runner's own report without a line for each file that passes, and with one summary for all `SKIPPED` notices.
@@ -47,6 +49,8 @@ export class BriefReporter extends DefaultReporter {
     errors: readonly SerializedError[],
     reason: TestRunEndReason,
   ): void {
+    // The runner would list every file of the tier here.
+    if (modules.length === 0 && errors.length === 0) return this.error(NO_SUCH_FILE);
     if (this.#notices.length > 0) this.log(`\n${skipSummary(this.#notices).join("\n")}`);
     super.onTestRunEnd(modules, errors, reason);
   }

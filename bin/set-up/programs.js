@@ -36,7 +36,9 @@ export function exitFor(error) {
  * @throws {SetUpError}
  */
 export function runNpm(words, options) {
-  const line = `npm ${words} --no-audit --no-fund --loglevel=error`;
+  // With its own waits between tries, npm takes over a minute to say that there is no network.
+  const waits = "--fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=10000";
+  const line = `npm ${words} ${waits} --no-audit --no-fund --loglevel=error`;
   // On Windows npm is a script for the shell.
   return run(process.platform === "win32" ? ["cmd.exe", "/d", "/c", line] : line.split(" "), options);
 }

@@ -53,7 +53,7 @@ async function waitForTurn(folder, own) {
     // A process may have ended well since the folder was read, and then its name is gone.
     if (working === undefined) return others.filter((name) => existsSync(join(folder, name)));
     rmSync(join(folder, own));
-    if (!hasSaid) say(`waiting for the set-up that process ${Number.parseInt(working)} has begun (see ${folder})`);
+    if (!hasSaid) say(`waiting for the set-up that process ${Number.parseInt(working)} has begun`);
     hasSaid = true;
   }
 }

@@ -1,6 +1,6 @@
 // Reads and writes test/costs.tsv, which says of each test file when it runs and what it costs.
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { extname, join } from "node:path";
 
 import type { Tier } from "./parts.ts";
 import { PARTS } from "./parts.ts";
@@ -39,7 +39,8 @@ function costOf(line: string, lineNumber: number): Cost {
   const [file, tier, name, seconds] = fields;
   const part = PARTS.find((each) => each.name === name);
   if (part === undefined) throw wrong(`"${name}" is not one of the parts in scripts/ci/parts.ts`);
-  if (part.tier !== tier) throw wrong(`the part ${name} is in the tier ${part.tier}, and not in "${tier}"`);
+  if (part.tier !== tier) throw wrong(`expected the tier ${part.tier} for this part, and found "${tier}"`);
+  if (!(part.runs ?? [".ts"]).includes(extname(file))) throw wrong(`the part ${name} cannot run ${file}`);
   if (!/^\d+(?:\.\d+)?$/.test(seconds)) throw wrong(`expected CPU seconds, such as 0.4, and found "${seconds}"`);
   return { file, tier: part.tier, part: name, cpuSeconds: Number(seconds) };
 }

@@ -38,7 +38,9 @@ test("the table is read as it was written", () => {
 test.each([
   ["a.test.ts commit commit 1", "with tabs between them"],
   ["a.test.ts\tfull\tnowhere\t1", '"nowhere" is not one of the parts'],
-  ["a.test.ts\tcommit\tsimulated\t1", "the part simulated is in the tier landing"],
+  ["a.test.ts\tcommit\tsimulated\t1", "expected the tier landing"],
+  ["a.test.ts\tlanding\tlint\t1", "the part lint cannot run a.test.ts"],
+  ["test_a.py\tcommit\tcommit\t1", "the part commit cannot run test_a.py"],
   ["a.test.ts\tcommit\tcommit\t-1", "expected CPU seconds"],
 ])("the row %j is refused with its line", (row, problem) => {
   const root = madeUpProject({ [COSTS_FILE]: `b.test.ts\tcommit\tcommit\t0.1\r\n${row}\n` });

@@ -5,6 +5,8 @@ export type Tier = "commit" | "landing" | "full";
 export interface Part {
   readonly name: string;
   readonly tier: Tier;
+  /** The extensions of the test files that it can run. Without this field, it runs those in TypeScript. */
+  readonly runs?: readonly string[];
   /** For the full run: the folders and files whose change makes the part due, besides its own test files. */
   readonly own?: readonly string[];
 }
@@ -16,13 +18,13 @@ export const PARTS: readonly Part[] = [
   { name: "commit", tier: "commit" },
 
   // The linter, the type checker and the formatter.
-  { name: "lint", tier: "landing" },
+  { name: "lint", tier: "landing", runs: [] },
   // Money and stored formats, in simulated time.
   { name: "simulated", tier: "landing" },
   // `npm start`, its replay, and `npm run examples`.
-  { name: "examples", tier: "landing" },
+  { name: "examples", tier: "landing", runs: [] },
   // The Python package, with its linter and type checker.
-  { name: "python", tier: "landing" },
+  { name: "python", tier: "landing", runs: [".py"] },
   // Money in real processes, and one case of each command.
   { name: "processes", tier: "landing" },
   // The connectors' contracts, and orders at the stand-ins for exchanges.
@@ -100,6 +102,7 @@ export const PARTS: readonly Part[] = [
   {
     name: "languages",
     tier: "full",
+    runs: [".ts", ".py"],
     own: ["python/src", "src/runs/python", "src/agents/strategy/remote", "test/python"],
   },
   { name: "tools", tier: "full", own: ["bench", "soak", "scripts/soak", "scripts/lint", "oxlint.config.ts"] },
@@ -110,7 +113,12 @@ export const PARTS: readonly Part[] = [
     tier: "full",
     own: [...PACKAGING, "package.json", "scripts/prepare.js", "scripts/set-up.js", "ops/Dockerfile", "test/package"],
   },
-  { name: "wheel", tier: "full", own: [...PACKAGING, "scripts/build-wheel.ts", "python/src/tradeswarm/engine.py"] },
+  {
+    name: "wheel",
+    tier: "full",
+    runs: [".py"],
+    own: [...PACKAGING, "scripts/build-wheel.ts", "python/src/tradeswarm/engine.py"],
+  },
   {
     name: "chain",
     tier: "full",
@@ -124,6 +132,6 @@ export const PARTS: readonly Part[] = [
   { name: "browser", tier: "full", own: ["web", "src/dashboard", "test/browser"] },
   { name: "model", tier: "full", own: ["src/llm", "test/real-model"] },
   { name: "ppo", tier: "full", own: ["src/lab/environments", "python/src/tradeswarm/envs"] },
-  { name: "site", tier: "full", own: ["site", "src/api"] },
+  { name: "site", tier: "full", runs: [], own: ["site", "src/api"] },
   { name: "workflow", tier: "full", own: [".ci/run", ".github", "scripts/ci"] },
 ];

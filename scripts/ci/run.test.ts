@@ -119,8 +119,14 @@ test("a landing fails for a file that costs far more than its row says", () => {
   expect(output).toContain("commit.test.ts costs 19.0 CPU seconds, and test/costs.tsv says 1");
 });
 
-test.each(["plums", "due --minutes", "due --minutes soon", "apples --minutes 3"])("`%s` is refused", (words) => {
-  expect(run(words.split(" "))).toMatchObject({ code: 2, ran: [] });
+test.each([
+  ["apples plums", "there is no part named plums"],
+  ["due --minutes", "but found: --minutes"],
+  ["due --minutes soon", "a whole number above 0, but found: --minutes soon"],
+])("`%s` is refused", (words, problem) => {
+  const { code, ran, output } = run(words.split(" "));
+  expect({ code, ran }).toEqual({ code: 2, ran: [] });
+  expect(output).toContain(problem);
 });
 
 function run(args: readonly string[], variables: Readonly<Record<string, string>> = {}) {

@@ -44,13 +44,14 @@ const KEPT_IN_LANDING = [
     .filter((path) => !path.endsWith(".fleet.test.ts")),
 ];
 
-// Whoever passes a budget shrinks, merges or moves a test. The budgets are never raised.
 test.for([
   ["a commit", 220, ["commit"]],
   ["a landing", 2_900, ["commit", "landing"]],
   ["the full run", 10_000, ["commit", "landing", "full"]],
 ] as const)("the tests of %s take at most %i CPU seconds", ([, secondsMax, tiers]) => {
-  expect(secondsOf(COSTS.filter(({ tier }) => tiers.some((each) => each === tier)))).toBeLessThanOrEqual(secondsMax);
+  const seconds = secondsOf(COSTS.filter(({ tier }) => tiers.some((each) => each === tier)));
+  const advice = "Shrink, merge or move a test. The budget is never raised";
+  expect(Number(seconds.toFixed(1)), advice).toBeLessThanOrEqual(secondsMax);
 });
 
 test("each part of the full run fits into a quarter of an hour on two cores", () => {
@@ -62,15 +63,10 @@ test("each part of the full run fits into a quarter of an hour on two cores", ()
 
 test("every test file has a row in test/costs.tsv, and every row a file", () => {
   const listed = new Set(COSTS.map(({ file }) => file));
-  const advice = 'Add a row: see "Where a new test belongs" in CONTRIBUTING.md';
-  expect(
-    FILES.filter((file) => !listed.has(file)),
-    advice,
-  ).toEqual([]);
-  expect(
-    [...listed].filter((file) => !FILES.includes(file)),
-    "Remove these rows",
-  ).toEqual([]);
+  const filesWithoutRow = FILES.filter((file) => !listed.has(file));
+  const rowsWithoutFile = [...listed].filter((file) => !FILES.includes(file));
+  const advice = 'See "Where a new test belongs" in CONTRIBUTING.md';
+  expect({ filesWithoutRow, rowsWithoutFile }, advice).toEqual({ filesWithoutRow: [], rowsWithoutFile: [] });
 });
 
 test("a file has one row for its full size, and another only for a quick size in npm test", () => {
