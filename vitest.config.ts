@@ -40,6 +40,9 @@ const NO_KEYS = {
   DISCORD_WEBHOOK_URL: "",
 };
 
+// Under `npx vitest`, commands would take themselves to be started by npx, and begin their suggestions with it.
+const NOT_UNDER_NPX = { npm_command: "test" };
+
 // `.ci/run` sets this to read the counts from JSON instead of parsing what was printed for people.
 const reportFile = process.env["TEST_REPORT_FILE"];
 
@@ -60,7 +63,12 @@ export default defineConfig(({ mode }) => ({
     globalSetup: "test/global-setup.ts",
     setupFiles: ["test/measure-cpu.ts", "test/compile-cache.ts", "test/property-seed.ts"],
     execArgv: ["--import", new URL("test/thread-start.js", import.meta.url).href],
-    env: { ...NO_KEYS, MODE: mode, ...(mode === "soak" ? {} : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },
+    env: {
+      ...NO_KEYS,
+      ...NOT_UNDER_NPX,
+      MODE: mode,
+      ...(mode === "soak" ? {} : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }),
+    },
     sequence: { sequencer: LongFilesFirst },
     reporters: [
       mode === "commit" || mode === "simulated" ? new BriefReporter() : "default",
