@@ -4,7 +4,7 @@
  */
 
 /** The releases that have changed rules, by the number of the edition that each has brought. The last may be still to come. */
-export const RELEASES = ["ccf46b9", "2c63eb4", "0.2.0", "0.3.0"] as const;
+export const RELEASES = ["ccf46b9", "2c63eb4", "0.2.0", "0.3.0", "0.4.0"] as const;
 
 export const CURRENT_EDITION: number = RELEASES.length - 1;
 
@@ -288,6 +288,21 @@ export const CHANGED_RULES = {
     needs: "files-as-meant",
   }),
   "able-strategies": kept(3, "a strategy that could never get a bar or place an order is refused at the start"),
+
+  // Brought by 0.4.0.
+  "checked-rates": kept(
+    4,
+    "a table of funding rates is read by its unit, its symbol and its funding times, and each payment is made once",
+    { isOptional: true, needs: "files-as-meant" },
+  ),
+  "settled-contracts": kept(4, "a market whose candles end flat and without volume is delisted where that begins", {
+    isOptional: true,
+    needs: "files-as-meant",
+  }),
+  "dates-among-times": kept(4, "a bare date among exact times in further data counts from the end of its day", {
+    isOptional: true,
+    needs: "files-as-meant",
+  }),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

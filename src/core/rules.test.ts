@@ -14,8 +14,10 @@ import {
 } from "./stored-rules.ts";
 
 const off = (rules: Rules) => OPTIONAL_RULES.filter((name) => !rules[name]).join(" ");
-const ALL = "strategy-layer instrument-kinds series files-as-meant session-bars fair-start one-budget widened-candles";
-const OF_COINS = "instrument-kinds files-as-meant session-bars fair-start one-budget widened-candles";
+const since = (edition) => OPTIONAL_RULES.filter((name) => CHANGED_RULES[name].edition > edition).join(" ");
+const SINCE_0_2 = `one-budget widened-candles ${since(3)}`;
+const ALL = `strategy-layer instrument-kinds series files-as-meant session-bars fair-start ${SINCE_0_2}`;
+const OF_COINS = `instrument-kinds files-as-meant session-bars fair-start ${SINCE_0_2}`;
 
 test("the table is in the order of the editions, and a rule needs only a kept one above it", () => {
   const editions = RULE_NAMES.map((name) => CHANGED_RULES[name].edition);
@@ -27,18 +29,19 @@ test("the table is in the order of the editions, and a rule needs only a kept on
 
 test.each([
   [{}, ""],
-  [{ rules: "0.2.0" }, "one-budget widened-candles"],
-  [{ rules: 2 }, "one-budget widened-candles"],
-  [{ rules: "2c63eb4" }, "series files-as-meant session-bars fair-start one-budget widened-candles"],
-  [{ rules: 1 }, "files-as-meant session-bars fair-start one-budget widened-candles"],
-  [{ rules: "1" }, "files-as-meant session-bars fair-start one-budget widened-candles"],
+  [{ rules: "0.3.0" }, since(3)],
+  [{ rules: "0.2.0" }, SINCE_0_2],
+  [{ rules: 2 }, SINCE_0_2],
+  [{ rules: "2c63eb4" }, `series files-as-meant session-bars fair-start ${SINCE_0_2}`],
+  [{ rules: 1 }, `files-as-meant session-bars fair-start ${SINCE_0_2}`],
+  [{ rules: "1" }, `files-as-meant session-bars fair-start ${SINCE_0_2}`],
   [{ rules: "ccf46b9" }, ALL],
   [{ legacyBars: true }, ALL],
   [{ rules: 2, legacyInstruments: true }, OF_COINS],
   [{ rules: "no-instrument-kinds" }, OF_COINS],
   [{ legacySeries: true }, "series"],
   [{ rules: "no-fair-start, no-series" }, "series fair-start"],
-  [{ rules: "no-series,1" }, "series files-as-meant session-bars fair-start one-budget widened-candles"],
+  [{ rules: "no-series,1" }, `series files-as-meant session-bars fair-start ${SINCE_0_2}`],
 ])("%j turns off: %s", (choice, names) => {
   expect(off(rulesOf(choice))).toBe(names);
 });
@@ -48,7 +51,7 @@ test("a part is off exactly when its rule is", () => {
 });
 
 test.each([
-  ["4", "expected one of ccf46b9, 2c63eb4, 0.2.0, 0.3.0, no-strategy-layer"],
+  ["5", "expected one of ccf46b9, 2c63eb4, 0.2.0, 0.3.0, 0.4.0, no-strategy-layer"],
   ["0", "found 0"],
   ["", "found nothing"],
   ["0.1.0", "three releases have that number"],
@@ -69,13 +72,9 @@ test.each([
   [
     "2c63eb4",
     { legacyBars: false, legacyInstruments: false },
-    "series files-as-meant session-bars fair-start one-budget widened-candles",
+    `series files-as-meant session-bars fair-start ${SINCE_0_2}`,
   ],
-  [
-    "0.2.0",
-    { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 },
-    "one-budget widened-candles",
-  ],
+  ["0.2.0", { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 2 }, SINCE_0_2],
 ])("a backtest of %s follows the rules of that release", (release, stored, names) => {
   expect([off(rulesOfBacktest(stored)), off(rulesOf({ rules: release }))]).toEqual([names, names]);
 });

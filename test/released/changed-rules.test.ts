@@ -81,7 +81,7 @@ test.each(["backtest", "sweep", "stress"])("the help of %s has one option for ea
 test("a mistake in --rules is named, on the command line and in a program", async () => {
   const { code, stderr } = await place.run("backtest", "plain.mjs", "--data", DATA, "--rules", "no-serie");
   expect([code, stderr]).toEqual([2, expect.stringMatching(/--rules.*did you mean no-series\?/s)]);
-  await expect(backtest({ strategy: place.file("plain.mjs"), data: DATA, rules: 4 })).rejects.toThrow(
+  await expect(backtest({ strategy: place.file("plain.mjs"), data: DATA, rules: 99 })).rejects.toThrow(
     "rules: expected one of ccf46b9",
   );
 });
