@@ -33,6 +33,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly venues?: readonly VenueSummary[];
   /** Of several venues, each that was net short, when its margin was tightest. */
   readonly shortMargins?: readonly ShortMargin[];
+  /** The opening of the first candle in which an account would be liquidated with all positions at their worst prices. */
+  readonly marginBreachMs?: number;
   /** Length of the agent's bars. */
   readonly barMs: number;
   /** Whether the agent ran at every event. */

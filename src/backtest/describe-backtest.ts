@@ -14,6 +14,7 @@ import {
   type InstrumentSummary,
 } from "./instruments/describe-instruments.ts";
 import type { MarketTerms } from "./instruments/market-terms.ts";
+import { breachFinding, type MarginBreach } from "./portfolio/margin-breach.ts";
 import type { Stage } from "./stage.ts";
 import { modelFindings } from "./model-findings.ts";
 import { divisionText, type VenueSummary } from "./venues/backtest-venues.ts";
@@ -39,6 +40,7 @@ interface Backtest {
   readonly instruments: readonly InstrumentSummary[];
   readonly counts: BacktestCounts;
   readonly venues: readonly VenueSummary[];
+  readonly breaches: readonly MarginBreach[];
   readonly layers: readonly [string, string][];
 }
 
@@ -85,6 +87,7 @@ export function describeBacktest(
       ...findingsOfData(backtest),
       // The terminal shows the first warnings only, and these explain denied orders.
       ...notices.filter(({ check }) => check === "exits"),
+      ...breachFindings(backtest),
       ...liquidations,
       ...unnamedFindings(backtest),
       ...orderFindings(backtest),
@@ -190,6 +193,10 @@ function smallOrderFindings({ stage, traded }: Backtest): Finding[] {
   if (!declaresBooks(stage.options.agent) || unbounded.length === 0) return [];
   const sentence = `A recording does not tell the exchange's smallest order, so any size could trade in ${namesText(unbounded.map(({ bars }) => bars.symbol))}: give --min-notional and --lot.`;
   return [{ check: "smallest order", severity: "note", sentence }];
+}
+
+function breachFindings({ breaches, stage: { rates, venues } }: Backtest): Finding[] {
+  return breaches.map((breach) => breachFinding(breach, { currency: rates.currency, venues: venues.length }));
 }
 
 function venueLiquidations({ venues, counts }: Backtest): Finding[] {

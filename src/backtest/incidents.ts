@@ -195,6 +195,10 @@ export class Incidents {
     return this.#found.has(kind);
   }
 
+  countOf(kind: IncidentKind): number {
+    return this.#found.get(kind)?.count ?? 0;
+  }
+
   /** Such as "first in AAA at 2024-01-02 00:00, also in BBB". */
   placeOf(kind: IncidentKind): string {
     const found = this.#found.get(kind);

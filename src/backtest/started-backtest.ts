@@ -96,13 +96,15 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
   const instruments = traded.map((terms) => summaryOf(terms, settings));
   const venues = venueSummaries(stage, portfolio, record);
   const shortMargins = portfolio?.account.all.flatMap(({ tightest }) => tightest ?? []) ?? [];
+  const breaches = started.portfolio?.marginBreaches ?? [];
   const maker = makerTrackOf(sleeves, { record, originMs: stage.originMs, marks });
   options.onMetRules?.(rulesMetBy(stage, sleeves));
   return {
     ...record,
     // A fill bears its row's opening time, and rows of other zones open in between.
     ...(portfolio && settings.rules["own-clocks"] && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
-    ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues }),
+    ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues, breaches }),
+    ...(breaches.length > 0 && { marginBreachMs: breaches[0].openMs }),
     ...(venues.length > 0 && { venues }),
     ...(shortMargins.length > 0 && { shortMargins }),
     ...(maker && { maker }),

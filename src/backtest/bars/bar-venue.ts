@@ -15,6 +15,8 @@ export class BarVenue {
   ambiguousBars = 0;
   /** Whether `open` and `close` stop at the first new order that adds to the position, so that other markets can sell first. */
   holdsPurchases = false;
+  /** Hears of the prices at which the way through a bar turns or meets an order, before and after the order acts. */
+  onPrice: ((ticks: Ticks) => void) | undefined;
   #held: { readonly bar: TickBar; readonly at: number } | undefined;
   readonly #account: MarginAccount;
   readonly #rules: FillRules;
@@ -176,6 +178,7 @@ export class BarVenue {
   /** Acts on everything on the way to a price, nearest first. */
   #move(bar: TickBar, direction: number, toTicks: Ticks): void {
     while (!Number.isNaN(this.advance(bar, direction, toTicks)));
+    this.onPrice?.(toTicks);
   }
 
   /** Acts on the nearest thing on the way to a price, or only looks for it. @returns its price; NaN if there is none */
@@ -199,8 +202,10 @@ export class BarVenue {
       }
     }
     if (Number.isNaN(nearest) || mode === "look") return nearest;
+    this.onPrice?.(nearest);
     if (next === undefined || nextLeg === undefined) orders.liquidate(Math.min(bar.high, Math.max(bar.low, nearest)));
     else this.#reach(bar, next, nextLeg, nearest);
+    this.onPrice?.(nearest);
     return nearest;
   }
 

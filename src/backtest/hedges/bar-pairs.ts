@@ -5,7 +5,7 @@ import { wakeUp } from "../portfolio/dozing.ts";
 import type { Holding } from "../portfolio/holding.ts";
 import type { VenueAccounts } from "../portfolio/venue-accounts.ts";
 import { BarPair } from "./bar-pair.ts";
-import { playPairRow } from "./pair-row.ts";
+import { playPairRow, type TurnListener } from "./pair-row.ts";
 
 /** The hedged pairs of a portfolio. */
 export class BarPairs {
@@ -39,9 +39,10 @@ export class BarPairs {
   }
 
   /** Trades through the rows that close at this time. */
-  playRows(closeMs: number): void {
+  playRows(closeMs: number, listener: TurnListener): void {
     for (const pair of this.#all)
-      if (pair.lead.closeMs === closeMs && pair.canTrade.lead && pair.canTrade.hedge) playPairRow(pair, this.#account);
+      if (pair.lead.closeMs === closeMs && pair.canTrade.lead && pair.canTrade.hedge)
+        playPairRow(pair, this.#account, listener);
   }
 
   /** After trading at an opening. */
@@ -79,7 +80,7 @@ export class BarPairs {
     for (const holding of [pair.lead, pair.hedge]) {
       wakeUp(holding);
       holding.wakeUp = undefined;
-      holding.isPaired = true;
+      holding.pair = pair;
     }
   }
 
@@ -87,7 +88,7 @@ export class BarPairs {
     this.#all = this.#all.filter((other) => other !== pair);
     pair.end();
     for (const holding of [pair.lead, pair.hedge]) {
-      holding.isPaired = false;
+      holding.pair = undefined;
       holding.loop.lotsMax = Infinity;
     }
   }

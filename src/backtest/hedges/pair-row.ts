@@ -13,8 +13,13 @@ interface Stretch {
   readonly toTicks: Ticks;
 }
 
+export interface TurnListener {
+  /** Both legs of a pair have come to this price of their rows. */
+  onTurn(lead: Holding, point: "high" | "low" | "close"): void;
+}
+
 /** Both legs have their highs at the same time, and their lows. Between those they move evenly. */
-export function playPairRow(pair: BarPair, account: VenueAccounts): void {
+export function playPairRow(pair: BarPair, account: VenueAccounts, listener: TurnListener): void {
   const legs = [pair.hedge, pair.lead].map((holding) => {
     account.share(holding);
     const bar = holding.loop.beginPath(holding.cursor);
@@ -23,15 +28,16 @@ export function playPairRow(pair: BarPair, account: VenueAccounts): void {
   // The hedge decides which extreme comes first, because its liquidation is the worst that can happen.
   const first = legs[0].first || legs[1].first;
   if (first === 0) return;
-  const points = first > 0 ? (["open", "high", "low", "close"] as const) : (["open", "low", "high", "close"] as const);
+  const turns = first > 0 ? (["high", "low", "close"] as const) : (["low", "high", "close"] as const);
   for (const [at, direction] of [first, -first, first].entries()) {
     const stretches = legs.map(({ holding, bar }) => ({
       holding,
       bar,
-      fromTicks: bar[points[at]],
-      toTicks: bar[points[at + 1]],
+      fromTicks: at === 0 ? bar.open : bar[turns[at - 1]],
+      toTicks: bar[turns[at]],
     }));
     playStretches(stretches, direction, { pair, account });
+    listener.onTurn(pair.lead, turns[at]);
   }
 }
 

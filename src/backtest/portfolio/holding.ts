@@ -3,6 +3,7 @@ import type { PlainHolding } from "../../agents/strategy/plain-holding.ts";
 import type { BarListener, ClosedBars } from "../../agents/strategy/strategy-port.ts";
 import { numberOnGrid, powerOfTen, stepsPerUnit } from "../../core/decimal.ts";
 import type { Ticks } from "../../core/units.ts";
+import type { ByLeg } from "../../desk/model/hedge.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
 import type { BarLoop } from "../bar-loop.ts";
 import type { Lane } from "../bar-port.ts";
@@ -39,8 +40,8 @@ export class Holding implements ClosedBars {
   isKeptAwake = false;
   /** Set by a portfolio that lets it doze. */
   wakeUp: (() => void) | undefined;
-  /** Whether it is a leg of a hedged pair. It may have to follow the other at any time, and so never sleeps. */
-  isPaired = false;
+  /** The hedged pair of which it is a leg. */
+  pair: ByLeg<Holding> | undefined;
   isDozing = false;
   /** Takes its bars while it dozes, if its agent has no other market. Otherwise they go through the host. */
   dozer: BarListener | undefined;
@@ -53,6 +54,8 @@ export class Holding implements ClosedBars {
   /** While its strategy waits in a round: its position as the copies that decide earlier must see it. */
   beforeTurn: PlainHolding | undefined;
   readonly bearsInterest: boolean;
+  /** The share of a position's value that its maintenance margin takes. */
+  readonly maintenanceRate: number;
   /** As of its last valuation. Without a position or an order, a new price changes nothing. */
   isFlat = true;
   hasPrice = false;
@@ -79,6 +82,7 @@ export class Holding implements ClosedBars {
     this.account = desk.account;
     this.risk = desk.risk;
     this.bearsInterest = desk.account.terms.bearsInterest;
+    this.maintenanceRate = desk.account.terms.maintenance.rate;
     this.loop = sleeve.loop;
     this.lane = sleeve.lane;
     this.ticker = desk.ticker;
@@ -89,6 +93,11 @@ export class Holding implements ClosedBars {
     this.ticksPerUnit = stepsPerUnit(desk.market.instrument.tick);
     this.actions = terms.actions.filter(({ timeMs }) => timeMs < this.cursor.openMs).length;
     this.actionMs = terms.actions.at(this.actions)?.timeMs ?? Infinity;
+  }
+
+  /** A leg may have to follow the other at any time, and so never sleeps. */
+  get isPaired(): boolean {
+    return this.pair !== undefined;
   }
 
   /** Of the bars that its agent has had while it dozes. */

@@ -13,10 +13,12 @@ import { applyActions } from "./corporate-actions.ts";
 import { closeDozedRow, deliverToDozer, dozeIfIdle, dozesThroughRow, isFitToDoze, wakeUp } from "./dozing.ts";
 import { Holding } from "./holding.ts";
 import { closeOut, closeRow, endTrading, setCloses, updateRates } from "./holding-rows.ts";
+import type { MarginBreach } from "./margin-breach.ts";
 import { buy } from "./purchases.ts";
 import { Round } from "./round.ts";
 import { type VenueAccount, VenueAccounts } from "./venue-accounts.ts";
 import { WeightLog } from "./weight-log.ts";
+import { WorstPrices } from "./worst-prices.ts";
 import { BarPairs } from "../hedges/bar-pairs.ts";
 
 /** A market that has been shut for longer than a long weekend holds no purchase up. */
@@ -33,6 +35,7 @@ export class Portfolio {
   readonly #stage: Stage;
   readonly #account: VenueAccounts;
   readonly #pairs: BarPairs;
+  readonly #worstPrices: WorstPrices;
   readonly #foreign: readonly Holding[];
   /** Of the shortest rows. */
   readonly #rowMs: number;
@@ -72,6 +75,7 @@ export class Portfolio {
     this.#lasting = lastingToTheEnd(markets);
     this.#account = new VenueAccounts(stage.venues, this.holdings);
     this.#pairs = new BarPairs(this.holdings, this.#account);
+    this.#worstPrices = new WorstPrices(this.#account.all, stage.incidents);
     this.#hasCopies = joinCopies(this.holdings, this.#account, stage);
     const isRemote = remoteOf(stage.options.agent) !== undefined && stage.options.staysAwake !== true;
     this.#round = this.#hasCopies && isRemote ? new Round(stage.settings.delayBars > 0) : undefined;
@@ -84,6 +88,11 @@ export class Portfolio {
 
   get weights(): WeightSeries {
     return this.#weights.finish(this.#closedMs);
+  }
+
+  /** Once the run has ended. */
+  get marginBreaches(): MarginBreach[] {
+    return this.#worstPrices.finish();
   }
 
   get account(): VenueAccounts {
@@ -297,10 +306,12 @@ export class Portfolio {
     const { settings, benchmark, interest } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
-    this.#pairs.playRows(closeMs);
+    this.#worstPrices.beforeRows(due, this.#openedMs);
+    this.#pairs.playRows(closeMs, this.#worstPrices);
     // Markets without orders come last. If another's loss ends the account in this row, they are closed at their opening.
     for (const each of due) if (each.state !== "idle" && !each.isKeptAwake) this.#finish(each);
     if (this.#stage.options.staysAwake === true) for (const each of due) if (each.isKeptAwake) this.#finish(each);
+    this.#worstPrices.afterRows();
     updateRates(this.#foreign, account, closeMs, "close");
     for (const each of due) {
       if (each.isDozing) closeDozedRow(each, account);
@@ -314,6 +325,7 @@ export class Portfolio {
     this.#pairs.followAtClose();
     // The debt that a gap leaves at one venue may exceed all that the others have.
     if (account.all.length > 1 && account.equity <= 0) this.#ruin();
+    this.#worstPrices.judgeBefore(this.#opened.at(0)?.cursor.openMs ?? Infinity);
     for (const each of this.#isWatched ? holdings : []) {
       account.share(each);
       const { desk } = each.sleeve;

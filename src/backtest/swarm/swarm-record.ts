@@ -38,6 +38,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     const there = records.flatMap((each) => each.shortMargins ?? []).filter(({ venue }) => venue === name);
     return there.toSorted((a, b) => liquidationRise(a) - liquidationRise(b)).slice(0, 1);
   });
+  const marginBreachMs = Math.min(...records.map((each) => each.marginBreachMs ?? Infinity));
   const counts = summedCounts(records, events);
   const makers = new Map(funded.flatMap(({ run, record: { maker } }) => (maker ? [[run.name, maker] as const] : [])));
   const ownTexts = [...new Set(all.flatMap((member) => member.record.ownTexts ?? []))];
@@ -76,6 +77,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     counts,
     ...(venues.length > 0 && { venues }),
     ...(shortMargins.length > 0 && { shortMargins }),
+    ...(marginBreachMs < Infinity && { marginBreachMs }),
     instruments: [...instruments.values()].sort(bySymbol),
     readColumns: [...new Set(all.flatMap((member) => member.record.readColumns ?? []))],
     ownColumns: [...new Set(all.flatMap((member) => member.record.ownColumns ?? []))],

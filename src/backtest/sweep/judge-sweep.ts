@@ -1,4 +1,5 @@
 import { deviation } from "../../core/statistics/descriptive.ts";
+import { timeText } from "../../data/bar-time.ts";
 import { numberText, plural } from "../../runs/performance/figure-text.ts";
 import { periodsPerYear } from "../../runs/performance/performance.ts";
 import { type Results, resultsOf } from "../../runs/performance/results.ts";
@@ -8,6 +9,7 @@ import { countTrials } from "../../runs/performance/trials.ts";
 import { withOutsideTests } from "../checks/look-ahead.ts";
 import type { OutsideTest } from "../checks/outside-tests.ts";
 import { luckFindings } from "../luck/backtest-luck.ts";
+import { WORST_PRICES } from "../portfolio/margin-breach.ts";
 import { SCORE_NAMES, type Sweep } from "./run-sweep.ts";
 import { parametersText, sizeOf } from "./space.ts";
 import { isOfMaker } from "../checks/harder-markets.ts";
@@ -29,7 +31,7 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
     variants.map(({ runs }) => runs[0].trial),
   );
   const findings = withOutsideTests(
-    [...objectiveFindings(sweep), ...searchFindings(sweep), ...(best.findings ?? [])],
+    [...objectiveFindings(sweep), ...searchFindings(sweep), ...(best.findings ?? []), ...marginFindings(sweep)],
     outsideTests,
   );
   const results = resultsOf({ ...best, trials, findings });
@@ -61,6 +63,23 @@ function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Swee
     const sentence = `In ${plural(windowsByReturn, "training window")} the choice went by return, because the ${name} was undefined: train on more days.`;
     yield { check: "objective", severity: "warning", sentence };
   }
+}
+
+/** The best variant's own findings tell only of its first seed, and a walk-forward trades other variants too. */
+function* marginFindings({ variants, best, walkForward }: Sweep): Generator<Finding> {
+  const doubtful = variants.flatMap(({ parameters, runs }, rank) => {
+    const breachMs = Math.min(...runs.map(({ marginBreachMs = Infinity }) => marginBreachMs));
+    const name = parametersText(parameters);
+    const isWalked = walkForward?.folds.some((fold) => fold.parameters === parameters && breachMs < fold.toMs) === true;
+    const role = rank === 0 ? "the best" : isWalked ? "which the walk-forward chose" : undefined;
+    return breachMs === Infinity || (rank === 0 && best.marginBreachMs !== undefined) ? [] : { name, role, breachMs };
+  });
+  if (doubtful.length === 0) return;
+  const { name, role, breachMs } = doubtful.find((each) => each.role !== undefined) ?? doubtful[0];
+  const count = plural(doubtful.length, best.marginBreachMs === undefined ? "variant" : "other variant");
+  const example = [name, role, `in the candle of ${timeText(breachMs)}`].filter(Boolean).join(", ");
+  const sentence = `${count} may have been liquidated with all positions at their worst prices together (${example}): test on finer candles, or hold less.`;
+  yield { check: WORST_PRICES, severity: role === undefined ? "warning" : "critical", sentence };
 }
 
 function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {

@@ -74,6 +74,7 @@ export interface RunSummary {
   readonly lateStart?: LateStart | undefined;
   /** Whether it was still warming up when the period began. */
   readonly lacksHistory?: boolean;
+  readonly marginBreachMs?: BacktestRecord["marginBreachMs"];
   readonly record?: BacktestRecord;
   /** What a walk-forward reads of the record, packed. */
   readonly walked?: Uint8Array;
@@ -211,6 +212,7 @@ export async function runTask(
       ? record.warmUp !== undefined
       : record.findings?.some(({ check }) => check === "history") === true,
     equity: Float64Array.from(record.daily.equity),
+    ...(record.marginBreachMs !== undefined && { marginBreachMs: record.marginBreachMs }),
     ...(mayBeWalked && { walked: packWalked(record) }),
     ...(probe && path && { probed: probeRun(probe, record, path, variant) }),
   };

@@ -47,6 +47,7 @@ export interface SweepRun extends RunTask {
   readonly trial: Trial;
   readonly fills: number;
   readonly lacksHistory: boolean;
+  readonly marginBreachMs?: number | undefined;
   readonly lateStart: LateStart | undefined;
   readonly isCached: boolean;
   readonly training: readonly Scored[];
@@ -313,6 +314,7 @@ export class SweepRunner {
       trial,
       fills,
       lacksHistory,
+      marginBreachMs: summary.marginBreachMs,
       lateStart,
       walked,
       ...(this.#cache === undefined && answer.answers !== undefined && { answers: answer.answers }),
