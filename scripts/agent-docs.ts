@@ -82,6 +82,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
       close: "Last price.",
       volume: "Quantity traded, in the base asset.",
       fundingRate: "the last funding rate paid before the close, where one is known",
+      fundingPaid: "the sum of the funding rates paid within the bar, where they are known",
       adjustment:
         "In a backtest, after a split, a dividend or a roll: an earlier price is now `price * factor + shift`, and a quantity `qty * split`.",
     },

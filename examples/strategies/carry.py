@@ -1,7 +1,6 @@
 from tradeswarm import Bar, Bars, Strategy
 
-PAYMENTS_A_DAY = 3
-"""Binance pays most funding every eight hours."""
+HOUR_MS = 3_600_000
 
 
 class Carry(Strategy):
@@ -15,8 +14,8 @@ class Carry(Strategy):
         if len(self.markets) != 2:
             raise ValueError("carry needs one --symbol at two exchanges: spot, then its perpetual")
         self.spot, self.perp = self.markets
-        self.costs, self.days, self.weight, self.rise_max = costs, days, weight, rise_max
-        self.funding = self.indicators.sma(look, source=self.indicators.funding_rate(market=self.perp))
+        self.look, self.costs, self.days, self.weight, self.rise_max = look, costs, days, weight, rise_max
+        self.funding = self.indicators.sma(look, source=self.indicators.funding_paid(market=self.perp))
 
     def on_start(self) -> None:
         self.hedge(self.spot, self.perp, slippage="0.2%", within="10s")
@@ -25,8 +24,11 @@ class Carry(Strategy):
         if self.orders:
             return
         if self.holding(self.spot).qty == 0:
+            # One payment may stand for eight hours, even if the bars span less.
+            hours = max(8, self.look * (bars[0].close_ms - bars[0].open_ms) / HOUR_MS)
+            paid_a_day = self.funding.value * self.look * 24 / hours
             # `costs` are four fees of 0.1%: two legs, in and out. Funding must earn them back within `days`.
-            if self.funding.value * PAYMENTS_A_DAY * self.days > self.costs:
+            if paid_a_day * self.days > self.costs:
                 self.buy(self.spot, value=self.weight * self.equity, tag="carry")
         elif self.holding(self.perp).gain < -self.rise_max:
             # The coin's gain is no margin for the short. The next entry is cut to what the short's exchange has left.

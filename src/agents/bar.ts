@@ -16,6 +16,11 @@ export interface Bar {
   /** The last funding rate paid before this close, as a fraction that longs paid to shorts. Left out where none is known. */
   readonly fundingRate?: number | undefined;
   /**
+   * The sum of the funding rates paid since the previous bar's close, and 0 if none was. Unlike `fundingRate`, it can be
+   * compared between contracts that pay at different intervals. Left out where the rates are not known.
+   */
+  readonly fundingPaid?: number | undefined;
+  /**
    * Set in a backtest after a split, a dividend or a roll. History, indicators and orders are adjusted already; a price
    * that the agent has kept for itself is now `price * factor + shift`, and a quantity `qty * split`.
    */

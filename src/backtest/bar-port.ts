@@ -123,6 +123,8 @@ export interface BarPortOptions {
   readonly readable: ReadonlyMap<Market, MarketTerms>;
   /** The rates that the agent may see. */
   readonly funding: Funding | undefined;
+  /** The payments that its bars add up. */
+  readonly payments: Funding | undefined;
   /** How often each was given. */
   readonly notices: Map<string, number>;
   readonly metRules: Set<ExplainedRule>;
@@ -160,6 +162,7 @@ export class BarPort implements StrategyPort {
   loadedBars = 0;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();
+  readonly #rates = new Map<Market, RateCursor | undefined>();
 
   constructor(options: BarPortOptions, setExits: StrategyPort["setExits"]) {
     this.#options = options;
@@ -268,10 +271,9 @@ export class BarPort implements StrategyPort {
       const past = pastBars(terms, market, { intervalMs, count: count + 1, startMs }).slice(-count - 1);
       return new WatchedBars(market, terms, { intervalMs, fromMs: past.at(0)?.openMs ?? -Infinity });
     });
-    const rates = new Map([...this.markets, ...watched].map((market) => [market, this.ratesOf(market)]));
     const hasSideData = watched.length > 0 || funding !== undefined;
     this.listener = hasSideData
-      ? withSideData(listener, cursors, (bar) => rates.get(bar.market)?.withRate(bar) ?? bar)
+      ? withSideData(listener, cursors, (bar) => this.ratesOf(bar.market)?.withRate(bar) ?? bar)
       : listener;
     this.wantsPast = count > 0;
     this.loadedBars = count;
@@ -280,10 +282,15 @@ export class BarPort implements StrategyPort {
     this.listener.onPast({ bars, closeMs: startMs });
   }
 
-  /** The funding rates that the agent may see. */
+  /** The funding rates that the agent may see. All bars of a market pass the same cursor, which notices gaps. */
   ratesOf(market: Market): RateCursor | undefined {
-    const paid = fundingOf(this.#options.funding, this.nameOf(market));
-    return paid && new RateCursor(paid);
+    const known = this.#rates.get(market);
+    if (known !== undefined || this.#rates.has(market)) return known;
+    const { funding, payments } = this.#options;
+    const paid = fundingOf(funding, this.nameOf(market));
+    const cursor = paid && new RateCursor(paid, fundingOf(payments, this.nameOf(market)));
+    this.#rates.set(market, cursor);
+    return cursor;
   }
 
   hasBarsBefore(market: Market, timeMs: number): boolean {

@@ -80,18 +80,19 @@ async function ratesIn(paths: readonly string[], options: BarOptions): Promise<F
   }
 }
 
-/** Rates from which each of these bars gets the one that it has. */
+/** Rates from which each of these bars gets the value that it has in this field. */
 export function fundingOfBars(
   series: readonly (readonly Bar[])[],
   nameOf = (market: Bar["market"]): string => market.symbol,
+  field: "fundingRate" | "fundingPaid" = "fundingRate",
 ): Funding | undefined {
   const all = series
-    .map((bars) => bars.filter(({ fundingRate }) => fundingRate !== undefined))
+    .map((bars) => (field === "fundingPaid" ? bars : bars.filter(({ fundingRate }) => fundingRate !== undefined)))
     .filter((bars) => bars.length > 0)
     .map((bars) => ({
       symbol: nameOf(bars[0].market),
       timeMs: Float64Array.from(bars, ({ closeMs }) => closeMs - 1),
-      rate: Float64Array.from(bars, ({ fundingRate = NaN }) => fundingRate),
+      rate: Float64Array.from(bars, (bar) => bar[field] ?? NaN),
       defects: [],
     }));
   return all.length === 0 ? undefined : joinedFunding(all);

@@ -208,6 +208,7 @@ function openSleeve(
     metRules: stage.metRules,
     readable: stage.readable,
     funding: shown,
+    payments: settings.rules["funding-paid"] ? (options.shownPayments ?? options.funding) : undefined,
     staysAwake: options.staysAwake === true,
   };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };

@@ -101,6 +101,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSign
   readonly funding?: Funding | undefined;
   /** Rates that the agent sees in place of those, and that are not charged. */
   readonly shownFunding?: Funding | undefined;
+  /** The same for the payments that its bars add up. A rate of NaN leaves its bar without a sum. */
+  readonly shownPayments?: Funding | undefined;
   /** Symbols that are only read, besides those of `bars.watch`. */
   readonly untraded?: readonly string[] | undefined;
   /** The order in which the agent gets the venues, if not that of the data. */

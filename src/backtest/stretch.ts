@@ -106,7 +106,8 @@ export class Stretch implements QuietBars {
       closedMs = bar.closeMs;
       handledMs = bars[count++].closeMs;
     }
-    return bars.slice(0, count).map((bar) => this.#rates?.withRate(bar) ?? bar);
+    const coming = bars.slice(0, count);
+    return this.#rates?.ahead(coming) ?? coming;
   }
 
   /** Whether nothing is pending that would call the agent or change its orders. */

@@ -303,6 +303,7 @@ export const CHANGED_RULES = {
     isOptional: true,
     needs: "files-as-meant",
   }),
+  "funding-paid": kept(4, "a bar of a backtest with funding rates has the sum of those that were paid within it"),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -29,8 +29,9 @@ export function madeUpBars(market: Market): (openMs: number, closeMs: number) =>
     const volatility = VOLATILITIES[regime % VOLATILITIES.length];
     const level = levelAt((count++ % CYCLE_BARS) / CYCLE_BARS);
     const fundingRate = random.normal(0.0001, volatility / 20);
+    const funding = { fundingRate, fundingPaid: count % 4 === 0 ? fundingRate : 0 };
     if (random.chance(0.01))
-      return { market, openMs, closeMs, open: close, high: close, low: close, close, volume: 0, fundingRate };
+      return { market, openMs, closeMs, open: close, high: close, low: close, close, volume: 0, ...funding };
 
     const open = random.chance(0.2) ? close * random.logNormal(0, volatility) : close;
     wander = 0.998 * wander + random.normal(0, random.chance(0.03) ? 4 * volatility : volatility);
@@ -38,7 +39,7 @@ export function madeUpBars(market: Market): (openMs: number, closeMs: number) =>
     const high = Math.max(open, close) * exp(random.exponential(volatility / 2));
     const low = Math.min(open, close) / exp(random.exponential(volatility / 2));
     const volume = random.logNormal(regime % 21, 0.8);
-    return { market, openMs, closeMs, open, high, low, close, volume, fundingRate };
+    return { market, openMs, closeMs, open, high, low, close, volume, ...funding };
   };
 }
 

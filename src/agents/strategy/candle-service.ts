@@ -28,6 +28,8 @@ export type CandleAnswer =
       ])[];
       /** For a perpetual, by row: the last rate paid before its close. */
       readonly fundingRates?: readonly (number | null)[];
+      /** For a perpetual: the payments in the span, and the last ones before it, which may have been listed late. */
+      readonly fundingPayments?: readonly (readonly [timeMs: number, rate: number])[];
       readonly fundingProblem?: string;
       /** Why the oldest rows are missing. */
       readonly cut?: string;

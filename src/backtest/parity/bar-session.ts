@@ -329,6 +329,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openers: Opene
     rules: { ...rules, "one-budget": isCopy },
     untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
     shownFunding: fundingOfBars(series, nameOf),
+    shownPayments: fundingOfBars(series, nameOf, "fundingPaid"),
     volumeShare: 0,
     advice: spec.advice,
     givenAdvice: ({ symbol, adviser, closeMs }) =>

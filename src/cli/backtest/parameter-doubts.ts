@@ -23,7 +23,7 @@ export function parameterDoubts(
 
 /** Where there is no funding, a bar's rate is undefined, and a rule that compares it never fires. */
 export function readsFundingRate(source: string): boolean {
-  return /(?:\.|[{,]\s*)(?:fundingRate|funding_rate)\b/.test(
+  return /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/.test(
     source.replaceAll(/\/\*[^]*?\*\/|^\s*(?:\/\/|#).*$/gm, ""),
   );
 }

@@ -32,6 +32,7 @@ import type { Asset } from "../../model/listing.ts";
 import type { AgentGroups } from "./agent-groups.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import type { DeskBars } from "./desk-bars.ts";
 import { MarketStatistics } from "./market-statistics.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
@@ -41,7 +42,7 @@ export interface DeskAccountDependencies extends DeskAgentsDependencies {
   readonly reports: AgentReports;
   readonly groups: AgentGroups;
   readonly port: () => StrategyPort;
-  readonly bars: { readonly originMs: number };
+  readonly bars: Pick<DeskBars, "originMs" | "lastPaidRate">;
 }
 
 /** One agent's view of its desk. Its answers come from the stages. */
@@ -123,8 +124,12 @@ export class DeskAccount implements AgentAccount {
     const [fixed, rule] = [terms?.fees.fixed, rules[number]];
     const lotUnits = references[number].bidTicks * listed.tickLotUnits;
     const leastUnits = rule?.notionalUnitsMin ?? market.instrument.notionalUnitsMin;
+    const statistics = this.#statistics?.of(number);
+    const paidRate = this.#desk.bars.lastPaidRate(market);
     return {
-      ...this.#statistics?.of(number),
+      ...statistics,
+      // Only some feeds announce the next rate.
+      ...(statistics?.funding === undefined && paidRate !== undefined && { funding: { rate: paidRate } }),
       lotsMin: Math.max(rule?.lotsMin ?? 0, lotUnits && Math.ceil(leastUnits / lotUnits)),
       fixedFees: fixed && {
         lotUnits: worthOf(Math.round(1e6 * fixed.lotUnits)) / 1e6,

@@ -16,7 +16,8 @@ import { ALWAYS_OPEN, startOfPast } from "../../agents/strategy/bar-calendar.ts"
 import type { BarCalendar } from "../../agents/strategy/bar-calendar.ts";
 import { DAY_MS, isInMonths, isWholeDays, periodInUtc } from "../../core/bar-interval.ts";
 import type { SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
-import { AnnouncedRates, withFundingRate } from "../../agents/strategy/paid-rates.ts";
+import { fullName } from "../../agents/market-name.ts";
+import { AnnouncedRates, ListedRates, paymentsCounter, withFundingRate } from "../../agents/strategy/paid-rates.ts";
 
 /** A wide universe must not open a connection for each symbol at once. */
 const QUESTIONS_MAX = 16;
@@ -40,6 +41,8 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   /** By venue, so that one that is out holds up no other. */
   readonly #queues = new Map<string, QuestionQueue>();
   readonly #funding = new Map<Market, AnnouncedRates>();
+  /** The payments that have come with candles, by the full names of their markets. */
+  readonly #listed = new Map<string, ListedRates>();
   readonly #hasPools: boolean;
 
   constructor(desk: DeskAgentsDependencies, questions: DeskQuestions) {
@@ -79,19 +82,27 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     return { fromMs, nowMs, gridMs: intervalMs % 60_000 === 0 || isWholeDays(intervalMs) ? 60_000 : 1 };
   }
 
-  /** Gives bars that are gathered from trades their funding rates. An exchange's candles bring theirs. */
+  /** Gives one agent's bars their funding. An exchange's candles bring their last rates, and the payments beside them. */
   fundingFor({ markets, watched = [], readsFunding }: BarRequest): (bars: readonly Bar[]) => readonly Bar[] {
     const { options, feed } = this.#desk;
-    if (readsFunding !== true || this.ask !== undefined) return (bars) => bars;
+    if (this.ask !== undefined) return paymentsCounter((market) => this.#listed.get(fullName(market)));
+    if (readsFunding === undefined) return (bars) => bars;
+    const readsPaid = readsFunding === "fundingPaid";
     if (options.bars?.source === "simulation") {
       this.notice("a simulated market pays no funding, so its rate is 0");
-      return (bars) => bars.map((bar) => ({ ...bar, fundingRate: 0 }));
+      return (bars) => bars.map((bar) => ({ ...bar, fundingRate: 0, ...(readsPaid && { fundingPaid: 0 }) }));
     }
     for (const market of [...markets, ...watched]) {
       if (!this.#funding.has(market)) this.#funding.set(market, new AnnouncedRates());
       feed.follow(options.markets.indexOf(market), "ticker");
     }
-    return (bars) => bars.map((bar) => withFundingRate(bar, this.#funding.get(bar.market)));
+    const withPaid = paymentsCounter((market) => (readsPaid ? this.#funding.get(market) : undefined));
+    return (bars) => withPaid(bars.map((bar) => withFundingRate(bar, this.#funding.get(bar.market))));
+  }
+
+  /** As far as candles have brought the market's payments. */
+  lastPaidRate(market: Market): number | undefined {
+    return this.#listed.get(fullName(market))?.rate.at(-1);
   }
 
   onMarketEvent(event: MarketEvent): void {
@@ -195,7 +206,15 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     this.#questions.ask(CANDLE_SERVICE, question, undefined, ({ answer, error }) => {
       queue.asking--;
       queue.waiting.shift()?.();
+      if (error === undefined) this.#keepPayments(question, answer as CandleAnswer);
       onAnswer(error ?? (answer as CandleAnswer));
     });
+  }
+
+  #keepPayments(question: CandleQuestion, answer: CandleAnswer): void {
+    if ("unsupported" in answer || answer.fundingPayments === undefined) return;
+    const listed = this.#listed.get(fullName(question)) ?? new ListedRates();
+    this.#listed.set(fullName(question), listed);
+    for (const [timeMs, rate] of answer.fundingPayments) listed.add(timeMs, rate);
   }
 }

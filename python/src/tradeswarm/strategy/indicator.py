@@ -81,6 +81,10 @@ class Declarations:
         """The last funding rate paid before each close."""
         return self._declare("fundingRate", [], options)
 
+    def funding_paid(self, **options: Unpack[SeriesOptions]) -> Indicator:
+        """The sum of the funding rates paid within each bar, and 0 for a bar without a payment."""
+        return self._declare("fundingPaid", [], options)
+
     def _declare(self, name: str, given: Sequence[float | str], options: Mapping[str, object]) -> Indicator:
         self._record(name, given, options, traceback.extract_stack(limit=3)[0])
         self._make_room(["value"])

@@ -223,6 +223,8 @@ class Link:
         )
         if len(row) > 9:
             bar.funding_rate = float(row[9])
+        if len(row) > 10:
+            bar.funding_paid = float(row[10])
         return bar
 
     def report(self, kind: type[_Report], given: dict[str, Any]) -> _Report:

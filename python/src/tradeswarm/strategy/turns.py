@@ -10,8 +10,8 @@ from typing import Any
 from .values import FLAT, Adjustment, Bar, Holding, Market, make_tuple
 
 _HEAD_WIDTH = 7
-_BAR_WIDTH = 10
-"""The market's place, two times, four prices, the volume, the funding rate and the revision of the history."""
+_BAR_WIDTH = 11
+"""The market's place, two times, four prices, the volume, two figures of funding and the history's revision."""
 _HOLDING_WIDTH = 11
 
 
@@ -93,24 +93,28 @@ class Turn:
         return holding
 
     def _bar_at(self, at: int) -> Bar:
-        place, open_ms, close_ms, first, high, low, close, volume, rate = self._numbers[at : at + _BAR_WIDTH - 1]
+        place, open_ms, close_ms, first, high, low, close, volume, rate, paid, _ = self._numbers[at : at + _BAR_WIDTH]
         market = self._markets[int(place)]
         bar = make_tuple(
             Bar, (market, _as_in_json(open_ms), _as_in_json(close_ms), first, high, low, close, volume, None)
         )
         if not math.isnan(rate):
             bar.funding_rate = rate
+            if not math.isnan(paid):
+                bar.funding_paid = paid
         return bar
 
     def _many_bars(self) -> list[Bar]:
         """Column by column, so that no code in Python runs for each bar."""
-        places, opens, closes, *prices, rates = map(self._column, range(_BAR_WIDTH - 1))
+        places, opens, closes, *prices, rates, sums = map(self._column, range(_BAR_WIDTH - 1))
         markets = map(self._markets.__getitem__, map(int, places))
         bars = list(map(make_tuple, repeat(Bar), zip(markets, _times(opens), _times(closes), *prices, repeat(None))))
         if not all(map(math.isnan, rates)):
-            for bar, rate in zip(bars, rates, strict=True):
+            for bar, rate, paid in zip(bars, rates, sums, strict=True):
                 if not math.isnan(rate):
                     bar.funding_rate = rate
+                if not math.isnan(paid):
+                    bar.funding_paid = paid
         return bars
 
     def _column(self, offset: int) -> list[float]:

@@ -102,6 +102,8 @@ class _BarTuple(NamedTuple):
 class Bar(_BarTuple):
     funding_rate: float | None = None
     """The last funding rate paid before the close. It is not among the items of the tuple."""
+    funding_paid: float | None = None
+    """The sum of the funding rates paid within the bar: 0 if none was, and None where they are not known."""
 
     @property
     def close_time(self) -> datetime:

@@ -77,7 +77,7 @@ interface Surroundings extends Pick<AgentSetup, "market" | "markets"> {
 /** `setup.indicators`. It adds to a list, which is frozen once the agent has been made. */
 export function indicatorsInto(declared: DeclaredIndicator[], setup: Surroundings): Indicators {
   const declarer = new Declarer(declared, setup);
-  const calls = [...Object.keys(INDICATORS), "series", "column", "fundingRate"].map((name) => [
+  const calls = [...Object.keys(INDICATORS), "series", "column", "fundingRate", "fundingPaid"].map((name) => [
     name,
     (...given: unknown[]) => declarer.declare(name as SeriesCall, given).view,
   ]);
@@ -113,7 +113,7 @@ class Declarer {
     this.#checkIsOpen(place);
     if (name === "series") return this.#add(this.#function(place, given));
     if (name === "column") return this.#add(this.#column(place, given));
-    if (name === "fundingRate") return this.#add(this.#fundingRate(place, given));
+    if (name === "fundingRate" || name === "fundingPaid") return this.#add(this.#funding(place, name, given));
     return this.#add(this.#formula(place, name, given));
   }
 
@@ -146,10 +146,10 @@ class Declarer {
     return new ColumnIndicator(declaration, { name: name as string, market: declaration.market, staleAfterMs });
   }
 
-  #fundingRate(place: string, [options = {}]: unknown[]): DeclaredIndicator {
+  #funding(place: string, name: "fundingRate" | "fundingPaid", [options = {}]: unknown[]): DeclaredIndicator {
     check(`${place}: options`, SERIES_OPTIONS, options);
-    const declaration = this.#declaration(place, "fundingRate", options as SeriesOptions);
-    return new SampledSeries(declaration, (bar) => bar.fundingRate, false);
+    const declaration = this.#declaration(place, name, options as SeriesOptions);
+    return new SampledSeries(declaration, (bar) => bar[name], false);
   }
 
   #formula(place: string, name: IndicatorName, given: unknown[]): DeclaredIndicator {

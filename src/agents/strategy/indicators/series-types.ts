@@ -89,4 +89,6 @@ export type Indicators = {
   readonly texts: (name: string, options?: TextsOptions) => Texts;
   /** The last funding rate paid before each close. */
   readonly fundingRate: (options?: SeriesOptions) => Indicator;
+  /** The sum of the funding rates paid within each bar, and 0 for a bar without a payment. */
+  readonly fundingPaid: (options?: SeriesOptions) => Indicator;
 };

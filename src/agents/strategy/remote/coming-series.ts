@@ -76,6 +76,7 @@ function isSameBar(one: Bar, other: Bar): boolean {
     one.close === other.close &&
     Object.is(one.volume, other.volume) &&
     one.fundingRate === other.fundingRate &&
+    one.fundingPaid === other.fundingPaid &&
     one.adjustment === other.adjustment
   );
 }

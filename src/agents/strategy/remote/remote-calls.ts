@@ -91,6 +91,8 @@ export function barRow(bar: Bar, places: ReadonlyMap<Market, number>): unknown[]
   const { market, openMs, closeMs, open, high, low, close, volume, adjustment = null } = bar;
   const row = [places.get(market) ?? marketRow(market), openMs, closeMs, open, high, low, close, volume, adjustment];
   if (bar.fundingRate !== undefined) row.push(bar.fundingRate);
+  // Only a bar with a rate has it.
+  if (bar.fundingPaid !== undefined) row.push(bar.fundingPaid);
   return row;
 }
 

@@ -73,6 +73,7 @@ export class TurnQueue {
     this.#add(bar.close);
     this.#add(bar.volume);
     this.#add(bar.fundingRate ?? NaN);
+    this.#add(bar.fundingPaid ?? NaN);
     this.#add(revision);
     if (bar.adjustment !== undefined) (this.#note.adjustments ??= {})[place] = bar.adjustment;
   }

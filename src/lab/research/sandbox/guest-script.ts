@@ -53,7 +53,8 @@ function barsOf(n, at) {
   while (at < n.length)
     bars.push({
       market: marketAt(n[at++]), openMs: n[at++], closeMs: n[at++],
-      open: n[at++], high: n[at++], low: n[at++], close: n[at++], volume: n[at++], fundingRate: known(n[at++]),
+      open: n[at++], high: n[at++], low: n[at++], close: n[at++], volume: n[at++],
+      fundingRate: known(n[at++]), fundingPaid: known(n[at++]),
     });
   return bars;
 }
