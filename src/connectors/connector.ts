@@ -153,6 +153,8 @@ export interface Connector {
   holdings(): Promise<ExchangeHoldings>;
   /** All funding payments since a time. Left out for spot markets. */
   funding?(sinceMs: number): Promise<readonly FundingPayment[]>;
+  /** On paper: the funding that the account lacks, as sentences for the report. */
+  fundingWarnings?(): readonly string[];
   /** What the ledger has charged for liquidations since a time, beyond their fills' fees. `movements` lists these too. */
   liquidationCharges?(sinceMs: number): Promise<readonly LiquidationCharge[]>;
   /** For an exchange that marks its own orders only by their client ids, which its lists of fills lack. */

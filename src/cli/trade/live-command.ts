@@ -267,6 +267,7 @@ async function trade({
             epoch: desk.life,
             mode: options.paper === true ? "paper" : "live",
             capital: capitalOf(scenario, desk.standalone.desk),
+            fundingWarnings: () => venues.fundingWarnings?.() ?? [],
             keepsAll: options.keepAll,
             isLeader: () => desk.isLeader,
             log,

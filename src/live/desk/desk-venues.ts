@@ -33,6 +33,8 @@ export interface DeskVenues {
   openLines(host: LineHost): readonly DeskLine[];
   /** Called when the desk ends with working orders and no successor. */
   cancelLast?(): Promise<void>;
+  /** See `Connector.fundingWarnings`. */
+  fundingWarnings?(): readonly string[];
 }
 
 export interface DeskLead {

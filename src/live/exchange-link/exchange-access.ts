@@ -6,6 +6,7 @@ import type { AccountFacts, Connector, Exchange, ExchangeSpec } from "../../conn
 import { openExchange } from "../../connectors/exchanges.ts";
 import type { LiveSource } from "../../connectors/feeds/live-source.ts";
 import { readKeys } from "../../connectors/exchange-keys.ts";
+import { fundingStepMs } from "../../connectors/funding-times.ts";
 import { PaperConnector } from "../paper/paper-connector.ts";
 import { startFailure } from "./exchange-wait.ts";
 import { withDelistings } from "../../connectors/delistings.ts";
@@ -47,7 +48,7 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
     connect: () =>
       paper === undefined
         ? exchange.connector(keys)
-        : new PaperConnector(exchange, paper, spec.instruments, spec.maySend),
+        : new PaperConnector({ ...exchange, fundingStepMs: fundingStepMs(spec) }, paper, spec.instruments, spec.maySend),
     explain: (error) =>
       printable(withoutSecrets(errorMessage(error), secrets).replaceAll(/\s+/g, " ").slice(0, MESSAGE_CHARS_MAX)),
   };

@@ -151,6 +151,10 @@ export class ExchangeDesk implements DeskVenues {
     return contact;
   }
 
+  fundingWarnings(): readonly string[] {
+    return this.#accounts.flatMap(({ connector }) => connector.fundingWarnings?.() ?? []);
+  }
+
   /** The value of `performance.now()` at which the desk's clock shows 0. */
   get originMs(): number {
     return performance.now() - (this.#accounts[0].connector.nowMs() - this.#originUnixMs);

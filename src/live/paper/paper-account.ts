@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
+import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { connect } from "../../store/desk-journal/journal-database.ts";
 import type {
@@ -28,6 +29,8 @@ const TABLES = `
   CREATE INDEX funding_by_time ON funding (time_ms);
   PRAGMA user_version = ${FORMAT};
 `;
+/** The time up to which each perpetual's funding is paid. Earlier releases ignore this table, so the format stays. */
+const FUNDED_TABLE = "CREATE TABLE IF NOT EXISTS funded (symbol TEXT PRIMARY KEY, until_ms REAL NOT NULL) STRICT";
 const ONE = 10n ** BigInt(FINEST_DECIMALS);
 
 /** Its `orderId` is its client id. */
@@ -56,6 +59,7 @@ export class PaperAccount {
         database.prepare("INSERT INTO account VALUES (?)").run(randomBytes(8).toString("hex"));
         for (const [asset, amount] of Object.entries(cash)) this.#add(asset, finest(amount));
       });
+      database.exec(FUNDED_TABLE);
       this.name = String(database.prepare("SELECT name FROM account").get()?.["name"]);
     } catch (error) {
       database.close();
@@ -84,6 +88,7 @@ export class PaperAccount {
       : this.#bodies("fills WHERE time_ms >= ? AND symbol = ?", of.sinceMs, symbol);
   }
 
+  /** Those booked since a time, which may have been due much earlier. */
   funding(sinceMs: number): FundingPayment[] {
     return this.#bodies("funding WHERE time_ms >= ?", sinceMs);
   }
@@ -126,17 +131,53 @@ export class PaperAccount {
     });
   }
 
-  pay(payment: FundingPayment, asset: string): void {
-    this.#durably(() => {
-      this.#database.prepare("INSERT INTO funding VALUES (?, ?)").run(payment.timeMs, JSON.stringify(payment));
-      this.#add(asset, finest(payment.amount));
-    });
+  /** Notes from when on a perpetual is owed funding. In an earlier release's account, that is its last fill or payment. */
+  beginFunding(symbol: string, nowMs: number): void {
+    this.#database
+      .prepare(
+        `INSERT OR IGNORE INTO funded SELECT :symbol, coalesce(max(time_ms), :nowMs) FROM (
+          SELECT time_ms FROM fills WHERE symbol = :symbol
+          UNION ALL SELECT time_ms FROM funding WHERE body ->> 'symbol' = :symbol
+        )`,
+      )
+      .run({ symbol, nowMs });
   }
 
-  /** Drops old fills and closed orders. The desk's results keep every fill. */
+  /** The time after which a payment may be owed. Undefined if nothing has been held since the last one. */
+  unfundedSince(symbol: string): number | undefined {
+    const untilMs = this.#fundedUntil(symbol);
+    if (Number(this.heldBefore(symbol, untilMs)) !== 0) return untilMs;
+    const first = this.#database.prepare("SELECT min(time_ms) AS ms FROM fills WHERE time_ms >= ? AND symbol = ?");
+    return (first.get(untilMs, symbol)?.["ms"] as number | null) ?? undefined;
+  }
+
+  /** A contract's position just before a time that is not earlier than its last funding. */
+  heldBefore(symbol: string, timeMs: number): string {
+    let [held] = this.#held(symbol);
+    for (const { side, qty } of this.fills(symbol, { sinceMs: timeMs })) held -= (side === "buy" ? 1n : -1n) * finest(qty);
+    return finestText(held);
+  }
+
+  /** Books a payment, unless one of its time or later is booked already. @returns whether money has moved */
+  pay(payment: FundingPayment, asset: string, nowMs: number): boolean {
+    const units = finest(payment.amount);
+    let isNew = false;
+    this.#durably(() => {
+      isNew = payment.timeMs > this.#fundedUntil(payment.symbol);
+      if (!isNew) return;
+      this.#database.prepare("UPDATE funded SET until_ms = ? WHERE symbol = ?").run(payment.timeMs, payment.symbol);
+      if (units === 0n) return;
+      this.#database.prepare("INSERT INTO funding VALUES (?, ?)").run(nowMs, JSON.stringify(payment));
+      this.#add(asset, units);
+    });
+    return isNew && units !== 0n;
+  }
+
+  /** Drops old closed orders, and old fills that no funding waits for. The desk's results keep every fill. */
   forgetBefore(timeMs: number): void {
-    for (const rows of ["orders WHERE closed_ms", "fills WHERE time_ms"])
-      this.#database.prepare(`DELETE FROM ${rows} < ?`).run(timeMs);
+    const isAwaited = "EXISTS (SELECT 1 FROM funded WHERE funded.symbol = fills.symbol AND until_ms <= time_ms)";
+    this.#database.prepare("DELETE FROM orders WHERE closed_ms < ?").run(timeMs);
+    this.#database.prepare(`DELETE FROM fills WHERE time_ms < ? AND NOT ${isAwaited}`).run(timeMs);
   }
 
   close(): void {
@@ -153,6 +194,12 @@ export class PaperAccount {
       .prepare("INSERT OR REPLACE INTO positions VALUES (?, ?, ?)")
       .run(symbol, finestText(left), finestText(costLeft));
     return costLeft - cost - paid;
+  }
+
+  #fundedUntil(symbol: string): number {
+    const row = this.#database.prepare("SELECT until_ms FROM funded WHERE symbol = ?").get(symbol);
+    assert(row !== undefined, "funding has begun for each perpetual that is paid");
+    return Number(row["until_ms"]);
   }
 
   #held(symbol: string): bigint[] {

@@ -1,10 +1,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
-import { DAY_MS } from "../../core/bar-interval.ts";
+import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { unitsText } from "../../core/units-text.ts";
-import { NS_PER_SECOND } from "../../core/units.ts";
-import type { FundingRateEvent, MarketEvent } from "../../desk/model/market-event.ts";
+import type { MarketEvent } from "../../desk/model/market-event.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import type {
   AccountFacts,
@@ -28,6 +27,8 @@ import type { PaperOrder } from "./paper-account.ts";
 import { PaperAccount } from "./paper-account.ts";
 import type { PaperMatch } from "./paper-book.ts";
 import { PaperBook } from "./paper-book.ts";
+import { PaperFunding } from "./paper-funding.ts";
+import { namesText } from "../../core/names-text.ts";
 import { isOnGrid } from "../../world/scenario/amounts.ts";
 import { fractionOf } from "../../model/instrument-description.ts";
 import type { FeeDescription } from "../../model/instrument-description.ts";
@@ -39,27 +40,33 @@ import { checkMaySend, type MaySend } from "../../connectors/connector-error.ts"
 /** How far behind the desk's last question about fills the history is kept. */
 const HISTORY_MS = DAY_MS;
 
+/** What paper reads of an exchange beside its feed. */
+interface PaperExchange extends Pick<Exchange, "instruments" | "candles" | "fundingRates"> {
+  /** Funding falls on multiples of it, by default on the hour. */
+  readonly fundingStepMs?: number;
+}
+
 type Charged = Pick<ExchangeFill, "price" | "qty" | "isMaker">;
 
 /** An account on paper, with a real exchange's market, rules and fees. It needs no key, and sends the exchange no order. */
 export class PaperConnector implements Connector {
   readonly arrivalMs = 100;
-  readonly #exchange: Pick<Exchange, "instruments">;
+  readonly #exchange: PaperExchange;
   readonly #terms: PaperTerms;
   readonly #typed: ExchangeSpec["instruments"];
   readonly #account: PaperAccount;
   /** By symbol. */
   readonly #books = new Map<string, PaperBook>();
   readonly #markets = new Map<string, FollowedBook>();
-  readonly #marks = new Map<string, number>();
-  readonly #rates = new Map<string, FundingRateEvent>();
+  /** Undefined where the exchange lists no rates. */
+  readonly #funding: PaperFunding | undefined;
   readonly #maySend: MaySend;
   #filters: readonly InstrumentFilters[] = [];
   #lastFillId = 0;
   #listener: AccountListener | undefined;
 
   constructor(
-    exchange: Pick<Exchange, "instruments">,
+    exchange: PaperExchange,
     terms: PaperTerms,
     typed: ExchangeSpec["instruments"] = [],
     maySend?: MaySend,
@@ -69,6 +76,17 @@ export class PaperConnector implements Connector {
     this.#exchange = exchange;
     this.#terms = terms;
     this.#account = new PaperAccount(terms);
+    this.#funding =
+      exchange.fundingRates &&
+      new PaperFunding({
+        account: this.#account,
+        rates: exchange.fundingRates,
+        candles: exchange.candles?.bind(exchange),
+        stepMs: exchange.fundingStepMs ?? HOUR_MS,
+        // Only the desk listens. Its watcher and `kill` leave funding to it.
+        mayPay: () => this.#listener !== undefined && maySend?.() !== false,
+        notice: (text) => this.#listener?.onNotice?.(text),
+      });
   }
 
   nowMs(): number {
@@ -80,7 +98,17 @@ export class PaperConnector implements Connector {
   }
 
   async describe(): Promise<AccountFacts> {
-    return { account: this.#account.name, withdrawalRights: [], instruments: await this.filters() };
+    const instruments = await this.filters();
+    const facts = { account: this.#account.name, withdrawalRights: [], instruments };
+    const unpaid = this.#unpaidNames;
+    if (unpaid === undefined) return facts;
+    return { ...facts, caveats: [`paper pays no funding on ${unpaid}, since the exchange lists no past rates`] };
+  }
+
+  fundingWarnings(): readonly string[] {
+    const unpaid = this.#unpaidNames;
+    if (unpaid === undefined) return this.#funding?.warnings ?? [];
+    return [`No funding was paid on ${unpaid}, since the exchange lists no past rates. A real account pays or receives it.`];
   }
 
   async filters(): Promise<readonly InstrumentFilters[]> {
@@ -165,12 +193,10 @@ export class PaperConnector implements Connector {
 
   onMarketEvent(event: MarketEvent, market: FollowedBook): void {
     if (this.#maySend?.() === false) return;
-    const { instrument } = market;
-    const { symbol } = instrument;
+    const { symbol } = market.instrument;
     try {
       if (event.kind === "bookSnapshot" && !this.#books.has(symbol)) this.#books.set(symbol, this.#openBook(market));
-      if (event.kind === "markPrice") this.#marks.set(symbol, event.markTicks);
-      if (event.kind === "fundingRate") this.#fund(event, instrument);
+      if (event.kind === "markPrice") this.#funding?.onMark(symbol, event.markTicks);
       this.#books.get(symbol)?.onEvent(event);
     } catch (error) {
       if (!(error instanceof Error && "errcode" in error)) throw error;
@@ -179,8 +205,15 @@ export class PaperConnector implements Connector {
   }
 
   close(): Promise<void> {
+    this.#funding?.close();
     this.#account.close();
     return Promise.resolve();
+  }
+
+  /** The perpetuals that cannot be paid their funding, in words. */
+  get #unpaidNames(): string | undefined {
+    const unpaid = this.#funding === undefined ? this.#filters.filter(paysFunding) : [];
+    return unpaid.length === 0 ? undefined : namesText(unpaid.map(({ symbol }) => symbol));
   }
 
   /** On paper no fill comes in a finer lot, so a scenario may choose a multiple of the exchange's. */
@@ -231,6 +264,7 @@ export class PaperConnector implements Connector {
 
   #openBook(market: FollowedBook): PaperBook {
     const { symbol, lot } = market.instrument;
+    if (this.#filters.some((each) => each.symbol === symbol && paysFunding(each))) this.#funding?.follow(market);
     this.#markets.set(symbol, market);
     return new PaperBook(
       market,
@@ -282,21 +316,16 @@ export class PaperConnector implements Connector {
     return order;
   }
 
-  /** When the time of the next payment moves on, the last one is due at the last rate. */
-  #fund(event: FundingRateEvent, { symbol, quote, tick, quoteDecimals }: Instrument): void {
-    const [last, markTicks] = [this.#rates.get(symbol), this.#marks.get(symbol)];
-    this.#rates.set(symbol, { ...event });
-    if (last === undefined || markTicks === undefined || event.nextNs - last.nextNs < NS_PER_SECOND) return;
-    const mark = formatOnGrid(Math.round(markTicks), tick);
-    const amount = product(quoteDecimals, this.#account.position(symbol).qty, mark, (-last.rate).toFixed(12));
-    if (Number(amount) !== 0) this.#account.pay({ symbol, amount, timeMs: this.nowMs() }, quote);
-  }
-
   #filtersOf(symbol: string): InstrumentFilters {
     const filters = this.#filters.find((each) => each.symbol === symbol);
     assert(filters !== undefined, "only listed symbols are traded");
     return filters;
   }
+}
+
+/** A contract with a multiplier is a future, which pays none. */
+function paysFunding({ isContract, multiplier }: InstrumentFilters): boolean {
+  return isContract === true && multiplier === undefined;
 }
 
 function product(decimals: number, ...factors: readonly string[]): string {

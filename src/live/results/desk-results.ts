@@ -37,6 +37,7 @@ export interface DeskResultsOptions {
   readonly epoch: number;
   readonly mode?: SessionSummary["mode"];
   readonly capital?: SessionSummary["capital"];
+  readonly fundingWarnings?: (() => readonly string[]) | undefined;
   /** Whether to keep every row of the equity curve. */
   readonly keepsAll?: boolean | undefined;
   /** Rows wait while this is false, because a successor may be writing the same fills. */
@@ -173,8 +174,10 @@ export class DeskResults implements DeskObserver {
     const own = summarizeDesk(this.#desk);
     const all = this.#earlier === undefined ? own : continueSummary(this.#earlier, own);
     const { markets } = this.#desk.options.listing;
+    const fundingWarnings = this.#options.fundingWarnings?.() ?? [];
     return {
       ...all,
+      ...(fundingWarnings.length > 0 && { fundingWarnings }),
       agents: all.agents.map((agent) => ({ ...agent, fills: this.#fillCounts.get(agent.name) ?? 0 })),
       market: this.#options.market,
       timeNs: this.#desk.acting.nowNs,

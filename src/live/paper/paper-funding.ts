@@ -1,0 +1,161 @@
+import { dueMsOf, type PaidRate } from "../../agents/strategy/paid-rates.ts";
+import type { Exchange, FollowedBook } from "../../connectors/connector.ts";
+import { nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { formatOnGrid } from "../../core/decimal.ts";
+import { errorMessage } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import { unitsText } from "../../core/units-text.ts";
+import { Side } from "../../model/side.ts";
+import type { PaperAccount } from "./paper-account.ts";
+
+const MINUTE_MS = 60_000;
+/** How long after a possible funding time the rates are read. An exchange may take minutes to list one. */
+const READS_AFTER_MS = [10_000, MINUTE_MS, 4 * MINUTE_MS, 15 * MINUTE_MS];
+/** The pause between two reads, where funding may fall on any second. */
+const PAUSE_MS_MIN = 2_000;
+/** A payment that is older than this is valued at the price of its own time. */
+const FRESH_MS = 2 * MINUTE_MS;
+const PROBLEM_CHARS_MAX = 200;
+
+export interface PaperFundingParts {
+  readonly account: PaperAccount;
+  readonly rates: NonNullable<Exchange["fundingRates"]>;
+  readonly candles: Exchange["candles"];
+  /** Funding falls on multiples of it. */
+  readonly stepMs: number;
+  /** False once another process has taken over the account. */
+  readonly mayPay: () => boolean;
+  readonly notice: (text: string) => void;
+}
+
+interface Perpetual {
+  readonly book: FollowedBook;
+  markTicks?: number;
+  /** Nothing is read before this time. */
+  readMs: number;
+  /** Why its last read failed. */
+  problem?: string | undefined;
+}
+
+/**
+ * Pays a paper account the funding rates that its exchange lists, each once and on the position held when it was due.
+ * The account remembers how far it is paid, so what fell due during a stop or an outage is paid afterwards.
+ */
+export class PaperFunding {
+  readonly #parts: PaperFundingParts;
+  /** By symbol. */
+  readonly #perpetuals = new Map<string, Perpetual>();
+  readonly #startMs = Date.now();
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(parts: PaperFundingParts) {
+    this.#parts = parts;
+    this.#wait();
+  }
+
+  /** What may be missing from the account, as sentences for the report. */
+  get warnings(): string[] {
+    return [...this.#perpetuals].flatMap(([symbol, { problem }]) =>
+      problem === undefined ? [] : `The latest funding of ${symbol} may be missing from the paper account: ${problem}.`,
+    );
+  }
+
+  /** It must come before the process fills an order in that market. */
+  follow(book: FollowedBook): void {
+    const { symbol } = book.instrument;
+    this.#parts.account.beginFunding(symbol, Date.now());
+    this.#perpetuals.set(symbol, { book, readMs: -Infinity });
+  }
+
+  onMark(symbol: string, markTicks: number): void {
+    const perpetual = this.#perpetuals.get(symbol);
+    if (perpetual !== undefined) perpetual.markTicks = markTicks;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  #wait(): void {
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#payAll(), PAUSE_MS_MIN).unref();
+  }
+
+  /** One symbol after another, which spares the exchange's rate limit. */
+  async #payAll(): Promise<void> {
+    for (const [symbol, perpetual] of this.#perpetuals) {
+      if (!this.#mayPay() || Date.now() < perpetual.readMs) continue;
+      perpetual.readMs = nextReadMs(Date.now(), this.#parts.stepMs);
+      try {
+        await this.#pay(symbol, perpetual);
+        perpetual.problem = undefined;
+      } catch (error) {
+        const problem = printable(errorMessage(error).replaceAll(/\s+/g, " ").slice(0, PROBLEM_CHARS_MAX));
+        if (perpetual.problem === undefined && !this.#isClosed)
+          this.#parts.notice(`the funding of ${symbol} cannot be paid for now, and is tried again: ${problem}`);
+        perpetual.problem = problem;
+        perpetual.readMs = Math.min(perpetual.readMs, Date.now() + MINUTE_MS);
+      }
+    }
+    this.#wait();
+  }
+
+  #mayPay(): boolean {
+    return !this.#isClosed && this.#parts.mayPay();
+  }
+
+  async #pay(symbol: string, perpetual: Perpetual): Promise<void> {
+    const { account, rates, stepMs, notice } = this.#parts;
+    const nowMs = Date.now();
+    const sinceMs = account.unfundedSince(symbol);
+    if (sinceMs === undefined || Math.floor(nowMs / stepMs) * stepMs <= sinceMs) return;
+    const due = (await rates(symbol, sinceMs + 1, nowMs))
+      .map(({ timeMs, rate }) => ({ timeMs: dueMsOf(timeMs), rate }))
+      .filter(({ timeMs }) => timeMs > sinceMs && timeMs <= nowMs)
+      .sort((one, other) => one.timeMs - other.timeMs);
+    let missed = 0;
+    for (const payment of due) {
+      if (!this.#mayPay()) return;
+      const amount = await this.#amountOf(payment, perpetual);
+      if (!this.#mayPay()) return;
+      const isPaid = account.pay({ symbol, amount, timeMs: payment.timeMs }, perpetual.book.instrument.quote, Date.now());
+      if (isPaid && payment.timeMs < this.#startMs) missed++;
+    }
+    if (missed > 0) notice(`${symbol} is paid the funding that fell due while the desk was away (payments: ${missed})`);
+  }
+
+  /** In the quote asset; positive if received. */
+  async #amountOf({ timeMs, rate }: PaidRate, perpetual: Perpetual): Promise<string> {
+    const { symbol, quoteDecimals } = perpetual.book.instrument;
+    const qty = this.#parts.account.heldBefore(symbol, timeMs);
+    if (Number(qty) === 0) return "0";
+    const present = presentPrice(perpetual);
+    const isFresh = present !== undefined && Date.now() - timeMs <= FRESH_MS;
+    const price = isFresh ? present : ((await this.#priceAt(symbol, timeMs)) ?? present);
+    if (price === undefined) throw new Error("its price is not known");
+    return unitsText(nearestUnits(quoteDecimals, qty, price, (-rate).toFixed(12)), quoteDecimals);
+  }
+
+  /** The close of the minute before a time, if the exchange has that candle. */
+  async #priceAt(symbol: string, timeMs: number): Promise<string | undefined> {
+    const toMs = Math.floor(timeMs / MINUTE_MS) * MINUTE_MS;
+    const span = { intervalMs: MINUTE_MS, fromMs: toMs - MINUTE_MS, toMs };
+    const candles = await this.#parts.candles?.(symbol, span).catch(() => undefined);
+    return candles?.at(-1)?.close.toFixed(12);
+  }
+}
+
+/** The mark price where the feed has one, or else the middle of the book. Undefined while the feed is lost. */
+function presentPrice({ book, markTicks }: Perpetual): string | undefined {
+  const bid = book.levels(Side.buy, 1).at(0);
+  const ask = book.levels(Side.sell, 1).at(0);
+  if (bid === undefined || ask === undefined) return undefined;
+  return formatOnGrid(Math.round(markTicks ?? (bid.priceTicks + ask.priceTicks) / 2), book.instrument.tick);
+}
+
+function nextReadMs(nowMs: number, stepMs: number): number {
+  const lastDueMs = Math.floor(nowMs / stepMs) * stepMs;
+  if (stepMs <= PAUSE_MS_MIN) return nowMs;
+  return lastDueMs + (READS_AFTER_MS.find((afterMs) => lastDueMs + afterMs > nowMs) ?? stepMs + READS_AFTER_MS[0]);
+}
