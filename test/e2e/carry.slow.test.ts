@@ -51,12 +51,15 @@ test("each of an exchange's candles comes with the last rate that it paid before
   const spec = { name: "X", exchange: "local-usdm", address: local.url, instruments: [] };
   const serve = candleService([{ ...openBinance(spec), spec, explain: String }]);
   const span = { intervalMs: 1_000, fromMs: paid[0].fundingTime, toMs: paid.at(-1)!.fundingTime };
-  const { rows, fundingRates } = (await serve({ venue: "X", symbol: "ETHUSDT", ...span }, {} as never)) as Extract<
-    CandleAnswer,
-    { rows: unknown }
-  >;
+  const { rows, fundingRates, fundingPayments } = (await serve(
+    { venue: "X", symbol: "ETHUSDT", ...span },
+    {} as never,
+  )) as Extract<CandleAnswer, { rows: unknown }>;
   expect(rows.length).toBeGreaterThan(5);
   expect(fundingRates).toEqual(
     rows.map(([openMs]) => Number(paid.findLast(({ fundingTime }) => fundingTime <= openMs)!.fundingRate)),
+  );
+  expect(fundingPayments?.slice(-2)).toEqual(
+    paid.slice(-3, -1).map((each) => [each.fundingTime, Number(each.fundingRate)]),
   );
 });

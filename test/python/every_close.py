@@ -37,6 +37,7 @@ class EveryClose:
         dice = self.dice
         self.state["bars"] = self.state.get("bars", 0) + 1
         self.state["slow"] = self.lines[market.symbol][2].value if self.is_warming_up else dice.random() < 0.1
+        self.see(bar.funding_paid)
         self.see(bar, bar.funding_rate, self.equity, self.cash, self.is_warming_up, self.state, self.orders)
         fast = self.lines[market.symbol][0]
         for series in self.lines[market.symbol]:
@@ -45,7 +46,9 @@ class EveryClose:
             held = self.holding(symbol)
             self.see(held, vars(held))
         if dice.random() < 0.5:
-            self.see([(each, each.funding_rate) for each in self.history(market, dice.randint(1, 6))])
+            self.see(
+                [(each, each.funding_rate, each.funding_paid) for each in self.history(market, dice.randint(1, 6))]
+            )
         if dice.random() < 0.05:
             self.see(self.trades(dice.choice(self.symbols)), self.late, self.history(dice.choice(self.markets), 3))
         self.plot("seen", SHARED["digest"])

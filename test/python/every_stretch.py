@@ -18,7 +18,7 @@ class EveryStretch(Strategy):
         self.longer = self.indicators.ema(3, interval="4h")
         self.chained = self.indicators.sma(3, source=self.macd.line("signal"))
         self.sampled = self.indicators.sma(2, source=self.rsi, interval="4h")
-        self.funding = self.indicators.funding_rate() if style == "funded" else self.fast
+        self.funding = self.indicators.funding_paid() if style == "funded" else self.fast
         self.digest = 0
         self.reports: list[object] = []
 
@@ -44,7 +44,7 @@ class EveryStretch(Strategy):
             seen += [series.is_ready, series.value, vars(series.ago(0)), vars(series.previous)]
             seen += [series.crossed_above(self.fast), series.crossed_below(self.longer), series.crossed_above(100)]
         seen += [self.is_warming_up, self.bands.upper, self.macd.crossed_below(self.macd.line("signal"))]
-        seen.append(self.funding.value)
+        seen += [self.funding.value, bar.funding_paid]
         # The engine warns of this one.
         seen.append(self.bands.line("upper").crossed_above(bar.low))
         seen += [self.history(self.market, 3), self.history(self.market, 1 + self.state["bars"] % 30)]

@@ -22,7 +22,7 @@ test("a bar gets the last rate paid before its close, in whatever order bars com
     fc.property(fc.uniqueArray(time), bars, (times, given) => {
       const timeMs = times.toSorted((a, b) => a - b);
       const paid = { timeMs, rate: timeMs.map((ms) => ms / 1_000) };
-      const cursor = new RateCursor(paid);
+      const cursor = new RateCursor(paid, undefined);
       for (const bar of given) {
         const fundingRate = paid.rate.findLast((_, at) => timeMs[at] < bar.closeMs);
         const expected = fundingRate === undefined ? bar : { ...bar, fundingRate };

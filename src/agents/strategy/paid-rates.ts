@@ -85,7 +85,9 @@ export class RateCursor {
  * Gives the bars of one agent on a desk their `fundingPaid`, close by close.
  * @param paidIn the payments that are known by now, if the market has any
  */
-export function paymentsCounter(paidIn: (market: Market) => PaidRates | undefined): (bars: readonly Bar[]) => readonly Bar[] {
+export function paymentsCounter(
+  paidIn: (market: Market) => PaidRates | undefined,
+): (bars: readonly Bar[]) => readonly Bar[] {
   const counters = new Map<Market, PaymentCounter>();
   return (bars) => {
     const counted = new Map<Bar, Bar>();

@@ -59,7 +59,10 @@ export function candleService(exchanges: readonly CandleSource[]): Service {
   };
 }
 
-function openPerpetual(read: (fromMs: number, toMs: number) => Promise<readonly PaidRate[]>, stepMs: number): Perpetual {
+function openPerpetual(
+  read: (fromMs: number, toMs: number) => Promise<readonly PaidRate[]>,
+  stepMs: number,
+): Perpetual {
   const listed = new ListedRates();
   const history = new FundingHistory(async (fromMs, toMs) => {
     // Each read goes back to the last known payment, so that it finds the next one however late that is listed.

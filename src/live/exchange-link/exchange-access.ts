@@ -48,7 +48,12 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
     connect: () =>
       paper === undefined
         ? exchange.connector(keys)
-        : new PaperConnector({ ...exchange, fundingStepMs: fundingStepMs(spec) }, paper, spec.instruments, spec.maySend),
+        : new PaperConnector(
+            { ...exchange, fundingStepMs: fundingStepMs(spec) },
+            paper,
+            spec.instruments,
+            spec.maySend,
+          ),
     explain: (error) =>
       printable(withoutSecrets(errorMessage(error), secrets).replaceAll(/\s+/g, " ").slice(0, MESSAGE_CHARS_MAX)),
   };

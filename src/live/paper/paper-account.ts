@@ -154,7 +154,8 @@ export class PaperAccount {
   /** A contract's position just before a time that is not earlier than its last funding. */
   heldBefore(symbol: string, timeMs: number): string {
     let [held] = this.#held(symbol);
-    for (const { side, qty } of this.fills(symbol, { sinceMs: timeMs })) held -= (side === "buy" ? 1n : -1n) * finest(qty);
+    for (const { side, qty } of this.fills(symbol, { sinceMs: timeMs }))
+      held -= (side === "buy" ? 1n : -1n) * finest(qty);
     return finestText(held);
   }
 

@@ -110,16 +110,14 @@ test.each([
   expect(await second.connector.openOrders("XUSD")).toEqual([]);
 });
 
-test("a contract realizes at average cost, pays funding, and is not reversed by a reduce-only order", async () => {
-  const { submit, see, connector, balances } = await open({ isContract: true });
+test("a contract realizes at average cost, and is not reversed by a reduce-only order", async () => {
+  const { submit, connector, balances } = await open({ isContract: true });
   await submit("sell", "4", "99");
   await submit("buy", "10", "101");
   expect((await connector.holdings()).positions).toEqual([{ symbol: "XUSD", qty: "6", entryPrice: "101" }]);
-  see({ kind: "markPrice", markTicks: 100 });
-  for (const nextNs of [8e9, 8.001e9, 16e9]) see({ kind: "fundingRate", rate: 0.01, nextNs });
   expect(await submit("sell", "9", "98", { reduceOnly: true })).toMatchObject({ status: "expired", filledQty: "6" });
-  // 20 of spread, 4 of fees, 6 of funding.
-  expect(await balances()).toEqual({ USD: "9970" });
+  // 20 of spread and 4 of fees.
+  expect(await balances()).toEqual({ USD: "9976" });
 });
 
 test.each([

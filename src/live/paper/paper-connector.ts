@@ -65,12 +65,7 @@ export class PaperConnector implements Connector {
   #lastFillId = 0;
   #listener: AccountListener | undefined;
 
-  constructor(
-    exchange: PaperExchange,
-    terms: PaperTerms,
-    typed: ExchangeSpec["instruments"] = [],
-    maySend?: MaySend,
-  ) {
+  constructor(exchange: PaperExchange, terms: PaperTerms, typed: ExchangeSpec["instruments"] = [], maySend?: MaySend) {
     this.#maySend = maySend;
     this.#typed = typed;
     this.#exchange = exchange;
@@ -108,7 +103,9 @@ export class PaperConnector implements Connector {
   fundingWarnings(): readonly string[] {
     const unpaid = this.#unpaidNames;
     if (unpaid === undefined) return this.#funding?.warnings ?? [];
-    return [`No funding was paid on ${unpaid}, since the exchange lists no past rates. A real account pays or receives it.`];
+    return [
+      `No funding was paid on ${unpaid}, since the exchange lists no past rates. A real account pays or receives it.`,
+    ];
   }
 
   async filters(): Promise<readonly InstrumentFilters[]> {

@@ -119,7 +119,11 @@ export class PaperFunding {
       if (!this.#mayPay()) return;
       const amount = await this.#amountOf(payment, perpetual);
       if (!this.#mayPay()) return;
-      const isPaid = account.pay({ symbol, amount, timeMs: payment.timeMs }, perpetual.book.instrument.quote, Date.now());
+      const isPaid = account.pay(
+        { symbol, amount, timeMs: payment.timeMs },
+        perpetual.book.instrument.quote,
+        Date.now(),
+      );
       if (isPaid && payment.timeMs < this.#startMs) missed++;
     }
     if (missed > 0) notice(`${symbol} is paid the funding that fell due while the desk was away (payments: ${missed})`);

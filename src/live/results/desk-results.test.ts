@@ -26,7 +26,15 @@ test("results go on after a crash, with every fill once", async () => {
   const record = (epoch: number, market = "one"): DeskResults => {
     const { kernel, desk } = two.standalone;
     kernel.run(kernel.nowNs);
-    return new DeskResults(desk, { folder, market, epoch, isLeader: () => true, log: (text) => expect.fail(text) });
+    const fundingWarnings = (): string[] => ["No funding was paid."];
+    return new DeskResults(desk, {
+      folder,
+      market,
+      epoch,
+      fundingWarnings,
+      isLeader: () => true,
+      log: (text) => expect.fail(text),
+    });
   };
   record(1);
   two.run(30e9);
@@ -60,5 +68,6 @@ test("results go on after a crash, with every fill once", async () => {
     (await sessionRecord(folder, { summary, mode: "paper", originMs: 0, instrument: "ACME" })) ?? expect.unreachable();
   const ofTrades = [...track.trades, ...track.openTrades].reduce((sum, { profit }) => sum + profit, 0);
   expect([netProfit(track).toFixed(2), ofTrades.toFixed(2)]).toEqual([summary.profit, summary.profit]);
+  expect(track.findings).toContainEqual({ check: "funding", severity: "warning", sentence: "No funding was paid." });
   expect(() => record(3, "another")).toThrow("cannot be continued");
 });

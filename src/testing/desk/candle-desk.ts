@@ -35,6 +35,8 @@ export interface CandleDeskOptions {
   readonly diesAfter?: number;
   /** How long after its close the exchange has a candle. */
   readonly lagMs?: (symbol: string, closeMs: number) => number;
+  /** What an answer has beside its candles. @param closesMs those of its candles */
+  readonly fundingFor?: (closesMs: readonly number[], nowMs: number) => object;
   /** How long an answer takes. */
   readonly answerMs?: number;
   /** The same for a language model. */
@@ -108,7 +110,7 @@ agents: [${groups.join(", ")}]`,
     running.venues[0].relay.outside = (words) =>
       this.#due.push(this.#perform.bind(this, readStructured(words, 0) as LineRequest));
     running.kernel.questions.onAsked = ({ number, service, request }) => {
-      const candles = service === CANDLE_SERVICE && { rows: this.#candles(request as CandleQuestion) };
+      const candles = service === CANDLE_SERVICE && this.#answer(request as CandleQuestion);
       const answer = { question: number, answer: candles || this.#options.serve?.(request) };
       const modelMs = service === MODEL_SERVICE ? this.#options.modelMs?.() : undefined;
       const dueMs = this.#nowMs + (modelMs ?? this.#options.answerMs ?? 0);
@@ -182,6 +184,12 @@ agents: [${groups.join(", ")}]`,
   #prepare(): Desk {
     const factories = new Map([["agent", this.agent]]);
     return prepareDesk(this.#scenario, { name: "alpha", factories, journal: this.journal.open() });
+  }
+
+  #answer(question: CandleQuestion): object {
+    const rows = this.#candles(question);
+    const closesMs = rows.map(([openMs]) => openMs + BAR_MS);
+    return { rows, ...this.#options.fundingFor?.(closesMs, START_MS + this.#nowMs) };
   }
 
   #candles({ symbol, fromMs, toMs }: CandleQuestion): number[][] {

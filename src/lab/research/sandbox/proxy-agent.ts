@@ -146,7 +146,18 @@ class MarketNumbers {
 
   withBars(numbers: number[], bars: readonly Bar[]): number[] {
     const { shiftMs } = this;
-    for (const { market, openMs, closeMs, open, high, low, close, volume, fundingRate = NaN, fundingPaid = NaN } of bars)
+    for (const {
+      market,
+      openMs,
+      closeMs,
+      open,
+      high,
+      low,
+      close,
+      volume,
+      fundingRate = NaN,
+      fundingPaid = NaN,
+    } of bars)
       numbers.push(
         this.numberOf(market),
         openMs + shiftMs,

@@ -88,7 +88,8 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   const traded = new Set(fills.map((fill) => fill.instrument));
   const details = deskDetails([summary], summary.capital);
   const findings = [...details.findings];
-  for (const sentence of summary.fundingWarnings ?? []) findings.push({ check: "funding", severity: "warning", sentence });
+  for (const sentence of summary.fundingWarnings ?? [])
+    findings.push({ check: "funding", severity: "warning", sentence });
   const maker = savedMaker(folder, (text) =>
     findings.push({ check: "maker", severity: "warning", sentence: `${text}.` }),
   );
