@@ -139,12 +139,9 @@ test("a restart counts no payment again", () => {
 });
 
 test("a desk whose feed announces no rate knows the last one paid", () => {
-  let known: unknown;
-  const agent = defineAgent(({ market }) => ({
-    onBar: ({ desk }) => void (known = desk?.account?.market(market).funding),
-  }));
-  new CandleDesk(agent, PRICES, { fundingFor }).start().runTo();
-  expect(known).toEqual({ rate: 16 });
+  const { desk } = new CandleDesk(reader([]), PRICES, { fundingFor }).start().runTo();
+  const account = desk.agents.members.at(-1)?.host.desk?.account;
+  expect(account?.market(desk.options.markets[0]).funding).toEqual({ rate: 16 });
 });
 
 test("a simulated market pays nothing", () => {

@@ -211,7 +211,7 @@ test("a bar without a value is passed over, and a function can read its own last
 
 test("no indicator ignores a source without a word", () => {
   const options = { bars: barsOf(ROWS.slice(0, 200)) };
-  const sourceless = new Set(["series", "column", "fundingRate", "texts"]);
+  const sourceless = new Set(["series", "column", "fundingRate", "fundingPaid", "texts"]);
   const [names] = read(
     (all) => () => Object.keys(all).filter((name) => !sourceless.has(name)) as "sma"[],
     options,
