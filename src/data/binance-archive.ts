@@ -3,12 +3,19 @@ import { join } from "node:path";
 
 import { UserError } from "../core/errors.ts";
 import { DAY_MS } from "./bar-time.ts";
+import type { Bars } from "./bar-types.ts";
 import { downloadChecked } from "./checked-download.ts";
 
 const MARKETS = { spot: "spot", usdm: "futures/um", coinm: "futures/cm" } as const;
 const DAILY_INTERVALS = ["1s", "1m", "3m", "5m", "15m", "30m", "1h", "2h", "4h", "6h", "8h", "12h", "1d"];
 const INTERVALS = [...DAILY_INTERVALS, "3d", "1w", "1mo"];
 const OPENING_MS = Date.UTC(2017, 6);
+/** What stands before a coin's name in a contract on so many coins. */
+const MULTIPLES = [
+  ["1000", 1e3],
+  ["1000000", 1e6],
+  ["1M", 1e6],
+] as const;
 
 export interface ArchiveRequest {
   readonly baseUrl: string;
@@ -37,26 +44,27 @@ export interface ArchiveFiles {
   downloaded: number;
 }
 
+/** The archive has no file at all for a request. */
+export class NotInArchive extends UserError {}
+
 /**
  * Fetches a period from Binance's public archive: whole months as monthly files, the rest as daily ones.
  * @throws {UserError} where the archive has none of it, or a file cannot be fetched intact
  */
 export async function downloadArchive(request: ArchiveRequest): Promise<ArchiveFiles> {
   check(request);
-  const { kind, interval, cache, signal } = request;
+  const { cache, signal } = request;
   const fromMs = Math.max(OPENING_MS, Math.floor(request.fromMs / DAY_MS) * DAY_MS);
   const toMs = Math.min(request.toMs, Math.floor(Date.now() / DAY_MS) * DAY_MS);
   if (fromMs >= toMs) throw new UserError("--from, --to: expected a period between July 2017 and yesterday");
-  const hasDays = kind === "klines" ? DAILY_INTERVALS.includes(interval) : kind !== "fundingRate";
+  const hasDays = hasDailyFiles(request);
   const files: ArchiveFiles = { paths: [], missing: [], downloaded: 0 };
-  const urlOf = (period: string): string =>
-    `${request.baseUrl.replace(/\/$/, "")}/data/${archivePath(request, period)}`;
   const take = async (period: string, startMs: number, lengthMs: number): Promise<boolean> => {
     const path = join(cache, archivePath(request, period));
     const onProgress = (share: number): void =>
       request.onProgress?.((startMs + share * lengthMs - fromMs) / (toMs - fromMs), period);
     onProgress(0);
-    const outcome = await downloadChecked({ url: urlOf(period), path, signal, onProgress });
+    const outcome = await downloadChecked({ url: urlOf(request, period), path, signal, onProgress });
     if (outcome === "downloaded") files.downloaded++;
     if (outcome !== "missing") files.paths.push(path);
     return outcome !== "missing";
@@ -77,13 +85,65 @@ export async function downloadArchive(request: ArchiveRequest): Promise<ArchiveF
     if (startMs <= fromMs && endMs < toMs && files.paths.length === 0) request.onLateStart?.(month);
   }
   if (files.paths.length > 0) return files;
-  throw new UserError(
-    `the archive has no file for this period, such as ${urlOf(files.missing[0])}: check the symbol, --market and the dates${request.hint ?? ""}`,
+  throw new NotInArchive(
+    `the archive has no file for this period, such as ${urlOf(request, files.missing[0])}: check the symbol, --market and the dates${request.hint ?? ""}`,
   );
 }
 
+/**
+ * Some monthly files lack days that have daily files. This adds those to `files`.
+ * @param bars what has been read from the files @returns the days that it has added
+ */
+export async function addMissingDays(request: ArchiveRequest, files: ArchiveFiles, bars: Bars): Promise<string[]> {
+  if (!hasDailyFiles(request)) return [];
+  const { cache, signal } = request;
+  const daysWithRows = new Set<number>();
+  for (const { openMs } of bars.chunks()) for (const ms of openMs) daysWithRows.add(Math.floor(ms / DAY_MS));
+  const paths = new Set(files.paths);
+  const added: string[] = [];
+  const toMs = Math.min(request.toMs, Date.now());
+  for (let day = Math.ceil(Math.max(OPENING_MS, request.fromMs) / DAY_MS); (day + 1) * DAY_MS <= toMs; day++) {
+    const date = dateText(day * DAY_MS);
+    const path = join(cache, archivePath(request, date));
+    const isFromMonth = paths.has(join(cache, archivePath(request, date.slice(0, 7))));
+    if (daysWithRows.has(day) || !isFromMonth) continue;
+    const outcome = await downloadChecked({ url: urlOf(request, date), path, signal, onProgress: () => undefined });
+    if (outcome === "missing") continue;
+    if (outcome === "downloaded") files.downloaded++;
+    files.paths.push(path);
+    added.push(date);
+  }
+  return added;
+}
+
+/**
+ * Binance lists the contracts on cheap coins by the thousand or the million, as in 1000PEPEUSDT.
+ * @returns such a contract on the request's coin, if the archive has it at either end of the period
+ */
+export async function findMultiple(request: ArchiveRequest): Promise<{ symbol: string; coins: number } | undefined> {
+  const lastMs = Math.min(request.toMs, Date.now() - DAY_MS) - 1;
+  for (const timeMs of [lastMs, Math.max(OPENING_MS, request.fromMs)]) {
+    for (const [prefix, coins] of MULTIPLES) {
+      const other = { ...request, kind: "klines", symbol: prefix + request.symbol } as const;
+      const period = dateText(timeMs).slice(0, hasDailyFiles(other) ? 10 : 7);
+      const path = join(request.cache, archivePath(other, period));
+      const download = { url: urlOf(other, period), path, signal: request.signal, onProgress: () => undefined };
+      if ((await downloadChecked(download)) !== "missing") return { symbol: other.symbol, coins };
+    }
+  }
+  return undefined;
+}
+
+function hasDailyFiles({ kind, interval }: ArchiveRequest): boolean {
+  return kind === "klines" ? DAILY_INTERVALS.includes(interval) : kind !== "fundingRate";
+}
+
+function urlOf(request: ArchiveRequest, period: string): string {
+  return `${request.baseUrl.replace(/\/$/, "")}/data/${archivePath(request, period)}`;
+}
+
 function check({ symbol, interval, kind, market, baseUrl }: ArchiveRequest): void {
-  if (!/^[A-Z\d_]{2,40}$/.test(symbol))
+  if (!/^[\p{Lu}\p{Lo}\d_]{2,40}$/u.test(symbol))
     throw new UserError(`expected a symbol such as BTCUSDT, found ${JSON.stringify(symbol)}`);
   if (!INTERVALS.includes(interval))
     throw new UserError(`--interval: expected one of ${INTERVALS.join(", ")}, found ${interval}`);

@@ -51,6 +51,10 @@ const MONTH = "spot/monthly/klines/ABC/1h/ABC-1h-2024-01.zip";
 const ARCHIVE: Readonly<Record<string, Buffer | undefined>> = {
   [MONTH]: zipOf({ "ABC-1h-2024-01.csv": hoursCsv([382, 383]) }),
   "spot/daily/klines/ABC/1h/ABC-1h-2024-02-01.zip": zipOf({ "ABC-1h-2024-02-01.csv": hoursCsv([384]) }),
+  "spot/monthly/klines/币安/1h/币安-1h-2024-01.zip": zipOf({ "a.csv": hoursCsv([23, 48, 49]) }),
+  "spot/daily/klines/币安/1h/币安-1h-2024-01-17.zip": zipOf({ "b.csv": hoursCsv([24, 25]) }),
+  "spot/daily/klines/币安/1h/币安-1h-2024-01-18.zip": zipOf({ "c.csv": hoursCsv([48, 49]) }),
+  "futures/um/daily/klines/1000ABC/1h/1000ABC-1h-2024-02-02.zip": zipOf({ "d.csv": hoursCsv([408]) }),
 };
 
 async function archive(
@@ -58,7 +62,7 @@ async function archive(
 ): Promise<{ args: string[]; folder: string; offsets: number[] }> {
   const offsets: number[] = [];
   const server = createServer(({ url = "", headers }, response) => {
-    const zip = ARCHIVE[url.replace("/data/", "").replace(".CHECKSUM", "")];
+    const zip = ARCHIVE[decodeURI(url).replace("/data/", "").replace(".CHECKSUM", "")];
     if (zip === undefined) return void response.writeHead(404).end();
     if (url.endsWith("CHECKSUM")) return void response.end(`${hash("sha256", zip)}  a.zip\n`);
     const offset = Number(/\d+/.exec(headers.range ?? "0"));
@@ -84,6 +88,19 @@ test("a download resumes a partial file, names missing days and fetches nothing 
   expect(await json(...args)).toMatchObject({ symbol: "ABC", count: 3, downloaded: 2, missing: ["2024-02-02"] });
   expect(await json(...args)).toMatchObject({ count: 3, downloaded: 0, cached: 2 });
   expect(offsets).toEqual([40, 0]);
+});
+
+test("a day that a monthly file lacks is taken from its daily file, also of a symbol in Chinese letters", async () => {
+  const args = (await archive()).args.map((word) => (word === "abc" ? "币安" : word));
+  expect(await json(...args)).toMatchObject({ symbol: "币安", count: 5, downloaded: 2, defects: [] });
+});
+
+test("a perpetual that is listed by the thousand is named with its unit", async () => {
+  const { code, stderr } = await cli(...(await archive()).args, "--market", "usdm");
+  expect([code, stderr]).toEqual([
+    2,
+    expect.stringContaining("1000ABC, whose prices and quantities are for 1,000 coins"),
+  ]);
 });
 
 test("a download survives a dropped connection", async () => {

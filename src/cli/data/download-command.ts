@@ -5,7 +5,13 @@ import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { openSeries } from "../../data/bars.ts";
-import { downloadArchive, type ArchiveRequest } from "../../data/binance-archive.ts";
+import {
+  addMissingDays,
+  downloadArchive,
+  findMultiple,
+  NotInArchive,
+  type ArchiveRequest,
+} from "../../data/binance-archive.ts";
 import { TABLE_FORMATS } from "../../data/write-bars.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
@@ -93,28 +99,40 @@ async function fromArchive(options: Download, task: DataTask): Promise<DataAnswe
   const { symbol } = options;
   const { fromMs = 0, toMs = Infinity, signal } = task.reading;
   const onProgress = (share: number, period: string): void => task.bar.update(share, `downloading ${period}`);
-  const hint = didYouMean(symbol, USUAL_SYMBOLS);
+  // Where the coin itself has just been found, its name is not misspelt.
+  const hint = options.withPerpetual === true && options.market !== "spot" ? "" : didYouMean(symbol, USUAL_SYMBOLS);
   // To look through years for a misspelt symbol takes minutes.
   const onLateStart = (month: string): void => {
     task.bar.clear();
     createTerminal(options).log(`the archive has no ${symbol} in ${month}, so later months are searched${hint}`);
   };
-  const { paths, missing, downloaded } = await downloadArchive({
-    ...options,
-    fromMs,
-    toMs,
-    signal,
-    hint,
-    onProgress,
-    onLateStart,
+  const request = { ...options, fromMs, toMs, signal, hint, onProgress, onLateStart };
+  const files = await downloadArchive(request).catch(async (error: unknown) => {
+    throw (error instanceof NotInArchive ? await otherUnitError(request) : undefined) ?? error;
   });
-  const { json, text } = await saveBars(await openSeries(paths, { ...task.reading, symbol }), options.out, task);
+  const read = (): ReturnType<typeof openSeries> => openSeries(files.paths, { ...task.reading, symbol });
+  const asFound = await read();
+  const added = await addMissingDays(request, files, asFound);
+  const { json, text } = await saveBars(added.length === 0 ? asFound : await read(), options.out, task);
+  const { paths, missing, downloaded } = files;
   const cached = paths.length - downloaded;
   const lines = [
     `${plural(downloaded, "file")} downloaded, ${cached} already in ${options.cache}; all checksums match`,
+    ...(added.length === 0 ? [] : [`taken from daily files, since the monthly ones lack them: ${added.join(", ")}`]),
     ...(missing.length === 0 ? [] : [`not in the archive: ${missing.join(", ")}`]),
   ];
   return { json: { ...json, downloaded, cached, missing }, text: [...lines, text].join("\n") };
+}
+
+/** Names the contract that stands for many of the coins, if the archive has one. */
+async function otherUnitError(request: ArchiveRequest): Promise<UserError | undefined> {
+  const found = request.market === "usdm" ? await findMultiple(request) : undefined;
+  if (found === undefined) return undefined;
+  const { symbol, coins } = found;
+  return new UserError(
+    `the archive has no perpetual ${request.symbol}. It has ${symbol}, whose prices and quantities are for ${coins.toLocaleString("en-US")} coins: ` +
+      `download ${symbol} with --market usdm, and once more with --kind fundingRate added`,
+  );
 }
 
 async function fromExchange(options: Download, task: DataTask): Promise<DataAnswer> {
