@@ -12,6 +12,7 @@ READER = in_cell("""
         self.count = self.indicators.series("count", lambda bar: len(self.news.last(100)))
     def on_bar(self, bar):
         fresh = self.news.last(5, within="1h")
+        assert self.news.last(5, within="bar") == fresh
         if fresh:
             assert [each.text for each in fresh] == ['Up, "up"\\nand away 🚀', "007"], fresh
             assert (fresh[0].age_ms, self.count.value) == (1_800_000, 2)

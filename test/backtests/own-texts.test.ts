@@ -234,3 +234,17 @@ test("in a history of redrawn days, a text moves with its day as a number does",
   expect(seen.some(({ isMoved }) => isMoved)).toBe(true);
   expect(seen.every(({ isAlike }) => isAlike)).toBe(true);
 });
+
+test("within a bar, each text shows once, also after a weekend and in a series' function", async () => {
+  const days = ["04", "05", "08", "09"].map((day) => ({ time: `2024-01-${day}`, open: 9, high: 9, low: 9, close: 9 }));
+  const texts = ["03", "04", "05", "06", "07", "08"].map((day) => ({ time: `2024-01-${day}T15:00Z`, headline: day }));
+  const seen: string[] = [];
+  const strategy = defineAgent(({ indicators }) => {
+    const news = indicators.texts("headline");
+    const fresh = (): string[] => news.last(9, { within: "bar" }).map(({ text }) => text);
+    const count = indicators.series("count", () => fresh().length);
+    return { onBar: () => void seen.push(`${count.value}: ${fresh().join()}`) };
+  });
+  await backtest({ strategy, data: { ACME: days }, extraData: texts, bars: {}, check: false });
+  expect(seen).toEqual(["1: 04", "1: 05", "3: 06,07,08", "0: "]);
+});

@@ -29,14 +29,14 @@ class Session {
   #file: SeriesFile;
   #answers = new SeriesAnswers([]);
 
-  constructor(rows: readonly Row[]) {
+  constructor(rows: readonly Row[], within = `${BAR_MS / 1_000}s`) {
     this.path = fileOf(HEADER + linesOf(rows), "news.csv");
     this.#file = new SeriesFile({ path: this.path });
     const create = defineAgent(({ indicators }) => {
       const news = indicators.texts("headline", { staleAfter: "12s" });
       return {
         onBar: (_, { closeMs }) => {
-          const texts = news.last(1_000, { within: `${BAR_MS / 1_000}s` }).map(({ text }) => text);
+          const texts = news.last(1_000, { within }).map(({ text }) => text);
           this.seen.push({ close: closeOf(closeMs), texts });
         },
       };
@@ -84,7 +84,7 @@ test.each([1, 2, 3])(
   async (seed) => {
     const random = RandomStream.named(seed, "followed", "texts");
     let rows = Array.from({ length: 20 }, (_, at): Row => [at - 18, `old ${at}`]);
-    const session = new Session(rows);
+    const session = new Session(rows, seed === 1 ? undefined : "bar");
     const firstCloses = new Map(rows.map(([time, text]) => [text, time]));
     let isUp = true;
     await session.start();

@@ -32,5 +32,6 @@ class Texts:
         """Up to `count` of the newest texts that were known at the last close, oldest first.
 
         `count` is at most 1,000. With `within`, such as "1d", only younger texts count.
+        With `within="bar"`, those since the previous bar do, also over a weekend.
         """
         return [KnownText(each) for each in self._call("texts", self._at, count, fields(within=within))]

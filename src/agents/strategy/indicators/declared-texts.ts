@@ -9,8 +9,8 @@ const COUNT = numberThat(
   (count) => Number.isInteger(count) && count >= 0 && count <= TEXTS_A_CALL_MAX,
 );
 const DURATION = valueThat(
-  'a duration such as "15m", "4h" or "30d"',
-  (within) => typeof within === "string" && parseFixedInterval(within) !== undefined,
+  '"bar", or a duration such as "15m", "4h" or "30d"',
+  (within) => within === "bar" || (typeof within === "string" && parseFixedInterval(within) !== undefined),
 );
 const OPTIONS = fields<LastTextsOptions>({ within: optional(DURATION) });
 
@@ -19,28 +19,30 @@ export class DeclaredTexts {
   readonly request: TextsRequest;
   /** What the strategy holds. It cannot name a time, so it cannot ask about a later one. */
   readonly view: Texts = { last: (count, options) => this.#last(count, options) };
-  #source: { readonly texts: OwnTexts; readonly timeline: Timeline } | undefined;
+  #source: { readonly texts: OwnTexts; readonly timeline: Timeline; readonly barMs: number } | undefined;
 
   constructor(request: TextsRequest) {
     this.request = request;
   }
 
   /** @throws if the host does not have the column */
-  connect(open: OpenTexts | undefined, timeline: Timeline): void {
+  connect(open: OpenTexts | undefined, timeline: Timeline, barMs: number): void {
     if (open === undefined)
       throw new TypeError(
         `indicators.texts: this run has no column ${JSON.stringify(this.request.name)}; give its file with --extra-data`,
       );
-    this.#source = { texts: open(this.request), timeline };
+    this.#source = { texts: open(this.request), timeline, barMs };
   }
 
   #last(count: number, options: LastTextsOptions = {}): KnownText[] {
     check("last: count", COUNT, count);
     check("last: options", OPTIONS, options);
     if (this.#source === undefined) return [];
-    const { texts, timeline } = this.#source;
+    const { texts, timeline, barMs } = this.#source;
     // The function of a series may be asked about an earlier close.
-    const closeMs = timeline.reading?.closeMs ?? timeline.closeMs;
-    return texts.last(closeMs, count, parseFixedInterval(options.within ?? "") ?? Infinity);
+    const { closeMs, previousCloseMs } = timeline.reading ?? timeline;
+    if (options.within !== "bar")
+      return texts.last(closeMs, count, parseFixedInterval(options.within ?? "") ?? Infinity);
+    return texts.last(closeMs, count, previousCloseMs === -Infinity ? barMs : closeMs - previousCloseMs);
   }
 }

@@ -17,6 +17,7 @@ export class SampledSeries extends DeclaredIndicator implements Reading {
   /** Whether a missing value of that series leaves this one without a value. */
   dependsOn: (input: SeriesValues) => boolean = () => true;
   closeMs = NaN;
+  previousCloseMs = NaN;
   /** Whether it may follow from prices, and must be computed anew after a split. */
   readonly readsPrices: boolean;
   readonly #compute: (bar: Bar) => unknown;
@@ -37,6 +38,8 @@ export class SampledSeries extends DeclaredIndicator implements Reading {
   /** Calls the function. @throws whatever that throws */
   begin(bar: Bar): void {
     const compute = this.#compute;
+    // A series that is computed anew starts again at its first bar.
+    this.previousCloseMs = this.closeMs < bar.closeMs ? this.closeMs : bar.openMs;
     this.closeMs = bar.closeMs;
     this.#lacksInput = false;
     this.values.timeline.reading = this;

@@ -36,7 +36,7 @@ export interface Texts {
 }
 
 export interface LastTextsOptions {
-  /** Only texts that are younger than this, such as "1d". */
+  /** Only texts that are younger than this, such as "1d". With "bar", those since the previous bar, also over a weekend. */
   readonly within?: string;
 }
 

@@ -1,6 +1,8 @@
 /** A series that is being computed from others. It sees them as they were at the close of its bar. */
 export interface Reading {
   readonly closeMs: number;
+  /** The close of its bar before that one, or else the opening of that one. */
+  readonly previousCloseMs: number;
   /** Hears of each series that is read. */
   onInput(input: SeriesValues, hasValue: boolean): void;
 }
@@ -29,6 +31,8 @@ export class Timeline {
   /** Whether a series waits for the other bars of its close. */
   hasDueSeries = false;
   closeMs = -Infinity;
+  /** The close of the step before the present one. */
+  previousCloseMs = -Infinity;
   reading: Reading | undefined;
   /** How many values each series keeps. */
   size = 2;
@@ -39,7 +43,10 @@ export class Timeline {
 
   /** Called before each bar is added. */
   advance(closeMs: number): void {
-    if (this.isShown) this.step++;
+    if (this.isShown) {
+      this.step++;
+      this.previousCloseMs = this.closeMs;
+    }
     this.isShown = false;
     if (closeMs > this.closeMs) this.closeMs = closeMs;
   }
