@@ -13,6 +13,9 @@ interface Kind {
   readonly advice: string;
 }
 
+export const DELISTING_ADVICE =
+  "a bankrupt share brings less; if it was renamed, say so with --instrument NEW:formerly=OLD";
+
 const KINDS = {
   volume: {
     check: "volume",
@@ -111,7 +114,7 @@ const KINDS = {
     severity: "warning",
     noun: "position",
     what: "closed at the last price, without a fee, because the data ends early",
-    advice: "a bankrupt share brings less; if it was renamed, say so with --instrument NEW:formerly=OLD",
+    advice: DELISTING_ADVICE,
   },
   expiry: {
     check: "expiry",

@@ -7,7 +7,10 @@ import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import type { Finding, TrackDetails, TrackFill } from "../../runs/performance/track-record.ts";
 import { BarCursor } from "../bar-cursor.ts";
 import { OWN_DATA } from "../extra-data.ts";
+import { DELISTING_ADVICE } from "../incidents.ts";
+import { lastingToTheEnd } from "../instruments/account-days.ts";
 import { rateText } from "../instruments/describe-instruments.ts";
+import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { FinishedMember, PlayedSwarm } from "./played-swarm.ts";
 
 const SYMBOLS_LISTED_MAX = 10;
@@ -45,7 +48,13 @@ export function describeSwarm(
     ...(stamps.length > 0 && { stamps }),
     market: `${traded}, ${lengths.map((ms) => intervalText(ms)).join(", ")} bars`,
     assumptions: [...swarmRows(played), ...memberRows(funded)],
-    findings: [...idleFindings(all), ...lossFindings(played), ...volumeFindings(played, fills), ...memberFindings(all)],
+    findings: [
+      ...idleFindings(all),
+      ...endedFindings(played, funded),
+      ...lossFindings(played),
+      ...volumeFindings(played, fills),
+      ...memberFindings(all),
+    ],
     limitsBroken: funded.reduce((sum, { record }) => sum + (record.limitsBroken ?? 0), played.events.lossLimitsReached),
   };
 }
@@ -110,6 +119,27 @@ function* idleFindings(all: readonly FinishedMember[]): Iterable<Finding> {
       yield { check: "members", severity: "note", sentence };
     }
   }
+}
+
+/** A member ends with the last of its markets, so it does not close that position as a portfolio would. */
+function* endedFindings({ plan }: PlayedSwarm, funded: readonly FinishedMember[]): Iterable<Finding> {
+  const lasting = lastingToTheEnd(funded.flatMap(({ run }) => [...run.stage.markets.values()]));
+  const endsEarly = (terms: MarketTerms): boolean => !lasting.has(terms) && terms.survey.lastMs <= terms.bars.lastMs;
+  const ended = funded
+    .filter(({ run }) => !run.account.isRuined && [...run.stage.markets.values()].every(endsEarly))
+    .sort((a, b) => a.record.endMs - b.record.endMs);
+  if (ended.length === 0) return;
+  const [{ run: first, record }] = ended;
+  const isOne = ended.length === 1;
+  const names = namesText(ended.map(({ run }) => run.name));
+  const place = `${isOne ? "" : "first "}in ${namesText(first.symbols)} at ${timeText(record.endMs)}`;
+  const open = ended.reduce((sum, member) => sum + member.record.openTrades.length, 0);
+  const equity = ended.reduce((sum, { run }) => sum + run.account.equity, 0);
+  const positions = open === 0 ? "" : ` ${plural(open, "position")} stayed open, valued at the last price.`;
+  const rebalancing = plan.swarm.rebalancing === undefined ? "" : ", and was left out of each rebalancing";
+  const money = `${isOne ? "Its" : "Their"} equity of ${moneyText(equity)} ${record.currency} lay idle from then on${rebalancing}`;
+  const sentence = `The data of ${isOne ? "member" : "the members"} ${names} ends early (${place}).${positions} ${money}: ${DELISTING_ADVICE}.`;
+  yield { check: "universe", severity: "warning", sentence };
 }
 
 function* lossFindings({ events }: PlayedSwarm): Iterable<Finding> {

@@ -51,7 +51,7 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .option("--compare", "show how much profit is lost at each level of market realism")
     .option(
       "--check",
-      "check in full also above 100,000 candles, at other fees, and for look-ahead up to the last order",
+      "check in full also above 100,000 candles or in a large swarm, at other fees, and for look-ahead up to the last order",
     )
     .option(
       "--no-check",

@@ -3,9 +3,11 @@ import { defineAgent } from "../../../src/agents/define-agent.ts";
 import type { Market } from "../../../src/agents/market.ts";
 import type { RunningAgent } from "../../../src/agents/port.ts";
 import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
+import type { CheckSubject } from "../../../src/backtest/checks/subject.ts";
+import { memberChecks, sparedMemberFindings } from "../../../src/backtest/checks/without-members.ts";
 import { DEFAULT_MODEL } from "../../../src/backtest/layers/market-layers.ts";
 import { type BacktestOptions, runBacktest, runWithServices } from "../../../src/backtest/run-backtest.ts";
-import { HOUR_MS } from "../../../src/core/bar-interval.ts";
+import { DAY_MS, HOUR_MS } from "../../../src/core/bar-interval.ts";
 import { barsOf, type Row } from "../../../src/testing/scripted-backtest.ts";
 import { IN_STEP, swarm } from "./swarms.ts";
 
@@ -284,4 +286,34 @@ describe("columns", () => {
   ] as const)("bad input %# is named", (members, options, message) => {
     expect(() => run(swarm(members), flat(3), options)).toThrow(message);
   });
+});
+
+describe("a member whose data ends", () => {
+  const holder = (symbol: string) => ({ create: acting({ 24: buy(5) }), symbols: [symbol] });
+  function saidWith(lastRows: readonly Row[], options: Partial<BacktestOptions> = {}): string {
+    const [bars, ...others] = [flat(9), lastRows].map((rows, at) => ({ ...barsOf(rows, DAY_MS), symbol: "AZ"[at] }));
+    const members = swarm({ a: holder("A"), z: holder("Z") }, { everyMs: 7 * DAY_MS, rule: "fixed" });
+    return run(members, [], { bars, others, ...options }).said;
+  }
+
+  test("is named, with what becomes of its position and money", () => {
+    expect(saidWith([100, 100, 90])).toContain(
+      "The data of member z ends early (in Z at 1970-01-04 00:00). 1 position stayed open, valued at the last price. Its equity of 950.00 USD lay idle from then on, and was left out of each rebalancing: a bankrupt",
+    );
+  });
+
+  test("is not one that lasts as long as the others", () => {
+    expect(saidWith(flat(9))).not.toContain("ends early");
+  });
+});
+
+test("the reruns without a member keep to a budget, which a thorough check lifts", () => {
+  const members = Object.fromEntries([..."abcdef"].map((name, at) => [name, acting({ 1: buy(3 - (at % 3)) })]));
+  const { record } = run(swarm(members), [100, 100, 110], { cash: 6_000 });
+  const subjectOf = (bars: number, isThorough = false) =>
+    ({ record: { ...record, counts: { ...record.counts, bars } }, isThorough }) as CheckSubject;
+  const namesOf = (subject: CheckSubject): string => Array.from(memberChecks(subject), ({ member }) => member).join("");
+  expect([subjectOf(100_000), subjectOf(1e7), subjectOf(1e7, true)].map(namesOf)).toEqual(["abcdef", "bcef", "abcdef"]);
+  expect(sparedMemberFindings(subjectOf(100_000))).toEqual([]);
+  expect(sparedMemberFindings(subjectOf(1e7))[0].sentence).toMatch(/without 4 of its 6 members.*--check/);
 });
