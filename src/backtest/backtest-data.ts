@@ -135,7 +135,7 @@ export async function loadData(
       ? await fundingBeside(choice, symbols, { ...ofRates, findings })
       : await openFundingOf(fundingFiles(sources.funding, ofRates), symbols, ofRates));
   const bare = series.map(({ source }) => spooledBars(withBareSymbol(source)));
-  const extra = await loadExtraData(sources.extraData ?? [], bare, { timeZone, dateOrder, decimalMark });
+  const extra = await loadExtraData(sources.extraData ?? [], bare, { timeZone, dateOrder, decimalMark, rules });
   const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));
   if (sources.readsBook === true && paths.length > 0 && atVenues === undefined && (await holdsDbn(paths[0]))) {
     const { openDbnBook } = await import("./books/dbn-book.ts");

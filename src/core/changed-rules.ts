@@ -304,6 +304,10 @@ export const CHANGED_RULES = {
     needs: "files-as-meant",
   }),
   "funding-paid": kept(4, "a bar of a backtest with funding rates has the sum of those that were paid within it"),
+  "book-updates": kept(4, "a table of an order book's updates is refused, however it spells its sides", {
+    isOptional: true,
+    needs: "files-as-meant",
+  }),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

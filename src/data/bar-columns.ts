@@ -155,6 +155,7 @@ export function findColumns(layout: Header, place: string, options: BarOptions =
     layout,
     place,
     hasHeader,
+    rules,
   });
   if (columns === undefined || !rules["share-files"]) return columns?.hasClosesOnly === true ? undefined : columns;
   if (columns.kind === "candles") findAdjustmentColumns(at, layout.names);
@@ -214,7 +215,13 @@ function rolesOf(
 
 function describe(
   at: Record<Role, number>,
-  { keys, layout, place, hasHeader }: { keys: readonly string[]; layout: Header; place: string; hasHeader: boolean },
+  {
+    keys,
+    layout,
+    place,
+    hasHeader,
+    rules,
+  }: { keys: readonly string[]; layout: Header; place: string; hasHeader: boolean; rules: Rules },
 ): BarColumns | undefined {
   const header = keys.join(",");
   const lacking = (["time", "open", "high", "low", "close"] as const).filter(
@@ -237,7 +244,7 @@ function describe(
   const isOfBook =
     /issnapshot|rtype/.test(header) ||
     basename(place).includes("liquidations") ||
-    /^(?:bid|ask)$/i.test(layout.firstRow[at.side] ?? "");
+    (!rules["book-updates"] && /^(?:bid|ask)$/i.test(layout.firstRow[at.side] ?? ""));
   if (!isCandles && !isFunding && isOfBook) return undefined;
   if (hasClosesOnly && (Math.max(at.side, at.maker) >= 0 || /(?:^|,)(?:bid|ask)/.test(header) || at.close === at.time))
     return undefined;

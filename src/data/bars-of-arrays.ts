@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { UserError } from "../core/errors.ts";
 import { findColumns } from "./bar-columns.ts";
+import { bookRefusal, signOfBook } from "./book-updates.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { DateOrderFinder } from "./date-order.ts";
 import { Readings } from "./readings.ts";
@@ -43,6 +44,9 @@ export function barsOfArrays(symbol: string, data: BarArrays, options: BarOption
   const count = table[0][1].length;
   const rowAt = (index: number): Field[] => table.map(([, values]) => fieldOf(values[index]));
   const columns = findColumns({ names, firstRow: [] }, place, { columns: options.columns, rules: options.rules });
+  const firstRows = count === 0 ? [] : [rowAt(0).map(String)];
+  const sign = signOfBook({ place, names, rows: firstRows }, columns, options);
+  if (sign !== undefined) throw new UserError(bookRefusal(place, sign));
   if (columns === undefined || columns.kind === "funding")
     throw new UserError(
       `${place}: expected time and close, or time, open, high, low and close, found ${names.join(", ")}`,

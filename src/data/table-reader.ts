@@ -6,6 +6,7 @@ import { excerpt } from "../store/import/quarantine.ts";
 import { parseBoolean } from "../store/import/tick-table.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import type { BarFacts, BarOptions } from "./bar-types.ts";
+import { BOOK_SIDE, bookRefusal, mayBeBook } from "./book-updates.ts";
 import { SCALED, scaleRow } from "./corporate-actions.ts";
 import { LINES_PER_FILE } from "./defects.ts";
 import { readAction, readNumber, readTime, readUnusualNumber, unixMs, writtenOffsetMs } from "./field-text.ts";
@@ -40,13 +41,15 @@ interface Table {
   readonly columns: BarColumns;
   readonly dialect: Dialect;
   readonly stored?: BarFacts | undefined;
+  /** Whether a side such as `ask` would show that its rows are no trades. */
+  readonly mayBeBook: boolean;
   /** Whether its `Date` fields show a local time as UTC. */
   readonly hasWallDates?: boolean;
   /** The time that was read last. The readers of a wide table share it. */
   readonly lastTime: { text?: string; written?: WrittenTime; time?: ReturnType<typeof readTime>; offsetMs?: number };
 }
 
-interface FoundTable extends Omit<Table, "index" | "columns" | "lastTime"> {
+interface FoundTable extends Omit<Table, "index" | "columns" | "lastTime" | "mayBeBook"> {
   readonly place: string;
   readonly names: readonly string[];
   readonly sets: readonly BarColumns[];
@@ -62,7 +65,13 @@ export function readersOf(
   const isTyped = table.dialect === PLAIN_DIALECT;
   const dialect: Dialect =
     isTyped && options.decimalMark === "comma" ? { ...PLAIN_DIALECT, decimalMark: "," } : table.dialect;
-  const common = { ...table, dialect, index: readings.places.push(place) - 1, lastTime: {} };
+  const common = {
+    ...table,
+    dialect,
+    index: readings.places.push(place) - 1,
+    lastTime: {},
+    mayBeBook: mayBeBook({ place, names }, options),
+  };
   const further = furtherTableOf({ place, names, dialect, unit: "line" }, sets, options);
   if (further !== undefined) readings.further.push(further);
   return sets.map((columns) => {
@@ -162,6 +171,9 @@ export class TableReader {
       row[Slot.side] = isBuyerMaker === undefined ? 0 : isBuyerMaker ? -1 : 1;
     } else if (at.side >= 0) {
       const side = String(fields[at.side]);
+      // A snapshot may begin with thousands of bids.
+      if (this.#table.mayBeBook && BOOK_SIDE.test(side))
+        throw new UserError(bookRefusal(this.#readings.places[this.#table.index], `it has the side "${side}"`));
       row[Slot.side] = /^b(?:uy)?$/i.test(side) ? 1 : /^s(?:ell)?$/i.test(side) ? -1 : 0;
     }
     if (at.split >= 0) row[Slot.split] = this.#action(fields, "split", line);

@@ -2,6 +2,8 @@ import { UserError } from "../core/errors.ts";
 import { rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
 import { type BarColumns, findColumns, looksLikeTime } from "./bar-columns.ts";
+import { bookRefusal, signOfBook } from "./book-updates.ts";
+import { NoMarketData } from "./readings.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { LEAN_DAY_FILE, withConventions } from "./source-conventions.ts";
 
@@ -30,15 +32,17 @@ export interface TableHead {
 
 /**
  * The columns of a table: one set, or one for each symbol of a wide table. None for a table of anything else.
- * @throws {UserError} where candles lack a column
+ * @throws {UserError} where candles lack a column, or the rows are an order book's
  */
 export function columnSets(head: TableHead, options: BarOptions): BarColumns[] {
   if (!rulesOf(options)["files-as-meant"]) return findSets(head, options);
   const day = head.names.length === 0 ? LEAN_DAY_FILE.exec(head.place) : null;
-  if (day === null)
-    return findSets(head, options).map((columns) =>
-      columns.symbol === undefined ? withConventions(columns, head) : columns,
-    );
+  if (day === null) {
+    const found = findSets(head, options);
+    const sign = signOfBook(head, found.at(0), options);
+    if (sign !== undefined) throw new NoMarketData(bookRefusal(head.place, sign));
+    return found.map((columns) => (columns.symbol === undefined ? withConventions(columns, head) : columns));
+  }
   const midnightMs = Date.parse(day.slice(1, 4).join("-"));
   const sets = findSets({ ...head, names: ["time", "open", "high", "low", "close", "volume"] }, options);
   return sets.map((columns) => withConventions({ ...columns, midnightMs }, head));

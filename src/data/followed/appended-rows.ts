@@ -33,6 +33,8 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     return all;
   };
   if (first < 0 || !overlaps(table.timeMs, tail.timeMs) || !overlaps(table.knownMs, tail.knownMs)) return undefined;
+  // The first date among times changes what is said of the file, and only all of it tells whether that is one.
+  if (table.hasTimesOfDay === true && tail.hasTimesOfDay !== true) return undefined;
   if (table.textSymbols?.column !== tail.textSymbols?.column) return undefined;
 
   const columns = new Map<string, TableColumn>();

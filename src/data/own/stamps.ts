@@ -1,10 +1,12 @@
 import { UserError } from "../../core/errors.ts";
+import { rulesOf } from "../../core/rules.ts";
 import { looksLikeTime } from "../bar-columns.ts";
-import { DAY_MS } from "../bar-time.ts";
+import { DAY_MS, HOUR_MS } from "../bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { DateOrderFinder } from "../date-order.ts";
 import { readTime, writtenOffsetMs } from "../field-text.ts";
 import { calendarOf } from "../time-zones.ts";
+import { isMidnightOrdinary } from "./bare-midnights.ts";
 import { type Cell, isEmptyCell, lineText } from "./cells.ts";
 import type { TableHead } from "./table-types.ts";
 
@@ -31,15 +33,17 @@ export interface Stamps {
   readonly assumptions: readonly string[];
 }
 
-export interface StampColumn extends Pick<BarOptions, "timeZone" | "dateOrder"> {
+export interface StampColumn extends Pick<BarOptions, "timeZone" | "dateOrder" | "rules"> {
   readonly head: TableHead;
   readonly name: string;
   readonly cells: readonly Cell[];
   readonly lines: ArrayLike<number>;
   /** Whether a midnight with a zone is meant as that instant, even in a column of nothing else. */
   readonly trustsZones: boolean;
-  /** Whether every midnight is meant so. */
+  /** Whether midnights are meant so even if there are hardly any other times. */
   readonly hasTimesOfDay?: boolean;
+  /** Whether the rows are candles, which keep their times whatever gaps they have. */
+  readonly areCandles?: boolean;
 }
 
 interface Stamp {
@@ -72,7 +76,8 @@ export function readStamps(column: StampColumn): Stamps {
     stamps.push(stamp);
   }
 
-  const midnightZone = column.hasTimesOfDay === true ? undefined : zoneOfDates(stamps, column);
+  const usualZone = column.hasTimesOfDay === true ? undefined : zoneOfDates(stamps, column);
+  const midnightZone = usualZone ?? zoneOfStrayDates(stamps, column);
   const calendar = calendarOf(timeZone);
   // Of an hour that occurs twice, the later one cannot show a value early.
   const toUtc = (wallMs: number): number => calendar.instantOf(wallMs, Infinity);
@@ -82,7 +87,7 @@ export function readStamps(column: StampColumn): Stamps {
   for (let row = 0; row < stamps.length; row++) {
     const stamp = stamps[row];
     if (stamp === undefined) continue;
-    const isDate = stamp.span === "instant" && midnightZone !== undefined && isMidnight(stamp, midnightZone);
+    const isDate = midnightZone !== undefined && mayBeDate(stamp, column) && isMidnight(stamp, midnightZone);
     const span = isDate ? "day" : stamp.span;
     spans.add(span);
     startMs[row] = stamp.isWall ? calendar.instantOf(stamp.ms, startMs[row - 1]) : stamp.ms;
@@ -91,9 +96,13 @@ export function readStamps(column: StampColumn): Stamps {
   }
 
   const assumptions = finder.note.assumption === undefined ? [] : [finder.note.assumption];
-  if (midnightZone !== undefined)
+  if (usualZone !== undefined)
     assumptions.push(
       `Its ${name || "first"} column has ${spans.has("instant") ? "mostly" : "only"} midnights, which were read as dates.`,
+    );
+  else if (midnightZone !== undefined)
+    assumptions.push(
+      `Its ${name || "first"} column has midnights among exact times, which were read as dates: if they are exact too, give them as known_at with their zone.`,
     );
   if (stamps.some((stamp) => stamp?.isWall === true))
     assumptions.push(`Dates and times without a zone are in ${timeZone}.`);
@@ -112,8 +121,29 @@ function zoneOfDates(stamps: readonly (Stamp | undefined)[], column: StampColumn
   });
 }
 
-function isMidnight({ ms, isWall, offsetMs }: Stamp, zone: string): boolean {
-  return (ms + (isWall ? 0 : offsetMs || calendarOf(zone).offsetMs(ms))) % DAY_MS === 0;
+/** @returns the zone in which some of the exact times are midnights that stand for dates, if there is one */
+function zoneOfStrayDates(stamps: readonly (Stamp | undefined)[], column: StampColumn): string | undefined {
+  if (!rulesOf(column)["dates-among-times"] || column.areCandles === true) return undefined;
+  const instants = stamps.filter((stamp): stamp is Stamp => stamp?.span === "instant");
+  // The offset of each zone is a multiple of a quarter of an hour.
+  const round = instants.filter((stamp) => stamp.ms % (HOUR_MS / 4) === 0 && mayBeDate(stamp, column));
+  return [...new Set([column.head.timeZone, column.timeZone, "UTC"])].find((zone) => {
+    if (zone === undefined || !round.some((stamp) => isMidnight(stamp, zone))) return false;
+    const timesMs = instants.map((stamp) => wallMsOf(stamp, zone));
+    return timesMs.some((ms) => ms % DAY_MS !== 0) && !isMidnightOrdinary(timesMs);
+  });
+}
+
+function mayBeDate({ span, isWall }: Stamp, { trustsZones }: StampColumn): boolean {
+  return span === "instant" && (isWall || !trustsZones);
+}
+
+function isMidnight(stamp: Stamp, zone: string): boolean {
+  return wallMsOf(stamp, zone) % DAY_MS === 0;
+}
+
+function wallMsOf({ ms, isWall, offsetMs }: Stamp, zone: string): number {
+  return ms + (isWall ? 0 : offsetMs || calendarOf(zone).offsetMs(ms));
 }
 
 function dayAfter(ms: number, timeZone: string): number {
