@@ -4,13 +4,14 @@ import { UserError } from "../core/errors.ts";
 import { descriptionOf, keysFor, type InstrumentDescriptions } from "../model/instrument-description.ts";
 import { pairNamed } from "../model/known-symbols.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
-import type { BarFacts, BarOptions, Overrules, SeriesTerms } from "../data/bar-types.ts";
+import type { BarFacts, BarOptions, Overrules, RateOverrules, SeriesTerms } from "../data/bar-types.ts";
 import { barsOfArrays, type BarArrays } from "../data/bars-of-arrays.ts";
 import { dataFinding, dataFindings, READING, readingNote } from "../data/data-findings.ts";
 import { NoBars } from "../data/settle-series.ts";
 import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import { openUniverse } from "../data/universe.ts";
-import { fundingBeside, openFundingOf } from "./funding-by-symbol.ts";
+import { fundingBeside, fundingOptionsOf, openFundingOf } from "./funding-by-symbol.ts";
+import { unpaidFindings } from "./funding-findings.ts";
 import { chainContracts } from "./instruments/contract-chain.ts";
 import { bookBehind, bookFilesAt } from "./books/open-books.ts";
 import type { GivenSettings } from "./settings.ts";
@@ -45,6 +46,7 @@ export interface DataSources<Source extends DataSource = string> extends Pick<Gi
     | "wantedIntervalMs"
     | "wantedSymbols"
     | keyof Overrules
+    | keyof RateOverrules
   > & {
     /** Of the last items of `data`, which are not traded. */
     readonly roles?: readonly BarFacts["role"][];
@@ -88,7 +90,7 @@ export async function loadData(
   };
   const own = data.slice(0, data.length - roles.length);
   const paths = own.filter((source) => typeof source === "string");
-  const options = { ...reading, ...shared, onProgress };
+  const options = { ...reading, ...shared, onProgress, wantsRates: false, endsAtDelisting: true };
   const priced = paths.map((path, at) => ({ path, ...tags?.[at] })).filter(({ isFunding }) => isFunding !== true);
   const bookFiles = sources.readsBook === true ? bookFilesAt(priced) : [];
   const atVenues = tags && (await openVenues({ paths, tags, instruments, hasBooks: bookFiles.length > 0 }, options));
@@ -128,12 +130,13 @@ export async function loadData(
   const symbols = traded.map(({ symbol }) => symbol);
   const choice = chooseFiles(atVenues === undefined ? paths : [], { ...reading, ...shared });
   findings.push(...choice.notes.map((note) => readingNote(note)));
-  const ofRates = { timeZone, dateOrder, decimalMark, rules };
+  const ofRates = fundingOptionsOf(options, findings);
   const funding =
     atVenues?.funding ??
     (sources.funding === undefined
-      ? await fundingBeside(choice, symbols, { ...ofRates, findings })
+      ? await fundingBeside(choice, symbols, ofRates)
       : await openFundingOf(fundingFiles(sources.funding, ofRates), symbols, ofRates));
+  findings.push(...unpaidFindings(traded, funding, reading));
   const bare = series.map(({ source }) => spooledBars(withBareSymbol(source)));
   const extra = await loadExtraData(sources.extraData ?? [], bare, { timeZone, dateOrder, decimalMark, rules });
   const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));

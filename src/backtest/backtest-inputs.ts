@@ -1,6 +1,7 @@
 import { extname, parse, resolve } from "node:path";
 import type { AgentFactory } from "../agents/port.ts";
 import { UserError } from "../core/errors.ts";
+import { rulesOf } from "../core/rules.ts";
 import type { Services } from "../kernel/outside.ts";
 import { loadFreshModule } from "../runs/inputs/agent-modules.ts";
 import type { BarOptions } from "../data/bars.ts";
@@ -41,7 +42,10 @@ export async function loadInputs(
   const warnings = [
     ...code.warnings,
     ...data.dataFindings.filter(({ severity }) => severity !== "note").map(({ sentence }) => sentence),
-    ...(data.funding?.defects ?? []).map(({ sentence }) => `funding: ${sentence}`),
+    // Under today's rules, the defects of rates are among those findings.
+    ...(rulesOf(sources)["checked-rates"] ? [] : (data.funding?.defects ?? [])).map(
+      ({ sentence }) => `funding: ${sentence}`,
+    ),
   ];
   const inputs = { ...code, ...data, warnings };
   if (!declaresBooks(code.agent)) return inputs;

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { messageOf } from "../agents/guard/isolation.ts";
 import { UserError } from "../core/errors.ts";
 import type { InstrumentDescriptions } from "../model/instrument-description.ts";
-import type { BarOptions, Overrules } from "../data/bar-types.ts";
+import type { BarOptions, Overrules, RateOverrules } from "../data/bar-types.ts";
+import { fundingIntervalOf } from "../data/settle-rates.ts";
 import { readText } from "../runs/inputs/read-text.ts";
 import { timeOption } from "../data/time-option.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
@@ -27,7 +28,10 @@ export interface BacktestRequest<Source extends DataSource>
     Omit<GivenSettings, "instruments" | "benchmark" | "byVenue" | keyof VenueOptions>,
     VenueOptions,
     Pick<BarOptions, "symbol" | "dateOrder" | "columns">,
-    Overrules {
+    Overrules,
+    Omit<RateOverrules, "fundingIntervalMs"> {
+  /** Such as "8h". */
+  readonly fundingInterval?: string | undefined;
   /** A path may name its venue, as in `binance=spot.csv`. So may those of `funding`. */
   readonly data: readonly Source[];
   /** Whether the data needs venues even if no option names one. */
@@ -87,6 +91,7 @@ export async function settleRequest<Source extends DataSource>(
     decimalMark,
     stamps,
     priceScale,
+    ...rateOverrulesOf(request, settings),
     wantedIntervalMs: request.intervalMs,
     ...(roles.length > 0 && { roles }),
     ...(venues !== undefined && { venues }),
@@ -95,6 +100,17 @@ export async function settleRequest<Source extends DataSource>(
     settings,
     sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, rules },
   };
+}
+
+/** Empty where none is given, so that a stored run lists only those that were. @throws {UserError} */
+function rateOverrulesOf(request: BacktestRequest<DataSource>, { rules }: BacktestSettings): RateOverrules {
+  const { fundingUnit, fundingInterval, fundingColumns, fundingTimeZone } = request;
+  if ((fundingUnit ?? fundingInterval ?? fundingColumns ?? fundingTimeZone) === undefined) return {};
+  if (!rules["checked-rates"])
+    throw new UserError(
+      "without the rule checked-rates there is no --funding-unit, --funding-interval, --funding-columns or --funding-time-zone: leave them out, or choose later --rules",
+    );
+  return { fundingUnit, fundingIntervalMs: fundingIntervalOf(fundingInterval), fundingColumns, fundingTimeZone };
 }
 
 /** By venue, the files of funding rates join the data, and each path has a tag. */

@@ -143,7 +143,17 @@ export class BarLoop {
     ticks.isAuction =
       lane.terms.hasSessions && (bars.intervalMs >= DAY_MS || pauseMs >= BREAK_MS) && bars.hasClosesOnly !== true;
     if (books.hasCarry) books.accrue(ticker.nowMs, ticks.open);
+    if (row.openMs === bars.settledMs) this.#settle(ticks.open);
     this.trade(ticks, row.volume, row.side);
+  }
+
+  /** The exchange delists the market as this row opens, which is its last. */
+  #settle(priceTicks: number): void {
+    const { desk } = this.#parts;
+    this.flush();
+    desk.venue.orders.closeOut(priceTicks, "delisting");
+    desk.cancelAll();
+    desk.venue.orders.sweep();
   }
 
   /** Stands for `open` in a row whose opening the market has slept through. `finish` must follow. */
@@ -188,13 +198,14 @@ export class BarLoop {
 
   /** Names the prices and the time within which the venue need not see the next rows. */
   #fallAsleep(): void {
-    const { desk, books, lane, staysAwake } = this.#parts;
+    const { bars, desk, books, lane, staysAwake } = this.#parts;
     const band = this.#band;
     if (staysAwake || lane.features.isUsed || lane.outbox.length + desk.algorithms.parents.size > 0)
       band.untilNs = -Infinity;
     else fitBand(band, desk.venue.orders);
     if (this.isAlone) keepClearOfLiquidation(band, desk.account);
-    this.ticker.fallAsleep(band, books.nextChargeMs, books.extremes.trade !== undefined);
+    const dueMs = Math.min(books.nextChargeMs, bars.settledMs ?? Infinity);
+    this.ticker.fallAsleep(band, dueMs, books.extremes.trade !== undefined);
   }
 
   /** Asks the strategy for the orders that have waited for this close, once. @returns whether there are any */

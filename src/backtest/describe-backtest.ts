@@ -7,6 +7,7 @@ import type { BarFacts } from "../data/bar-types.ts";
 import { dataFindings } from "../data/data-findings.ts";
 import { TRIM_MAX } from "./bar-desk.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
+import { holeFindings } from "./funding-findings.ts";
 import {
   instrumentFindings,
   instrumentRows,
@@ -72,6 +73,9 @@ export function describeBacktest(
   const series = traded.map(({ bars }) => bars);
   const layer = settings.marketModel?.layer ?? "bars";
   const liquidations = venueLiquidations(backtest);
+  const holes = settings.rules["checked-rates"]
+    ? holeFindings(backtest.stage.options.funding, series, backtest.record)
+    : [];
   const notices = [...noticeFindings(backtest)];
   const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
   return {
@@ -84,7 +88,8 @@ export function describeBacktest(
       ...findings,
       ...ruleFindings(settings.rules),
       ...backtest.stage.columns.findings(),
-      ...findingsOfData(backtest),
+      ...findingsOfData(backtest, holes),
+      ...holes,
       // The terminal shows the first warnings only, and these explain denied orders.
       ...notices.filter(({ check }) => check === "exits"),
       ...breachFindings(backtest),
@@ -314,9 +319,9 @@ function checkOfNotice(text: string): string {
   return /\b(?:stop|exits|trail|take-profit|nearest|expires)\b/.test(text) ? "exits" : "universe";
 }
 
-function findingsOfData({ stage: { options }, traded }: Backtest): readonly Finding[] {
+function findingsOfData({ stage: { options }, traded }: Backtest, holes: readonly Finding[]): readonly Finding[] {
   const found = options.dataFindings ?? dataFindings(traded.map(({ bars }) => bars));
-  if (found.some(({ severity }) => severity !== "note")) return found;
+  if (holes.length > 0 || found.some(({ severity }) => severity !== "note")) return found;
   return [
     ...found,
     { check: "data", severity: "passed", sentence: "The data has no gaps, duplicates or impossible bars." },

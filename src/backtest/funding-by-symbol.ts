@@ -9,19 +9,32 @@ import type { Bar } from "../agents/bar.ts";
 import { NoMarketData } from "../data/readings.ts";
 import { NoBars } from "../data/settle-series.ts";
 import { pairKey, spellingsIn } from "../core/symbol-spelling.ts";
+import { type FundingOptions, openCheckedFunding, rateFindings } from "./checked-funding.ts";
+import { Fit, fitOf, marketInName } from "./funding-names.ts";
 import { rulesOf } from "../core/rules.ts";
 
 /** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
 export async function openFundingOf(
   paths: readonly string[],
   symbols: readonly string[],
-  options: BarOptions,
+  options: FundingOptions,
 ): Promise<Funding> {
   const isOf = (file: string, symbol: string): boolean =>
     isNamedAfter(file, symbol) ||
     (rulesOf(options)["files-as-meant"] && (isSeriesOf(file, symbol) || beginsWithPair(file, symbol)));
   const isFileAMarket =
     rulesOf(options)["files-as-meant"] && paths.length > 1 && paths.every((file) => file.includes("-funding_rate."));
+  const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
+  if (rulesOf(options)["checked-rates"]) {
+    const ownerOf = (file: string): string | undefined => {
+      const name = marketInName(file) ?? basename(file).split(/[-_.]/)[0];
+      const fitting = (fit: number): string | undefined => longestFirst.find((symbol) => fitOf(name, symbol) === fit);
+      return longestFirst.find((symbol) => isOf(file, symbol)) ?? fitting(Fit.samePair) ?? fitting(Fit.sameCoin);
+    };
+    const checked = await openCheckedFunding(Map.groupBy(paths, ownerOf), symbols, options);
+    options.findings.push(...rateFindings(checked));
+    return joinedFunding(checked);
+  }
   if (symbols.length === 1 && !isFileAMarket) {
     try {
       return await openFunding(paths, options);
@@ -30,7 +43,6 @@ export async function openFundingOf(
       if (!paths.some((file) => isOf(file, symbols[0]))) throw error;
     }
   }
-  const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
   const files = Map.groupBy(paths, (file) => longestFirst.find((symbol) => isOf(file, symbol)));
   const all: (Funding & { readonly symbol: string })[] = [];
   for (const [symbol, own] of files)
@@ -46,7 +58,7 @@ export async function openFundingOf(
 export async function fundingBeside(
   { files, funding: paths }: FileChoice,
   symbols: readonly string[],
-  { findings, ...options }: BarOptions & { readonly findings: Finding[] },
+  { findings, ...options }: FundingOptions,
 ): Promise<Funding | undefined> {
   const futures = files.filter((file) => /-futures\.[a-z.]+$/.test(file));
   const listedAs = spellingsIn(symbols);
@@ -67,7 +79,27 @@ export async function fundingBeside(
   if (all.length === 0) return undefined;
   const names = namesText(all.flatMap(({ symbol }) => ratesOf(symbol)).map((file) => basename(file)));
   findings.push(readingNote(`Funding is paid at the rates of ${names}: --funding takes others.`));
+  if (rulesOf(options)["checked-rates"]) findings.push(...rateFindings(all));
   return joinedFunding(all);
+}
+
+/** How a backtest with these options reads its funding rates. */
+export function fundingOptionsOf(options: BarOptions, findings: Finding[]): FundingOptions {
+  const { timeZone, dateOrder, decimalMark, rules } = options;
+  const shared = { timeZone, dateOrder, decimalMark, rules, findings };
+  if (!rulesOf(options)["checked-rates"]) return shared;
+  const { fundingUnit, fundingIntervalMs, fundingColumns, fundingTimeZone, termsOf } = options;
+  return {
+    ...shared,
+    wantsRates: true,
+    fundingUnit,
+    fundingIntervalMs,
+    fundingTimeZone,
+    columns: fundingColumns,
+    timeZone: fundingTimeZone ?? timeZone,
+    // What else is stated about a market, such as its zone, concerns its candles.
+    termsOf: (symbol) => ({ formerly: termsOf?.(symbol).formerly }),
+  };
 }
 
 /** Freqtrade leaves an empty file where an exchange has given no rates. */

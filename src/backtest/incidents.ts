@@ -116,6 +116,20 @@ const KINDS = {
     what: "closed at the last price, without a fee, because the data ends early",
     advice: DELISTING_ADVICE,
   },
+  settlement: {
+    check: "delistings",
+    severity: "warning",
+    noun: "position",
+    what: "closed at the settlement price, without a fee, because the market was delisted",
+    advice: "exchanges announce that some days before, so a trader could have left earlier",
+  },
+  hedgeDelisted: {
+    check: "hedges",
+    severity: "warning",
+    noun: "hedged pair",
+    what: "ended by the delisting of one leg",
+    advice: "any position in the other leg was closed with it, and the pair's later orders do not fill",
+  },
   expiry: {
     check: "expiry",
     severity: "warning",

@@ -156,7 +156,10 @@ function openSleeve(
       if (isFirstOfSmallOrder(fill, usualLeastTickLots)) desk.note("belowMinimum");
       loop.isRuined ||= fill.exit === "liquidation";
     },
-    note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? ticker.nowMs),
+    note: (kind) => {
+      const isSettled = kind === "delisting" && bars.settledMs !== undefined;
+      stage.incidents.add(isSettled ? "settlement" : kind, symbol, loop.closingMs ?? ticker.nowMs);
+    },
   });
   desk.verdicts = options.verdicts;
   desk.onRefused = () => options.onRefused?.(ticker.nowMs, symbol);

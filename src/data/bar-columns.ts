@@ -5,7 +5,7 @@ import { printable } from "../core/printable.ts";
 import { type Rules, rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
 import { parseBoolean } from "../store/import/tick-table.ts";
-import type { BarOptions, SeriesTerms } from "./bar-types.ts";
+import type { BarOptions, RateUnit, SeriesTerms } from "./bar-types.ts";
 import { COLUMNS_ADVICE, namedColumns } from "./named-columns.ts";
 import type { FurtherTable } from "./own/table-types.ts";
 import { type AdjustmentColumn, findAdjustmentColumns } from "./adjustment-columns.ts";
@@ -42,6 +42,33 @@ export interface BarColumns {
   readonly unnamed?: UserError;
   readonly adjustments?: readonly AdjustmentColumn[];
   readonly further?: FurtherTable | undefined;
+  /** Set for funding rates under the rule `checked-rates`. */
+  readonly rates?: RateLayout;
+}
+
+/** What the head of a table of funding rates tells about its rows. */
+export interface RateLayout {
+  /** Of cells without a per cent sign, where the header or the user states it. */
+  readonly unit?: RateUnit | undefined;
+  readonly hasPercentSigns?: boolean;
+  /** Whether the rates stand beside prices. A row without a rate is then no defect. */
+  readonly isBesidePrices?: boolean;
+  /** Whether it has a column for the next funding time, as tables of the running rate do. */
+  readonly looksAhead?: boolean;
+  /** Whether that column is the only one for a funding time, and was chosen by its name. */
+  readonly hasOnlyNextTime?: boolean;
+  /** The time that a rate is for, as a header such as `funding_rate_8h` or a column of intervals states it. */
+  readonly periodMs?: number | undefined;
+}
+
+export interface TableHead {
+  readonly place: string;
+  /** As they are written; empty without a header. */
+  readonly names: readonly string[];
+  /** All lines above the data. */
+  readonly above?: readonly (readonly string[])[];
+  /** The first ones. */
+  readonly rows: readonly (readonly string[])[];
 }
 
 /** Column keys, the most trusted first. */
@@ -76,7 +103,10 @@ const NAMES = {
   previous: [],
   change: [],
   factor: [],
+  announced: [],
 } as const;
+
+export const NO_COLUMNS = Object.fromEntries(Object.keys(NAMES).map((role) => [role, -1])) as BarColumns["at"];
 
 /** Tried after those, under the rule `share-files`: the names of Stooq, NSE, Alpha Vantage, Tiingo, Quandl and Bloomberg. */
 const MORE_NAMES: Partial<Record<Role, readonly RegExp[]>> = {

@@ -58,6 +58,8 @@ export interface BarFacts {
   readonly contract?: ContractTerms | undefined;
   /** Weekdays of the period without bars or with an early close, each as the midnight UTC of its date. */
   readonly holidays?: readonly number[] | undefined;
+  /** The opening of its last candle, if it was delisted then. That candle has the settlement price, and no trade. */
+  readonly settledMs?: number | undefined;
 }
 
 /** Local times of day, as in the fields of an instrument's description. */
@@ -129,7 +131,25 @@ export interface Overrules {
   readonly priceScale?: number | undefined;
 }
 
-export interface BarOptions extends Overrules {
+export type RateUnit = "fraction" | "percent" | "bps";
+
+/** Options that say how a table of funding rates is meant. */
+export interface RateOverrules {
+  /** Of rates without a per cent sign. It overrules the header. */
+  readonly fundingUnit?: RateUnit | undefined;
+  /** How often funding is paid. Of rows that come more often, only those at its multiples are payments. */
+  readonly fundingIntervalMs?: number | undefined;
+  /** Like `columns`, with the roles `time`, `clock`, `rate`, `symbol` and `next`. */
+  readonly fundingColumns?: Readonly<Record<string, string>> | undefined;
+  /** Of times that are written without a zone, where it is not that of the candles. */
+  readonly fundingTimeZone?: string | undefined;
+}
+
+export interface BarOptions extends Overrules, RateOverrules {
+  /** Whether the files were given as funding rates. A column of rates then counts even beside candles. */
+  readonly wantsRates?: boolean | undefined;
+  /** Whether to leave out the candles that follow a delisting, as a backtest does. It is a defect either way. */
+  readonly endsAtDelisting?: boolean | undefined;
   /** Selects the instrument where a file has several, and names it where the file does not. */
   readonly symbol?: string | undefined;
   /** IANA zone of times that are written without one. */
@@ -161,6 +181,8 @@ export interface Funding {
   /** For several instruments: each has the payments from one index up to another. */
   readonly parts?: readonly { readonly symbol: string; readonly from: number; readonly to: number }[];
   readonly defects: readonly Defect[];
+  /** Sentences on how the rows were turned into payments. */
+  readonly assumptions?: readonly string[];
 }
 
 /** All that was read about one instrument. */

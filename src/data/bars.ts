@@ -3,6 +3,8 @@ import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
 import { rulesOf } from "../core/rules.ts";
 import type { BarOptions, Funding } from "./bar-types.ts";
+import { inherited } from "./defects.ts";
+import { rateRowsOf, settleRates } from "./settle-rates.ts";
 import { instrumentsOf, joined } from "./join-readings.ts";
 import { readFiles } from "./read-files.ts";
 import { type Reading, type Readings, withoutOtherKind } from "./readings.ts";
@@ -33,6 +35,8 @@ export async function openSeries(paths: readonly string[], options: BarOptions):
 
 /** Reads a table with a time and a funding rate. @throws {UserError} where the files hold something else */
 export async function openFunding(path: string | readonly string[], options: BarOptions = {}): Promise<Funding> {
+  if (rulesOf(options)["checked-rates"])
+    return fundingOfReading((await readOne([path].flat(), { ...options, wantsRates: true })).reading, options);
   const { reading } = await readOne([path].flat(), options);
   const { columns } = reading;
   const spool = sortedRows(reading);
@@ -44,6 +48,18 @@ export async function openFunding(path: string | readonly string[], options: Bar
   // Exchanges stamp a payment a few milliseconds after it was due.
   const timeMs = column(RowSlot.time).map((ms) => Math.round(ms / 1000) * 1000);
   return { timeMs, rate: column(RowSlot.close), defects: reading.log.list() };
+}
+
+/** The payments among the rows of one market. @throws {UserError} where the rows do not tell them */
+export function fundingOfReading(reading: Reading, options: BarOptions): Funding {
+  const { timeMs, rate } = rateRowsOf(settleRates(reading, options, sortedRows));
+  const { stored, log, assumptions } = reading;
+  return {
+    timeMs,
+    rate,
+    defects: [...inherited(stored.flatMap(({ defects }) => defects)), ...log.list()],
+    assumptions: [...assumptions].filter((sentence) => !sentence.startsWith("Times have no zone")),
+  };
 }
 
 /** Takes all files for one instrument, unless their rows name several. */

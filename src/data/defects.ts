@@ -20,6 +20,14 @@ const KINDS = {
   dividend: ["impossible dividend", "not paid"],
   restated: ["doubtful adjustment", "not applied"],
   cut: ["cut file", "read as far as possible"],
+  delisted: ["delisting", "at which a backtest closes positions and ends the market"],
+  halt: ["long halt", "through which positions are held and pay funding"],
+  hole: ["hole", "in which no funding is paid"],
+  scale: ["doubtful unit", "which may make funding 100 times too large or too small"],
+  spacing: ["doubtful interval", "which may make funding several times too large or too small"],
+  crowded: ["rate", "paid although it follows another within half an hour"],
+  forecast: ["rate", "paid although it was announced over an hour earlier, and may have changed"],
+  zone: ["doubtful time zone", "which may move each payment by hours"],
 } as const;
 
 export type DefectKind = keyof typeof KINDS;
@@ -29,6 +37,8 @@ export const DEFECT_KINDS = Object.keys(KINDS) as DefectKind[];
 export const DEFECT_ADVICE: Partial<Record<DefectKind, string>> = {
   jump: "A split or a crash? State the day under `splits` or `realJumps` in the --instruments file, or give --instrument SYMBOL:splits.DAY=RATIO.",
   unit: "In the --instruments file, `splits` of 100 or 0.01 converts the unit, `badDays` or `firstDay` leaves rows out, and `realJumps` accepts them.",
+  scale: "State the unit with --funding-unit percent, bps or fraction.",
+  spacing: "Say how often funding is paid, as in --funding-interval 8h.",
   spike: "State the day under `badDays` or `realJumps` in the --instruments file.",
   negative: "State the day under `badDays` or `realJumps` in the --instruments file.",
   dividend:
@@ -105,9 +115,9 @@ export class DefectLog {
   }
 }
 
-/** The defects that a derived file must still report. Its gaps are found anew. */
+/** The defects that a derived file must still report. Its gaps, delistings and doubts about rates are found anew. */
 export function inherited(defects: readonly Defect[]): Defect[] {
   return defects
-    .filter(({ kind }) => kind !== "gap")
+    .filter(({ kind }) => !["gap", "delisted", "halt", "hole", "scale", "spacing", "crowded"].includes(kind))
     .map((defect) => ({ ...defect, sentence: defect.sentence.replace(/^(?=\d)/, "In the original file: ") }));
 }

@@ -5,6 +5,7 @@ import { zoneNamed } from "./time-zones.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Row = readonly unknown[];
+type HeaderTest = (names: readonly string[]) => boolean;
 
 /** Levels of keys and lists under which rows are looked for. */
 const DEPTH_MAX = 8;
@@ -30,10 +31,10 @@ export interface JsonRows extends Omit<Table, "key"> {
 
 /**
  * Finds the table of prices in an API's answer, under whatever keys it stands.
- * @param named columns that the user has named, which mark a table as that of the prices
+ * @param isWanted tells further tables, such as those with columns that the user has named
  */
-export function rowsOfDocument(document: unknown, named: readonly string[]): JsonRows | undefined {
-  const search = new TableSearch(named);
+export function rowsOfDocument(document: unknown, isWanted: HeaderTest): JsonRows | undefined {
+  const search = new TableSearch(isWanted);
   search.visit(document, "", 0);
   const tables = search.finish();
   if (tables.length === 0) return undefined;
@@ -52,14 +53,14 @@ export function rowsOfDocument(document: unknown, named: readonly string[]): Jso
 }
 
 class TableSearch {
-  readonly #named: readonly string[];
+  readonly #isWanted: HeaderTest;
   readonly #tables: Table[] = [];
   /** Lists of plain values, which together may be a table. */
   readonly #columns: [name: string, values: Row][] = [];
   readonly #facts: [key: string, text: string][] = [];
 
-  constructor(named: readonly string[]) {
-    this.#named = named;
+  constructor(isWanted: HeaderTest) {
+    this.#isWanted = isWanted;
   }
 
   visit(value: unknown, key: string, depth: number, parent: Fields = {}): void {
@@ -88,7 +89,7 @@ class TableSearch {
 
   #hasPrices({ names, rows }: Omit<Table, "key">): boolean {
     if (names.length === 0) return rows[0].length >= 5 && isTime(rows[0][0]);
-    return names.some((name) => this.#named.includes(name)) || englishKeys(names).some((key) => CLOSE_KEY.test(key));
+    return this.#isWanted(names) || englishKeys(names).some((key) => CLOSE_KEY.test(key));
   }
 }
 

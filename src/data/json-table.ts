@@ -6,6 +6,8 @@ import type { BarOptions } from "./bar-types.ts";
 import { type JsonRows, rowsOfDocument } from "./json-document.ts";
 import { memorySource } from "./memory-source.ts";
 import { NoMarketData } from "./readings.ts";
+import { rulesOf } from "../core/rules.ts";
+import { areRatesWanted, mayNameRates, namesRates } from "./rate-columns.ts";
 import { englishKeys } from "./header-words.ts";
 
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT, QUOTE, BACKSLASH, SPACE, LINE_FEED] =
@@ -30,18 +32,25 @@ export function withoutJson(source: TextSource, head: readonly string[]): TextSo
 export async function unwrappedJson(
   source: TextSource,
   head: readonly string[],
-  { columns = {} }: BarOptions,
+  options: BarOptions,
 ): Promise<(Partial<Omit<JsonRows, "names" | "rows">> & { source: TextSource }) | undefined> {
   const start = head
     .slice(0, 50)
     .map((line) => line.slice(0, 2_000))
     .join("\n");
   if (!/^\s*(?:\[\s*)?\{/.test(start)) return undefined;
+  const named = Object.values(options.columns ?? {});
+  const readsRates = rulesOf(options)["checked-rates"];
+  const holdsRates = areRatesWanted(options) ? mayNameRates : namesRates;
   const firstObject = /^[\s[]*\{[^[{}]*\}/.exec(start)?.[0] ?? "";
-  if (isCandle(firstObject, Object.values(columns))) return { source: rewritten(source, objectRows) };
+  if (isCandle(firstObject, named)) return { source: rewritten(source, objectRows) };
   const isObjectALine = /^\{.*\n\{/.test(start);
-  if (isObjectALine) return undefined;
-  const found = rowsOfDocument(await documentOf(source), Object.values(columns));
+  if (isObjectALine)
+    return readsRates && areRatesWanted(options) ? { source: rewritten(source, objectRows) } : undefined;
+  const found = rowsOfDocument(
+    await documentOf(source),
+    (names) => names.some((name) => named.includes(name)) || (readsRates && holdsRates(names)),
+  );
   if (found === undefined) return undefined;
   const { names, rows, ...facts } = found;
   const text = (names.length === 0 ? "" : lineOf(names)) + rows.map((row) => lineOf(row)).join("");

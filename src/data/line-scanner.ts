@@ -49,7 +49,14 @@ export class LineScanner {
 
   constructor({ at }: BarColumns, dialect: Dialect, row: Float64Array) {
     this.#actions = new Int8Array(Math.max(...Object.values(at)) + 1).fill(Action.skip);
-    const actions = { ...Slot, ...Action, id: Slot.extra, adjusted: Slot.extra, quoteVolume: Slot.extra };
+    const actions = {
+      ...Slot,
+      ...Action,
+      id: Slot.extra,
+      adjusted: Slot.extra,
+      quoteVolume: Slot.extra,
+      announced: Slot.extra,
+    };
     for (const [role, column] of Object.entries(at))
       if (column >= 0) this.#actions[column] = actions[role as keyof typeof at];
     this.#separator = dialect.separator.charCodeAt(0);

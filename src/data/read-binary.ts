@@ -14,6 +14,7 @@ import type { BarFacts, BarOptions } from "./bar-types.ts";
 import { sqlName, sqlPath, withDatabase } from "./database.ts";
 import { DateOrderFinder, UNORDERED_DATE } from "./date-order.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
+import { noRatesError } from "./rate-columns.ts";
 import { NoMarketData, type Readings } from "./readings.ts";
 import { readFacts } from "./stored-facts.ts";
 import { type Field, PLAIN_DIALECT, readersOf, type TableReader } from "./table-reader.ts";
@@ -176,6 +177,8 @@ async function readersFor({ path: place, symbol, readings, options }: Job, table
   const { names, stored } = table;
   const firstRow = table.firstRow.map((field) => (field instanceof Date ? field.toISOString() : String(field)));
   const found = columnSets({ place, names, rows: [firstRow] }, options);
+  if (found.length === 0 && options.wantsRates === true)
+    throw noRatesError({ place }, `the columns ${names.slice(0, 20).join(", ")}`, options);
   if (found.length === 0)
     throw new NoMarketData(
       `${place}: expected the columns of candles or trades, found ${names.slice(0, 20).join(", ")}: ${COLUMNS_ADVICE}`,

@@ -5,6 +5,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 
 import { fileSource, hashInput, type InputFile, inspectInput, isText } from "../store/import/input-file.ts";
 import type { BarOptions } from "./bar-types.ts";
+import { NoRates } from "./rate-columns.ts";
 import { readText } from "./read-text.ts";
 import { NoMarketData, Readings, wantedSymbolsOf, withoutOtherKind } from "./readings.ts";
 import { namesOfFiles, symbolOfFile, withoutPeriod } from "./symbol-names.ts";
@@ -19,11 +20,14 @@ const BESIDE_DBN = /(?:^|[/\\.])(?:metadata|manifest|condition|symbology)\.(?:js
 /** A file up to this size is taken from the disk once, for its layout, its rows and its hash. */
 const SMALL_BYTES = 1024 * 1024;
 
+interface ReadOptions extends BarOptions {
+  readonly isSingle: boolean;
+  /** Where rates are wanted, it takes the error of each file that holds something else, and reading goes on. */
+  readonly onOtherTable?: (error: NoRates) => void;
+}
+
 /** Parses each file once, and sorts its rows by symbol. @throws {UserError} where a file cannot be understood */
-export async function readFiles(
-  paths: readonly string[],
-  options: BarOptions & { readonly isSingle: boolean },
-): Promise<Readings> {
+export async function readFiles(paths: readonly string[], options: ReadOptions): Promise<Readings> {
   const readings = new Readings(options);
   const choice = chooseFiles(paths, options);
   const found = choice.files;
@@ -56,15 +60,18 @@ export async function readFiles(
       const origin = { name: path, path: resolve(path), sha256: file.sha256 };
       for (const table of readings.further.slice(furtherBefore)) table.file = origin;
     } catch (error) {
-      if (!(error instanceof NoMarketData && maySkip && readings.places.length === tables)) throw error;
-      readings.skipped.push(error.message);
+      if (error instanceof NoRates && options.onOtherTable !== undefined) options.onOtherTable(error);
+      else if (error instanceof NoMarketData && maySkip && readings.places.length === tables)
+        readings.skipped.push(error.message);
+      else throw error;
     }
     // The next file can then use their room.
     for (const { rows } of readings.all.slice(symbols)) rows.finish();
     await nextTurn();
     options.signal?.throwIfAborted();
   }
-  if (readings.places.length === 0) throw new NoMarketData(readings.skipped.at(0) ?? `${paths[0]}: has no usable rows`);
+  if (readings.places.length === 0 && options.onOtherTable === undefined)
+    throw new NoMarketData(readings.skipped.at(0) ?? `${paths[0]}: has no usable rows`);
   if (!options.isSingle) readings.skipped.push(...choice.skipped);
   const misses = readings.all.flatMap(({ tables }) => Array.from(tables.values(), ({ unnamed }) => unnamed));
   if (misses[0] !== undefined && !misses.includes(undefined)) throw misses[0];

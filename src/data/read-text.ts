@@ -7,6 +7,7 @@ import { dataFields } from "../store/import/table-layout.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { DateOrderFinder, UNORDERED_DATE } from "./date-order.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
+import { noRatesError } from "./rate-columns.ts";
 import { NoMarketData, type Readings } from "./readings.ts";
 import { readersOf } from "./table-reader.ts";
 import { type TextTable, textTable } from "./text-table.ts";
@@ -28,6 +29,7 @@ export async function readText(
   const table = await textTable(text, options);
   if (table === undefined) {
     const { format, name } = await (await import("./recognise-format.ts")).recogniseFormat(text);
+    if (options.wantsRates === true && name !== "no text that can be read") throw noRatesError(text, name, options);
     if (format === "candles")
       throw new UserError(
         `${text.place}: holds candles in an unknown layout, expected a table with a time and four prices: ${COLUMNS_ADVICE}`,
@@ -64,7 +66,8 @@ export async function readText(
   const columnsMax = Math.max(
     ...sets.map((columns) => Math.max(...Object.values({ ...columns.at, split: 0, dividend: 0 }))),
   );
-  const fieldsMin = Math.min(layout.firstRow.length, columnsMax + 1);
+  // A row may end before its rate where that is left blank between payments.
+  const fieldsMin = sets[0].rates?.isBesidePrices === true ? 1 : Math.min(layout.firstRow.length, columnsMax + 1);
   const mayScan = readers.length === 1 && options.takeRow === undefined;
   // MOEX adds a table about its pages: a title, a blank line, a header and a row.
   let pagingEnd = 0;

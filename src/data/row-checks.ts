@@ -58,8 +58,10 @@ export function logUnsound(
   if (Number.isNaN(open + high + low + close)) {
     reading.emptyStepMs ||= Math.abs(timeMs - lastMs) || 0;
     // A wide table that was stacked has such rows before each listing and after each end. Others show as missing days.
-    const isUnlisted = reading.columns.at.symbol >= 0 && Number.isNaN(open) && Number.isNaN(close);
-    if (!isUnlisted) reading.log.add("empty", position, () => `${timeText(timeMs)} lacks a price`);
+    const isRate = reading.columns.rates !== undefined;
+    const isUnlisted = !isRate && reading.columns.at.symbol >= 0 && Number.isNaN(open) && Number.isNaN(close);
+    if (!isUnlisted)
+      reading.log.add("empty", position, () => `${timeText(timeMs)} lacks a ${isRate ? "rate" : "price"}`);
     return;
   }
   const rule =

@@ -5,7 +5,7 @@ import { assert } from "../core/assert.ts";
 import { UserError } from "../core/errors.ts";
 import { openScratchFile } from "../store/scratch-file.ts";
 
-/** The numbers of a row. `extra` is a trade's id, or a candle's adjusted close or second volume. */
+/** The numbers of a row. `extra` is a trade's id, a candle's adjusted close or second volume, or when a rate was announced. */
 export const RowSlot = {
   time: 0,
   open: 1,

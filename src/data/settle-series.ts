@@ -11,6 +11,9 @@ import { DAY_MS, timeText } from "./bar-time.ts";
 import type { BarFacts, BarOptions, SeriesTerms, SessionHours } from "./bar-types.ts";
 import { settleActions } from "./corporate-actions.ts";
 import { eveMsOf } from "./daily-stamps.ts";
+import { withinListing } from "./dead-runs.ts";
+import { logHoles } from "./rate-checks.ts";
+import { rateRowsOf, settleRates } from "./settle-rates.ts";
 import { inherited } from "./defects.ts";
 import { daysOf } from "./market-calendar.ts";
 import { periodOpener } from "./period-labels.ts";
@@ -29,6 +32,9 @@ import { COLUMNS_ADVICE } from "./named-columns.ts";
 
 /** Files of one series may differ where they meet, in a candle that was unfinished. */
 export const SEAM_ROWS_PER_FILE = 2;
+
+const RATES_ADVICE =
+  "If the rates are in per cent or basis points, say so with --funding-unit. In a backtest, --funding-columns names their columns.";
 
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
@@ -56,7 +62,9 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const stated = (rules["instrument-kinds"] ? options.termsOf?.(symbol) : undefined) ?? {};
   let timeZone =
     stated.timeZone ?? stored.at(0)?.timeZone ?? zoneOfOffsets(reading.offsets, options.timeZone) ?? reading.wallZone;
-  let spool = sortedRows(reading, { ...stated, timeZone });
+  const isChecked = kind === "funding" && rules["checked-rates"];
+  let spool = isChecked ? settleRates(reading, options, sortedRows) : sortedRows(reading, { ...stated, timeZone });
+  if (isChecked) logHoles(rateRowsOf(spool), reading, options);
   let spacing = kind === "candles" ? spacingFor(spool, reading, options) : undefined;
   const opener =
     rules["market-days"] &&
@@ -86,6 +94,11 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   if (timeZone === "UTC" || !rules["market-days"]) timeZone = undefined;
   const terms = { ...stated, timeZone, intervalMs, rules };
   spool = withinStatedDays(spool, reading, terms, session);
+  const { spool: listed, ...delisting } =
+    spacing !== undefined && rules["settled-contracts"]
+      ? withinListing(spool, reading, { ...options, intervalMs, isCoin: spacing.hasWeekends })
+      : { spool };
+  spool = listed;
   const { spool: settled, ...shares } =
     rules["corporate-actions"] && kind !== "funding" ? settleActions(spool, reading, terms) : { spool };
   // A day is chosen by its date, wherever it begins.
@@ -95,7 +108,10 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const period = { fromMs: bound(options.fromMs ?? -Infinity), toMs: bound(options.toMs ?? Infinity) };
   const blocks = (needs?: Needs): Iterable<Block> => blocksWithin(settled, period, needs);
   const extent = extentOf(blocks(TIMES_ONLY));
-  if (extent.count === 0) throw new NoBars(`${places[0]}: has no ${kind}${missedPeriod(settled, options)}`);
+  if (extent.count === 0)
+    throw new NoBars(
+      `${places[0]}: has no ${kind}${missedPeriod(settled, options)}${"settledMs" in delisting ? ", when it was delisted" : ""}`,
+    );
   if (places.length > 1)
     assumptions.add(`Files were joined by time: ${symbol} is ${plural(places.length, "file")}, ${namesText(places)}.`);
   const series = {
@@ -103,6 +119,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     symbol,
     intervalMs,
     ...extent,
+    ...delisting,
     // Of the whole file, so that the choice of a period does not change the instrument.
     ...gridsOf(() => chunksOf(blocksOf(settled, BAR_COLUMNS)), options),
     sha256:
@@ -141,7 +158,8 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
   // What is left of a file whose columns were misunderstood must not pass for data.
   if (spool.count === 0 || (unsound > spool.count && unsound > 10)) {
     const problems = log.list().map(({ sentence }) => ({ path: "", message: sentence }));
-    if (unsound > 0) problems.push({ path: "", message: `If columns were mistaken, ${COLUMNS_ADVICE}.` });
+    const advice = columns.rates === undefined ? `If columns were mistaken, ${COLUMNS_ADVICE}.` : RATES_ADVICE;
+    if (unsound > 0) problems.push({ path: "", message: advice });
     const what = spool.count === 0 ? `has no usable ${columns.kind}` : "most rows are unusable";
     throw new (unsound === 0 || reading.isNamed ? NoBars : UserError)(`${places[0]}: ${what}`, { problems });
   }

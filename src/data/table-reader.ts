@@ -25,6 +25,7 @@ import { type WrittenTime, writtenTime } from "./written-time.ts";
 const Slot = { ...RowSlot, ...ActionSlot };
 /** A table that changes its symbol more often holds no single share under several names. */
 const STRETCHES_MAX = 16;
+const RATE_DIVISORS = { fraction: 1, percent: 100, bps: 10_000 } as const;
 const PRICES = ["open", "high", "low", "close"] as const;
 
 /** A field of a text file, or a typed value of a binary one. */
@@ -127,6 +128,7 @@ export class TableReader {
     const target = this.#select(scanner.symbol, scanner.qualifier);
     if (target === undefined) return true;
     this.#placeTime(target);
+    if (this.#columns.rates !== undefined) this.#convertRate("");
     this.#addRow(target, line);
     return true;
   }
@@ -134,8 +136,11 @@ export class TableReader {
   addFields(fields: readonly Field[], line: number): void {
     const { takeRow } = this.#options;
     if (takeRow !== undefined) return takeRow(this.#readings.places[this.#table.index], fields, line);
-    const { at, symbol } = this.#columns;
+    const { at, symbol, rates } = this.#columns;
     const row = this.#row;
+    // Beside prices and among snapshots, many rows have no rate.
+    const mayLackRate = rates !== undefined && (rates.isBesidePrices === true || at.announced >= 0);
+    if (mayLackRate && Number.isNaN(this.#number(fields, at.close))) return;
     // A wide table has a row wherever any of its symbols has a price. FRED writes a dot for none.
     if (
       symbol !== undefined &&
@@ -159,7 +164,8 @@ export class TableReader {
     for (let i = 0; i < PRICES.length; i++) {
       const column = at[PRICES[i]];
       const value = this.#number(fields, column);
-      if (value === undefined) return this.reject(line, noNumberText(PRICES[i], textAt(fields, column)));
+      if (value === undefined)
+        return this.reject(line, noNumberText(rates === undefined ? PRICES[i] : "rate", textAt(fields, column)));
       row[Slot.open + i] = value;
     }
     const volume = this.#volume(fields, target.reading, line);
@@ -179,6 +185,8 @@ export class TableReader {
     if (at.split >= 0) row[Slot.split] = this.#action(fields, "split", line);
     if (at.dividend >= 0) row[Slot.dividend] = this.#action(fields, "dividend", line);
     for (const column of this.#columns.adjustments ?? []) row[column.slot] = this.#number(fields, column.at) ?? NaN;
+    if (at.announced >= 0) row[Slot.extra] = this.#announcedMs(fields[at.announced] ?? "", target);
+    if (rates !== undefined) this.#convertRate(textAt(fields, at.close));
     this.#addRow(target, line);
   }
 
@@ -248,6 +256,23 @@ export class TableReader {
     const { dialect } = this.#table;
     const value = readNumber(String(field), dialect);
     return value === undefined && this.#rules["files-as-meant"] ? readUnusualNumber(String(field), dialect) : value;
+  }
+
+  /** Turns the row's rate into a fraction. One that was written with a per cent sign is a fraction already. */
+  #convertRate(text: string): void {
+    const row = this.#row;
+    const divisor = RATE_DIVISORS[this.#columns.rates?.unit ?? "fraction"];
+    // Without the rounding, 0.07% would differ from 0.0007 in its last bit.
+    if (divisor > 1 && !text.endsWith("%")) row[Slot.close] = Number((row[Slot.close] / divisor).toPrecision(15));
+    row[Slot.extra] = unixMs(row[Slot.extra]);
+  }
+
+  /** When a snapshot of the running rate was taken; NaN if that cannot be read. */
+  #announcedMs(field: Field, target: RowClock): number {
+    if (typeof field !== "string") return Number(field);
+    const time = readTime(writtenTime(field).text, this.#table.dialect, this.#options.dateOrder);
+    if (typeof time === "string") return NaN;
+    return time.isWall ? target.ofWall(time.ms) : time.ms;
   }
 
   /** A candle keeps its prices whatever stands for its volume. A trade needs its quantity. */

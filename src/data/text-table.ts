@@ -10,6 +10,7 @@ import type { BarColumns } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { readNumber } from "./field-text.ts";
 import { unwrappedJson, withoutJson } from "./json-table.ts";
+import { areRatesWanted } from "./rate-columns.ts";
 import { NoMarketData } from "./readings.ts";
 import { columnSets } from "./wide-columns.ts";
 import { inOwnCodePage } from "./code-pages.ts";
@@ -52,7 +53,7 @@ export async function textTable(text: TextSource, options: BarOptions = {}): Pro
     );
   const usual = detectLayout(widened(head));
   // Two columns, a symbol that has no price yet, or tickers that are numbers, hide where the data begins.
-  const dated = readsShareFiles ? datedLayout(head) : undefined;
+  const dated = readsShareFiles ? datedLayout(head, timeFieldsOf(head, options)) : undefined;
   const isUsual =
     dated === undefined ||
     (usual.columns.length > 0 &&
@@ -99,7 +100,11 @@ function tableOf(
       `${place}: has ${FIELDS_MAX} columns or more: save it as Parquet, or with a row for each symbol and time`,
     );
   const header = layout.columns.join(",");
-  const names = above.find((fields) => fields.map((field) => columnKey(field)).join(",") === header) ?? layout.columns;
+  // The unit of a rate shows only in its name as written, also where `widened` has added a column.
+  const endings = rulesOf(options)["checked-rates"] ? ["", ",0"] : [""];
+  const isHeader = (fields: readonly string[]): boolean =>
+    endings.some((ending) => fields.map((field) => columnKey(field)).join(",") + ending === header);
+  const names = above.find((fields) => isHeader(fields)) ?? layout.columns;
   const rows = [layout.firstRow, ...lines.slice(layout.linesAbove + 1)];
   // Without a header, a blank first volume would hide the column.
   const mayHideVolume = names.length === 0 && rows[0].length === 5 && rulesOf(options)["files-as-meant"];
@@ -130,8 +135,14 @@ async function plainStart(source: TextSource): Promise<string[] | undefined> {
   return undefined;
 }
 
+/** How many of a line's first fields may hold its time. Exchanges often write it after the symbol and the rate. */
+function timeFieldsOf(head: readonly string[], options: BarOptions): number {
+  const mayHoldRates = areRatesWanted(options) || /funding.?rate/i.test(head.at(0) ?? "");
+  return mayHoldRates && rulesOf(options)["checked-rates"] ? FIELDS_MAX : 2;
+}
+
 /** The layout of a table whose data begins with the first line that has a time in one of its first fields. */
-function datedLayout(head: readonly string[]): TableLayout | undefined {
+function datedLayout(head: readonly string[], timeFields: number): TableLayout | undefined {
   const filled = head.filter((line) => line.trim() !== "");
   const separator = ["\t", ";", "|", ","].find(
     (mark) => filled.filter((line) => line.includes(mark)).length > filled.length / 2,
@@ -141,7 +152,7 @@ function datedLayout(head: readonly string[]): TableLayout | undefined {
   let columns: string[] = [];
   for (const [linesAbove, line] of head.entries()) {
     const fields = splitFields(line, dialect);
-    const hasTime = fields.slice(0, 2).some((field) => looksLikeTime(field));
+    const hasTime = fields.slice(0, timeFields).some((field) => looksLikeTime(field));
     const hasNumber = fields.filter((field) => /\d/.test(field)).length > 1;
     if (hasTime && hasNumber) return { ...dialect, columns, linesAbove, firstRow: fields };
     if (!hasTime && fields.length > Math.max(1, columns.length)) columns = fields.map((field) => columnKey(field));

@@ -1,10 +1,11 @@
 import { UserError } from "../core/errors.ts";
 import { rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
-import { type BarColumns, findColumns, looksLikeTime } from "./bar-columns.ts";
+import { type BarColumns, findColumns, looksLikeTime, type TableHead } from "./bar-columns.ts";
 import { bookRefusal, signOfBook } from "./book-updates.ts";
 import { NoMarketData } from "./readings.ts";
 import type { BarOptions } from "./bar-types.ts";
+import { areRatesWanted, findRateColumns, pricesAsRates } from "./rate-columns.ts";
 import { LEAN_DAY_FILE, withConventions } from "./source-conventions.ts";
 
 const FIELD = "open|high|low|adj[ ._]?close|close|volume|adjusted|dividends|stock splits";
@@ -20,21 +21,23 @@ const TICKER = /^(?:[A-Z\d^][-A-Z\d.=_/:&!]*(?: [A-Z]{2} Equity| Index)?|[a-z]{1
 const NO_TICKER =
   /^(?:(?:adj)?close|price|last|high|vol(?:ume)?|qty|size|(?:bid|ask)(?:price|size)?|mid|rate|value|split|dividends?|cash|pnl|equity|id|index|\d\d?)$/;
 
-export interface TableHead {
-  readonly place: string;
-  /** As they are written; empty without a header. */
-  readonly names: readonly string[];
-  /** All lines above the data. */
-  readonly above?: readonly (readonly string[])[];
-  /** The first ones. */
-  readonly rows: readonly (readonly string[])[];
-}
-
 /**
  * The columns of a table: one set, or one for each symbol of a wide table. None for a table of anything else.
  * @throws {UserError} where candles lack a column, or the rows are an order book's
  */
 export function columnSets(head: TableHead, options: BarOptions): BarColumns[] {
+  if (!rulesOf(options)["checked-rates"]) return priceSets(head, options);
+  const rates = findRateColumns(head, options);
+  if (rates !== undefined) return [rates];
+  const wantsRates = areRatesWanted(options);
+  const sets = wantsRates ? attempt(() => priceSets(head, options)) : priceSets(head, options);
+  if (!Array.isArray(sets)) return [];
+  return sets.map((columns) =>
+    wantsRates || columns.kind === "funding" ? pricesAsRates(columns, head, options) : columns,
+  );
+}
+
+function priceSets(head: TableHead, options: BarOptions): BarColumns[] {
   if (!rulesOf(options)["files-as-meant"]) return findSets(head, options);
   const day = head.names.length === 0 ? LEAN_DAY_FILE.exec(head.place) : null;
   if (day === null) {

@@ -206,7 +206,7 @@ describe("a hedge", () => {
   test("covers given coins, and gets only the funding of its time", async () => {
     const times = [-8 * 3_600_000, 10_000].map((ms) => new Date(START_MS + ms).toISOString());
     place.write("rates.csv", `time,funding_rate\n${times[0]},0.003\n${times[1]},0.001\n`);
-    const terms = { holds: { BTC: 4 }, funding: place.file("rates.csv") };
+    const terms = { holds: { BTC: 4 }, funding: place.file("rates.csv"), fundingInterval: "10s" };
     const result = await run(
       maker(() => undefined, hedge),
       [recording([], SPOT), recording()],

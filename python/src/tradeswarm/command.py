@@ -129,7 +129,7 @@ def _flags(flag: str, value: object) -> Iterator[str]:
         for venue, part in value.items():
             text = _percent(part) if isinstance(part, float) and flag in _RATES else _text(part)
             yield f"--{flag}={text}" if venue == "*" else f"--{flag}={venue}={text}"
-    elif isinstance(value, Mapping) and flag == "columns":
+    elif isinstance(value, Mapping) and flag in ("columns", "funding-columns"):
         yield f"--{flag}={','.join(option_values(value))}"
     else:
         for text in option_values(value):

@@ -34,7 +34,10 @@ export class BarPairs {
       lead.loop.lotsMax = Math.floor((hedgeLots * lotSizes.hedge) / lotSizes.lead);
       hedge.loop.lotsMax = Math.floor((leadLots * lotSizes.lead) / lotSizes.hedge);
       const isInUse = lead.account.lots !== 0 || lead.lane.hasOrders;
-      if (canTrade.lead !== canTrade.hedge && isInUse) (canTrade.lead ? lead : hedge).sleeve.desk.note("hedgeWaits");
+      const settledMs = Math.min(settledMsOf(lead), settledMsOf(hedge));
+      if (openMs === settledMs) lead.sleeve.desk.note("hedgeDelisted");
+      if (canTrade.lead !== canTrade.hedge && isInUse && openMs < settledMs)
+        (canTrade.lead ? lead : hedge).sleeve.desk.note("hedgeWaits");
     }
   }
 
@@ -98,6 +101,10 @@ export function holdingOf(holdings: readonly Holding[], market: Market): Holding
   const holding = holdings.find(({ sleeve }) => sleeve.desk.market === market);
   assert(holding !== undefined, "an agent hedges only markets that it trades");
   return holding;
+}
+
+function settledMsOf({ sleeve }: Holding): number {
+  return sleeve.terms.bars.settledMs ?? Infinity;
 }
 
 function fillableLots({ cursor, loop }: Holding, openMs: number): number {

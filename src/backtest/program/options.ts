@@ -64,6 +64,14 @@ export interface LabOptions extends Overrules, AdviceRequest {
   readonly borrow?: Rate;
   readonly cashRate?: Rate;
   readonly funding?: string | readonly string[];
+  /** The unit of the funding rates, where their table does not state it. */
+  readonly fundingUnit?: "fraction" | "percent" | "bps";
+  /** How often funding is paid, such as "8h", where the table has rows in between. */
+  readonly fundingInterval?: string;
+  /** The table's own names for `time`, `rate`, `symbol` and `next`, the time of the next payment. */
+  readonly fundingColumns?: Readonly<Record<string, string>>;
+  /** The zone of the rates' times, where it is not `timeZone`. */
+  readonly fundingTimeZone?: string;
   /** Your own data, for `indicators.column`: one table, or a list of them. */
   readonly extraData?: ExtraData;
   /** Such as "2h", for every table that states no delay of its own. */
@@ -155,6 +163,10 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   borrow: rate(0, 10),
   cashRate: rate(-0.1, 1),
   funding: text.or(z.array(text)),
+  fundingUnit: z.enum(["fraction", "percent", "bps"]),
+  fundingInterval: text,
+  fundingColumns: z.record(text, text),
+  fundingTimeZone: text,
   extraData: z.union(
     [text, z.array(text.or(bySymbol).or(z.array(z.unknown()))), bySymbol],
     "expected a path, rows, columns, or a list of tables",

@@ -14,7 +14,7 @@ import { downloadOf } from "../../data/venue-files.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { describedAs } from "../../model/respelt-descriptions.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { fundingBeside, fundingOf, joinedFunding, openFundingOf } from "../funding-by-symbol.ts";
+import { fundingBeside, fundingOf, fundingOptionsOf, joinedFunding, openFundingOf } from "../funding-by-symbol.ts";
 import { chainContracts } from "../instruments/contract-chain.ts";
 import { namedAsWanted } from "../spellings.ts";
 import { isNamedForContracts } from "./venue-names.ts";
@@ -99,14 +99,13 @@ async function openVenue(
   const choice = chooseFiles(paths, options);
   findings.push(...choice.notes.map((note) => readingNote(note)));
 
-  const { timeZone, dateOrder, decimalMark, rules } = options;
-  const ofRates = { timeZone, dateOrder, decimalMark, rules };
+  const ofRates = fundingOptionsOf(options, findings);
   const rateFiles =
     files.funding.length > 0 ? files.funding : downloadedRates([...files.candles, ...choice.files], symbols);
   const funding =
     rateFiles.length > 0
       ? await openFundingOf(rateFiles, symbols, ofRates)
-      : await fundingBeside(choice, symbols, { ...ofRates, findings });
+      : await fundingBeside(choice, symbols, ofRates);
   if (rateFiles.length > 0)
     findings.push(
       readingNote(`Funding is paid at the rates of ${namesText(rateFiles.map((file) => basename(file)))}.`),

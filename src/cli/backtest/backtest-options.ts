@@ -11,14 +11,24 @@ import { type Rules, rulesOf } from "../../core/rules.ts";
 import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
-import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
+import {
+  decimalMarkOption,
+  fundingIntervalOption,
+  fundingUnitOption,
+  priceScaleOption,
+  stampsOption,
+} from "../shell/reading-options.ts";
 import { byVenue, pathByVenue } from "./venue-flags.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
-export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData" | "weights"> {
+export interface BacktestFlags extends Omit<
+  BacktestRequest<string>,
+  "columns" | "fundingColumns" | "extraData" | "weights"
+> {
   readonly extraData?: readonly string[];
   readonly extraDelay?: readonly string[];
   readonly columns?: string;
+  readonly fundingColumns?: string;
   readonly rate: readonly string[];
   readonly set: readonly string[];
   readonly weight?: readonly string[] | undefined;
@@ -72,6 +82,10 @@ export function addBacktestFlags(command: Command): Command {
         ),
       ).argParser(pathByVenue),
     )
+    .addOption(fundingUnitOption())
+    .addOption(fundingIntervalOption())
+    .option("--funding-columns <names>", "map the columns of funding rates, such as time=Datum,rate=Satz")
+    .option("--funding-time-zone <zone>", "time zone of the funding rates' timestamps (default: --time-zone)")
     .addOption(extraDataOption())
     .addOption(extraDelayOption())
     .option("--borrow <rate>", "yearly interest on shorts and borrowed cash (default: 0)", rate(0, 1000))
@@ -199,6 +213,8 @@ export async function requestOfFlags(
     fixedRates,
     extraData: extraFiles(flags.extraData, flags.extraDelay),
     columns: flags.columns === undefined ? undefined : parseColumns(flags.columns),
+    fundingColumns:
+      flags.fundingColumns === undefined ? undefined : parseColumns(flags.fundingColumns, "--funding-columns"),
     intervalMs: flags.interval,
     delayBars: flags.delay,
     timeoutMs: flags.timeout,

@@ -7,7 +7,13 @@ import type { ImportCommandOptions } from "./import-command.ts";
 import { usedAs } from "../shell/path-use.ts";
 import { httpAddress } from "../shell/option-values.ts";
 import type { DownloadOptions } from "./download-command.ts";
-import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
+import {
+  decimalMarkOption,
+  fundingIntervalOption,
+  fundingUnitOption,
+  priceScaleOption,
+  stampsOption,
+} from "../shell/reading-options.ts";
 
 export const DATA_EXAMPLES = {
   import: [
@@ -39,7 +45,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     printing(short),
     sub("import", "store candles, trades and funding rates as Parquet, and recordings as .tsd"),
   ]) {
-    withReadingOptions(each)
+    withRateOptions(withReadingOptions(each))
       .option(...INTERVAL)
       .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
       .addArgument(usedAs("input", new Argument("[more...]", "more files for the same instrument, merged by time")))
@@ -63,7 +69,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
       exitWith(await (await commands()).listCommand(folder, options)),
     );
 
-  slicing(sub("inspect", "summarise a data file and list its defects, without writing anything"))
+  withRateOptions(slicing(sub("inspect", "summarise a data file and list its defects, without writing anything")))
     .option(...INTERVAL)
     .addArgument(usedAs("input", new Argument("<files...>", "files or folders, of one instrument or many")))
     .action(async (files: string[], options: DataOptions) =>
@@ -82,7 +88,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
       exitWith(await (await commands()).resampleCommand(files, options)),
     );
 
-  slicing(sub("export", "write candles, trades or funding rates in another format"))
+  withRateOptions(slicing(sub("export", "write candles, trades or funding rates in another format")))
     .option(...INTERVAL)
     .addArgument(usedAs("input", new Argument("<files...>", FILES)))
     .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT).makeOptionMandatory()))
@@ -153,6 +159,10 @@ export function withReadingOptions(command: Command): Command {
     .addOption(decimalMarkOption())
     .addOption(stampsOption())
     .addOption(priceScaleOption());
+}
+
+function withRateOptions(command: Command): Command {
+  return command.addOption(fundingUnitOption()).addOption(fundingIntervalOption());
 }
 
 function slicing(command: Command): Command {

@@ -6,6 +6,7 @@ import { intervalText, timeText } from "../../data/bar-time.ts";
 import type { BarFacts, BarOptions, Overrules } from "../../data/bar-types.ts";
 import { holidayNotes } from "../../data/data-findings.ts";
 import { parseColumns } from "../../data/named-columns.ts";
+import { fundingIntervalOf } from "../../data/settle-rates.ts";
 import type { SpooledBars } from "../../data/spooled-bars.ts";
 import { TABLE_FORMATS, writeBars } from "../../data/write-bars.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
@@ -22,7 +23,8 @@ import type { FurtherTables } from "../../data/own/table-types.ts";
 import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { chooseFiles } from "../../data/folder-choice.ts";
 
-export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder">, Overrules {
+export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "fundingUnit">, Overrules {
+  readonly fundingInterval?: string | undefined;
   readonly columns?: string | undefined;
   readonly interval?: string | undefined;
   /** Those that the command reads, so that it can say what it chose in their folders. */
@@ -66,6 +68,8 @@ export async function dataTask(options: DataOptions, work: (task: DataTask) => P
         decimalMark,
         stamps,
         priceScale,
+        fundingUnit: options.fundingUnit,
+        fundingIntervalMs: fundingIntervalOf(options.fundingInterval),
         columns,
         wantedIntervalMs,
         ...period,

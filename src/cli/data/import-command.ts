@@ -24,6 +24,7 @@ export function importCommand(files: readonly string[], options: ImportCommandOp
     const [inputPath, ...moreInputPaths] = files;
     const isTable =
       (options.columns ?? options.decimalMark ?? options.stamps ?? options.priceScale) !== undefined ||
+      (options.fundingUnit ?? options.fundingInterval) !== undefined ||
       WORKBOOK.test(inputPath);
     if (isTable || /\.parquet$/i.test(out ?? "") || !(await isRecording(inputPath, moreInputPaths))) {
       if ((tick ?? lot) !== undefined) throw new UserError("--tick and --lot apply only to recordings (.tsd)");

@@ -17,3 +17,15 @@ export function priceScaleOption(): Option {
     positive,
   );
 }
+
+export function fundingUnitOption(): Option {
+  return new Option("--funding-unit <unit>", "unit of funding rates, if their table does not state it").choices([
+    "fraction",
+    "percent",
+    "bps",
+  ]);
+}
+
+export function fundingIntervalOption(): Option {
+  return new Option("--funding-interval <length>", "how often funding is paid, if its table has rows in between");
+}

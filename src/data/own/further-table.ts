@@ -3,6 +3,7 @@ import { printable } from "../../core/printable.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
 import type { BarColumns } from "../bar-columns.ts";
 import type { BarOptions } from "../bar-types.ts";
+import { isRateColumn } from "../rate-columns.ts";
 import { type Cell, cellOf, lineText, noNumberText, numberOf } from "./cells.ts";
 import { isKnownAt } from "./column-roles.ts";
 import { readStamps } from "./stamps.ts";
@@ -18,10 +19,15 @@ const OF_VENDORS =
 const DERIVED =
   /^(?:(?:pct|percent|net)?(?:change|chg)(?:pct|percent)?|%chg|(?:change|chg|var|diff|fark|изм)?%|amount|average|barcount|成交额|振幅|涨跌幅|换手率)$/;
 
-/** Whether a column that no strategy reads needs no word: it has adjusted the prices, or merely repeats them. */
+/** Whether a column that no strategy reads needs no word: it has adjusted the prices, merely repeats them, or has a note of its own. */
 export function isSpareColumn(name: string, tables: readonly FurtherTable[]): boolean {
   const key = name.toLowerCase().replaceAll(/[^\p{L}\d%]/gu, "");
-  return isVendorColumn(name) || DERIVED.test(key) || tables.some(({ adjusting }) => adjusting?.includes(name));
+  return (
+    isVendorColumn(name) ||
+    isRateColumn(name) ||
+    DERIVED.test(key) ||
+    tables.some(({ adjusting }) => adjusting?.includes(name))
+  );
 }
 
 /** Whether exchanges and vendors write such a column themselves. It is market data, and nobody misses it. */

@@ -18,7 +18,7 @@ import { rewardVersion } from "./rewards/reward-version.ts";
 /** The options of a backtest that a policy's file keeps, and those that belong to the data. */
 const KEPT = "cash fee makerFee slippage volumeShare leverage maintenance borrow limits minNotional delay market";
 const OF_DATA =
-  "data extraData extraDelay from to symbol columns timeZone dateOrder decimalMark stamps priceScale tick lot funding instruments currency rates fixedRates";
+  "data extraData extraDelay from to symbol columns timeZone dateOrder decimalMark stamps priceScale tick lot funding fundingUnit fundingInterval fundingColumns fundingTimeZone instruments currency rates fixedRates";
 
 const episodeSettings = z.object({
   data: z.union([z.string(), z.array(z.string())], "expected a file or a folder of candles, or a list of them"),

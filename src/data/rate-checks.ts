@@ -1,0 +1,201 @@
+import { UserError } from "../core/errors.ts";
+import { plural } from "../runs/performance/figure-text.ts";
+import { DAY_MS, HOUR_MS, intervalText, timeText } from "./bar-time.ts";
+import type { BarOptions } from "./bar-types.ts";
+import { rateOption } from "./rate-columns.ts";
+import type { Reading } from "./readings.ts";
+import { weekdayOf } from "./time-zones.ts";
+
+/** Payments in time order, with the place of each in its file. */
+export type RateRows = Readonly<Record<"timeMs" | "rate" | "position", Float64Array>>;
+
+/** Payments are missing between these two. */
+export interface Hole {
+  readonly afterMs: number;
+  readonly beforeMs: number;
+}
+
+/** How the notes on what was stated begin. An imported file keeps them, and is then not doubted again. */
+export const STATED_INTERVAL = "Funding is paid every";
+const STATED_UNIT = "Rates are written";
+const UNIT_WORDS = { fraction: "as fractions", percent: "in per cent", bps: "in basis points" } as const;
+/** No exchange pays less often. */
+const INTERVAL_MAX_MS = 8 * HOUR_MS;
+/** No exchange pays more often than hourly. More rows than this that follow sooner are no slips. */
+const CROWDED = { stepMs: HOUR_MS / 2, countMax: 10 };
+/** What most exchanges charge for eight hours in a calm market. */
+const BASE_RATE = 0.0001;
+/** Written in per cent, the base rate is 100 times as large. The median of a real contract stays far below half of that. */
+const MEDIAN_MAX = { each: 0.003, perEightHours: 0.005 };
+/** In a squeeze, shorts pay up to the exchange's cap, but only for some days. */
+const SQUEEZE = { rateMax: 0.04, lengthMs: 7 * DAY_MS };
+/** Fractions that were divided by 100 once more have a median below this. */
+const MEDIAN_MIN = 0.000002;
+const FRIDAY = 4;
+
+interface Stated extends BarOptions {
+  /** Whether the table has named the funding time of each snapshot. */
+  readonly hasFundingTimes: boolean;
+}
+
+/** Logs doubts about the unit and the times of payments. @throws {UserError} where the rows are clearly no payments */
+export function checkRates(rows: RateRows, reading: Reading, stated: Stated): void {
+  const wasStated = (start: string): boolean =>
+    reading.stored.some(({ assumptions }) => assumptions.some((sentence) => sentence.startsWith(start)));
+  if (!wasStated(STATED_UNIT)) checkUnit(rows, reading, stated);
+  if (stated.fundingIntervalMs === undefined && !stated.hasFundingTimes && !wasStated(STATED_INTERVAL))
+    checkSpacing(rows, reading);
+  checkZone(rows, reading, stated);
+}
+
+/** A step is a hole if it is longer than any interval, or than both of its neighbours. A change of the interval is neither. */
+export function holesIn(timeMs: Float64Array): Hole[] {
+  const usualMs = usualStepMs(timeMs);
+  const stepAt = (at: number): number => timeMs[at] - timeMs[at - 1];
+  const holes: Hole[] = [];
+  for (let at = 1; at < timeMs.length; at++) {
+    const stepMs = stepAt(at);
+    // The swaps of a currency pair are paid on weekdays, at a local hour.
+    const isWeekend = usualMs === DAY_MS && weekdayOf(timeMs[at - 1]) === FRIDAY && stepMs <= 3 * DAY_MS + HOUR_MS;
+    const isLong = stepMs >= 1.5 * Math.max(INTERVAL_MAX_MS, usualMs) && !isWeekend;
+    const isAlone = stepMs > HOUR_MS && stepMs <= DAY_MS / 2 && stepMs >= 2 * Math.max(stepAt(at - 1), stepAt(at + 1));
+    if (isLong || isAlone) holes.push({ afterMs: timeMs[at - 1], beforeMs: timeMs[at] });
+  }
+  return holes;
+}
+
+export function holeText({ afterMs, beforeMs }: Hole): string {
+  return `between ${timeText(afterMs)} and ${timeText(beforeMs)}`;
+}
+
+/** Logs the holes that reach into a period. */
+export function logHoles({ timeMs, position }: RateRows, { log }: Reading, period: BarOptions): void {
+  const { fromMs = -Infinity, toMs = Infinity } = period;
+  const holes = holesIn(timeMs).filter(({ afterMs, beforeMs }) => beforeMs > fromMs && afterMs < toMs);
+  if (holes.length === 0) return;
+  const longest = holes.reduce((most, each) =>
+    each.beforeMs - each.afterMs > most.beforeMs - most.afterMs ? each : most,
+  );
+  const detail = `${holes.length > 1 ? "the longest has" : "there are"} no rates ${holeText(longest)}`;
+  log.add("hole", position[timeMs.indexOf(holes[0].beforeMs)], () => detail, holes.length);
+}
+
+/** The most frequent step between different times, and of equally frequent ones the shortest. NaN without a step. */
+export function usualStepMs(timeMs: Float64Array): number {
+  const counts = new Map<number, number>();
+  for (let at = 1; at < timeMs.length; at++) {
+    const stepMs = timeMs[at] - timeMs[at - 1];
+    if (stepMs > 0) counts.set(stepMs, (counts.get(stepMs) ?? 0) + 1);
+  }
+  return [...counts].sort(([a, x], [b, y]) => y - x || a - b).at(0)?.[0] ?? NaN;
+}
+
+function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading, { fundingUnit }: Stated): void {
+  const { log, assumptions, tables } = reading;
+  const units = Array.from(tables.values(), ({ rates }) => (rates?.hasPercentSigns === true ? "percent" : rates?.unit));
+  for (const unit of units) if (unit !== undefined) assumptions.add(`${STATED_UNIT} ${UNIT_WORDS[unit]}.`);
+  const paid = rate.filter((each) => each !== 0).sort();
+  if (fundingUnit !== undefined || paid.length === 0) return;
+
+  const median = paid[paid.length >> 1];
+  const size = paid.map((each) => Math.abs(each)).sort()[paid.length >> 1];
+  const percentOf = (fraction: number): string => `${Number((fraction * 100).toPrecision(3))}%`;
+  const isLasting = timeMs[timeMs.length - 1] - timeMs[0] >= SQUEEZE.lengthMs;
+  const isLarge =
+    median >= MEDIAN_MAX.each ||
+    (median * INTERVAL_MAX_MS) / Math.max(HOUR_MS, usualStepMs(timeMs)) >= MEDIAN_MAX.perEightHours ||
+    size > (isLasting ? MEDIAN_MAX.each : SQUEEZE.rateMax);
+  if (isLarge && units.includes(undefined))
+    log.add(
+      "scale",
+      position[0],
+      () => `the usual rate is ${size}, or ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
+    );
+  const isScaledByHeader = [...tables.values()].every(
+    ({ rates }) => rates?.hasPercentSigns !== true && (rates?.unit ?? "fraction") !== "fraction",
+  );
+  if (isScaledByHeader && size < MEDIAN_MIN)
+    log.add(
+      "scale",
+      position[0],
+      () =>
+        `by the header's unit, the usual rate is only ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
+    );
+}
+
+function checkSpacing(rows: RateRows, { log, places, tables, assumptions }: Reading): void {
+  const { timeMs, rate, position } = rows;
+  const stepMs = usualStepMs(timeMs);
+  const refusal = (cause: string, intervalMs: number): UserError =>
+    new UserError(
+      `${places[0]}: ${cause}, so its rows are not single payments: say how often funding is paid, as in --funding-interval ${intervalText(intervalMs)}`,
+    );
+  const crowded = [...timeMs.keys()].filter((at) => timeMs[at] - timeMs[at - 1] <= CROWDED.stepMs);
+  if (crowded.length > CROWDED.countMax)
+    throw refusal(
+      `${plural(crowded.length, "rate")} follow another within half an hour, from ${timeText(timeMs[crowded[0]])} on, and no column tells their funding time`,
+      INTERVAL_MAX_MS,
+    );
+  for (const at of crowded)
+    log.add("crowded", position[at], () => `${timeText(timeMs[at])} follows ${timeText(timeMs[at - 1])}`);
+
+  const layouts = [...tables.values()].map(({ rates }) => rates);
+  const periodMs = Math.min(...layouts.map((rates) => rates?.periodMs ?? 0));
+  const hasPeriod = timeMs.some((ms, at) => ms - timeMs[at - 1] === periodMs);
+  if (stepMs < periodMs && !hasPeriod && timeMs.length > CROWDED.countMax)
+    throw refusal(`it has rates for ${intervalText(periodMs)} in rows of ${intervalText(stepMs)}`, periodMs);
+  const filledMs = [INTERVAL_MAX_MS, INTERVAL_MAX_MS / 2].find((lengthMs) => isFilledForward(rows, stepMs, lengthMs));
+  if (filledMs !== undefined)
+    throw refusal(
+      `it repeats each rate for ${intervalText(filledMs)} in rows of ${intervalText(stepMs)}, as a column does that was filled forward`,
+      filledMs,
+    );
+
+  if (stepMs > INTERVAL_MAX_MS)
+    assumptions.add(`Each row is one payment, so it must hold all funding of its time: ${intervalText(stepMs)}.`);
+
+  // Rates that hardly change do not show whether they were filled forward.
+  const isBesidePrices = layouts.some((rates) => rates?.isBesidePrices === true);
+  const isCalm = rate.every((each, at) => at === 0 || each === rate[at - 1] || timeMs[at] % (4 * HOUR_MS) === 0);
+  const isBaseRate = rate.filter((each) => each === BASE_RATE).length > rate.length / 2;
+  const mayBeFilled =
+    stepMs < 4 * HOUR_MS
+      ? isCalm && (isBesidePrices || isBaseRate)
+      : isBesidePrices && stepMs !== INTERVAL_MAX_MS && (stepMs > INTERVAL_MAX_MS || new Set(rate).size === 1);
+  if (mayBeFilled && stepMs !== periodMs && timeMs.length > CROWDED.countMax && rate.some((each) => each !== 0))
+    log.add(
+      "spacing",
+      position[0],
+      () => `each row is paid, one every ${intervalText(stepMs)}, although most contracts pay every 8h`,
+    );
+}
+
+/** Whether most rates last exactly this long, or many different ones do. Real rates repeat only their base and their cap. */
+function isFilledForward({ timeMs, rate }: RateRows, stepMs: number, lengthMs: number): boolean {
+  if (!(stepMs < lengthMs)) return false;
+  const starts = [...rate.keys()].filter((at) => at > 0 && rate[at] !== rate[at - 1]);
+  const lasting = starts.filter(
+    (at, nth) => timeMs[starts[nth + 1]] - timeMs[at] === lengthMs && starts[nth + 1] - at === lengthMs / stepMs,
+  );
+  const areMost = lasting.length >= 3 && lasting.length > starts.length / 2;
+  return (
+    areMost ||
+    (lengthMs >= 4 * stepMs && new Set(lasting.map((at) => rate[at])).size >= 10 && lasting.length > starts.length / 10)
+  );
+}
+
+/** An export from an exchange's site has the times of the browser's zone. Payments are at multiples of four hours in UTC. */
+function checkZone({ timeMs, position }: RateRows, { log, wallZone }: Reading, stated: Stated): void {
+  const isZoneStated = (stated.wantsRates === true ? stated.fundingTimeZone : stated.timeZone) !== undefined;
+  const isOff = (ms: number): boolean => ms % (4 * HOUR_MS) !== 0;
+  const stepMs = usualStepMs(timeMs);
+  if (wallZone === undefined || isZoneStated || (stepMs !== INTERVAL_MAX_MS && stepMs !== INTERVAL_MAX_MS / 2)) return;
+  const first = timeMs.findIndex((ms) => isOff(ms));
+  if (timeMs.filter((ms) => isOff(ms)).length > timeMs.length / 3)
+    log.add(
+      "zone",
+      position[first],
+      () =>
+        `read as ${wallZone}, a payment is at ${timeText(timeMs[first])} UTC, when exchanges pay none. Name the file's zone with ${rateOption("time-zone", stated)}`,
+    );
+}
