@@ -9,7 +9,7 @@ import type { BacktestInputs } from "./backtest-inputs.ts";
 import { budgetOf, UNBUDGETED_CANDLES_MAX } from "./checks/budget.ts";
 import type { SpareThread } from "./checks/spare-thread.ts";
 import { checksOf, reversedBars, unambiguousFindings } from "./checks/rerun-checks.ts";
-import { memberChecks, sparedMemberFindings } from "./checks/without-members.ts";
+import { memberChecks } from "./checks/without-members.ts";
 import { Interrupted, type Interruption, playInterruptibly } from "./interruption.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
 import { compareLayers, LAYERS, type LayerRow, layersFinding } from "./layers/compare-layers.ts";
@@ -133,9 +133,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const checks = isChecked ? [...checksOf(subject), ...harderMarketChecks(subject), ...memberChecks(subject)] : [];
   if (isCompared) checks.unshift(layersCheck(subject, inputs, (layer) => void (phase = `comparing ${layer}`)));
   const outcomes = new Map<Check, CheckOutcome>(checks.map((check) => [check, { finding: pendingFinding(check) }]));
-  const settled = isChecked
-    ? [...unambiguousFindings(record), ...sparedMemberFindings(subject)]
-    : [skippedFinding(record, paid)];
+  const settled = isChecked ? unambiguousFindings(record) : [skippedFinding(record, paid)];
   const sofar = (): CheckedBacktest =>
     withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
 

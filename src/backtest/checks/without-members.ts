@@ -16,34 +16,22 @@ const RERUNS_MIN = 4;
  * what it plots. Empty for a single strategy.
  */
 export function memberChecks(subject: CheckSubject): Check[] {
-  return chosenMembers(subject).map(({ name }) => ({
-    name: MEMBERS,
-    member: name,
-    run: () => runWithout(name, subject),
-  }));
-}
-
-/** Says so if some of those reruns are not made. */
-export function sparedMemberFindings(subject: CheckSubject): Finding[] {
-  const chosen = chosenMembers(subject).length;
-  const funded = fundedMembers(subject).length;
-  if (chosen === 0 || chosen === funded) return [];
-  const sentence = `The swarm was rerun without ${chosen} of its ${funded} members, one at a time, those with the least profit: ${BUDGET_ADVICE}.`;
-  return [{ check: MEMBERS, severity: "note", sentence }];
+  const funded = subject.record.members?.filter(({ weight }) => weight > 0) ?? [];
+  if (funded.length < 2) return [];
+  const chosen = subject.isThorough === true ? funded : withinBudget(funded, subject.record.counts.bars);
+  const checks = chosen.map(({ name }) => ({ name: MEMBERS, member: name, run: () => runWithout(name, subject) }));
+  if (chosen.length === funded.length) return checks;
+  const sentence = `Of the ${funded.length} members, only the ${chosen.length} with the least profit were left out in a rerun: ${BUDGET_ADVICE}.`;
+  const finding: Finding = { check: MEMBERS, severity: "note", sentence };
+  return [...checks, { name: MEMBERS, run: () => Promise.resolve({ finding }) }];
 }
 
 /** Where not all fit, those that the swarm would miss least. They keep their order. */
-function chosenMembers(subject: CheckSubject): MemberTrack[] {
-  const funded = fundedMembers(subject);
-  if (funded.length < 2) return [];
-  if (subject.isThorough === true) return funded;
-  const count = Math.max(RERUNS_MIN, Math.floor(ROWS_MAX / subject.record.counts.bars));
-  const worst = new Set(funded.toSorted((a, b) => (a.profit.at(-1) ?? 0) - (b.profit.at(-1) ?? 0)).slice(0, count));
+function withinBudget(funded: readonly MemberTrack[], rowsPerRerun: number): MemberTrack[] {
+  const count = Math.max(RERUNS_MIN, Math.floor(ROWS_MAX / rowsPerRerun));
+  const profitOf = ({ profit }: MemberTrack): number => profit.at(-1) ?? 0;
+  const worst = new Set(funded.toSorted((a, b) => profitOf(a) - profitOf(b)).slice(0, count));
   return funded.filter((member) => worst.has(member));
-}
-
-function fundedMembers({ record }: CheckSubject): MemberTrack[] {
-  return record.members?.filter(({ weight }) => weight > 0) ?? [];
 }
 
 async function runWithout(member: string, { settings, rerun }: CheckSubject): Promise<CheckOutcome> {

@@ -19,6 +19,7 @@ import { CONFIRM_COST } from "./luck-options.ts";
 import { withWorkers } from "./with-workers.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA } from "../../backtest/extra-data.ts";
+import { WORST_PRICES } from "../../backtest/portfolio/margin-breach.ts";
 import { DataNotices } from "./data-notices.ts";
 import { codeFiles } from "../../backtest/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
@@ -136,7 +137,8 @@ function sweepText(sweep: JudgedSweep): string {
     doubts
       .filter(
         ({ check }, at) =>
-          at < 2 || ["history", "failures", "objective", "advisers", "contamination", OWN_DATA].includes(check),
+          at < 2 ||
+          ["history", "failures", "objective", "advisers", "contamination", OWN_DATA, WORST_PRICES].includes(check),
       )
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
       .join("\n"),
