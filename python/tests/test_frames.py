@@ -29,6 +29,12 @@ def test_one_symbol_pays_funding(funding: Any) -> None:
     assert profit({"ETH/USDT": FLAT}, funding=funding) == -2 * 30
 
 
+def test_options_say_how_to_read_funding() -> None:
+    funding = (100 * RATES["ETH/USDT"]).to_frame("my_rate")
+    options = {"funding_unit": "percent", "funding_columns": {"time": "time", "rate": "my_rate"}}
+    assert profit({"ETH/USDT": FLAT}, funding=funding, **options) == -2 * 30
+
+
 def test_dividends_and_exchange_rates_are_series() -> None:
     share = {"kind": "share", "currency": "EUR", "prices": "raw", "dividends": pd.Series(3.0, FLAT.index[3:4])}
     assert profit({"SAP": FLAT}, instruments={"SAP": share}, currency="USD", rates=(FLAT / 50).rename("EURUSD")) == 60

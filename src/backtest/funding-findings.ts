@@ -28,7 +28,7 @@ export function holeFindings(
       trades.get(symbol)?.some(({ entryMs, exitMs }) => entryMs < beforeMs && exitMs > afterMs) === true,
   );
   return Array.from(byWeight, ([wasHeld, alike]): Finding => {
-    const places = namesText(alike.map((hole) => `${series.length > 1 ? `of ${hole.symbol} ` : ""}${holeText(hole)}`));
+    const places = namesText(alike.map((hole) => `${series.length > 1 ? `for ${hole.symbol} ` : ""}${holeText(hole)}`));
     const effect = wasHeld
       ? "A position was held then, and paid nothing: complete the rates, or test another period."
       : "No position was held then, but a strategy that reads the rates saw none.";

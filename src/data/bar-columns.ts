@@ -167,6 +167,10 @@ export function findColumns(layout: Header, place: string, options: BarOptions =
     (written.length >= shape.length && /[a-z]/.test(written.join("")));
   const width = Math.max(written.length, shape.length);
   const named = namedColumns(options.columns ?? {}, { names: layout.names, width, place });
+  if ("rate" in named || "next" in named)
+    throw new UserError(
+      `${place}: --columns: rate and next are for funding rates, whose columns --funding-columns names`,
+    );
   const isShaped = !rules["share-files"] || (options.columns === undefined && written.length < shape.length);
   const known = hasHeader ? withoutPrefix(written) : isShaped ? keysOfShape(shape, layout.firstRow, options) : [];
   const keys = [...known];

@@ -81,6 +81,13 @@ export class DefectLog {
     return found.count;
   }
 
+  /** Forgets the defects of a kind. @returns their count */
+  drop(kind: DefectKind): number {
+    const count = this.count(kind);
+    this.#found.delete(kind);
+    return count;
+  }
+
   addAll(other: DefectLog): void {
     for (const [kind, { position, detail, count }] of other.#found) this.add(kind, position, () => detail, count);
   }

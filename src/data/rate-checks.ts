@@ -16,15 +16,15 @@ export interface Hole {
 }
 
 /** How the notes on what was stated begin. An imported file keeps them, and is then not doubted again. */
-export const STATED_INTERVAL = "Funding is paid every";
+export const STATED_INTERVAL = "Payments are made every";
 const STATED_UNIT = "Rates are written";
 const UNIT_WORDS = { fraction: "as fractions", percent: "in per cent", bps: "in basis points" } as const;
 /** No exchange pays less often. */
 const INTERVAL_MAX_MS = 8 * HOUR_MS;
 /** No exchange pays more often than hourly. More rows than this that follow sooner are no slips. */
 const CROWDED = { stepMs: HOUR_MS / 2, countMax: 10 };
-/** What most exchanges charge for eight hours in a calm market. */
-const BASE_RATE = 0.0001;
+/** What most exchanges charge for eight and for four hours in a calm market. */
+const BASE_RATES = new Set([0.0001, 0.00005]);
 /** Written in per cent, the base rate is 100 times as large. The median of a real contract stays far below half of that. */
 const MEDIAN_MAX = { each: 0.003, perEightHours: 0.005 };
 /** In a squeeze, shorts pay up to the exchange's cap, but only for some days. */
@@ -42,7 +42,7 @@ interface Stated extends BarOptions {
 export function checkRates(rows: RateRows, reading: Reading, stated: Stated): void {
   const wasStated = (start: string): boolean =>
     reading.stored.some(({ assumptions }) => assumptions.some((sentence) => sentence.startsWith(start)));
-  if (!wasStated(STATED_UNIT)) checkUnit(rows, reading, stated);
+  if (stated.fundingUnit !== undefined || !wasStated(STATED_UNIT)) checkUnit(rows, reading);
   if (stated.fundingIntervalMs === undefined && !stated.hasFundingTimes && !wasStated(STATED_INTERVAL))
     checkSpacing(rows, reading);
   checkZone(rows, reading, stated);
@@ -90,12 +90,12 @@ export function usualStepMs(timeMs: Float64Array): number {
   return [...counts].sort(([a, x], [b, y]) => y - x || a - b).at(0)?.[0] ?? NaN;
 }
 
-function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading, { fundingUnit }: Stated): void {
+function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading): void {
   const { log, assumptions, tables } = reading;
   const units = Array.from(tables.values(), ({ rates }) => (rates?.hasPercentSigns === true ? "percent" : rates?.unit));
   for (const unit of units) if (unit !== undefined) assumptions.add(`${STATED_UNIT} ${UNIT_WORDS[unit]}.`);
   const paid = rate.filter((each) => each !== 0).sort();
-  if (fundingUnit !== undefined || paid.length === 0) return;
+  if (paid.length === 0) return;
 
   const median = paid[paid.length >> 1];
   const size = paid.map((each) => Math.abs(each)).sort()[paid.length >> 1];
@@ -111,15 +111,15 @@ function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading, { fun
       position[0],
       () => `the usual rate is ${size}, or ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
     );
-  const isScaledByHeader = [...tables.values()].every(
+  const wereDivided = [...tables.values()].every(
     ({ rates }) => rates?.hasPercentSigns !== true && (rates?.unit ?? "fraction") !== "fraction",
   );
-  if (isScaledByHeader && size < MEDIAN_MIN)
+  if (wereDivided && size < MEDIAN_MIN)
     log.add(
       "scale",
       position[0],
       () =>
-        `by the header's unit, the usual rate is only ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
+        `in the stated unit, the usual rate is only ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
     );
 }
 
@@ -157,12 +157,12 @@ function checkSpacing(rows: RateRows, { log, places, tables, assumptions }: Read
   // Rates that hardly change do not show whether they were filled forward.
   const isBesidePrices = layouts.some((rates) => rates?.isBesidePrices === true);
   const isCalm = rate.every((each, at) => at === 0 || each === rate[at - 1] || timeMs[at] % (4 * HOUR_MS) === 0);
-  const isBaseRate = rate.filter((each) => each === BASE_RATE).length > rate.length / 2;
-  const mayBeFilled =
-    stepMs < 4 * HOUR_MS
-      ? isCalm && (isBesidePrices || isBaseRate)
-      : isBesidePrices && stepMs !== INTERVAL_MAX_MS && (stepMs > INTERVAL_MAX_MS || new Set(rate).size === 1);
-  if (mayBeFilled && stepMs !== periodMs && timeMs.length > CROWDED.countMax && rate.some((each) => each !== 0))
+  const isBaseRate = rate.filter((each) => BASE_RATES.has(each)).length > rate.length / 2;
+  const mayBeFilled = stepMs < INTERVAL_MAX_MS / 2 && isCalm && (isBesidePrices || isBaseRate);
+  const mayBeSampled =
+    isBesidePrices && (stepMs > INTERVAL_MAX_MS || (stepMs < INTERVAL_MAX_MS && new Set(rate).size === 1));
+  const isLong = timeMs.length > CROWDED.countMax && rate.some((each) => each !== 0);
+  if ((mayBeFilled || mayBeSampled) && stepMs !== periodMs && isLong)
     log.add(
       "spacing",
       position[0],

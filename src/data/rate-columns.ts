@@ -84,7 +84,7 @@ export function findRateColumns(head: TableHead, options: BarOptions): BarColumn
   const isFundingTime = (column: number): boolean => hasTimes(column) || !isFilled(rate);
   const fundingTime = named["next"] ?? ("time" in named ? undefined : find(FUNDING_TIMES, isFundingTime));
   const unnamedTime = [...Array(width).keys()].find((at) => !/time|next/.test(keys[at] ?? "") && hasTimes(at));
-  const rowTime = named["time"] ?? find(ROW_TIMES, isFilled);
+  const rowTime = named["time"] ?? find(ROW_TIMES, (column) => isFilled(column) || !isFilled(rate));
   const time = fundingTime ?? rowTime ?? (unnamedTime === rate ? undefined : unnamedTime);
   if (time === undefined && !isWanted) return undefined;
   if (time === undefined)

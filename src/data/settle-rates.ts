@@ -11,6 +11,8 @@ import { sortRows } from "./sort-rows.ts";
 
 /** A stamp that is nearer than this to a full hour means that hour. */
 const LATE_MS = 60_000;
+/** Hourly snapshots of a running rate change between funding times in at least three of four cases. */
+const STRAY_SHARE_MAX = 0.6;
 /** The intervals at which exchanges pay, the longest first. */
 const INTERVALS_MS = [8, 4, 2, 1].map((hours) => hours * HOUR_MS);
 
@@ -23,9 +25,12 @@ export function settleRates(reading: Reading, options: BarOptions, sort: (readin
   const { fundingIntervalMs: intervalMs } = options;
   const hasFundingTimes = keepLastAnnounced(reading, options);
   let spool = sort(reading);
+  // So many blanks fill the rows between payments. A payment that is blank too leaves a hole.
+  if (reading.log.count("empty") >= spool.count)
+    reading.assumptions.add(`Rows without a rate were left out: ${plural(reading.log.drop("empty"), "row")}.`);
   if (intervalMs !== undefined) {
     const rowCount = spool.count;
-    spool = atFundingTimes(spool, intervalMs);
+    spool = atFundingTimes(spool, reading, intervalMs);
     const length = intervalText(intervalMs);
     if (spool.count === 0)
       throw new UserError(
@@ -126,14 +131,23 @@ function noteSnapshots({ assumptions, log }: Reading, kept: readonly Float64Arra
 }
 
 /** Of rows that come more often than payments, the one at each funding time, or else the last one shortly before it. */
-function atFundingTimes(spool: Spool, intervalMs: number): Spool {
-  const { timeMs, rate } = rateRowsOf(spool);
+function atFundingTimes(spool: Spool, { log }: Reading, intervalMs: number): Spool {
+  const { timeMs, rate, position } = rateRowsOf(spool);
   const stepMs = usualStepMs(timeMs.map((ms) => roundedMs(ms)));
   if (!(stepMs < intervalMs)) return spool;
   // BitMEX pays at 04:00, 12:00 and 20:00.
   const changesMs = timeMs.filter((_, at) => at > 0 && rate[at] !== rate[at - 1]);
   const shiftedCount = changesMs.filter((ms) => roundedMs(ms) % intervalMs === 4 * HOUR_MS).length;
   const shiftMs = intervalMs === 8 * HOUR_MS && shiftedCount > changesMs.length / 2 ? 4 * HOUR_MS : 0;
+  // A running rate changes at any time. One that mostly changes at funding times was probably paid at the others too.
+  const strayMs = changesMs.filter((ms) => (roundedMs(ms) - shiftMs) % intervalMs !== 0);
+  if (stepMs >= HOUR_MS && strayMs.length > 0 && strayMs.length < changesMs.length * STRAY_SHARE_MAX)
+    log.add(
+      "spacing",
+      position[timeMs.indexOf(strayMs[0])],
+      () =>
+        `the rate also changes at ${plural(strayMs.length, "other time")}, from ${timeText(strayMs[0])} on, and these are not paid. If the interval changes, keep only the rows of payments`,
+    );
   const lateMs = Math.min(LATE_MS, intervalMs / 2);
   const fundingMsOf = (ms: number): number =>
     (Math.floor((ms - lateMs - shiftMs) / intervalMs) + 1) * intervalMs + shiftMs;

@@ -10,7 +10,7 @@ import type { BarColumns } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { readNumber } from "./field-text.ts";
 import { unwrappedJson, withoutJson } from "./json-table.ts";
-import { areRatesWanted } from "./rate-columns.ts";
+import { areRatesWanted, mayNameRates, namesRates } from "./rate-columns.ts";
 import { NoMarketData } from "./readings.ts";
 import { columnSets } from "./wide-columns.ts";
 import { inOwnCodePage } from "./code-pages.ts";
@@ -18,6 +18,7 @@ import type { JsonRows } from "./json-document.ts";
 
 /** Enough to see a table's dialect, and cheap beside reading it. */
 const LAYOUT_LINES = 200;
+const TITLES_MAX = 10;
 /** Candles whose first two lines leave no doubt about the dialect. Most files of a large universe are such. */
 const PLAIN_START = /^((?=.*close)[a-z][\w ,]+)\r?\n(\d[-\w :+]+(?:,\d+(?:\.\d+)?){4,})\r?\n/i;
 
@@ -59,7 +60,9 @@ export async function textTable(text: TextSource, options: BarOptions = {}): Pro
     (usual.columns.length > 0 &&
       usual.firstRow.some((field) => shapeOf(field) === "t") &&
       usual.separator === dated.separator);
-  for (const layout of isUsual ? [usual] : [dated, usual]) {
+  const mayHoldRates = areRatesWanted(options) || head.slice(0, TITLES_MAX).some((line) => /funding/i.test(line));
+  const ofRates = mayHoldRates && rulesOf(options)["checked-rates"] ? layoutBelowTitles(head, options) : [];
+  for (const layout of [...(isUsual ? [usual] : [dated, usual]), ...ofRates]) {
     const table = tableOf({ source, layout }, head, options);
     if (table === undefined) continue;
     const zone = timeZone === undefined ? {} : { timeZone, source: "the file's author" };
@@ -158,6 +161,14 @@ function datedLayout(head: readonly string[], timeFields: number): TableLayout |
     if (!hasTime && fields.length > Math.max(1, columns.length)) columns = fields.map((field) => columnKey(field));
   }
   return undefined;
+}
+
+/** A table of rates may have only two columns, and so be no wider than the titles above it. */
+function layoutBelowTitles(head: readonly string[], options: BarOptions): TableLayout[] {
+  const isHeader = areRatesWanted(options) ? mayNameRates : namesRates;
+  const titleCount = head.slice(0, TITLES_MAX).findLastIndex((line) => isHeader(line.split(/[,;\t]/, FIELDS_MAX)));
+  const layout = titleCount > 0 ? datedLayout(head.slice(titleCount), FIELDS_MAX) : undefined;
+  return layout === undefined ? [] : [{ ...layout, linesAbove: titleCount + layout.linesAbove }];
 }
 
 /** `detectLayout` needs three columns, and a table of funding rates may have only two. */

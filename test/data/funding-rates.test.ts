@@ -119,6 +119,10 @@ describe("forms", () => {
       "no header": table("", (ms, rate) => [ms, rate]).trim(),
       "a column for each symbol": table("time,ETHUSDT,BTCUSDT", (ms, rate) => [iso(ms), 0.0005, rate]),
       "per cent in the header": table("Time,Funding Rate (%)", (ms, rate) => [iso(ms), percent(rate)]),
+      "titles above it": table("Export,\nDetails,Values\nTime,Funding Rate (%)", (ms, rate) => [
+        wall(ms),
+        percent(rate),
+      ]),
       "per cent twice": table("Time,Funding Rate (%)", (ms, rate) => [iso(ms), `${percent(rate)}%`]),
       "per cent with a comma": table("Time;funding_rate_pct", (ms, rate) => `${ms};${percent(rate).replace(".", ",")}`),
       "basis points": table("time,funding_bps", (ms, rate) => [ms, (rate * 1e4).toFixed(2)]),
@@ -147,6 +151,7 @@ describe("forms", () => {
 
   test("options for rates that nothing reads are not ignored", async () => {
     expect(said(await run({ fundingUnit: "bps" }))).toContain("there are none: give --funding");
+    await expect(run({ columns: { rate: "volume" } })).rejects.toThrow("--funding-columns names");
     await expect(pay(PLAIN, { fundingUnit: "bps", rules: "0.3.0" })).rejects.toThrow("without the rule checked-rates");
   });
 
@@ -166,7 +171,7 @@ describe("the unit", () => {
   });
 
   test("so are fractions under a header in per cent", async () => {
-    expect((await pay(PLAIN.replace("rate", "rate %"))).text).toMatch(/^critical: .*by the header's unit/);
+    expect((await pay(PLAIN.replace("rate", "rate %"))).text).toMatch(/^critical: .*in the stated unit/);
   });
 
   test("a yearly rate is never paid", async () => {
@@ -224,6 +229,7 @@ describe("rows between payments", () => {
         snapshots,
       ),
       "blanks beside candles": beside((ms, rate) => (isDue(ms) ? rate : "")),
+      "blanks alone": table("time,funding_rate", (ms, rate) => [ms, isDue(ms) ? rate : ""], HOURS),
       "zeros beside candles": beside((ms, rate) => (isDue(ms) ? rate : 0)),
     }),
   )("%s pays once for each funding time", (_, rates) => expectClean(rates));
@@ -245,6 +251,11 @@ describe("rows between payments", () => {
   ])("a rate that was filled forward %s needs its interval", async (_, rates, cause) => {
     await expect(pay(rates)).rejects.toThrow(new RegExp(`${cause}.*--funding-interval 8h`));
     await expectClean(rates, { fundingInterval: "8h" });
+  });
+
+  test("a stated interval that leaves out some payments is doubted", async () => {
+    const rates = beside((ms, rate) => (ms === NEW_YEAR_MS + 20 * HOUR_MS ? 0.003 : rate));
+    expect((await pay(rates, { fundingInterval: "8h" })).text).toMatch(/^critical: .*also changes at 2 other times/);
   });
 
   test("a constant column beside candles is doubted, and a constant hourly rate is paid", async () => {
@@ -289,6 +300,9 @@ describe("defects", () => {
     expect((await pay(holed, { strategy: () => ({ onBar() {} }) })).text).toMatch(
       /^note: .*No position was held[^\n]*$/,
     );
+    const data = ["binance", "binance-usdm"].map((venue) => `${venue}=${fileOf(FLAT_CANDLES, "BTCUSDT.csv")}`);
+    const atVenues = await run({ data, funding: `binance-usdm=${fileOf(holed)}` });
+    expect(said(atVenues)).toContain(`warning: Funding rates are missing for BTCUSDT@binance-usdm ${HOLE}`);
     expect((await pay(holed, { to: "2024-01-02" })).text).toBe(CLEAN);
     expect((await cli("data", "inspect", fileOf(holed))).stdout).toContain(`no rates ${HOLE}`);
   });
