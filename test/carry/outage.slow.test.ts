@@ -17,7 +17,8 @@ test("the carry template enters hedged, waits through an outage of the short's e
   const held = (): Promise<number[]> => Promise.all([heldLots(spot, SPOT), heldLots(usdm, USDM)]);
   Object.assign(place.env, { BINANCE_API_KEY: LOCAL_KEYS.key, BINANCE_API_SECRET: LOCAL_KEYS.secret });
   await place.run("new", "strategy", "carry", "--from", "carry");
-  const line = `live carry.ts --exchange binance --exchange binance-usdm --symbol ${SYMBOL} --cash 10000 --interval 1m
+  // At most times of day, no payment falls into its 168 minutes. With costs below zero it enters nevertheless.
+  const line = `live carry.ts --exchange binance --exchange binance-usdm --symbol ${SYMBOL} --cash 10000 --interval 1m --set costs=-1
     --address binance=${spot.url} --address binance-usdm=${usdm.url} --desk ./desk --confirm=carry --no-dashboard --json`;
   const desk = place.start(...line.split(/\s+/));
   try {

@@ -1,8 +1,10 @@
+import { DatabaseSync } from "node:sqlite";
 import { expect, onTestFinished, test } from "vitest";
 
 import type { CandleAnswer } from "../../src/agents/strategy/candle-service.ts";
 import { candleService } from "../../src/live/exchange-link/candle-service.ts";
 import { openBinance } from "../../src/connectors/binance/client/open-binance.ts";
+import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { Workplace } from "./command-line.ts";
 
@@ -19,6 +21,14 @@ export default ({ market, indicators }) => {
     },
   };
 };`;
+
+const SHORT = `export const books = { every: "200ms" };
+export default ({ market }) => ({
+  onFill: () => console.error("is filled"),
+  onBook(agent) {
+    if (agent.holding(market).qty === 0 && agent.orders.length === 0) agent.sell(market, { value: 1000 });
+  },
+});`;
 
 async function trade(command: string) {
   const started = place.start(...command.split(" "));
@@ -37,6 +47,31 @@ test.each([
   const rates = await trade(`${mode} carry.mjs --exchange local-usdm --symbol ETHUSDT --cash 5000 ${flags}`);
   expect(rates.filter((rate) => !Number.isFinite(rate))).toEqual([]);
   expect(await place.run("parity", results)).toMatchObject({ code: 0 });
+});
+
+test("paper pays a position the rates that Binance's history lists", async () => {
+  const local = await TestExchange.start({
+    edit: (text) => text.replace("venue: USDM, makerBps", "fundingInterval: 3s, $&"),
+  });
+  onTestFinished(() => local.close());
+  place.write("short.mjs", SHORT);
+  const desk = place.start(
+    ...`paper short.mjs --exchange binance-usdm --address ${local.url} --symbol ETHUSDT --cash 5000 --desk short`.split(
+      " ",
+    ),
+  );
+  onTestFinished(() => void desk.child.kill("SIGINT"));
+  await desk.finds(/is filled/);
+  using account = new DatabaseSync(place.file("short/paper-BINANCE-USDM.db"), { readOnly: true });
+  const payments = () => account.prepare("SELECT body FROM funding").all();
+  await eventually(() => expect(payments()).not.toEqual([]));
+  const { timeMs, amount } = JSON.parse(String(payments()[0]["body"])) as { timeMs: number; amount: string };
+  const answer = await fetch(`${local.url}/fapi/v1/fundingRate?symbol=ETHUSDT&startTime=${timeMs - 500}`);
+  const [{ fundingRate }] = (await answer.json()) as { fundingRate: string }[];
+  // The short is worth about 1,000.
+  expect(Number(amount) / Number(fundingRate) / 1_000).toBeCloseTo(1, 0);
+  desk.child.kill("SIGINT");
+  await desk.ended;
 });
 
 test("each of an exchange's candles comes with the last rate that it paid before the close", async () => {
