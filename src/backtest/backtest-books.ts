@@ -10,6 +10,7 @@ import type { MarginAccount } from "./bars/margin-account.ts";
 import type { Funding } from "../data/bar-types.ts";
 import type { CashInterest } from "./cash-interest.ts";
 import { TradeExtremes } from "./trade-extremes.ts";
+import { ClosedTrades } from "./closed-trades.ts";
 
 export interface BooksOptions {
   readonly agent: string;
@@ -37,6 +38,7 @@ export class BacktestBooks {
   /** Whether its orders meet a recorded book, tick by tick. */
   isOnBook = false;
   readonly extremes = new TradeExtremes();
+  readonly closed = new ClosedTrades();
   readonly #options: BooksOptions;
   readonly #unitsPerMoney: number;
   #splitFactor: number | undefined;
@@ -80,10 +82,12 @@ export class BacktestBooks {
   fill(timeMs: number, fill: BarFill): void {
     const { recorder, instrument, interest } = this.#options;
     const tracked = this.#tracked(timeMs, fill);
+    const earlierTrade = recorder.lastTrade;
     recorder.fill(tracked);
     // The trade ends here. What its dust gains or loses from now on shows in the equity alone.
     if (fill.dustLots !== undefined)
       recorder.transfer({ ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 });
+    this.closed.onFill(fill.exit, recorder.lastTrade === earlierTrade ? undefined : recorder.lastTrade);
     const marketTicks = fill.priceTicks - signOf(fill.side) * (fill.slippageTicks + (fill.impactTicks ?? 0));
     this.extremes.onFill(
       recorder.openTrades.of(tracked),

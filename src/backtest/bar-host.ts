@@ -185,6 +185,7 @@ export class BarHost implements AgentHost {
 
   /** What comes before these bars: their reports, and the orders for their close. It may be called twice. */
   report(closed: readonly Bar[]): void {
+    if (this.hasNews) for (const { market, openMs } of closed) this.port.laneAsItIs(market).barOpenMs = openMs;
     this.deliverReports();
     if (this.#hasHeld) this.#tradeAtClose(closed);
   }

@@ -24,6 +24,7 @@ import { RateCursor } from "../agents/strategy/paid-rates.ts";
 import type { Ticker } from "./ticker.ts";
 import type { CashInterest } from "./cash-interest.ts";
 import { BarHedgePort } from "./hedges/bar-hedge-port.ts";
+import type { TradeResult } from "../desk/model/trade-result.ts";
 
 /** One market of an agent, as far as the agent has been told. */
 export class Lane {
@@ -42,13 +43,18 @@ export class Lane {
   adjustment: Adjustment | undefined;
   /** Set while the market dozes. It must be called before anything is read or changed that rows change. */
   catchUp: (() => void) | undefined;
+  /** Its closed trades by the backtest's books. */
+  readonly results: readonly TradeResult[];
+  /** When the bar opened whose fills were reported last. */
+  barOpenMs = -Infinity;
   lots = 0;
   averageTicks = 0;
   volume = 0;
   /** The part of `BarDesk.tradedUnits` that has been reported. */
   toldUnits = 0;
 
-  constructor(desk: BarDesk, terms: MarketTerms, features: BarFeatures) {
+  constructor(desk: BarDesk, terms: MarketTerms, features: BarFeatures, results: readonly TradeResult[]) {
+    this.results = results;
     this.desk = desk;
     this.ticker = desk.ticker;
     this.terms = terms;
@@ -128,6 +134,8 @@ export interface BarPortOptions {
   /** How often each was given. */
   readonly notices: Map<string, number>;
   readonly metRules: Set<ExplainedRule>;
+  /** The rule `net-trades`. */
+  readonly tellsNet: boolean;
 }
 
 /** A backtest as the strategy layer sees it, for one agent. */
@@ -142,6 +150,7 @@ export class BarPort implements StrategyPort {
     const { desk, terms } = this.laneAsItIs(market);
     return { heldLots: desk.account.lots, rowMs: terms.bars.intervalMs };
   });
+  readonly tradeResults: StrategyPort["tradeResults"];
   listener: BarListener | undefined;
   /** With what they have brought in cash. */
   copies: (Copies & { cash(): number }) | undefined;
@@ -169,6 +178,7 @@ export class BarPort implements StrategyPort {
     this.leverage = options.leverage;
     this.originMs = options.originMs;
     this.setExits = setExits;
+    this.tradeResults = options.tellsNet ? (market) => this.laneAsItIs(market).results : undefined;
   }
 
   add(lane: Lane): void {
@@ -213,6 +223,10 @@ export class BarPort implements StrategyPort {
 
   rate(market: Market): number {
     return this.laneAsItIs(market).desk.account.rate;
+  }
+
+  reopenedMs(market: Market): number | undefined {
+    return this.#options.tellsNet ? this.laneAsItIs(market).barOpenMs : undefined;
   }
 
   closesApart(market: Market, closeMs: number): boolean {

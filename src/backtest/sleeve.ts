@@ -185,7 +185,7 @@ function openSleeve(
     fundingAt: paid && ((nowNs) => ratePaidBefore(paid, originMs + nowNs / 1e6)),
     notice: (text) => void notices.set(text, 1),
   });
-  const lane = new Lane(desk, terms, features);
+  const lane = new Lane(desk, terms, features, books.closed.results);
   const onCommand = (command: BarCommand): void =>
     options.onCommand?.(
       markets.length > 1 && stage.events === undefined ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs,
@@ -209,6 +209,7 @@ function openSleeve(
     plots,
     notices,
     metRules: stage.metRules,
+    tellsNet: settings.rules["net-trades"],
     readable: stage.readable,
     funding: shown,
     payments: settings.rules["funding-paid"] ? (options.shownPayments ?? options.funding) : undefined,

@@ -308,6 +308,15 @@ export const CHANGED_RULES = {
     isOptional: true,
     needs: "files-as-meant",
   }),
+  "funding-holders": kept(
+    4,
+    "a desk books each funding payment to those who held the position then and to their trades, and opposite members pay each other",
+  ),
+  "net-trades": kept(
+    4,
+    "`agent.trades` has each trade's `net`, lists one that a split ends, and dates an exit after a weekend by its own bar",
+    { isOptional: true, needs: "strategy-layer" },
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -2,6 +2,7 @@ import type { Market } from "../agents/market.ts";
 import type { Topics } from "../agents/topics.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Rules } from "../core/rules.ts";
+import type { FundingSchedule } from "../desk/model/funding.ts";
 import type { Division, OwnBudgets } from "../desk/risk/risk-desk.ts";
 import type { DeskJournal } from "../desk/journal/desk-journal.ts";
 import type { RateLimit } from "../desk/execution/send-budget.ts";
@@ -86,6 +87,8 @@ export interface DeskOptions {
   readonly spansVenues?: boolean | undefined;
   /** Set if its strategies are the members of a swarm. */
   readonly swarm?: SwarmPolicy | undefined;
+  /** By market, for simulated venues that pay funding. */
+  readonly fundingSchedules?: readonly (FundingSchedule | undefined)[] | undefined;
   /** Today's if left out. */
   readonly rules?: Rules | undefined;
   readonly exclusiveAccount?: boolean | undefined;

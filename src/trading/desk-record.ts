@@ -153,6 +153,12 @@ export class DeskRecord implements DeskObserver {
     if (cause === "netting") this.nettedLots[agent] += qtyLots;
   }
 
+  onFundingInDoubt(): void {
+    this.notice(
+      "a funding payment was older than the desk's memory of its positions, and went by the earliest that it knew",
+    );
+  }
+
   onReconciled({ venue, mismatches, isHalted }: Reconciliation): void {
     this.reconciliations++;
     if (isHalted) {

@@ -292,6 +292,7 @@ export class Desk {
     this.memory.keep();
     this.record.forgetBeyond(this.#listedMax);
     for (const follower of this.path.accounts.followers.values()) follower.tick(nowNs);
+    this.path.accounts.charges.tick(nowNs);
     this.equity.update(nowNs);
     this.observers.onValued(nowNs);
     this.kill.tick(nowNs);

@@ -1,3 +1,5 @@
+import type { FundingSchedule } from "../desk/model/funding.ts";
+import { rateMillionthsAt } from "../market/rules/funding.ts";
 import type { RuleOptions } from "../market/rules/registry.ts";
 import type { Listed } from "../model/listing.ts";
 import type { SpeedBumpOptions } from "../venues/simulated/speed-bump.ts";
@@ -42,6 +44,12 @@ export function ruleOptionsOf(
       funding: fundingOf(spec("funding")),
     };
   });
+}
+
+/** What a desk knows of an instrument's funding; undefined where it has none. */
+export function fundingScheduleOf(scenario: Scenario, place: RulePlace): FundingSchedule | undefined {
+  const options = fundingOf(ruleOf(scenario, place, "funding")?.spec);
+  return options && { everyNs: options.everyNs, rateAt: (timeNs) => rateMillionthsAt(options, timeNs) / 1e6 };
 }
 
 /** How an instrument's commands wait before its book; undefined where they do not. */

@@ -9,8 +9,10 @@ import { failureText, shrink } from "./trial.ts";
 const FIRST_SEED = extent({ suite: 1, soak: Number(process.env["TRADESWARM_PROPERTY_SEED"] ?? randomInt(1e9)) });
 const SEEDS = extent({ quick: 4, suite: 12, soak: 1_000 });
 
-test("each member trades as it would alone, and stops rest for the net position", async () => {
+test("each member trades and pays funding as it would alone, and stops rest for the net position", async () => {
   let partsFilledAway = 0;
+  let fundedTrades = 0;
+  let paymentsThatNetted = 0;
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const outcome = await tryMemberSeed(seed);
     if (outcome.violation !== undefined) {
@@ -18,7 +20,11 @@ test("each member trades as it would alone, and stops rest for the net position"
       throw new Error(`${text}\nTo repeat: npx node test/positions/search.ts ${seed} --members`);
     }
     partsFilledAway += outcome.judge.partsFilledAway;
+    fundedTrades += outcome.fundedTrades;
+    paymentsThatNetted += outcome.stage.ledger?.paymentsThatNetted ?? 0;
   }
   // Members that were never on opposite sides would break no rule either.
   expect(partsFilledAway).toBeGreaterThan(0);
+  expect(paymentsThatNetted).toBeGreaterThan(0);
+  expect(fundedTrades).toBeGreaterThan(SEEDS);
 });

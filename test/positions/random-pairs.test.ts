@@ -27,7 +27,7 @@ test("the legs of a pair end equal, or an alert says why not", async () => {
 
 // An order to reduce the hedge that met its liquidation, and a waiting stop that canceled the order that it waited for.
 test.each([560, 4_151])("seed %i, in which a search found a fault", async (seed) => {
-  const outcome = await tryPairCase(pairCaseOf(seed));
+  const outcome = await tryPairCase({ ...pairCaseOf(seed), fundingSeed: undefined });
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });
 

@@ -21,6 +21,7 @@ import type { Condition } from "./player.ts";
 import { puppet } from "./puppet.ts";
 import { isForeign } from "./shared-account.ts";
 import type { TroubledAccount } from "./troubled-account.ts";
+import { DeskResults } from "../../src/live/results/desk-results.ts";
 
 export const DATE = "2024-02-29";
 const START_MS = Date.parse(DATE);
@@ -33,6 +34,7 @@ interface DeskOptions extends Pick<UnattendedOptions, "kind" | "openAccount" | "
   readonly strategy?: AgentFactory;
   readonly name: string;
   readonly symbols: string[];
+  readonly keepsResults?: boolean;
   /** Lets time pass for all desks. */
   readonly pass: (ms: number) => void;
 }
@@ -47,11 +49,13 @@ export class SimulatedDesk extends UnattendedDesk {
   /** The names of the alerts that were raised, since the first start. */
   readonly raised: string[] = [];
   readonly #folder = new DeskFolder(mkdtempSync(join(tmpdir(), "positions-")));
+  readonly resultsFolder = join(this.#folder.path, "results");
+  results: DeskResults | undefined;
   readonly #pass: DeskOptions["pass"];
   #assets: readonly { readonly code: string; readonly decimals: number }[] = [];
   #isHaltLatched = false;
 
-  constructor({ name, symbols, pass, strategy, ...exchange }: DeskOptions) {
+  constructor({ name, symbols, pass, strategy, keepsResults = false, ...exchange }: DeskOptions) {
     super({
       ...exchange,
       scenario: exchange.scenario ?? liveScenario(name, symbols),
@@ -68,6 +72,13 @@ export class SimulatedDesk extends UnattendedDesk {
     this.onStart = (life) => {
       this.#assets = this.desk.options.listing.assets.assets;
       this.#openChat(life);
+      const terms = { folder: this.resultsFolder, market: "model", epoch: life, keepsAll: true };
+      if (keepsResults)
+        this.results = new DeskResults(this.desk, {
+          ...terms,
+          isLeader: () => true,
+          log: (text) => void this.said.push(text),
+        });
       if (this.#isHaltLatched) this.kill("halt", "watcher");
       this.#isHaltLatched = false;
     };

@@ -17,7 +17,13 @@ export class SimulatedStage implements Stage {
   readonly #shared = new SharedAccount();
   readonly #lagsQuotes: boolean;
 
-  constructor({ venue, secondDesk, linksOrders = false, lagsQuotes = false }: Omit<Case, "steps">) {
+  constructor({
+    venue,
+    secondDesk,
+    linksOrders = false,
+    lagsQuotes = false,
+    comparesProfits = false,
+  }: Omit<Case, "steps">) {
     this.#lagsQuotes = lagsQuotes;
     const OwnAccount = venue === "broker" ? BrokerAccount : TroubledAccount;
     this.desks = symbolsByDesk(secondDesk).map(
@@ -25,6 +31,7 @@ export class SimulatedStage implements Stage {
         new SimulatedDesk({
           name: ["puppet", "second"][desk],
           symbols,
+          keepsResults: comparesProfits,
           kind: venue === "spot" ? "spot" : "contract",
           openAccount: (...parts) =>
             secondDesk === undefined ? new OwnAccount(...parts) : this.#shared.open(desk, parts),

@@ -8,6 +8,7 @@ import type { Vocabulary } from "./random-steps.ts";
 import { RandomSteps } from "./random-steps.ts";
 import { demandSameInBacktest } from "./same-in-backtest.ts";
 import { SimulatedStage } from "./simulated-stage.ts";
+import { checkNetProfits } from "./net-profits.ts";
 
 const STEPS = 16;
 const SHARED_STEPS = 30;
@@ -47,7 +48,9 @@ export function exchangeOf(seed: number): Omit<Case, "steps"> {
 
 export function trySeed(seed: number, vocabulary: Vocabulary = {}): Promise<Outcome> {
   const random = new RandomSteps(seed, vocabulary);
-  return trial(exchangeOf(seed), STEPS, (_, { judge }) => random.next(judge.positions));
+  return trial({ ...exchangeOf(seed), comparesProfits: seed % 5 < 2 }, STEPS, (_, { judge }) =>
+    random.next(judge.positions),
+  );
 }
 
 /** Two desks and an owner on one spot account. In the end both strategies must be able to trade. */
@@ -58,6 +61,7 @@ export function trySharedSeed(seed: number, vocabulary: Vocabulary = {}): Promis
     secondDesk: seed % 5 < 3 ? "allCoins" : "oneCoin",
     linksOrders: seed % 2 === 0,
     lagsQuotes: seed % 3 === 0,
+    comparesProfits: seed % 4 === 1,
   } as const;
   return trial(exchange, SHARED_STEPS + 1, (index, player) =>
     index < SHARED_STEPS ? random.next(player) : { probe: true },
@@ -117,6 +121,7 @@ export async function trial(
       if (await player.play(steps[index])) judged++;
     }
     await player.play({ waitMs: LASTING_MS });
+    if (exchange.comparesProfits === true) for (const desk of stage.desks) await checkNetProfits(desk);
   });
   stage.close();
   for (const played of player.comparable)

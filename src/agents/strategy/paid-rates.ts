@@ -9,6 +9,8 @@ const USUAL_INTERVAL_MS = 8 * HOUR_MS;
 export interface PaidRate {
   readonly timeMs: number;
   readonly rate: number;
+  /** The price at which it was paid, if the exchange says so. */
+  readonly markPrice?: number;
 }
 
 /** The funding payments of one market, oldest first. */

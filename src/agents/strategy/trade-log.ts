@@ -1,5 +1,6 @@
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
-import type { ClosedTrade, OpenTrade, SavedTrades } from "../../desk/model/entries/saved-strategy.ts";
+import type { ClosedTrade, LoggedTrade, OpenTrade, SavedTrades } from "../../desk/model/entries/saved-strategy.ts";
+import type { TradeResult } from "../../desk/model/trade-result.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
@@ -25,7 +26,16 @@ export interface TradeStep {
   readonly tag?: string | undefined;
   /** Why it reduces the position; by default as the last reduction. */
   readonly exitReason?: string | undefined;
+  /** Of its fill, if it has one. */
+  readonly tradeId?: number;
+  /** What 1 of the quote asset is worth, where the host's results are in that and the account is not. */
+  readonly rate?: number | undefined;
+  /** When that bar has really opened, if the market had been shut since `timeMs`. */
+  readonly reopenedMs?: number | undefined;
 }
+
+/** The latest closed trades of a market by the host's books, oldest first. */
+export type ResultsOf = (market: Market) => readonly TradeResult[];
 
 /** A strategy's trades from flat to flat: the open ones for `holding`, and the last closed ones for `trades`. */
 export class TradeLog {
@@ -36,9 +46,15 @@ export class TradeLog {
   /** The market that was last asked for, and its trade. Each bar asks several times. */
   #askedMarket: Market | undefined;
   #askedTrade: OpenTrade | undefined;
-  readonly #closed = new Map<Market, ClosedTrade[]>();
+  readonly #closed = new Map<Market, LoggedTrade[]>();
   /** Undefined where nothing is saved. */
   #unsaved: SavedTrades["closed"][number][] | undefined;
+  readonly #resultsOf: ResultsOf | undefined;
+
+  /** @param resultsOf left out under the rules of earlier releases, whose trades had no `net` */
+  constructor(resultsOf?: ResultsOf) {
+    this.#resultsOf = resultsOf;
+  }
 
   restore(saved: SavedTrades | undefined, markets: readonly Market[]): void {
     for (const { trade, ...name } of saved?.open ?? []) {
@@ -84,9 +100,16 @@ export class TradeLog {
   /** Oldest first. */
   last(market: Market, count = TRADES_MAX): ClosedTrade[] {
     const closed = this.#closed.get(market) ?? [];
-    return closed
-      .slice(Math.max(0, closed.length - Math.min(count, TRADES_MAX)))
-      .map((trade) => Object.assign({}, trade));
+    const wanted = closed.slice(Math.max(0, closed.length - Math.min(count, TRADES_MAX)));
+    if (this.#resultsOf === undefined) return wanted.map((trade) => Object.assign({}, trade) as ClosedTrade);
+    const results = wanted.length === 0 ? [] : this.#resultsOf(market);
+    // Funding may have been listed since the exit.
+    return wanted.map((trade) =>
+      withNet(
+        trade,
+        results.findLast(({ id }) => id === trade.result?.id),
+      ),
+    );
   }
 
   add(step: TradeStep): void {
@@ -109,13 +132,26 @@ export class TradeLog {
       trade.exitReason = step.exitReason ?? trade.exitReason;
     }
     trade.profit -= fee;
+    if (step.rate !== undefined) addForeign(trade, 0 - tradedQty * price * pointValue - fee, step.rate);
     trade.qty = heldQty;
     this.hasChanges = true;
     this.setOpen(market, heldQty === 0 ? undefined : trade);
     if (heldQty !== 0) return;
-    const { entryMs, profit, exitReason, tag } = trade;
+    const { profit, exitReason, tag, foreign } = trade;
+    const { reopenedMs = -Infinity, rate } = step;
     const side = beforeQty > 0 ? "long" : "short";
-    this.#keep(market, { side, entryMs, exitMs: Math.max(entryMs, timeMs), profit, exitReason, tag });
+    const entryMs = trade.barsHeld === 0 ? Math.max(trade.entryMs, reopenedMs) : trade.entryMs;
+    const result = this.#resultClosedBy(market, String(step.tradeId));
+    this.#keep(market, {
+      side,
+      entryMs,
+      exitMs: Math.max(entryMs, timeMs, reopenedMs),
+      profit,
+      exitReason,
+      tag,
+      ...(result && { result }),
+      ...(foreign && rate !== undefined && { foreign: { rate, gain: foreign.worth - rate * foreign.received } }),
+    });
   }
 
   onBar(bar: Bar): void {
@@ -134,22 +170,53 @@ export class TradeLog {
     return coming;
   }
 
-  /** @param heldQty the position in the new terms */
-  adjust(market: Market, { factor, shift, split }: Adjustment, heldQty: number): void {
+  /** @param heldQty the position in the new terms @param timeMs the start of the bar with which they begin */
+  adjust(market: Market, { factor, shift, split }: Adjustment, heldQty: number, timeMs: number): void {
     const trade = this.openIn(market);
     if (trade === undefined) return;
+    if (heldQty === 0) this.#keepPaidOut(market, trade, timeMs);
     trade.qty = heldQty;
     trade.entryPrice = trade.entryPrice / split + shift;
     trade.bestPrice = trade.bestPrice * factor + shift;
     if (heldQty === 0) this.setOpen(market, undefined);
   }
 
-  #keep(market: Market, trade: ClosedTrade): void {
+  /** A reverse split has left less than a lot, which was paid out in cash without a fill. */
+  #keepPaidOut(market: Market, { qty, entryMs, tag }: OpenTrade, exitMs: number): void {
+    const result = this.#resultClosedBy(market, "");
+    if (result?.net === undefined) return;
+    const profit = result.net + result.funding - result.dividends;
+    this.#keep(market, { side: qty > 0 ? "long" : "short", entryMs, exitMs, profit, exitReason: "split", tag, result });
+  }
+
+  /** The host may have booked further trades by now. One that has ended without a fill is its latest. */
+  #resultClosedBy(market: Market, tradeId: string): TradeResult | undefined {
+    const results = this.#resultsOf?.(market) ?? [];
+    const lastId = this.#closed.get(market)?.at(-1)?.result?.id ?? -Infinity;
+    const unseen = results.slice(results.findLastIndex(({ id }) => id <= lastId) + 1);
+    return unseen.find(({ closedBy }) => closedBy === tradeId) ?? unseen.at(-1);
+  }
+
+  #keep(market: Market, trade: LoggedTrade): void {
     const closed = this.#closed.get(market) ?? [];
     this.#closed.set(market, closed);
     if (closed.push(trade) > 2 * TRADES_MAX) closed.splice(0, TRADES_MAX);
     this.#unsaved?.push({ venue: market.venue, symbol: market.symbol, trade });
   }
+}
+
+/** @param latest the host's record of it, if it still has one */
+function withNet({ result, foreign, ...trade }: LoggedTrade, latest = result): ClosedTrade {
+  const { rate = 1, gain = 0 } = foreign ?? {};
+  const funding = rate * (latest?.funding ?? 0);
+  const net = latest?.net === undefined ? trade.profit - funding : rate * latest.net + gain;
+  return { ...trade, net, funding, dividends: rate * (latest?.dividends ?? 0) };
+}
+
+/** @param worth what a fill has brought in, in the account's currency */
+function addForeign(trade: OpenTrade, worth: number, rate: number): void {
+  const before = trade.foreign ?? { received: 0, worth: 0 };
+  trade.foreign = { received: before.received + worth / rate, worth: before.worth + worth };
 }
 
 function addBar(trade: OpenTrade, { openMs, closeMs, high, low }: Bar): void {

@@ -17,6 +17,8 @@ import { readSummary } from "../../live/results/session-report.ts";
 import { resultRows, sampledEquity } from "./result-rows.ts";
 import { TradedQuestions } from "../../runs/dashboard/trades/traded-questions.ts";
 import { DECISIONS_FILE, readSteps } from "../../runs/decisions/decision-file.ts";
+import { readFunding } from "../../runs/performance/sources/session-record.ts";
+import { fundedTrades } from "../../runs/performance/trade-funding.ts";
 
 /** The trades of paper and live desks over all their starts, from their results. Money is in each market's quote asset. */
 export class SessionTrades implements TradeSource {
@@ -39,9 +41,10 @@ export class SessionTrades implements TradeSource {
       ({ instrument, side }) =>
         (equity.at(-1)?.quotes?.[instrument]?.[side === "buy" ? 0 : 1] ?? NaN) / (rates.get(instrument) ?? 1),
     );
+    const payments = await readFunding(folder, 0, ({ paid }) => Number(paid));
     return {
       originMs: originUnixMsOf(market) || null,
-      trades: tradeViews([...closed, ...open]),
+      trades: tradeViews(fundedTrades([...closed, ...open], payments)),
       curve: equity.map((row) => [row.timeNs / 1e6, Number(row.profit)]),
       problems: [],
     };

@@ -16,7 +16,12 @@ const CHECKPOINT_SPACING = 4;
 const LEADERS_OWN: ReadonlySet<DeskEntry["kind"]> = new Set(["fillUnconfirmed", "intentsKept"]);
 
 /** A standby of an earlier version skips these, and must still arrive at the same hash. */
-const SIGNALS: ReadonlySet<DeskEntry["kind"]> = new Set(["signalPooled", "signalsKept"]);
+const SKIPPABLE: ReadonlySet<DeskEntry["kind"]> = new Set([
+  "signalPooled",
+  "signalsKept",
+  "pastHoldingsKept",
+  "tradesKept",
+]);
 
 /** A desk's durable state: that of every stage, and their shared journal. */
 export class DeskMemory {
@@ -112,7 +117,7 @@ export class DeskMemory {
     for (const entry of this.entries()) {
       const text = exactJson(entry);
       texts.push(text);
-      if (!LEADERS_OWN.has(entry.kind) && !SIGNALS.has(entry.kind)) hash.longText(hashedText(entry, text));
+      if (!LEADERS_OWN.has(entry.kind) && !SKIPPABLE.has(entry.kind)) hash.longText(hashedText(entry, text));
     }
     return { texts, hash: hash.digest() };
   }

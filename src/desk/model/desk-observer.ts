@@ -9,6 +9,7 @@ import type { FillOutcome } from "./fill-outcome.ts";
 import type { Reconciliation } from "./reconciliation.ts";
 import type { StrategyEntry } from "./entries/strategy-entry.ts";
 import type { VenueFill } from "./venue-fill.ts";
+import type { FundingShare } from "./funding.ts";
 import type { Transfer } from "./entries/ensemble-entry.ts";
 
 /** Receives a desk's events. Observers are notified in the order in which they were added. */
@@ -27,6 +28,10 @@ export interface DeskObserver {
   onFillReverted?(fill: VenueFill, agent: number): void;
   /** One side of a trade between two agents of the desk has been booked. No venue knows of it. */
   onInternalFill?(fill: VenueFill, agent: number, cause: Transfer["cause"] | "fee"): void;
+  /** One sub-account's part in a payment of funding has been booked. */
+  onFunding?(share: FundingShare): void;
+  /** A payment is older than the desk's memory of who held what. It goes by the earliest positions that are known. */
+  onFundingInDoubt?(market: number): void;
   /** A deposit or the like has been booked, which is no profit or loss. */
   onMoved?(venue: number, asset: number, units: bigint): void;
   /** It is known what came of a replace; `reason` is why the order was kept as it was. */
@@ -107,6 +112,14 @@ export class DeskObservers implements Required<DeskObserver> {
 
   onInternalFill(fill: VenueFill, agent: number, cause: Transfer["cause"] | "fee"): void {
     for (const observer of this.#observers) observer.onInternalFill?.(fill, agent, cause);
+  }
+
+  onFunding(share: FundingShare): void {
+    for (const observer of this.#observers) observer.onFunding?.(share);
+  }
+
+  onFundingInDoubt(market: number): void {
+    for (const observer of this.#observers) observer.onFundingInDoubt?.(market);
   }
 
   onMoved(venue: number, asset: number, units: bigint): void {

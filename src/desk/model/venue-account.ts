@@ -1,5 +1,6 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
+import type { FundingRate } from "./funding.ts";
 import type { VenueFill } from "./venue-fill.ts";
 
 /** An order that rests at a venue, as the venue reports it. */
@@ -53,8 +54,13 @@ export interface VenueAccount {
     /** Where the exchange would liquidate it, if it says so. */
     readonly liquidationTicks?: Ticks | undefined;
   }[];
-  /** Cumulative; an omitted charge is zero. Undefined if the venue has none. */
+  /**
+   * Cumulative; an omitted charge is zero. Undefined if the venue has none. Funding that `isContinued` may be listed once
+   * after each payment, oldest first.
+   */
   readonly charges?: readonly AccountCharge[] | undefined;
+  /** Those that sub-accounts on opposite sides may still owe each other, oldest first. Undefined if the venue tells none. */
+  readonly rates?: readonly FundingRate[] | undefined;
   /**
    * Recent changes of balances that no fill or charge in the desk's markets shows, oldest first: transfers, and the
    * results of other positions. They may repeat in later snapshots.

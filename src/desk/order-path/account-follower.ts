@@ -11,7 +11,6 @@ import type { VenueAccount } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { accountDifferences, isAlike, isRounding, surplusOf } from "../portfolio/account-differences.ts";
 import type { Difference } from "../portfolio/account-differences.ts";
-import { heldAt } from "../portfolio/held-at.ts";
 import { fillKey } from "../portfolio/portfolio.ts";
 import { resolutionOf } from "../portfolio/reconcile.ts";
 import { sharesCoins } from "../risk/risk-desk.ts";
@@ -19,6 +18,7 @@ import type { AccountSyncOptions } from "./account-sync-options.ts";
 import { OthersOrders, unavailableLots } from "./others-orders.ts";
 import { coinsBeyond, lostThrough } from "./own-lots.ts";
 import type { SeenAccount } from "./path-memory.ts";
+import type { VenueCharges } from "./venue-charges.ts";
 
 /** An exchange's lists may be this late, so each request for fills overlaps the last. */
 const OVERLAP_NS = 30 * NS_PER_SECOND;
@@ -39,6 +39,7 @@ export class AccountFollower {
   unexplained: readonly Difference[] = [];
   readonly #venue: number;
   readonly #seen: SeenAccount;
+  readonly #charges: VenueCharges;
   readonly #options: AccountSyncOptions;
   readonly #markets: readonly DeskMarket[];
   readonly #others: OthersOrders;
@@ -53,7 +54,8 @@ export class AccountFollower {
   /** By asset: the last deposit. If it was a payment whose record came late, it is taken back. */
   readonly #deposits = new Map<number, { readonly units: bigint; readonly atNs: Nanos }>();
 
-  constructor(venue: number, seen: SeenAccount, options: AccountSyncOptions) {
+  constructor(venue: number, seen: SeenAccount, charges: VenueCharges, options: AccountSyncOptions) {
+    this.#charges = charges;
     this.#venue = venue;
     this.#seen = seen;
     this.#options = options;
@@ -139,7 +141,7 @@ export class AccountFollower {
   }
 
   #bookFills(account: VenueAccount): Mismatch[] {
-    const { portfolio, execution, books, host } = this.#options;
+    const { portfolio, execution } = this.#options;
     const missed: Mismatch[] = [];
     const unconfirmed = portfolio.unconfirmed[this.#venue];
     for (const fill of account.fills) {
@@ -150,14 +152,8 @@ export class AccountFollower {
     // A fill that the exchange has busted shows as a difference from then on.
     const listedFromNs = Math.max(account.fillsSinceNs, account.asOfNs - OVERLAP_NS);
     for (const [key, { venueTimeNs }] of unconfirmed) if (venueTimeNs < listedFromNs) unconfirmed.delete(key);
-    for (const charge of account.charges ?? []) {
-      if (portfolio.charged[charge.market][charge.kind] === charge.units) continue;
-      // An account is opened again after a change of instruments.
-      const isOurs = this.#seen.isOpen || portfolio.positions[charge.market].hasTraded;
-      const heldLots = isOurs ? heldAt(portfolio, charge, account.fills) : undefined;
-      books.charge(charge, heldLots);
-      host.write({ kind: "accountCharged", charge, heldLots });
-    }
+    // An account is opened again after a change of instruments.
+    this.#charges.book(account, (market) => this.#seen.isOpen || portfolio.positions[market].hasTraded);
     return missed;
   }
 

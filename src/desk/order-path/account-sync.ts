@@ -12,6 +12,7 @@ import type { AccountSyncOptions } from "./account-sync-options.ts";
 import type { SeenAccount } from "./path-memory.ts";
 import { PublicDeposits } from "./public-deposits.ts";
 import { UnknownPast } from "./unknown-past.ts";
+import { VenueCharges } from "./venue-charges.ts";
 
 /** How often an account is asked for again at once. */
 const STALES_MAX = 10;
@@ -40,6 +41,7 @@ export class AccountSync {
   /** By venue, for real exchanges. */
   readonly followers = new Map<number, AccountFollower>();
   readonly unknownPast: UnknownPast;
+  readonly charges: VenueCharges;
   readonly #options: AccountSyncOptions;
   readonly #deposits: PublicDeposits;
   /** The numbers that the last epoch may have given to unwritten exits, and the markets and sides of such exits. */
@@ -48,6 +50,7 @@ export class AccountSync {
   constructor(options: AccountSyncOptions) {
     this.#options = options;
     this.unknownPast = new UnknownPast(options);
+    this.charges = new VenueCharges(options);
     this.#deposits = new PublicDeposits(options);
     this.seen = options.ports.map(() => ({ isOpen: false, asOfNs: -Infinity, settledNs: -Infinity, stales: 0 }));
   }
@@ -72,7 +75,7 @@ export class AccountSync {
     const { risk, host, execution } = this.#options;
     const isFirst = this.followers.size === 0;
     if (!this.followers.has(venue))
-      this.followers.set(venue, new AccountFollower(venue, this.seen[venue], this.#options));
+      this.followers.set(venue, new AccountFollower(venue, this.seen[venue], this.charges, this.#options));
     for (const each of rules) {
       risk.desk.rules[each.market] = each;
       if (each.kind === "spot") risk.desk.exposure.leaveOutHouse(each.market);
@@ -136,8 +139,7 @@ export class AccountSync {
   }
 
   onAccount(account: VenueAccount): void {
-    const { executionPolicy, reconciliationPolicy, risk, portfolio, execution, ports, books, host, observers } =
-      this.#options;
+    const { executionPolicy, reconciliationPolicy, risk, portfolio, execution, ports, host, observers } = this.#options;
     const { venue, asOfNs } = account;
     // An answer that a younger one has overtaken.
     const seen = this.seen[venue];
@@ -172,12 +174,7 @@ export class AccountSync {
         .map(({ plan, clientOrderId }) => ({ market: plan.market, qtyLots: plan.qtyLots, clientOrderId })),
       policy: seen.isOpen ? reconciliationPolicy : { ...reconciliationPolicy, ...OPENING_POLICY },
       book: (fill) => execution.bookFill(fill),
-      charge: (charge, held) => {
-        // What a venue charged before the desk began is in the balances that the desk began with.
-        const heldLots = isEarlier ? undefined : held;
-        books.charge(charge, heldLots);
-        host.write({ kind: "accountCharged", charge, heldLots });
-      },
+      bookCharges: () => this.charges.book(account, () => !isEarlier),
     });
     const result = account.isPublic === true ? this.#deposits.book(compared) : compared;
     if (!result.isStale && !seen.isOpen) {

@@ -1,22 +1,29 @@
 import { Listeners } from "../../core/listeners.ts";
-import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import { type Lots, type Nanos, NS_PER_SECOND, type Ticks } from "../../core/units.ts";
 import type { Orders } from "../execution/orders.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
-import type { FeeInKind, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
+import type { ChargeEntry, FeeInKind, FundingOffset, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import { HOUSE } from "../model/roster.ts";
-import type { AccountCharge } from "../model/venue-account.ts";
+import type { FundingShare } from "../model/funding.ts";
 import { reversalOf } from "../model/venue-fill.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { FinalityEvent } from "../model/venue-port.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
+import { hasBothSides } from "../portfolio/past-holdings.ts";
+import { PositionHistory } from "../portfolio/position-history.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
+
+/** An exchange may stamp a rate this much later than the payment that it belongs to. */
+const STAMP_ERROR_NS = 2 * NS_PER_SECOND;
 
 export interface BookkeepingOptions {
   readonly risk: RiskEngine;
   readonly portfolio: Portfolio;
   readonly orders: Orders;
+  /** The leader's clock. Whoever follows a journal passes each entry's time instead. */
+  readonly nowNs: () => Nanos;
 }
 
 /** An agent's position has changed, for whatever reason. */
@@ -39,12 +46,14 @@ export interface PositionChange {
  */
 export class Bookkeeping {
   readonly positionListeners = new Listeners<(change: PositionChange) => void>();
+  readonly history: PositionHistory;
   readonly #options: BookkeepingOptions;
   /** Finished orders whose fills may still be reported, oldest first. */
   readonly #done: OrderRecord[] = [];
 
   constructor(options: BookkeepingOptions) {
     this.#options = options;
+    this.history = new PositionHistory(options.portfolio);
   }
 
   /** Orders that are done and not forgotten, in the order of their ends. */
@@ -65,6 +74,7 @@ export class Bookkeeping {
       return outcome;
     }
     const { market, side, qtyLots } = fill;
+    this.history.onFill(fill, outcome.subAccount);
     risk.onFill(order ?? 0, outcome.subAccount, market, side, qtyLots);
     this.#reportFunds(fill);
     this.#tell(outcome.subAccount, fill, this.#options.orders.of(fill.clientOrderId)?.plan);
@@ -75,7 +85,9 @@ export class Bookkeeping {
   resolve(event: FinalityEvent): ProvisionalFill | undefined {
     const reverted = this.#options.portfolio.resolve(event);
     if (reverted === undefined) return undefined;
-    const { market, side, qtyLots } = reversalOf(reverted.fill);
+    const reversal = reversalOf(reverted.fill);
+    const { market, side, qtyLots } = reversal;
+    this.history.onFill(reversal, reverted.subAccount);
     this.#options.risk.onFill(0, reverted.subAccount, market, side, qtyLots);
     this.#reportFunds(reverted.fill);
     this.#tell(reverted.subAccount, reverted.fill);
@@ -87,23 +99,36 @@ export class Bookkeeping {
     const { risk, portfolio } = this.#options;
     const fill = portfolio.claim(quarantined, subAccount);
     if (fill === undefined) return false;
+    this.history.onFill(fill, subAccount);
     risk.onFill(0, subAccount, fill.market, fill.side, fill.qtyLots);
     this.#reportFunds(fill);
     this.#tell(subAccount, fill);
     return true;
   }
 
-  /** Books a venue's non-trade charge to the sub-accounts that held the position then. */
-  charge(charge: AccountCharge, heldLots: readonly Lots[] | undefined): void {
+  /** Books a venue's non-trade charge to the sub-accounts that held the position then. @returns their shares, if it is funding */
+  charge({ charge, heldLots, heldNs = charge.atNs }: ChargeEntry): readonly FundingShare[] {
     const { portfolio } = this.#options;
-    portfolio.charge(charge, heldLots);
+    const receivedUnits = portfolio.charge(charge, heldLots);
+    // Earlier releases gave both sides their shares of a payment, which must not be offset once more.
+    if (charge.kind === "funding" && hasBothSides(heldLots ?? []))
+      this.history.holdings[charge.market].offsetUntilNs = charge.atNs + STAMP_ERROR_NS;
     const { venue, listed } = portfolio.listing.markets[charge.market];
     this.#reportFundsOf(venue, listed.quoteAsset);
+    return this.#noteFunding({ market: charge.market, atNs: heldNs, party: "venue" }, receivedUnits);
   }
 
-  transfer(transfer: Transfer): void {
+  offsetFunding(offset: FundingOffset): readonly FundingShare[] {
+    const { market, atNs, receivedUnits } = offset;
+    this.#options.portfolio.offsetFunding(offset);
+    this.history.holdings[market].offsetUntilNs = atNs;
+    return this.#noteFunding({ market, atNs, party: "members" }, receivedUnits);
+  }
+
+  transfer(transfer: Transfer, atNs = this.#options.nowNs()): void {
     const { risk, portfolio } = this.#options;
     portfolio.transfer(transfer);
+    this.history.onTransfer(transfer, atNs);
     risk.desk.exposure.hold(transfer.buyer, transfer.market, transfer.qtyLots);
     if (transfer.cause === "holds") return this.#tell(transfer.buyer, transfer);
     risk.desk.exposure.hold(transfer.seller, transfer.market, 0 - transfer.qtyLots);
@@ -111,8 +136,9 @@ export class Bookkeeping {
     this.#tell(transfer.seller, transfer);
   }
 
-  takeFeeInKind(fee: FeeInKind): void {
+  takeFeeInKind(fee: FeeInKind, atNs = this.#options.nowNs()): void {
     this.#options.portfolio.takeFeeInKind(fee);
+    this.history.onFeeInKind(fee, atNs);
     this.#options.risk.desk.exposure.hold(fee.agent, fee.market, 0 - fee.lots);
     const { agent, market, lots: qtyLots, priceTicks, order: feeOf } = fee;
     for (const listener of this.positionListeners.all)
@@ -127,10 +153,12 @@ export class Bookkeeping {
   }
 
   /** Adopts a venue's position. */
-  takePosition(market: number, lots: Lots, markTicks: Ticks): void {
+  takePosition(market: number, lots: Lots, markTicks: Ticks, atNs = this.#options.nowNs()): void {
     const { risk, portfolio } = this.#options;
-    risk.desk.exposure.hold(HOUSE, market, lots - portfolio.positions[market].lots);
+    const addedLots = lots - portfolio.positions[market].lots;
+    risk.desk.exposure.hold(HOUSE, market, addedLots);
     portfolio.adjustPosition(market, lots, markTicks);
+    this.history.onPositionTaken(market, addedLots, atNs);
   }
 
   /** Adopts a venue's balance. */
@@ -171,6 +199,14 @@ export class Bookkeeping {
     for (const [venue, balances] of portfolio.balances.entries()) {
       for (const [asset] of balances) this.#reportFundsOf(venue, asset);
     }
+  }
+
+  #noteFunding(payment: Omit<FundingShare, "agent" | "receivedUnits">, byAgent: readonly bigint[]): FundingShare[] {
+    const shares = byAgent.flatMap((receivedUnits, agent) =>
+      receivedUnits === 0n ? [] : { ...payment, agent, receivedUnits },
+    );
+    for (const share of shares) this.history.onFunding(share);
+    return shares;
   }
 
   #tell(

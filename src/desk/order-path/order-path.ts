@@ -24,6 +24,7 @@ import type { Portfolio } from "../portfolio/portfolio.ts";
 import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
+import type { FundingTerms } from "./account-sync-options.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
 import { carriedStopOf } from "./carried-stops.ts";
 import { asClosing, displace, stillCloses, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
@@ -45,7 +46,7 @@ export interface OrderPathHost {
   cancelTimer(timer: TimerHandle): void;
 }
 
-export interface OrderPathOptions {
+export interface OrderPathOptions extends FundingTerms {
   /** The desk's name in client order ids. */
   readonly name: string;
   readonly risk: RiskEngine;
@@ -104,7 +105,7 @@ export class OrderPath {
       nowNs: () => options.host.nowNs,
     });
     this.exits = new ExitWatch(risk.desk, swaps, (alarm) => options.observers.onAlarm(alarm));
-    this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders });
+    this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders, nowNs: () => options.host.nowNs });
     this.inner = new InnerTrades({ ...options, execution, books: this.#books });
     this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.inner });
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.accounts.seen });
@@ -113,6 +114,10 @@ export class OrderPath {
   /** They hear of each change of a position, in a standby too. */
   get positionListeners(): Bookkeeping["positionListeners"] {
     return this.#books.positionListeners;
+  }
+
+  get history(): Bookkeeping["history"] {
+    return this.#books.history;
   }
 
   /** Whether it forgets finished orders early, because there were too many. */

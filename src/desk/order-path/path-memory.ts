@@ -64,13 +64,13 @@ export class PathMemory implements DurableStage {
         this.#followOrder(entry, atNs);
         break;
       case "positionTaken":
-        books.takePosition(entry.market, entry.lots, entry.markTicks);
+        books.takePosition(entry.market, entry.lots, entry.markTicks, atNs);
         break;
       case "positionTransferred":
-        books.transfer(entry);
+        books.transfer(entry, atNs);
         break;
       case "feeTakenInKind":
-        books.takeFeeInKind(entry);
+        books.takeFeeInKind(entry, atNs);
         break;
       case "outsideForgotten":
         portfolio.orders[entry.venue].forgetOutsideBefore(entry.beforeNs);
@@ -98,14 +98,25 @@ export class PathMemory implements DurableStage {
         books.claim(entry.quarantined, entry.subAccount);
         break;
       case "accountCharged":
-        books.charge(entry.charge, entry.heldLots);
+        books.charge(entry);
+        break;
+      case "fundingOffset":
+        books.offsetFunding(entry);
+        break;
+      case "pastHoldingsKept":
+      case "tradesKept":
+        books.history.restore(entry);
+        break;
+      case "positionKept":
+        // A checkpoint of an earlier release does not go on to say who held what before it.
+        books.history.holdings[entry.market].knownSinceNs = atNs;
+        restorePortfolio(portfolio, entry);
         break;
       case "fillFinalized":
       case "fillReverted":
         books.resolve(entry);
         break;
       case "provisionalKept":
-      case "positionKept":
       case "paymentsKept":
       case "balancesKept":
       case "knownOrderKept":
@@ -134,6 +145,7 @@ export class PathMemory implements DurableStage {
     }
     // Fills that no account has shown since then are among what the portfolio remembers.
     yield* rememberPortfolio(portfolio);
+    yield* books.history.remembered(accounts.map(({ settledNs }) => settledNs));
     for (const order of books.done) yield keptOf(order);
     for (const order of execution.orders.unfinished) yield keptOf(order);
     yield risk.state;

@@ -2,7 +2,7 @@ import { assert } from "../../core/assert.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
-import type { ExpectedOrder, FeeInKind, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
+import type { ExpectedOrder, FeeInKind, FundingOffset, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
 import type { FillOutcome, QuarantineReason } from "../model/fill-outcome.ts";
 import type { DeskListing } from "../model/listing.ts";
 import { HOUSE } from "../model/roster.ts";
@@ -133,22 +133,31 @@ export class Portfolio {
    * Books a venue's charges since its last report: funding for the sub-accounts that held the position then, in
    * proportion, and other charges for the house.
    * @param heldLots what each sub-account held; undefined where the balances already include it
+   * @returns the funding that each sub-account has received
    */
-  charge({ market, kind, units, atNs, isContinued }: AccountCharge, heldLots: readonly Lots[] | undefined): void {
+  charge(
+    { market, kind, units, atNs, isContinued }: AccountCharge,
+    heldLots: readonly Lots[] | undefined,
+  ): readonly bigint[] {
     const more = units - this.charged[market][kind];
     this.charged[market][kind] = units;
     if (isContinued) this.fundedNs[market] = atNs;
-    if (heldLots === undefined) return;
+    if (heldLots === undefined) return [];
     const { venue, listed } = this.listing.markets[market];
     if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);
     else this.balances[venue].add(listed.quoteAsset, -more);
     if (kind !== "funding") {
       this.subAccounts[HOUSE].payFee(venue, listed.quoteAsset, more);
-      return;
+      return [];
     }
-    for (const [number, share] of shareOut(-more, heldLots.map(BigInt)).entries()) {
-      this.subAccounts[number].receiveFunding(venue, listed.quoteAsset, share);
-    }
+    const receivedUnits = shareOut(-more, heldLots.map(BigInt));
+    this.#receiveFunding(market, receivedUnits);
+    return receivedUnits;
+  }
+
+  offsetFunding({ market, receivedUnits }: FundingOffset): void {
+    assert(receivedUnits.reduce((sum, units) => sum + units) === 0n, "what one side pays, the other receives");
+    this.#receiveFunding(market, receivedUnits);
   }
 
   transfer({ market, buyer, seller, qtyLots, priceTicks, fees, cause }: Transfer): void {
@@ -208,6 +217,12 @@ export class Portfolio {
     this.unconfirmed[this.listing.markets[market].venue].delete(key);
     this.#post(reversalOf(booked.fill), booked.subAccount);
     return booked;
+  }
+
+  #receiveFunding(market: number, receivedUnits: readonly bigint[]): void {
+    const { venue, listed } = this.listing.markets[market];
+    for (const [number, units] of receivedUnits.entries())
+      this.subAccounts[number].receiveFunding(venue, listed.quoteAsset, units);
   }
 
   #book(fill: VenueFill, subAccount: number): void {

@@ -1,6 +1,6 @@
 import type { Lots } from "../../core/units.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
-import type { AccountCharge, AccountCoverage, VenueAccount } from "../model/venue-account.ts";
+import type { AccountCoverage, VenueAccount } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { heldAt } from "./held-at.ts";
 import type { Mismatch, ReconciliationPolicy, Resolution, Reconciliation } from "../model/reconciliation.ts";
@@ -28,8 +28,8 @@ export interface ReconcileOptions {
   readonly policy: ReconciliationPolicy;
   /** Books a missed fill; by default in the portfolio alone. */
   readonly book?: (fill: VenueFill) => FillOutcome;
-  /** Books the venue's charges since its last report, given each sub-account's position then. */
-  readonly charge?: (charge: AccountCharge, heldLots: readonly Lots[]) => void;
+  /** Books the venue's charges since its last report; by default in the portfolio alone. */
+  readonly bookCharges?: () => void;
 }
 
 /**
@@ -42,7 +42,8 @@ export function reconcile(options: ReconcileOptions): Reconciliation {
   const { portfolio, account } = options;
   const found = missedFills(options);
   // Allocating a charge needs all earlier fills.
-  bookCharges(options);
+  if (options.bookCharges === undefined) chargePortfolio(options);
+  else options.bookCharges();
   found.push(...unseenFills(options), ...differencesOfOrders(options));
   const isStale = portfolio.unconfirmed[account.venue].size > 0;
   if (!isStale) found.push(...differencesOfPositions(options), ...differencesOfBalances(options));
@@ -73,14 +74,8 @@ function missedFills({ portfolio, account, book }: ReconcileOptions): Mismatch[]
   return missed;
 }
 
-function bookCharges({ portfolio, account, charge: book }: ReconcileOptions): void {
-  for (const charge of account.charges ?? []) {
-    const { market, kind, units } = charge;
-    if (portfolio.charged[market][kind] === units) continue;
-    const heldLots = heldAt(portfolio, charge, account.fills);
-    if (book === undefined) portfolio.charge(charge, heldLots);
-    else book(charge, heldLots);
-  }
+function chargePortfolio({ portfolio, account }: ReconcileOptions): void {
+  for (const charge of account.charges ?? []) portfolio.charge(charge, heldAt(portfolio, charge, account.fills));
 }
 
 /** Booked fills that the venue does not show: they are newer than the snapshot, or were busted. */

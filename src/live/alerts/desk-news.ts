@@ -21,6 +21,8 @@ import { PositionChanges } from "./position-changes.ts";
 import { decimalsToShow } from "../../runs/summary/grouped.ts";
 import { printable } from "../../core/printable.ts";
 import { memberStateText, summarizeMembers, weightText } from "../../runs/summary/swarm-summary.ts";
+import type { FundingShare } from "../../desk/model/funding.ts";
+import type { FundingPaid } from "../../runs/performance/trade-funding.ts";
 
 const FILE = "notified.json";
 /** A start that comes later than this is a good time to recall an alert that still holds. */
@@ -79,6 +81,17 @@ export class DeskNews implements DeskObserver {
     for (const text of this.#blocks.look(blocksOf(this.#desk, nowNs), nowNs)) this.#tell("alert", text);
     // A restarted desk has no prices yet.
     if (this.#desk.equity.isOpen) this.#tellDay();
+  }
+
+  onFunding(share: FundingShare): void {
+    this.#changes.onFunding(share);
+    this.#tellTrades();
+    for (const payment of this.#changes.takeLateFunding()) {
+      const text = lateFundingText(payment, this.#desk);
+      if (this.#options.title !== undefined) this.#options.log(printable(text));
+      this.#tell("trade", text);
+    }
+    this.#save();
   }
 
   close(): void {
@@ -183,8 +196,8 @@ export class DeskNews implements DeskObserver {
 }
 
 function changeText(change: PositionChange, { options }: Desk, holdings: readonly HoldingStatus[]): string {
-  const { first, isExit, qty, notional, entryNotional, profit, heldQty } = change;
-  const { instrument, quoteAsset } = options.listing.markets[first.market].listed;
+  const { first, isExit, qty, notional, entryNotional, profit, cost, heldQty } = change;
+  const { instrument } = options.listing.markets[first.market].listed;
   const onGrid = (value: number, grid = instrument.tick): string =>
     formatOnGrid(Math.round(value / Number(grid.text)), grid);
   const verb = first.side === "buy" ? "bought" : "sold";
@@ -193,7 +206,7 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   if (isExit) {
     const exit = first.byExchange ?? first.exit;
     const reason = exit === undefined ? (first.tag ?? "order") : (REASONS[exit] ?? exit);
-    const result = `${signed(profit)} ${options.listing.assets.assets[quoteAsset].code} (${signed((100 * profit) / entryNotional / (first.pointValue ?? 1))}%)`;
+    const result = `${signed(profit)} ${options.listing.assets.assets[options.reportingAsset].code} (${signed((100 * profit) / cost)}%)`;
     return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}`;
   }
   const {
@@ -206,6 +219,11 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   const exits = [...stopPrices.map((price) => `stop ${price}`), ...targetPrices.map((price) => `target ${price}`)];
   if (stopQty !== undefined) exits.push(`only ${stopQty} have a stop`);
   return [`ENTRY ${deal}`, held, ...exits, ...(first.tag === undefined ? [] : [`tag: ${first.tag}`])].join("; ");
+}
+
+function lateFundingText({ agent, instrument, venue, amount }: FundingPaid, { options }: Desk): string {
+  const { code } = options.listing.assets.assets[options.reportingAsset];
+  return `FUNDING ${agent} ${instrument} on ${venue}; ${signed(-amount)} ${code}, which belongs to a trade that is already closed`;
 }
 
 function signed(amount: number): string {

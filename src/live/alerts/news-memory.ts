@@ -5,10 +5,12 @@ import { readText } from "../desk/desk-folder.ts";
 const memory = z.object({
   /** The run of the market. In another one the ids of fills and the profit begin anew. */
   market: z.string(),
-  /** The latest fills that were reported. */
+  /** The latest fills and funding payments that were reported. */
   fills: z.array(z.string()).default(() => []),
-  /** By open position: the fees of its entries, per unit held. */
+  /** By open position: the fees of its entries and its funding, per unit held. */
   entryFees: z.record(z.string(), z.number()).default(() => ({})),
+  /** By open position in a foreign currency: what 1 of that was worth at its entries. */
+  entryRates: z.record(z.string(), z.number()).optional(),
   /** By chat and alert, until the alert is over. */
   alerts: z
     .record(z.string(), z.object({ detail: z.string(), epoch: z.number(), atMs: z.number() }))

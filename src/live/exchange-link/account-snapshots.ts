@@ -17,6 +17,7 @@ import type { LineParts } from "./line-parts.ts";
 import { askEach, openOrdersIn, patiently } from "./many-symbols.ts";
 import type { NamesakePolicy } from "./namesakes.ts";
 import { Namesakes } from "./namesakes.ts";
+import { OffsetRates, type RateSource } from "./offset-rates.ts";
 
 /** The least time between two snapshots, which cost much of the rate limit; doubled with each failure. */
 const PAUSE_MS = 250;
@@ -57,6 +58,7 @@ export class AccountSnapshots {
   readonly #fills: ExchangeFills;
   readonly #symbols: ActiveSymbols;
   readonly #namesakes: Namesakes;
+  readonly #rates: OffsetRates | undefined;
   #funding: FundingTotals | undefined;
   #anchor: Anchor | undefined;
   /** Trades by hand before this time are in the opening balances, even if their list came too late to show them. */
@@ -68,7 +70,8 @@ export class AccountSnapshots {
   /** Reads in a row that gave no balances. */
   #misses = 0;
 
-  constructor(parts: LineParts, fills: ExchangeFills, namesakes: NamesakePolicy) {
+  constructor(parts: LineParts, fills: ExchangeFills, namesakes: NamesakePolicy, rates?: RateSource) {
+    this.#rates = rates && new OffsetRates(parts, rates);
     this.#parts = parts;
     this.#fills = fills;
     this.#symbols = new ActiveSymbols(parts);
@@ -122,9 +125,10 @@ export class AccountSnapshots {
     ]);
     const isFirst = this.#lastHoldings === undefined;
     // The ledger is dear, and has no news while the holdings stay as they are.
-    const [listed, ledger] = await Promise.all([
+    const [listed, ledger, rates] = await Promise.all([
       this.#listFills(sinceNs, open),
       isInDoubt ? this.#readLedger(Math.max(0, sinceNs - MOVEMENTS_LAG_NS)) : undefined,
+      this.#rates?.read(),
       isInDoubt || !isDeepStrictEqual(before.holdings, this.#lastHoldings) ? funding.read() : undefined,
     ]);
     if (isFirst) this.#nameOthers(open);
@@ -156,7 +160,8 @@ export class AccountSnapshots {
       ),
       fillsSinceNs: Math.max(sinceNs, ...apart.slice(-1).map(({ venueTimeNs }) => laterNs(venueTimeNs))),
       fills,
-      charges: [...charges, ...this.#feesOf(after.holdings, asOfNs)],
+      charges: [...funding.unbooked, ...charges, ...this.#feesOf(after.holdings, asOfNs)],
+      ...(rates && { rates }),
       ...(isChain && { isPublic: true }),
       ...(movements && held && { movements }),
       ...(held ?? { positions: [], balances: undefined }),

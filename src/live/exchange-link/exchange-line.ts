@@ -23,6 +23,7 @@ import { OrderLimits } from "./order-limits.ts";
 import { PriceBands } from "./price-bands.ts";
 import { quoteSafeguardsText } from "./quote-safeguards.ts";
 import { DELISTED } from "../../connectors/delistings.ts";
+import { fundingStepMs } from "../../connectors/funding-times.ts";
 
 const RECONNECT_MS = 200;
 const RECONNECT_MS_MAX = 10_000;
@@ -116,7 +117,9 @@ export class ExchangeLine {
     // A paper account lies in the desk's folder, and a chain knows no ids.
     const hasNamesakes = spec.paper === undefined && connector.filters !== undefined;
     const namesakes = options.takesOver === true ? "accepting" : "blocking";
-    this.#snapshots = new AccountSnapshots(this.#parts, this.#fills, hasNamesakes ? namesakes : "off");
+    const { fundingRates, candles } = account;
+    const rates = fundingRates && { fundingRates, candles, stepMs: fundingStepMs(spec) };
+    this.#snapshots = new AccountSnapshots(this.#parts, this.#fills, hasNamesakes ? namesakes : "off", rates);
     if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
     this.#limits = new OrderLimits({
       ...this.#parts,

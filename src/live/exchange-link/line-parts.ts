@@ -3,6 +3,7 @@ import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { NumberedOrder } from "../../desk/order-path/account-sync.ts";
+import type { Span } from "../../desk/portfolio/past-holdings.ts";
 import { isImmediate } from "../../model/order-flags.ts";
 import type { Connector } from "../../connectors/connector.ts";
 import type { LineMessage } from "../../connectors/remote/exchange-adapter.ts";
@@ -36,6 +37,8 @@ export interface DeskBooks {
   provisionalFills(): readonly VenueFill[];
   /** The funding paid so far, and the time of the last payment; 0 if an older journal has not kept that. */
   funding(market: number): { readonly units: bigint; readonly atNs: Nanos };
+  /** See `PastHoldings.unpaidOnBothSides`. */
+  unpaidOnBothSides(market: number): Span | undefined;
   /** Whether the desk has its opening balances, and the time of the last snapshot that agreed with its books. */
   account(): { readonly isOpen: boolean; readonly settledNs: Nanos };
   /** Earlier fills are all booked, and their orders may be forgotten. */
@@ -56,6 +59,7 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
       execution.orders.unfinished.filter(({ plan }) => portfolio.listing.markets[plan.market].venue === venue),
     provisionalFills: () => portfolio.provisionalAt(venue),
     funding: (market) => ({ units: portfolio.charged[market].funding, atNs: portfolio.fundedNs[market] }),
+    unpaidOnBothSides: (market) => path.history.holdings[market].unpaidOnBothSides,
     account: () => path.accounts.seen[venue],
     fillsSinceNs: () => path.accounts.fillsSinceNs(venue),
     hasSent: (clientOrderId) => execution.orders.of(clientOrderId) !== undefined,

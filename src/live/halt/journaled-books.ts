@@ -117,7 +117,9 @@ export class JournaledBooks {
       case "feeTakenInKind":
         return portfolio.takeFeeInKind(entry);
       case "accountCharged":
-        return portfolio.charge(entry.charge, entry.heldLots);
+        return void portfolio.charge(entry.charge, entry.heldLots);
+      case "fundingOffset":
+        return portfolio.offsetFunding(entry);
       case "hedgeKept":
         return void this.#hedges.set(`${entry.agent} ${entry.lead.venue} ${entry.lead.symbol}`, entry);
       case "sessionKept":

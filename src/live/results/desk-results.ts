@@ -6,10 +6,10 @@ import { unitsText } from "../../core/units-text.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import { Side } from "../../model/side.ts";
-import { exitPrices, valueFill, watchFills } from "../../runs/events/desk-fills.ts";
+import { exitPrices, valueFill, valueFunding, watchFills } from "../../runs/events/desk-fills.ts";
 import { marketDaysOf } from "../../runs/performance/sources/local-calendars.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
-import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/session-results.ts";
+import type { EquityRow, FillRow, FundingRow, SessionSummary } from "../../runs/summary/session-results.ts";
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
 import { writeAtomically } from "../../store/write-atomically.ts";
 import type { Desk } from "../../trading/desk.ts";
@@ -25,6 +25,7 @@ import { isMaker, type MakerReading } from "../../runs/performance/maker/maker-r
 import { DeskMeter } from "../../runs/performance/sources/desk-meter.ts";
 import { savedMaker, saveMaker } from "../../runs/performance/sources/saved-maker.ts";
 import { isNoTrade } from "../../desk/model/entries/ensemble-entry.ts";
+import type { FundingShare } from "../../desk/model/funding.ts";
 
 /** The present quote says nothing about the spread and slippage of a fill that is older than this. */
 const LATE_NS = 5 * NS_PER_SECOND;
@@ -56,6 +57,7 @@ export class DeskResults implements DeskObserver {
   readonly #summaryPath: string;
   readonly #fills: RowFile<FillRow>;
   readonly #transfers: RowFile<FillRow>;
+  readonly #funding: RowFile<FundingRow>;
   readonly #equity: RowFile<EquityRow>;
   readonly #plots: RowFile<PlotPoint>;
   readonly #charts: RowFile<ChartRow>;
@@ -80,6 +82,7 @@ export class DeskResults implements DeskObserver {
     this.#summaryPath = join(folder, RESULT_FILES.summary);
     this.#fills = new RowFile(join(folder, RESULT_FILES.fills));
     this.#transfers = new RowFile(join(folder, RESULT_FILES.transfers));
+    this.#funding = new RowFile(join(folder, RESULT_FILES.funding));
     this.#plots = new RowFile(join(folder, RESULT_FILES.plots));
     this.#charts = new RowFile(join(folder, RESULT_FILES.charts));
     this.#equity = new RowFile(join(folder, RESULT_FILES.equity));
@@ -110,6 +113,18 @@ export class DeskResults implements DeskObserver {
   /** Values a new desk before its first fill, so that the curve starts at the opening balance. */
   onReconciled(): void {
     if (this.#earlier === undefined && this.#fillCounts.size === 0) this.onValued();
+  }
+
+  onFunding(share: FundingShare): void {
+    const { roster, listing } = this.#desk.options;
+    const { agent, venue, instrument: symbol, amount: valued } = valueFunding(this.#desk, share);
+    const { decimals } = listing.assets.assets[listing.markets[share.market].listed.quoteAsset];
+    const strategy = roster.strategies[roster.strategyOf[share.agent]] ?? null;
+    const paid = unitsText(-share.receivedUnits, decimals);
+    const { atNs: timeNs, party } = share;
+    this.#funding.add({ timeNs, epoch: this.#options.epoch, agent, strategy, venue, symbol, party, paid, valued });
+    this.#summaryDueNs = -Infinity;
+    if (this.#trouble === undefined && this.#options.isLeader()) this.#flush();
   }
 
   onDecided(): void {
@@ -163,6 +178,7 @@ export class DeskResults implements DeskObserver {
     if (existsSync(join(this.#options.folder, RESULT_FILES.plots))) this.#plots.recover();
     if (existsSync(join(this.#options.folder, RESULT_FILES.charts))) this.#charts.recover();
     if (existsSync(join(this.#options.folder, RESULT_FILES.transfers))) this.#transfers.recover();
+    if (existsSync(join(this.#options.folder, RESULT_FILES.funding))) this.#funding.recover();
     for (const line of this.#fills.recover()) {
       const row = JSON.parse(line) as FillRow;
       this.#earlierFills.add(keyOf(row));
@@ -258,6 +274,7 @@ export class DeskResults implements DeskObserver {
     try {
       this.#fills.flush();
       this.#transfers.flush();
+      this.#funding.flush();
       this.#equity.flush();
       this.#plots.flush();
       this.#charts.flush();

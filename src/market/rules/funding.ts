@@ -36,7 +36,7 @@ export class Funding implements VenueRule {
     const { everyNs } = this.options;
     this.nextWakeNs = (Math.floor(nowNs / everyNs) + 1) * everyNs;
     const { site } = this;
-    const rateMillionths = this.rateAt(nowNs);
+    const rateMillionths = rateMillionthsAt(this.options, nowNs);
     const receivers: { readonly owner: number; readonly units: bigint }[] = [];
     let paid = 0n;
     let wanted = 0n;
@@ -62,9 +62,8 @@ export class Funding implements VenueRule {
     const value = BigInt(book.position(owner)) * BigInt(book.lastPriceTicks) * BigInt(listed.tickLotUnits);
     return (value * BigInt(rateMillionths)) / MILLIONTHS;
   }
+}
 
-  private rateAt(nowNs: Nanos): number {
-    const { rateMillionths, changes } = this.options;
-    return changes.findLast(({ fromNs }) => fromNs <= nowNs)?.rateMillionths ?? rateMillionths;
-  }
+export function rateMillionthsAt({ rateMillionths, changes }: FundingOptions, timeNs: Nanos): number {
+  return changes.findLast(({ fromNs }) => fromNs <= timeNs)?.rateMillionths ?? rateMillionths;
 }

@@ -7,6 +7,9 @@ import type { Desk } from "../../trading/desk.ts";
 import { executionCosts } from "../performance/execution-costs.ts";
 import { exitByExchange, exitReasonOf } from "../../trading/agents/fill-details.ts";
 import type { TrackFill } from "../performance/track-record.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { FundingShare } from "../../desk/model/funding.ts";
+import type { FundingPaid } from "../performance/trade-funding.ts";
 
 /** A fill in ordinary units of the desk's reporting asset, at the exchange rates of the moment. */
 export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "slippage", number>> &
@@ -51,13 +54,19 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
   const [price, bid, ask] = [fill.priceTicks, references[market].bidTicks, references[market].askTicks].map((ticks) =>
     reportedPrice(desk, { market, ticks }),
   );
-  const qty = fill.qtyLots * Number(listing.markets[market].listed.instrument.lot.text);
-  const { multiplier } = listing.markets[market].listed.instrument;
+  const { baseAsset, lotUnits, instrument } = listing.markets[market].listed;
+  const qty = fill.qtyLots * Number(instrument.lot.text);
+  const { multiplier } = instrument;
   const costs = executionCosts(
     { side: SIDE_NAMES[fill.side], price, qty: qty * (multiplier ?? 1) },
     { bid, ask, isMaker: fill.liquidity === "maker" },
   );
-  const fee = sumOfFees(fill, ({ feeAsset, feeUnits }) => reported(desk, { asset: feeAsset, units: feeUnits }));
+  // Coins that go as a fee leave the position at the fill's price, whatever the quotes are by now.
+  const fee = sumOfFees(fill, ({ feeAsset, feeUnits }) =>
+    feeAsset === baseAsset
+      ? (feeUnits / lotUnits) * Number(instrument.lot.text) * price
+      : reported(desk, { asset: feeAsset, units: feeUnits }),
+  );
   const plan = desk.path.execution.orders.of(fill.clientOrderId)?.plan;
   const tag = plan?.label?.tag;
   const exit = plan === undefined ? exitByExchange(fill) : exitReasonOf(fill, plan);
@@ -69,6 +78,20 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
     ...(multiplier !== undefined && { pointValue: multiplier }),
     ...(tag !== undefined && { tag }),
     ...(exit && { exit }),
+  };
+}
+
+/** In the desk's reporting asset, at the exchange rate of the moment. The time is by the desk's clock. */
+export function valueFunding(desk: Desk, { agent, market, atNs, receivedUnits }: FundingShare): FundingPaid {
+  const { listing, roster } = desk.options;
+  const { venue, listed } = listing.markets[market];
+  return {
+    agent: roster.agents[agent],
+    book: roster.strategies[roster.strategyOf[agent]] ?? roster.agents[agent],
+    instrument: listed.instrument.symbol,
+    venue: listing.venues[venue],
+    timeMs: atNs / NS_PER_MILLISECOND,
+    amount: reported(desk, { asset: listed.quoteAsset, units: -Number(receivedUnits) }),
   };
 }
 

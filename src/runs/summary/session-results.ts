@@ -10,6 +10,7 @@ export const RESULT_FILES = {
   equity: "equity.ndjson",
   fills: "fills.ndjson",
   transfers: "transfers.ndjson",
+  funding: "funding.ndjson",
   plots: "plots.ndjson",
   charts: "charts.ndjson",
   maker: "maker.json",
@@ -75,6 +76,16 @@ export interface FillRow {
   readonly valued?: ValuedFill;
   /** Only in a transfer, which changes a position without a trade: `fee`, `dust` or `outside`. */
   readonly cause?: string;
+}
+
+/** One agent's part in a payment of funding. After a crash the same one may be written again. */
+export interface FundingRow extends Pick<FillRow, "timeNs" | "epoch" | "agent" | "strategy" | "venue" | "symbol"> {
+  /** The other side: the venue, or the members that held the opposite position. */
+  readonly party: "venue" | "members";
+  /** In the quote asset; negative if it was received. */
+  readonly paid: string;
+  /** The same in the reporting asset. */
+  readonly valued: number;
 }
 
 /** The latest alerts and executions that a summary keeps. */

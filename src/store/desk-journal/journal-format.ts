@@ -2,7 +2,7 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 13;
+export const JOURNAL_FORMAT_MAX = 14;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -34,6 +34,10 @@ const OF_FORMAT_11 = /^\{"kind":(?:"hedgeKept"|"paymentsKept".*"receivedAt":|"ca
 const OF_FORMAT_12 = /^\{"kind":(?:"holdsKept"|"positionTransferred","cause":"holds")/m;
 /** Texts of the user's own data. */
 const OF_FORMAT_13 = /^\{"kind":"ownTextsKept"/m;
+/** Funding between members. An older reader would leave it out of their equities. */
+const OF_FORMAT_14 = /^\{"kind":"fundingOffset"/m;
+/** A reader that skips these loses no order, position or money, so they do not stand in the way of a rollback. */
+const SKIPPABLE: ReadonlySet<string> = new Set(["signalPooled", "signalsKept", "pastHoldingsKept", "tradesKept"]);
 
 /** Prepared once, since each order of a strategy waits for one. */
 const FORMAT_QUERIES = new WeakMap<DatabaseSync, StatementSync>();
@@ -56,6 +60,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_14.test(body)) return 14;
   if (OF_FORMAT_13.test(body)) return 13;
   if (OF_FORMAT_12.test(body)) return 12;
   if (OF_FORMAT_11.test(body)) return 11;
@@ -67,8 +72,7 @@ function formatFor(body: string): number {
   const kind = KIND.exec(body)?.[1];
   if (kind === "sessionKept") return 5;
   if (isRestatement(body)) return 4;
-  // A reader that skips signals loses no order or position, so they do not stand in the way of a rollback.
-  if (kind === "signalPooled" || kind === "signalsKept") return JOURNAL_FORMAT;
+  if (kind !== undefined && SKIPPABLE.has(kind)) return JOURNAL_FORMAT;
   const isKnownKind = kind === undefined || KINDS_OF_FORMAT_3.has(kind);
   return isKnownKind && !LATER_FIELD.test(body) ? JOURNAL_FORMAT : 4;
 }

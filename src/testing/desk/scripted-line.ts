@@ -82,6 +82,7 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
       working: () => [],
       provisionalFills: () => [],
       funding: () => ({ units: 0n, atNs: 0 }),
+      unpaidOnBothSides: () => undefined,
       account: () => ({ isOpen: false, settledNs: -Infinity }),
       fillsSinceNs: () => 0,
       hasSent: () => false,

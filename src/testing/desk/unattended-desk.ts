@@ -26,6 +26,7 @@ import type { Act } from "./scripted-agent.ts";
 import { SimulatedJournal } from "./simulated-journal.ts";
 import { laterNs } from "../../core/instants.ts";
 import { listedScenario } from "../../live/exchange-link/listed-scenario.ts";
+import { ModelFunding } from "./model-funding.ts";
 
 export const AGENT_FILE = "a.ts";
 const STEP_NS = 20 * NS_PER_MILLISECOND;
@@ -77,7 +78,11 @@ export class UnattendedDesk {
   onStart: ((epoch: number) => void) | undefined;
   /** Called before its agents start. */
   onPrepared: ((desk: Desk) => void) | undefined;
+  /** Called each time that the clock has moved, after the exchange has done what was due. */
+  onStep: ((nowNs: Nanos) => void) | undefined;
   readonly scenario: Scenario;
+  /** By market. */
+  readonly #funding = new Map<number, ModelFunding>();
   readonly #journal: NonNullable<UnattendedOptions["journal"]>;
   readonly #options: UnattendedOptions;
   readonly #markets: readonly DeskMarket[];
@@ -126,6 +131,13 @@ export class UnattendedDesk {
     return this.desk.path.portfolio.subAccounts[agent].positions[0].lots;
   }
 
+  /** From the first call on, the market's venue tells its rates. */
+  fundingOf(market = 0): ModelFunding {
+    const funding = this.#funding.get(market) ?? new ModelFunding(this.accounts[market], this.#markets[market].listed);
+    this.#funding.set(market, funding);
+    return funding;
+  }
+
   start(): this {
     this.#running = new StandaloneDesk(this.scenario, {
       desk: this.#prepare(),
@@ -167,6 +179,7 @@ export class UnattendedDesk {
       const due = this.#due.filter(({ atNs }) => atNs <= this.nowNs);
       this.#due = this.#due.filter(({ atNs }) => atNs > this.nowNs);
       for (const { run } of due) run();
+      this.onStep?.(this.nowNs);
       if (this.nowNs % (25 * STEP_NS) === 0)
         for (const { bidTicks, rules } of this.accounts) this.move(bidTicks, rules.market);
       if (!this.faults.isDiskFull && this.#journal.durable < this.#journal.entries.length)
@@ -319,12 +332,15 @@ export class UnattendedDesk {
       open.map((order) => ({ ...order, market, priceTicks: order.limitTicks })),
     );
     const fills = accounts.flatMap((account) => account.fills);
+    const funded = accounts.flatMap(({ rules }) => this.#funding.get(rules.market) ?? []);
+    for (const funding of funded) funding.list(this.nowNs);
     const coins = accounts.map(({ baseUnits, rules: { market } }) => ({
       asset: this.#markets[market].listed.baseAsset,
       units: BigInt(baseUnits),
     }));
     const cashUnits = accounts.reduce((sum, { quoteUnits }) => sum + BigInt(quoteUnits), 0n);
     const charges = this.charges.filter(({ market }) => this.#markets[market].venue === venue);
+    charges.push(...funded.flatMap((funding) => funding.charges));
     const listedNs = this.nowNs - this.faults.listLagMs * NS_PER_MILLISECOND;
     return {
       venue,
@@ -337,6 +353,7 @@ export class UnattendedDesk {
       ),
       movements: [...this.movements],
       ...(charges.length > 0 && { charges }),
+      ...(funded.length > 0 && { rates: funded.flatMap(({ rates }) => rates) }),
       balances: [...coins, { asset: this.#markets[0].listed.quoteAsset, units: cashUnits }],
     };
   }

@@ -3,7 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import type { BarFeed } from "../../agents/strategy/bar-feed.ts";
 import type { PlainHolding } from "../../agents/strategy/plain-holding.ts";
 import type { Copies } from "../../agents/strategy/strategy-port.ts";
-import { TradeLog } from "../../agents/strategy/trade-log.ts";
+import { type ResultsOf, TradeLog } from "../../agents/strategy/trade-log.ts";
 import { byName, namesOf } from "../../agents/find-markets.ts";
 import { assert } from "../../core/assert.ts";
 import type { ClosedTrade } from "../../desk/model/entries/saved-strategy.ts";
@@ -98,7 +98,7 @@ export class DeskCopies {
 
   /** From the journal, because that copy may be starting, or have failed. */
   #closedTrades(agent: number, market: Market, count: number | undefined): ClosedTrade[] {
-    const log = new TradeLog();
+    const log = new TradeLog(tradeResultsOf(this.#desk, agent));
     log.restore(this.#memory.of(this.#desk.options.roster.agents[agent])?.trades, [market]);
     return log.last(market, count);
   }
@@ -108,4 +108,10 @@ export class DeskCopies {
     assert(member !== undefined, "all agents of the roster are hosted before the first one starts");
     return member;
   }
+}
+
+/** An agent's closed trades by the books that it trades in. Undefined under the rules of earlier releases. */
+export function tradeResultsOf({ options, strategies }: DeskAgentsDependencies, agent: number): ResultsOf | undefined {
+  if (options.rules?.["net-trades"] === false) return undefined;
+  return (market) => strategies.pathOf(agent).history.resultsOf(agent, options.markets.indexOf(market)).closed;
 }

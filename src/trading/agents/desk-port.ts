@@ -26,7 +26,7 @@ import { Side, type SideName } from "../../model/side.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
-import type { DeskCopies } from "./desk-copies.ts";
+import { type DeskCopies, tradeResultsOf } from "./desk-copies.ts";
 import type { DeskBars } from "./desk-bars.ts";
 import { ownBudgetOf } from "../../desk/risk/budget.ts";
 import { cashFlowOf, lackingCashFor, startingCashFor, shortfallTexts } from "./own-cash.ts";
@@ -84,6 +84,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly hedges: HedgePort;
   readonly books: BookPort;
   readonly openAdvice: StrategyPort["openAdvice"];
+  readonly tradeResults: StrategyPort["tradeResults"];
   /** Of a strategy's orders that the desk has taken and not reported as ended. */
   readonly ids = new Set<number>();
   /** Whether the strategy has yet to take up its saved orders. It places those again that the desk no longer has by then. */
@@ -108,6 +109,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.hedges = parts.hedges;
     this.books = parts.books;
     this.openAdvice = parts.openAdvice;
+    this.tradeResults = tradeResultsOf(parts.desk, agent);
     this.ownLeverage = made.leverage ?? 1;
     const hasMargins = parts.desk.options.listing.markets.some(({ terms }) => terms?.initial !== undefined);
     this.leverage = hasMargins ? Infinity : this.ownLeverage;
@@ -151,6 +153,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const asset = listing.assets.indexOf(instrument.quote);
     const units = valuation.unitsOf(asset, powerOfTen(listing.assets.assets[asset].decimals));
     return units === Infinity ? NaN : units / powerOfTen(account.currency.decimals);
+  }
+
+  resultRate(market: Market): number | undefined {
+    const isForeign = this.tradeResults !== undefined && market.instrument.quote !== this.#parts.account.currency.code;
+    return isForeign ? this.rate(market) || undefined : undefined;
   }
 
   holding(market: Market): ReturnType<StrategyPort["holding"]> {

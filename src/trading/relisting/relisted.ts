@@ -56,6 +56,8 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "exitSpent":
     case "positionPlanned":
     case "marketIngested":
+    case "pastHoldingsKept":
+    case "tradesKept":
       return change.within(entry.market, entry);
     case "orderKept":
       return change.within(entry.plan.market, entry);
@@ -159,6 +161,7 @@ function notInCheckpoints(
     | `replace${"Wanted" | "Ended"}`
     | "balanceTaken"
     | "feeTakenInKind"
+    | "fundingOffset"
     | "outsideForgotten"
     | "cancelWanted"
     | "killReleased"

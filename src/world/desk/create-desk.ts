@@ -30,6 +30,7 @@ import { exchangesOf, isSpotExchange, liveBooksOf, swapTermsOf, whyNoBookAt } fr
 import { originMsOf } from "../scenario/origin-of.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Rules } from "../../core/rules.ts";
+import { fundingScheduleOf } from "../rule-options.ts";
 import { termsOf } from "../instrument-terms.ts";
 import type { DeskOptions } from "../../trading/desk-options.ts";
 import { limitsOfWeightless, swarmPolicyOf } from "./swarm-policy.ts";
@@ -97,6 +98,8 @@ export function createDesk(
   const budget = budgetOf(spec, scenario);
   const swarm = swarmPolicyOf(spec, { roster, budget, decimals });
   const shares = venueSharesOf(scenario, spec);
+  const paysBySchedule =
+    scenario.venues.every(({ exchange }) => exchange === undefined) && rules?.["funding-holders"] !== false;
   const desk: Desk = new Desk({
     name: spec.name,
     listing,
@@ -107,6 +110,9 @@ export function createDesk(
     intervalNsMin,
     notices,
     rules,
+    fundingSchedules: paysBySchedule
+      ? listing.markets.map(({ venue, listed }) => fundingScheduleOf(scenario, { venue, instrument: listed.index }))
+      : undefined,
     isPaper,
     ownData: spec.extraData && ownData,
     computeDelayNs: spec.computeDelay,

@@ -23,6 +23,8 @@ export interface Case {
   readonly linksOrders?: boolean;
   /** The desk hears of a move up to half a second late, and so after the fills that it has caused. */
   readonly lagsQuotes?: boolean;
+  /** Whether the desks write results, and each trade's profit is compared in the end. */
+  readonly comparesProfits?: boolean;
   /** Another desk shares the spot account, with the same coins or only the first one. */
   readonly secondDesk?: "allCoins" | "oneCoin" | undefined;
   readonly steps: readonly Step[];

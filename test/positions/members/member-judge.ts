@@ -71,6 +71,7 @@ export class MemberJudge {
     demand(textOf(stops) === textOf(due), "the nearest stops rest for the net position", { due, ...facts });
     demand(!this.hasBothSides || stops.length === resting.length, "only stops rest for opposite members", facts);
     for (const member of MEMBERS) this.#checkStatus(member, stage, due);
+    stage.ledger?.check(MEMBERS.map((_, place) => place + 1));
   }
 
   #checkStatus(member: Member, stage: MemberStage, due: readonly AtExchange[]): void {

@@ -15,6 +15,7 @@ import { BAR_MS, DATE, SimulatedDesk, TICK_MS } from "../simulated-desk.ts";
 import { TroubledAccount } from "../troubled-account.ts";
 import type { Member, MemberCall, MemberCase, MemberStep, MemberTrouble } from "./member-steps.ts";
 import { MEMBERS } from "./member-steps.ts";
+import { FundingLedger } from "../funding-ledger.ts";
 
 export const FIRST_PRICE = FIRST_PRICES[SYMBOL] + 0.5;
 
@@ -49,6 +50,8 @@ class TrimmingAccount extends TroubledAccount {
 /** A live desk with three puppets, at a model of an exchange in simulated time. */
 export class MemberStage {
   readonly desk: SimulatedDesk;
+  /** Set if funding is paid. */
+  readonly ledger: FundingLedger | undefined;
   /** The account's position after each price of the last time away, and before the first. */
   lotsWhileAway: number[] = [];
   /** The fills of that time. */
@@ -57,18 +60,20 @@ export class MemberStage {
   readonly #views = new Map<Member, StrategyView>();
   readonly #lagsQuotes: boolean;
 
-  constructor({ cancelsExcess = false, lagsQuotes = false }: Omit<MemberCase, "steps"> = {}) {
+  constructor({ cancelsExcess = false, lagsQuotes = false, fundingSeed }: Omit<MemberCase, "steps"> = {}) {
     const Account = cancelsExcess ? TrimmingAccount : TroubledAccount;
     this.#lagsQuotes = lagsQuotes;
     this.desk = new SimulatedDesk({
       name: "book",
       symbols: [SYMBOL],
       kind: "contract",
+      keepsResults: fundingSeed !== undefined,
       scenario: membersScenario(),
       strategy: (setup) => this.#puppetOf(memberOf(setup.name))(setup),
       openAccount: (...parts) => new Account(...parts),
       pass: (ms) => this.pass(ms),
     });
+    this.ledger = fundingSeed === undefined ? undefined : new FundingLedger(this.desk, { seed: fundingSeed });
     this.desk.move(ticksOf(FIRST_PRICE)).start();
     this.pass(2 * BAR_MS);
   }

@@ -30,5 +30,7 @@ export interface MemberCase {
   /** Whether the exchange cancels the oldest stops as soon as they add up to more than a smaller position. */
   readonly cancelsExcess?: boolean;
   readonly lagsQuotes?: boolean;
+  /** Draws the funding. Without it none is paid. */
+  readonly fundingSeed?: number;
   readonly steps: readonly MemberStep[];
 }

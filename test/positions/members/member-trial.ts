@@ -8,6 +8,7 @@ import { MemberStage } from "./member-stage.ts";
 import type { MemberCase, MemberStep } from "./member-steps.ts";
 import { MEMBERS } from "./member-steps.ts";
 import { RandomMembers } from "./random-members.ts";
+import { checkNetProfits } from "../net-profits.ts";
 
 const STEPS = 16;
 /** How long things may take to settle once a trouble is over. Without one, two bars must do. */
@@ -20,12 +21,16 @@ const USUAL_ALERTS: ReadonlySet<string> = new Set(["stopWaits", "lotsWithoutStop
 export interface MemberOutcome extends Failure<MemberCase> {
   readonly judge: MemberJudge;
   readonly stage: MemberStage;
+  /** How many closed trades have paid or received funding. */
+  readonly fundedTrades: number;
 }
 
 export function tryMemberSeed(seed: number): Promise<MemberOutcome> {
   const random = new RandomMembers(seed);
-  return tryMembers({ cancelsExcess: seed % 2 === 0, lagsQuotes: seed % 3 === 0 }, STEPS, (_, judge) =>
-    random.next(judge),
+  return tryMembers(
+    { cancelsExcess: seed % 2 === 0, lagsQuotes: seed % 3 === 0, fundingSeed: seed },
+    STEPS,
+    (_, judge) => random.next(judge),
   );
 }
 
@@ -42,18 +47,20 @@ async function tryMembers(
   const stage = new MemberStage(exchange);
   const judge = new MemberJudge();
   const steps: MemberStep[] = [];
-  const violation = await violationOf(() => {
+  let fundedTrades = 0;
+  const violation = await violationOf(async () => {
     for (let index = 0; index < count; index++) {
       const step = stepAt(index, judge);
       steps.push("calls" in step ? { ...step, calls: step.calls.filter((call) => judge.allows(call)) } : step);
       play(steps[index], stage, judge);
       checkAlerts(steps, stage);
     }
-    stage.pass(AFTERMATH_MS);
+    stage.pass(Math.max(AFTERMATH_MS, 1_000 * (stage.ledger?.stop() ?? 0)));
     judge.check(stage);
+    if (stage.ledger !== undefined) fundedTrades = await checkNetProfits(stage.desk);
   });
   stage.desk.close();
-  return { played: { ...exchange, steps }, violation, said: [stage.desk.said], judge, stage };
+  return { played: { ...exchange, steps }, violation, said: [stage.desk.said], judge, stage, fundedTrades };
 }
 
 /** Plays a step, and waits until no rule is broken. @throws {Violation} */

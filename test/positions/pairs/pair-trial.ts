@@ -5,6 +5,7 @@ import { LOTS, NOTIONAL_MIN, PERP, PairRig, SPOT } from "../../hedges/pair-rig.t
 import { demand } from "../judge/evidence.ts";
 import { type Failure, violationOf } from "../trial.ts";
 import { NAMES, type PairAct, type PairCall, type PairCase } from "./random-pairs.ts";
+import { FundingLedger } from "../funding-ledger.ts";
 
 /** Longer than a start and the longest `within`. */
 const ALERT_SECONDS = 25;
@@ -37,8 +38,9 @@ class PairTrial {
   readonly rig: PairRig;
   hedgedSteps = 0;
   readonly #lead: number;
+  readonly #ledger: FundingLedger | undefined;
 
-  constructor({ lead, cash, limits }: PairCase, agent: AgentFactory | undefined) {
+  constructor({ lead, cash, limits, fundingSeed }: PairCase, agent: AgentFactory | undefined) {
     this.#lead = lead;
     this.rig = new PairRig({
       cash,
@@ -46,6 +48,10 @@ class PairTrial {
       ...(agent && { agent }),
       onStart: (self) => self.hedge(NAMES[lead], { in: NAMES[1 - lead], within: "5s" }),
     });
+    this.#ledger =
+      fundingSeed === undefined
+        ? undefined
+        : new FundingLedger(this.rig, { seed: fundingSeed, market: PERP, soleAgent: 1 });
   }
 
   step(acts: readonly PairAct[]): void {
@@ -74,6 +80,9 @@ class PairTrial {
     rig.kill("flatten");
     const isFlat = (): boolean => rig.holds[PERP] === 0 && rig.holds[SPOT] - this.#dustQty < this.#leastQty;
     this.#within(SETTLE_SECONDS, isFlat, "a flatten closes both legs");
+    rig.run(this.#ledger?.stop() ?? 0);
+    // Dust has gone to the house at an earlier price, and prices move by less than a tenth.
+    this.#ledger?.check([1], (0.1 * this.#dustQty * rig.accounts[SPOT].bidTicks) / 100);
   }
 
   #within(seconds: number, isMet: () => boolean, rule: string): void {

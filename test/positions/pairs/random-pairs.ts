@@ -23,6 +23,8 @@ export interface PairCase {
   readonly lead: number;
   readonly cash: readonly [number, number];
   readonly limits: Readonly<Record<string, number>>;
+  /** Draws the perpetual's funding. Without it none is paid. */
+  readonly fundingSeed?: number | undefined;
   /** The troubles of a step last until it has been judged once. */
   readonly steps: readonly { readonly acts: readonly PairAct[] }[];
 }
@@ -32,6 +34,7 @@ export function pairCaseOf(seed: number): PairCase {
   const { dice, lead } = random;
   return {
     lead,
+    fundingSeed: seed,
     cash: dice.pick<PairCase["cash"]>([
       [10_000, 10_000],
       [10_000, 1_500],

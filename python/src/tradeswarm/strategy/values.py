@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from typing import Literal, NamedTuple, TypedDict
+from typing import Any, Literal, NamedTuple, TypedDict
 
 Side = Literal["buy", "sell"]
 OrderType = Literal["limit", "market", "stop", "stopLimit"]
@@ -133,15 +133,39 @@ class Holding(_HoldingTuple):
     gain: float = 0.0
 
 
-class Trade(NamedTuple):
-    """A position from its first entry until it was closed. `profit` is after fees."""
-
+class _TradeFields(NamedTuple):
     side: Literal["long", "short"]
     entry_ms: int
     exit_ms: int
     profit: float
     exit_reason: str
     tag: str | None
+
+
+class Trade(_TradeFields):
+    """A position from its first entry until it was closed. `profit` is the change of the price less fees.
+
+    `net`, `funding` and `dividends` are read by name. They are not among the six values that it unpacks to.
+    """
+
+    net: float = float("nan")
+    """What it has made in all, in the account's currency: its profit in `trades.csv`."""
+    funding: float = float("nan")
+    """The funding and interest that it has paid; negative if received."""
+    dividends: float = float("nan")
+    """The dividends that it has received; negative if a short position has paid them."""
+
+    def __repr__(self) -> str:
+        return f"{super().__repr__()[:-1]}, net={self.net!r}, funding={self.funding!r}, dividends={self.dividends!r})"
+
+
+def trade_of(row: Sequence[Any]) -> Trade:
+    """From the engine's row, which has the last three values only under today's rules."""
+    count = len(Trade._fields)
+    trade = Trade._make(row[:count])
+    if len(row) > count:
+        trade.net, trade.funding, trade.dividends = row[count:]
+    return trade
 
 
 class Order(NamedTuple):

@@ -35,13 +35,15 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     trades: (agent, symbol, { count }: { count?: number }) =>
       agent
         .trades(symbol, count)
-        .map(({ side, entryMs, exitMs, profit, exitReason, tag = null }) => [
+        .map(({ side, entryMs, exitMs, profit, exitReason, tag = null, net, funding, dividends }) => [
           side,
           entryMs,
           exitMs,
           profit,
           exitReason,
           tag,
+          // Under the rules of earlier releases a trade has none of them.
+          ...[net, funding, dividends].filter(Number.isFinite),
         ]),
     late: (agent) => agent.late,
     symbols: (agent) => agent.symbols,

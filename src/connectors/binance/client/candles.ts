@@ -31,7 +31,9 @@ const FUNDING_ROWS = 1_000;
 
 const amount = amountField.transform(Number);
 const rows = z.array(z.tuple([z.number(), amount, amount, amount, amount, amount], z.unknown()));
-const fundingRows = z.array(z.object({ fundingTime: z.number(), fundingRate: z.coerce.number() }));
+const fundingRows = z.array(
+  z.object({ fundingTime: z.number(), fundingRate: z.coerce.number(), markPrice: z.coerce.number().catch(0) }),
+);
 
 /** See `Exchange.candles`. It waits for room in the rate limit. */
 export async function readCandles(
@@ -75,7 +77,9 @@ export async function readFundingRates(
     const page = await patiently(() =>
       rest.send({ path: "fundingRate", query, weight: 1, kind: "history", security: "none" }, fundingRows),
     );
-    for (const { fundingTime, fundingRate } of page) paid.push({ timeMs: fundingTime, rate: fundingRate });
+    // Old rows have an empty price.
+    for (const { fundingTime, fundingRate, markPrice } of page)
+      paid.push({ timeMs: fundingTime, rate: fundingRate, ...(markPrice > 0 && { markPrice }) });
     const lastMs = page.at(-1)?.fundingTime ?? -Infinity;
     if (page.length < FUNDING_ROWS || lastMs < startTime) break;
     startTime = lastMs + 1;

@@ -21,15 +21,10 @@ export type PortfolioEntry =
   /** A fill that fits no order, and an operator's decision on it. */
   | { readonly kind: "fillQuarantined"; readonly fill: VenueFill }
   | { readonly kind: "fillClaimed"; readonly quarantined: number; readonly subAccount: number }
-  /**
-   * A venue's cumulative non-trade charges, and each sub-account's position then; undefined if the balances already
-   * include them, as with charges from before the desk began.
-   */
-  | {
-      readonly kind: "accountCharged";
-      readonly charge: AccountCharge;
-      readonly heldLots: readonly Lots[] | undefined;
-    }
+  | ChargeEntry
+  | FundingOffset
+  | PastHoldingsEntry
+  | TradesEntry
   /** A sub-account's position; the total if none is named. */
   | {
       readonly kind: "positionKept";
@@ -63,6 +58,61 @@ export type PortfolioEntry =
   | ({ readonly kind: "provisionalKept" } & ProvisionalFill)
   /** A fill that was booked and that no account of the venue's has shown yet. */
   | { readonly kind: "fillUnconfirmed"; readonly fill: VenueFill };
+
+/** A venue's cumulative non-trade charges. */
+export interface ChargeEntry {
+  readonly kind: "accountCharged";
+  readonly charge: AccountCharge;
+  /**
+   * By sub-account: the positions that share what is new in it. Undefined if the balances already include it, as with
+   * charges from before the desk began.
+   */
+  readonly heldLots: readonly Lots[] | undefined;
+  /** When they were held, if not at the charge's own time. */
+  readonly heldNs?: Nanos;
+}
+
+/** Sub-accounts on opposite sides of a contract pay each other funding. The desk's account does not change. */
+export interface FundingOffset {
+  readonly kind: "fundingOffset";
+  readonly market: number;
+  readonly atNs: Nanos;
+  /** By sub-account, in the quote asset. They add up to 0. */
+  readonly receivedUnits: readonly bigint[];
+}
+
+/** The state of a market's `PastHoldings`. The three lists have one item for each change of a position. */
+export interface PastHoldingsEntry {
+  readonly kind: "pastHoldingsKept";
+  readonly market: number;
+  readonly knownSinceNs: Nanos;
+  readonly offsetUntilNs: Nanos;
+  readonly timesNs: readonly Nanos[];
+  readonly agents: readonly number[];
+  readonly changeLots: readonly Lots[];
+}
+
+/** An agent's latest trades in a market, oldest first. */
+export interface TradesEntry {
+  readonly kind: "tradesKept";
+  readonly agent: number;
+  readonly market: number;
+  readonly trades: readonly BookedTrade[];
+}
+
+/** A position from flat to flat. Money is in whole units of the quote asset. */
+export interface BookedTrade {
+  readonly openedNs: Nanos;
+  /** What its sales have brought, less its purchases and fees. Left out if an earlier release has opened it. */
+  gain?: number;
+  /** What the lots that are still held have cost, with their fees and funding; negative for a short position. */
+  heldCost: number;
+  /** Positive if it was paid. */
+  funding: number;
+  /** Both are left out while it is open. */
+  closedNs?: Nanos;
+  closedBy?: string;
+}
 
 /** Fees that were charged in the base asset leave the position, and count in the quote asset at this price. */
 export interface FeeInKind {

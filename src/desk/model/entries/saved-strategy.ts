@@ -1,4 +1,5 @@
 import type { ExitReason } from "../order-label.ts";
+import type { TradeResult } from "../trade-result.ts";
 
 /** Terms by the names that a strategy uses: `price`, `qty`, `stopPrice`. No ticks or lots, so the grid may change. */
 export type PlainTerms = Readonly<Record<string, unknown>>;
@@ -39,12 +40,29 @@ export interface ClosedTrade {
   readonly side: "long" | "short";
   readonly entryMs: number;
   readonly exitMs: number;
-  /** After fees, in the account's currency. Funding and dividends are not in it. */
+  /** The change of the price less fees, in the account's currency. `net` is the whole result. */
   readonly profit: number;
+  /**
+   * What it has made in all, in the account's currency: its profit in `trades.csv`. That counts funding, dividends, the
+   * fees of rolls, cash paid at a split, and moves of the exchange rate.
+   */
+  readonly net: number;
+  /** The funding and interest that it has paid; negative if received. On a desk the last payment may come after the exit. */
+  readonly funding: number;
+  /** The dividends that it has received; negative if a short position has paid them. */
+  readonly dividends: number;
   /** The `exit` of its last fill, or else the closing order's tag, or `order`. */
   readonly exitReason: string;
   /** Of its first entry. */
   readonly tag: string | undefined;
+}
+
+/** A closed trade as a strategy's log keeps it. Earlier releases kept neither `net` nor its parts. */
+export interface LoggedTrade extends Omit<ClosedTrade, "net" | "funding" | "dividends"> {
+  /** The host's record of it, as it was at the exit. */
+  readonly result?: TradeResult;
+  /** For a desk's trade in a foreign currency: that currency's worth at the exit, and what its moves had brought. */
+  readonly foreign?: { readonly rate: number; readonly gain: number };
 }
 
 export interface OpenTrade {
@@ -62,12 +80,14 @@ export interface OpenTrade {
   profit: number;
   exitReason: string;
   readonly tag: string | undefined;
+  /** For a desk's trade in a foreign currency: what it has brought in so far, in that currency and at each fill's rate. */
+  foreign?: { readonly received: number; readonly worth: number };
 }
 
 export interface SavedTrades {
   readonly open: readonly (MarketName & { readonly trade: OpenTrade })[];
   /** Oldest first. A change has only the new ones. */
-  readonly closed: readonly (MarketName & { readonly trade: ClosedTrade })[];
+  readonly closed: readonly (MarketName & { readonly trade: LoggedTrade })[];
 }
 
 /** A strategy's questions to its advisers. A change has the new ones, and the sum has all that await their answers. */

@@ -3,7 +3,7 @@ import { priceOf, qtyOf } from "../../../agents/strategy/plain-numbers.ts";
 import { SIDE_NAMES } from "../../../model/side.ts";
 import { exitReasonOf, plainFeeOf } from "../../../trading/agents/fill-details.ts";
 import type { World } from "../../../world/world.ts";
-import { watchFills } from "../../events/desk-fills.ts";
+import { valueFunding, watchFills } from "../../events/desk-fills.ts";
 import { RoundTrips } from "../../performance/round-trips.ts";
 import type { RoundTrip, TrackFill } from "../../performance/track-record.ts";
 import { venueMarkets } from "../world-view.ts";
@@ -11,6 +11,7 @@ import { ChartRecorder } from "./chart-recorder.ts";
 import { tradeChart, tradeViews } from "./trade-chart.ts";
 import type { ChartRow, TradeChart, TradeList, TradeSource, TradeView } from "./trade-views.ts";
 import { TradedQuestions } from "./traded-questions.ts";
+import { fundedTrades, type FundingPaid } from "../../performance/trade-funding.ts";
 
 /** A list that reaches this length loses its older half. */
 const KEPT_MAX = 100_000;
@@ -20,6 +21,7 @@ export class WorldTrades implements TradeSource {
   readonly #world: World;
   readonly #closed: RoundTrip[] = [];
   readonly #fills: TrackFill[] = [];
+  readonly #payments: FundingPaid[] = [];
   readonly #rows: ChartRow[] = [];
   readonly #trips = new RoundTrips((trip) => this.#keep(this.#closed, trip));
   readonly #questions = new TradedQuestions();
@@ -31,6 +33,13 @@ export class WorldTrades implements TradeSource {
       desk.decisions.listeners.add(this.#questions.onStep);
       void new ChartRecorder(desk, (row) => this.#keep(this.#rows, row));
       const { markets, roster, listing } = desk.options;
+      desk.observers.add({
+        onFunding: (share) => {
+          const { decimals } = listing.assets.assets[listing.markets[share.market].listed.quoteAsset];
+          const amount = -Number(share.receivedUnits) / 10 ** decimals;
+          this.#keep(this.#payments, { ...valueFunding(desk, share), amount });
+        },
+      });
       watchFills(desk, (fill, agent) => {
         const plan = desk.path.execution.orders.of(fill.clientOrderId)?.plan;
         const { priceTicks, qtyLots, venueTimeNs } = fill;
@@ -64,7 +73,7 @@ export class WorldTrades implements TradeSource {
     const problems = this.#isCut
       ? ["The earliest trades are left out, or lack fills and candles. The run’s CSV files have all."]
       : [];
-    return { originMs: null, trades: tradeViews([...this.#closed, ...open]), problems };
+    return { originMs: null, trades: tradeViews(fundedTrades([...this.#closed, ...open], this.#payments)), problems };
   }
 
   async chart(trade: TradeView): Promise<TradeChart> {

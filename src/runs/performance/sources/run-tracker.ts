@@ -4,7 +4,7 @@ import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { SpillingList } from "../../../store/spilling-list.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import type { World } from "../../../world/world.ts";
-import { quotedExit, exitPrices } from "../../events/desk-fills.ts";
+import { quotedExit, exitPrices, valueFunding } from "../../events/desk-fills.ts";
 import { eventsOf } from "../../events/event-stream.ts";
 import type { RunEvent } from "../../events/run-event.ts";
 import type { RunState } from "../../events/run-state.ts";
@@ -26,6 +26,7 @@ import { MemberCurves } from "./member-curves.ts";
 import { joinedReadings, type MakerTrack } from "../maker/maker-result.ts";
 import { AccountsMeter } from "./accounts-meter.ts";
 import { DeskMeter } from "./desk-meter.ts";
+import { type FundingPaid, withTradeFunding } from "../trade-funding.ts";
 
 /** A run may go on for days. Writing this many rows holds it up for about a millisecond. */
 const ROWS_IN_MEMORY = 512;
@@ -64,6 +65,7 @@ export class RunTracker {
   /** By market, in ordinary units; 0 while unknown. */
   readonly #prices: { bid: number; ask: number; last: number }[];
   readonly #charges = new SpillingList<TrackCharge>(ROWS_IN_MEMORY);
+  readonly #funding = new SpillingList<FundingPaid>(ROWS_IN_MEMORY);
   readonly #plots = new SpillingList<PlotPoint>(ROWS_IN_MEMORY);
   /** Marks wait here until the opening inventory has a price. */
   readonly #waiting: [number, number, number][] = [];
@@ -99,6 +101,10 @@ export class RunTracker {
     this.#marketDays = marketDaysOf(instruments.map((typed) => [typed.symbol, localDaysOf(typed)]));
     this.#startMs = recorded?.startsAt === undefined ? originMsOf(world.scenario) : Date.parse(recorded.startsAt);
     for (const { record } of world.desks) record.plotListeners.add((point) => this.#plots.add(point));
+    for (const desk of this.#desks)
+      desk.observers.add({
+        onFunding: (share) => this.#funding.add({ ...valueFunding(desk, share), timeMs: this.#timeMs(share.atNs) }),
+      });
     stream.subscribe((event) => this.#apply(event), {
       sources: this.#accounts.size === 0 ? ["sample", "portfolio"] : ["sample", "portfolio", "venue"],
       filter: ({ kind }) => kind === "trade" || kind === "marketSampled" || kind === "agentFilled" || kind === "charge",
@@ -132,7 +138,8 @@ export class RunTracker {
       },
       this.#exitPrices(),
     );
-    return this.#parties.length === 1 && desks.length === 1 ? this.#members.addedTo(record, desks[0]) : record;
+    const funded = withTradeFunding(record, this.#funding.list());
+    return this.#parties.length === 1 && desks.length === 1 ? this.#members.addedTo(funded, desks[0]) : funded;
   }
 
   #makerTrack(endNs: number, charges: readonly TrackCharge[]): MakerTrack {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { UserError } from "../../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { boundedLines, BytesMax } from "../../../store/bounded-read.ts";
-import type { EquityRow, FillRow, SessionSummary } from "../../summary/session-results.ts";
+import type { EquityRow, FillRow, FundingRow, SessionSummary } from "../../summary/session-results.ts";
 import { RESULT_FILES } from "../../summary/session-results.ts";
 import type { TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
@@ -16,6 +16,7 @@ import { Readable } from "node:stream";
 import { MemberCurves } from "./member-curves.ts";
 import { quotedExit } from "../../events/desk-fills.ts";
 import { savedMaker } from "./saved-maker.ts";
+import { type FundingPaid, withTradeFunding } from "../trade-funding.ts";
 
 export interface SessionFacts {
   readonly summary: SessionSummary;
@@ -106,7 +107,27 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     },
     exitPriceOf,
   );
-  return members.addedTo(record, summary);
+  return members.addedTo(withTradeFunding(record, await readFunding(folder, originMs)), summary);
+}
+
+/**
+ * Each payment once. Earlier releases wrote none.
+ * @param amountOf by default in the reporting asset
+ */
+export async function readFunding(
+  folder: string,
+  originMs: number,
+  amountOf = (row: FundingRow): number => row.valued,
+): Promise<FundingPaid[]> {
+  const path = join(folder, RESULT_FILES.funding);
+  const payments = new Map<string, FundingPaid>();
+  for await (const row of existsSync(path) ? rowsOf<FundingRow>(path) : []) {
+    const { timeNs, agent, strategy, venue, symbol, party } = row;
+    const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
+    const payment = { agent, book: strategy ?? agent, instrument: symbol, venue, timeMs, amount: amountOf(row) };
+    payments.set(`${agent} ${venue} ${symbol} ${timeNs} ${party}`, payment);
+  }
+  return [...payments.values()];
 }
 
 async function readFills(path: string, originMs: number): Promise<SessionFill[]> {

@@ -1,0 +1,85 @@
+import { laterNs } from "../../core/instants.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
+import type { BookedTrade } from "../model/entries/portfolio-entry.ts";
+import { TRADES_MAX } from "../model/entries/saved-strategy.ts";
+import type { TradeResult } from "../model/trade-result.ts";
+
+/** A change of an agent's position. Money is in whole units of the quote asset. */
+export interface BookedStep {
+  readonly atNs: Nanos;
+  /** Negative for a sale. */
+  readonly lots: Lots;
+  /** The position afterwards. */
+  readonly heldLots: Lots;
+  /** What each lot that was bought has cost, with its fee. For a sale, what each has brought after its fee. */
+  readonly lotPrice: number;
+  readonly tradeId: string;
+  /** Whether the lots have gone as a fee or as dust, and not in an exit. */
+  readonly isCrumb?: boolean | undefined;
+}
+
+/**
+ * One agent's latest trades in one market, from flat to flat. It follows the books, so it also knows what the strategy is
+ * never told: the price of a flatten, or funding that is listed after its trade has ended.
+ */
+export class TradeResults {
+  /** Oldest first. The last one may be open. */
+  readonly trades: BookedTrade[];
+
+  constructor(trades: readonly BookedTrade[] = []) {
+    this.trades = trades.map((trade) => ({ ...trade }));
+  }
+
+  get closed(): TradeResult[] {
+    return this.trades.flatMap(({ closedNs, closedBy = "", gain, funding }) =>
+      closedNs === undefined
+        ? []
+        : { id: closedNs, closedBy, net: gain === undefined ? undefined : gain - funding, funding, dividends: 0 },
+    );
+  }
+
+  /** See `BookedTrade.heldCost`. Undefined unless a trade is open whose entries are all known. */
+  get heldCost(): number | undefined {
+    const last = this.trades.at(-1);
+    return last?.gain === undefined || last.closedNs !== undefined ? undefined : last.heldCost;
+  }
+
+  add(step: BookedStep): void {
+    const { atNs, lots, heldLots, lotPrice, tradeId } = step;
+    const beforeLots = heldLots - lots;
+    if (beforeLots * heldLots < 0) {
+      this.add({ ...step, lots: 0 - beforeLots, heldLots: 0 });
+      return this.add({ ...step, lots: heldLots });
+    }
+    if (beforeLots === 0) this.trades.push({ openedNs: atNs, gain: 0, heldCost: 0, funding: 0 });
+    const trade = this.#open();
+    if (trade.gain !== undefined) trade.gain -= lots * lotPrice;
+    const isExit = lots * beforeLots < 0 && step.isCrumb !== true;
+    trade.heldCost = isExit ? trade.heldCost * (heldLots / beforeLots) : trade.heldCost + lots * lotPrice;
+    if (heldLots !== 0) return;
+    // The time names the trade, so no two may share one.
+    trade.closedNs = Math.max(atNs, laterNs(this.trades.at(-2)?.closedNs ?? 0));
+    trade.closedBy = tradeId;
+    if (this.trades.length > TRADES_MAX) this.trades.shift();
+  }
+
+  /** Charges the trade that was open at a time. */
+  payFunding(amount: number, atNs: Nanos): void {
+    const trade = this.trades.length === 0 ? this.#open() : this.at(atNs);
+    if (trade === undefined) return;
+    trade.funding += amount;
+    trade.heldCost += amount;
+  }
+
+  /** The last trade that had been opened by a time. */
+  at(timeNs: Nanos): BookedTrade | undefined {
+    return this.trades.findLast(({ openedNs }) => openedNs <= timeNs);
+  }
+
+  /** A position from an earlier release has no trade here yet, and what it has cost is unknown. */
+  #open(): BookedTrade {
+    if (this.trades.length === 0 || this.trades.at(-1)?.closedNs !== undefined)
+      this.trades.push({ openedNs: this.trades.at(-1)?.closedNs ?? 0, heldCost: 0, funding: 0 });
+    return this.trades[this.trades.length - 1];
+  }
+}

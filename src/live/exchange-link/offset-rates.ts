@@ -1,0 +1,98 @@
+import type { Exchange } from "../../connectors/connector.ts";
+import { MINUTE_MS } from "../../core/bar-interval.ts";
+import type { FundingRate } from "../../desk/model/funding.ts";
+import type { DeskMarket } from "../../desk/model/listing.ts";
+import type { LineParts } from "./line-parts.ts";
+
+/** An exchange may take this long to publish a rate. */
+const PUBLISHING_MS = 120_000;
+/** The least time between two questions about one market. */
+const PAUSE_MS = 5_000;
+/** A snapshot of the account waits no longer for rates. The next one has those that were late. */
+const WAIT_MS = 2_000;
+
+export interface RateSource {
+  readonly candles: Exchange["candles"] | undefined;
+  readonly fundingRates: NonNullable<Exchange["fundingRates"]>;
+  /** Payments fall on multiples of it. */
+  readonly stepMs: number;
+}
+
+interface Known {
+  rates: FundingRate[];
+  /** No earlier rate is still to be published. */
+  completeMs: number;
+  askedMs: number;
+  isReading: boolean;
+}
+
+/**
+ * The rates at which members on opposite sides of a contract pay each other. The exchange charges only their net position,
+ * which may be 0, so its payments do not tell them. Nothing is asked while all are on one side.
+ */
+export class OffsetRates {
+  readonly #parts: LineParts;
+  readonly #source: RateSource;
+  /** By the desk's number of the market. */
+  readonly #known = new Map<number, Known>();
+
+  constructor(parts: LineParts, source: RateSource) {
+    this.#parts = parts;
+    this.#source = source;
+  }
+
+  /** Oldest first within each market. It never rejects, since the account must be read without them too. */
+  async read(): Promise<FundingRate[]> {
+    const { terms, pause } = this.#parts;
+    const readings = [...terms.markets.values()].flatMap((market) => this.#refresh(market) ?? []);
+    if (readings.length > 0) await Promise.race([Promise.all(readings), pause(WAIT_MS)]);
+    return [...this.#known.values()].flatMap(({ rates }) => rates);
+  }
+
+  /** @returns undefined unless it has asked the exchange */
+  #refresh(market: DeskMarket): Promise<void> | undefined {
+    const { books, terms, connector, report } = this.#parts;
+    const { stepMs } = this.#source;
+    const span = books.unpaidOnBothSides(market.number);
+    const known = this.#known.get(market.number) ?? { rates: [], completeMs: 0, askedMs: 0, isReading: false };
+    this.#known.set(market.number, known);
+    known.rates = known.rates.filter(({ atNs }) => span !== undefined && atNs >= span.fromNs && atNs < span.toNs);
+    const nowMs = Math.floor(connector.nowMs());
+    if (span === undefined || known.isReading || nowMs < known.askedMs + PAUSE_MS) return undefined;
+    const fromMs = Math.ceil(Math.max(terms.msOf(span.fromNs), known.completeMs) / stepMs) * stepMs;
+    if (fromMs > Math.min(nowMs, span.toNs === Infinity ? nowMs : terms.msOf(span.toNs))) return undefined;
+    known.askedMs = nowMs;
+    known.isReading = true;
+    const { symbol } = market.listed.instrument;
+    return this.#extend(market, known, fromMs)
+      .catch((error: unknown) =>
+        report(`members on opposite sides of ${symbol} will pay each other once its funding rates can be read`, error),
+      )
+      .finally(() => (known.isReading = false));
+  }
+
+  async #extend({ number: market, listed }: DeskMarket, known: Known, fromMs: number): Promise<void> {
+    const { symbol, tick } = listed.instrument;
+    const paid = await this.#source.fundingRates(symbol, fromMs, known.askedMs);
+    for (const { timeMs, rate, markPrice } of paid.toSorted((a, b) => a.timeMs - b.timeMs)) {
+      const atNs = this.#parts.terms.nsOf(timeMs);
+      if (known.rates.some((each) => each.atNs === atNs)) continue;
+      const price = markPrice ?? (await this.#priceAt(symbol, timeMs));
+      known.rates.push({ market, atNs, rate, priceTicks: price / Number(tick.text) });
+    }
+    known.completeMs = known.askedMs - PUBLISHING_MS;
+  }
+
+  /** Where an exchange does not say at which price it has paid, the last close before the payment stands for it. */
+  async #priceAt(symbol: string, timeMs: number): Promise<number> {
+    const toMs = Math.floor(timeMs / MINUTE_MS) * MINUTE_MS;
+    const candles = await this.#source.candles?.(symbol, {
+      intervalMs: MINUTE_MS,
+      fromMs: toMs - 60 * MINUTE_MS,
+      toMs,
+    });
+    const last = candles?.at(-1);
+    if (last === undefined) throw new Error(`no candle tells the price at ${new Date(timeMs).toISOString()}`);
+    return last.close;
+  }
+}
