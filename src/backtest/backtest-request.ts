@@ -18,6 +18,10 @@ import { splitByVenue, type VenueOptions } from "./venues/venue-options.ts";
 import { datasetsAt } from "../data/recording-files.ts";
 import { exchangeOf, isInverse } from "../data/recorded-venues.ts";
 import type { PathAtVenue } from "./books/open-books.ts";
+import { CHANGED_RULES } from "../core/changed-rules.ts";
+
+/** The edition of the rules with which backtests got an account at each venue. */
+const VENUES_EDITION = 3;
 
 /** It is used without being named if it lies in a folder of data. */
 const INSTRUMENTS_FILE = "instruments.yaml";
@@ -66,9 +70,10 @@ export async function settleRequest<Source extends DataSource>(
   const layers = await layersOf({ ...request, data }, split.fee);
   const given = { ...request, ...split } as GivenSettings;
   const settings = settingsOf({ ...given, benchmark: named, instruments: layers });
-  if (venues !== undefined && optionalRulesOff(settings.rules).length > 0)
+  const lacksVenues = optionalRulesOff(settings.rules).some((name) => CHANGED_RULES[name].edition <= VENUES_EDITION);
+  if (venues !== undefined && lacksVenues)
     throw new UserError(
-      "--rules: earlier rules know only one account, and this data is by venue: leave the option out",
+      "--rules: those before 0.3.0 know only one account, and this data is by venue: leave the option out",
     );
   const { leverage, maintenance, instruments, rules } = settings;
   if (leverage * maintenance >= 1)

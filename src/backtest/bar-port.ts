@@ -25,6 +25,7 @@ import type { Ticker } from "./ticker.ts";
 import type { CashInterest } from "./cash-interest.ts";
 import { BarHedgePort } from "./hedges/bar-hedge-port.ts";
 import type { TradeResult } from "../desk/model/trade-result.ts";
+import type { Rules } from "../core/rules.ts";
 
 /** One market of an agent, as far as the agent has been told. */
 export class Lane {
@@ -134,8 +135,7 @@ export interface BarPortOptions {
   /** How often each was given. */
   readonly notices: Map<string, number>;
   readonly metRules: Set<ExplainedRule>;
-  /** The rule `net-trades`. */
-  readonly tellsNet: boolean;
+  readonly rules: Rules;
 }
 
 /** A backtest as the strategy layer sees it, for one agent. */
@@ -178,7 +178,8 @@ export class BarPort implements StrategyPort {
     this.leverage = options.leverage;
     this.originMs = options.originMs;
     this.setExits = setExits;
-    this.tradeResults = options.tellsNet ? (market) => this.laneAsItIs(market).results : undefined;
+    this.hedges.knowsSizes = options.rules["contract-sizes"];
+    this.tradeResults = options.rules["net-trades"] ? (market) => this.laneAsItIs(market).results : undefined;
   }
 
   add(lane: Lane): void {
@@ -226,7 +227,7 @@ export class BarPort implements StrategyPort {
   }
 
   reopenedMs(market: Market): number | undefined {
-    return this.#options.tellsNet ? this.laneAsItIs(market).barOpenMs : undefined;
+    return this.#options.rules["net-trades"] ? this.laneAsItIs(market).barOpenMs : undefined;
   }
 
   closesApart(market: Market, closeMs: number): boolean {

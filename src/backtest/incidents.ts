@@ -123,6 +123,13 @@ const KINDS = {
     what: "closed at the settlement price, without a fee, because the market was delisted",
     advice: "exchanges announce that some days before, so a trader could have left earlier",
   },
+  hedgeMisfit: {
+    check: "hedges",
+    severity: "critical",
+    noun: "period",
+    what: "found in which one leg of a hedged pair cost over twice the other, so the pair was no hedge and took no entries",
+    advice: "check whether a contract has changed its size there, or its symbol has become another coin",
+  },
   hedgeDelisted: {
     check: "hedges",
     severity: "warning",

@@ -11,7 +11,13 @@ import { runBacktest } from "./run-backtest.ts";
 type Reloaded = Awaited<ReturnType<typeof reloadInputs>>;
 
 /** The optional rules that no reader of data asks for. Any other, also a new one, has the data read again. */
-export const RULES_BESIDE_READING: readonly KeptRule[] = ["strategy-layer", "series", "fair-start"];
+export const RULES_BESIDE_READING: readonly KeptRule[] = [
+  "strategy-layer",
+  "series",
+  "fair-start",
+  "net-trades",
+  "contract-sizes",
+];
 
 /** What becomes of an older backtest by today's rules. */
 export interface Today {

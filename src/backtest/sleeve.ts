@@ -209,7 +209,7 @@ function openSleeve(
     plots,
     notices,
     metRules: stage.metRules,
-    tellsNet: settings.rules["net-trades"],
+    rules: settings.rules,
     readable: stage.readable,
     funding: shown,
     payments: settings.rules["funding-paid"] ? (options.shownPayments ?? options.funding) : undefined,

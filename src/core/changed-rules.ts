@@ -317,6 +317,14 @@ export const CHANGED_RULES = {
     "`agent.trades` has each trade's `net`, lists one that a split ends, and dates an exit after a weekend by its own bar",
     { isOptional: true, needs: "strategy-layer" },
   ),
+  "contract-sizes": kept(
+    4,
+    "a hedge counts a contract of 1,000 coins as that many, and refuses legs whose prices do not fit",
+    {
+      isOptional: true,
+      needs: "instrument-kinds",
+    },
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

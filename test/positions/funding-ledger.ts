@@ -94,7 +94,7 @@ export class FundingLedger {
     let lots = 0;
     for (const { clientOrderId, side, qtyLots, venueTimeNs } of this.#rig.accounts[this.#market].fills)
       if (venueTimeNs <= timeNs && this.#ownerOf(clientOrderId) === agent)
-        lots += side === Side.buy ? qtyLots : -qtyLots;
+        lots += side === Side.buy ? qtyLots : 0 - qtyLots;
     return lots;
   }
 
@@ -106,7 +106,7 @@ export class FundingLedger {
       let lots = 0;
       for (const { clientOrderId, side, qtyLots, priceTicks, feeAsset, feeUnits } of fills) {
         if (this.#ownerOf(clientOrderId) !== agent) continue;
-        const boughtLots = side === Side.buy ? qtyLots : -qtyLots;
+        const boughtLots = side === Side.buy ? qtyLots : 0 - qtyLots;
         lots += boughtLots - (feeAsset === baseAsset ? feeUnits / lotUnits : 0);
         profit -= this.#money(boughtLots * priceTicks, market) + (feeAsset === baseAsset ? 0 : feeUnits / 1e6);
       }

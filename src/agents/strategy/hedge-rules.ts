@@ -1,6 +1,8 @@
 // Which rules of `agent.hedge` an agent may have. Its host keeps them and carries them out.
 import { intervalText } from "../../core/bar-interval.ts";
-import type { ByLeg, HedgeTerms } from "../../desk/model/hedge.ts";
+import { type Bundle, bundleOf, nearestPowerOfTen } from "../../core/contract-size.ts";
+import { pairKey } from "../../core/symbol-spelling.ts";
+import { type ByLeg, type HedgeTerms, misfitText, pricesFit } from "../../desk/model/hedge.ts";
 import type { Market } from "../market.ts";
 
 export interface HedgeRule extends ByLeg<Market> {
@@ -9,6 +11,8 @@ export interface HedgeRule extends ByLeg<Market> {
 
 /** One agent's rules at its host. A change holds at once. */
 export interface HedgePort {
+  /** The rule `contract-sizes`. */
+  readonly knowsSizes: boolean;
   rules(): readonly HedgeRule[];
   /** The rule that has this market as its hedge. */
   ruleHedgingIn(market: Market): HedgeRule | undefined;
@@ -21,11 +25,14 @@ export interface HedgePort {
 interface Host {
   readonly hedges: HedgePort;
   canShort?(market: Market): boolean;
+  price(market: Market): number;
+  rate(market: Market): number;
   notice(text: string): void;
 }
 
 /** @returns false if the lead has another hedge, which is open @throws {TypeError} for legs that make no pair */
-export function setHedge(host: Host, rule: HedgeRule): boolean {
+export function setHedge(host: Host, given: HedgeRule): boolean {
+  const rule = withSize(given, host.hedges);
   const rules = host.hedges.rules();
   const known = rules.find(({ lead }) => lead === rule.lead);
   const problem = problemOf(
@@ -34,6 +41,8 @@ export function setHedge(host: Host, rule: HedgeRule): boolean {
   );
   if (problem !== undefined) throw new TypeError(`hedge: ${problem}`);
   if (known?.hedge === rule.hedge && areEqual(known.terms, rule.terms)) return true;
+  const prices = { lead: priceIn(host, rule.lead), hedge: priceIn(host, rule.hedge) };
+  if (!pricesFit(prices, rule.terms)) throw new TypeError(`hedge: ${misfitText(placesOf(rule), prices)}`);
   const isNewOnSpot = known?.hedge !== rule.hedge && host.canShort?.(rule.hedge) === false;
   if (isNewOnSpot && host.hedges.isExposed(rule.hedge) && !host.hedges.isExposed(rule.lead))
     throw new TypeError(
@@ -65,17 +74,43 @@ export function endHedge(host: Host, lead: Market): boolean {
 }
 
 export function hedgeText(rule: HedgeRule): string {
-  const { slippageMillionths, withinMs } = rule.terms;
-  return `${pairText(rule)}, within ${intervalText(withinMs)} and a slippage of ${slippageMillionths / 1e4}%`;
+  const { slippageMillionths, withinMs, size = 1 } = rule.terms;
+  return `${pairText(rule)}${size === 1 ? "" : ` at ${size} to 1`}, within ${intervalText(withinMs)} and a slippage of ${slippageMillionths / 1e4}%`;
 }
 
 export function pairText({ lead, hedge }: ByLeg<Market>): string {
   return `${placeOf(lead)} is hedged in ${placeOf(hedge)}`;
 }
 
-function problemOf({ lead, hedge }: HedgeRule, others: readonly HedgeRule[]): string | undefined {
+/** The legs as messages name them. */
+export function placesOf({ lead, hedge }: ByLeg<Market>): ByLeg<string> {
+  return { lead: placeOf(lead), hedge: placeOf(hedge) };
+}
+
+/** Unless the strategy has stated the size, the names of the legs tell it. */
+function withSize(rule: HedgeRule, { knowsSizes }: HedgePort): HedgeRule {
+  const { lead, hedge, terms } = rule;
+  if (!knowsSizes && terms.size !== undefined)
+    throw new TypeError("hedge: options.size needs the rule contract-sizes, which this run goes without");
+  if (!knowsSizes || terms.size !== undefined) return rule;
+  return { ...rule, terms: { ...terms, size: nearestPowerOfTen(bundleIn(hedge).count / bundleIn(lead).count) } };
+}
+
+/** The symbol tells the count too, since a user may have stated PEPE as the base of 1000PEPEUSDT. */
+function bundleIn({ symbol, instrument: { base, quote } }: Market): Bundle {
+  const letters = pairKey(symbol);
+  const bySymbol = bundleOf(letters.endsWith(quote) ? letters.slice(0, -quote.length) : letters);
+  return bySymbol.coin === base ? bySymbol : bundleOf(base);
+}
+
+function priceIn(host: Host, market: Market): number {
+  return host.price(market) * host.rate(market);
+}
+
+function problemOf({ lead, hedge, terms }: HedgeRule, others: readonly HedgeRule[]): string | undefined {
   if (lead === hedge) return `${placeOf(lead)} cannot be its own hedge`;
-  if (lead.instrument.base !== hedge.instrument.base) {
+  const isOneCoin = terms.size !== undefined && bundleIn(lead).coin === bundleIn(hedge).coin;
+  if (lead.instrument.base !== hedge.instrument.base && !isOneCoin) {
     const found = [lead, hedge].map((leg) => `${leg.instrument.base} in ${placeOf(leg)}`);
     return `expected two markets of one base asset, found ${found.join(" and ")}`;
   }
@@ -87,7 +122,9 @@ function problemOf({ lead, hedge }: HedgeRule, others: readonly HedgeRule[]): st
 }
 
 function areEqual(one: HedgeTerms, other: HedgeTerms): boolean {
-  return one.slippageMillionths === other.slippageMillionths && one.withinMs === other.withinMs;
+  return (
+    one.slippageMillionths === other.slippageMillionths && one.withinMs === other.withinMs && one.size === other.size
+  );
 }
 
 function placeOf({ symbol, venue }: Market): string {

@@ -53,8 +53,10 @@ export interface AccountCalls {
 }
 
 export interface HedgeOptions {
-  /** A market with the same base asset. */
+  /** A market of the same coin or asset. */
   readonly in: Market | string;
+  /** How much of the first leg a quantity of 1 in the hedge stands for. By default the names tell: 1000 for 1000PEPE. */
+  readonly size?: number;
   /** How far the hedge may trade from its best price at the time of the first leg's fill. Default "0.5%". */
   readonly slippage?: Percent;
   /** What is not hedged after this time is unwound, with an alert. Default "10s". */

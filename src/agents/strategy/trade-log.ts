@@ -207,10 +207,10 @@ export class TradeLog {
 
 /** @param latest the host's record of it, if it still has one */
 function withNet({ result, foreign, ...trade }: LoggedTrade, latest = result): ClosedTrade {
-  const { rate = 1, gain = 0 } = foreign ?? {};
-  const funding = rate * (latest?.funding ?? 0);
-  const net = latest?.net === undefined ? trade.profit - funding : rate * latest.net + gain;
-  return { ...trade, net, funding, dividends: rate * (latest?.dividends ?? 0) };
+  const { net, funding = 0, dividends = 0 } = latest ?? {};
+  if (net === undefined) return { ...trade, net: trade.profit - funding, funding, dividends };
+  if (foreign === undefined) return { ...trade, net, funding, dividends };
+  return { ...trade, net: foreign.rate * (net + funding) + foreign.gain - funding, funding, dividends };
 }
 
 /** @param worth what a fill has brought in, in the account's currency */

@@ -11,6 +11,7 @@ interface Leg {
 export class BarHedgePort implements HedgePort {
   /** Hears of a lead's new rule, or of its end. */
   onChanged: ((lead: Market, rule: HedgeRule | undefined) => void) | undefined;
+  knowsSizes = true;
   #rules: readonly HedgeRule[] = [];
   readonly #legOf: (market: Market) => Leg;
 

@@ -2,25 +2,38 @@ import { requestOf } from "../../agents/order-request.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { leastSaleLots, saleRulesOf } from "../../desk/model/dust.ts";
 import type { ByLeg, HedgeLeg, HedgeStep, HedgeTerms } from "../../desk/model/hedge.ts";
-import { hedgeStep, lotSizesOf, mostThatFit, nearestLots, slippedTicks, unwindStep } from "../../desk/model/hedge.ts";
+import {
+  hedgeStep,
+  lotSizesOf,
+  misfitText,
+  mostThatFit,
+  nearestLots,
+  pricesFit,
+  slippedTicks,
+  unwindStep,
+} from "../../desk/model/hedge.ts";
 import { FOR_HEDGE, FOR_UNWINDING } from "../../desk/model/order-label.ts";
 import { SIDE_NAMES, Side, oppositeOf } from "../../model/side.ts";
 import type { LegGuard } from "../bar-desk.ts";
 import { type BarOrder, barOrder, leastLotsAt, onlyReduces, signOf, takerTicks } from "../bars/bar-order.ts";
 import type { Holding } from "../portfolio/holding.ts";
 import type { VenueAccounts } from "../portfolio/venue-accounts.ts";
+import { placesOf } from "../../agents/strategy/hedge-rules.ts";
+import { UserError } from "../../core/errors.ts";
 
 /** A hedged pair in a backtest. One leg follows the other at once, at its own price of that moment and with a taker's costs. */
 export class BarPair implements ByLeg<Holding> {
   readonly lead: Holding;
   readonly hedge: Holding;
-  readonly lotSizes: ByLeg<number>;
+  lotSizes: ByLeg<number>;
   terms: HedgeTerms;
   /** Whether each leg has traded in the present or last row. */
   readonly canTrade = { lead: false, hedge: false };
   readonly #account: VenueAccounts;
   /** The hedge's position after the rule's last step. Any other means that a stop, a close or the venue has reduced it. */
   #knownLots: Lots;
+  /** Whether the legs' prices fitted together when they were last compared; undefined before the first time. */
+  #doPricesFit: boolean | undefined;
   /** Undoes `#reserve`. */
   #release: (() => void) | undefined;
 
@@ -30,10 +43,7 @@ export class BarPair implements ByLeg<Holding> {
     this.terms = terms;
     this.#account = account;
     this.#knownLots = hedge.account.lots;
-    this.lotSizes = lotSizesOf({
-      lead: lead.sleeve.desk.market.instrument,
-      hedge: hedge.sleeve.desk.market.instrument,
-    });
+    this.lotSizes = this.#lotSizesAt(terms);
     lead.sleeve.desk.legGuard = {
       reason: "hedgeRoom",
       lotsAllowed: (wanted) => this.#lotsWithHedge(wanted),
@@ -44,6 +54,27 @@ export class BarPair implements ByLeg<Holding> {
       lotsAllowed: ({ side, lots }) => Math.min(lots, Math.max(0, 0 - signOf(side) * hedge.account.lots)),
       onDecided: () => undefined,
     };
+  }
+
+  setTerms(terms: HedgeTerms): void {
+    this.terms = terms;
+    this.lotSizes = this.#lotSizesAt(terms);
+  }
+
+  /**
+   * Call it when both legs have current prices. Legs that part later on are a finding, and take no entries meanwhile.
+   * @throws {UserError} if their first prices do not fit together
+   */
+  comparePrices(): void {
+    const { lead, hedge } = this;
+    const prices = { lead: priceOf(lead), hedge: priceOf(hedge) };
+    const doFit = pricesFit(prices, this.terms);
+    if (!doFit && this.#doPricesFit === undefined) {
+      const names = placesOf({ lead: lead.sleeve.desk.market, hedge: hedge.sleeve.desk.market });
+      throw new UserError(`hedge: ${misfitText(names, prices)}`);
+    }
+    if (!doFit && this.#doPricesFit === true) hedge.sleeve.desk.note("hedgeMisfit");
+    this.#doPricesFit = doFit;
   }
 
   end(): void {
@@ -75,6 +106,11 @@ export class BarPair implements ByLeg<Holding> {
   lotsToOpen(step: HedgeStep): Lots {
     const lots = this.#roomOfHedge(step.side, step.lots, this.hedge.markTicks);
     return lots >= this.legs.hedge.leastToOpen ? lots : 0;
+  }
+
+  #lotSizesAt(terms: HedgeTerms): ByLeg<number> {
+    const [lead, hedge] = [this.lead, this.hedge].map(({ sleeve }) => sleeve.desk.market.instrument);
+    return lotSizesOf({ lead, hedge }, terms);
   }
 
   #open(step: HedgeStep): void {
@@ -143,7 +179,7 @@ export class BarPair implements ByLeg<Holding> {
   #roomOfHedge(side: Side, lots: Lots, marketTicks: Ticks): Lots {
     const { account, risk, hasPrice, sleeve } = this.hedge;
     const { rules, isMember } = sleeve.desk;
-    if (lots === 0 || !hasPrice || !isMember) return 0;
+    if (lots === 0 || !hasPrice || !isMember || this.#doPricesFit === false) return 0;
     this.#account.share(this.hedge);
     const priceTicks = takerTicks({ side, triggerTicks: undefined, limitTicks: undefined }, marketTicks, rules);
     const paidLots = account.affordableLots(
@@ -184,6 +220,11 @@ export class BarPair implements ByLeg<Holding> {
   get legs(): ByLeg<HedgeLeg> {
     return { lead: legOf(this.lead, this.lotSizes.lead), hedge: legOf(this.hedge, this.lotSizes.hedge) };
   }
+}
+
+/** In the account's currency. */
+function priceOf({ markTicks, ticksPerUnit, account }: Holding): number {
+  return (markTicks / ticksPerUnit) * account.rate;
 }
 
 function legOf({ account: { lots }, markTicks, sleeve }: Holding, lotSize: number): HedgeLeg {

@@ -31,6 +31,7 @@ export class BarPairs {
       const hedgeLots = fillableLots(hedge, openMs);
       canTrade.lead = leadLots > 0;
       canTrade.hedge = hedgeLots > 0;
+      if (canTrade.lead && canTrade.hedge) pair.comparePrices();
       lead.loop.lotsMax = Math.floor((hedgeLots * lotSizes.hedge) / lotSizes.lead);
       hedge.loop.lotsMax = Math.floor((leadLots * lotSizes.lead) / lotSizes.hedge);
       const isInUse = lead.account.lots !== 0 || lead.lane.hasOrders;
@@ -72,7 +73,7 @@ export class BarPairs {
   #onRule(market: Market, rule: HedgeRule | undefined): void {
     const lead = holdingOf(this.#holdings, market);
     const known = this.#all.find((pair) => pair.lead === lead);
-    if (known !== undefined && rule !== undefined) known.terms = rule.terms;
+    if (known !== undefined && rule !== undefined) known.setTerms(rule.terms);
     else if (known !== undefined) this.#end(known);
     else if (rule !== undefined)
       this.#begin(new BarPair({ lead, hedge: holdingOf(this.#holdings, rule.hedge) }, rule.terms, this.#account));

@@ -73,6 +73,7 @@ export class BookPair {
   #look(nowNs: Nanos): void {
     // As on a starting desk, `within` counts once both venues have been reached.
     if (!this.pair.lead.hasPrice || !this.pair.hedge.hasPrice) return;
+    this.pair.comparePrices();
     if (this.#step() === undefined) {
       this.#gap = undefined;
       this.#isUnwinding = false;

@@ -39,6 +39,6 @@ export class BookPairs {
       const lanes = { lead: this.#events.laneOf(lead), hedge: this.#events.laneOf(rule.hedge) };
       this.#byLead.set(lead, new BookPair(new BarPair(legs, rule.terms, this.#account), lanes));
       this.nextNs = lanes.lead.desk.nowNs;
-    } else known.pair.terms = rule.terms;
+    } else known.pair.setTerms(rule.terms);
   }
 }

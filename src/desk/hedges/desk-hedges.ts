@@ -46,6 +46,7 @@ export class DeskHedges implements DeskObserver, DurableStage {
     const isUnfunded = this.#desk.exposure.worstOfBoth(rule.agent, rule.lead) > 0;
     const pair = this.#desk.hedges.of(rule.agent, rule.lead) ?? this.#add(rule, { isUnwinding: false, isUnfunded });
     pair.terms = rule.terms;
+    pair.lotSizes = this.#lotSizesOf(rule);
     this.#host.write(this.#entryOf(pair));
     this.#changed.add(pair);
     this.#lookSoon();
@@ -136,9 +137,14 @@ export class DeskHedges implements DeskObserver, DurableStage {
     this.#host.write(this.#entryOf(pair));
   }
 
-  #add({ agent, lead, hedge, terms }: PairRule, { isUnwinding, isUnfunded }: HedgeMarks): HedgedPair {
+  #lotSizesOf({ lead, hedge, terms }: PairRule): ByLeg<number> {
     const { markets } = this.#desk.listing;
-    const lotSizes = lotSizesOf({ lead: markets[lead].listed.instrument, hedge: markets[hedge].listed.instrument });
+    return lotSizesOf({ lead: markets[lead].listed.instrument, hedge: markets[hedge].listed.instrument }, terms);
+  }
+
+  #add(rule: PairRule, { isUnwinding, isUnfunded }: HedgeMarks): HedgedPair {
+    const { agent, lead, hedge, terms } = rule;
+    const lotSizes = this.#lotSizesOf(rule);
     const pair = { agent, lead, hedge, terms, lotSizes, isUnwinding, isUnfunded, isLate: false, entriesFromNs: 0 };
     this.#desk.hedges.add(pair);
     this.#workers.set(pair, new PairWorker(pair, this.#host));

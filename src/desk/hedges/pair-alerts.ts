@@ -5,9 +5,10 @@ import { marginOfLot } from "../model/instrument-terms.ts";
 import type { AlertCause } from "../monitor/alert-book.ts";
 import { accountEquity } from "../risk/contract-margin.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
-import { HALTED, lastTouchTicks, obstacleAt } from "../risk/pair-risk.ts";
+import { HALTED, lastTouchTicks, misfitOf, obstacleAt } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { marketText, subjectOf } from "../monitor/market-text.ts";
+import { misfitText } from "../model/hedge.ts";
 
 /** A hiccup of a feed is over sooner, and so is a desk's start. */
 const GRACE_NS = 3 * NS_PER_SECOND;
@@ -46,8 +47,14 @@ export class PairAlerts implements DeskObserver {
       }
   }
 
-  *#problemsOf({ agent, lead, hedge }: HedgedPair, nowNs: Nanos): Iterable<AlertCause> {
+  *#problemsOf(pair: HedgedPair, nowNs: Nanos): Iterable<AlertCause> {
     const desk = this.#desk;
+    const { agent, lead, hedge } = pair;
+    const prices = misfitOf(desk, pair);
+    if (prices !== undefined) {
+      const why = misfitText({ lead: marketText(desk, lead), hedge: marketText(desk, hedge) }, prices);
+      yield { name: "hedgeWaits", subject: subjectOf(desk, agent, lead), detail: `the pair takes no entries: ${why}` };
+    }
     // Whoever has halted both legs knows that they wait.
     const isHalted = [lead, hedge].every((market) => obstacleAt(desk, { agent, market }, nowNs) === HALTED);
     for (const market of [lead, hedge]) {

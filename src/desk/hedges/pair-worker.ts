@@ -12,7 +12,7 @@ import type { PricedSwap } from "../order-path/pool-swaps.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 import { exitTicks, isTaking } from "../risk/exit-price.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
-import { legsOf, mustAwaitOtherLeg, obstacleAt } from "../risk/pair-risk.ts";
+import { legsOf, misfitOf, mustAwaitOtherLeg, obstacleAt } from "../risk/pair-risk.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { HedgeHost } from "./hedge-host.ts";
@@ -147,7 +147,10 @@ export class PairWorker {
     if (next === undefined) {
       // Nothing was sent, so the next look need not pause.
       gap.failedLeg = leg;
-      gap.failure = "the price has moved further than `slippage` allows";
+      gap.failure =
+        misfitOf(this.#desk, this.pair) === undefined
+          ? "the price has moved further than `slippage` allows"
+          : "the prices of the legs do not fit together";
       return;
     }
     const qtyLots: Lots = Math.min(next.qtyLots, listing.markets[market].listed.instrument.qtyLotsMax);
@@ -179,7 +182,8 @@ export class PairWorker {
     if (leg === "lead" || (pair.isLate && !opens)) return this.#host.path.exits.next(order, lots);
     const { bidTicks, askTicks } = this.#desk.references[order.market];
     const touchTicks = side === Side.buy ? askTicks : bidTicks;
-    if (touchTicks === 0 || (opens && this.#obstacle(leg) !== undefined)) return undefined;
+    if (touchTicks === 0 || (opens && (this.#obstacle(leg) ?? misfitOf(this.#desk, pair)) !== undefined))
+      return undefined;
     if (gap.anchor?.side !== side) gap.anchor = { side, ticks: touchTicks };
     const bounds = [
       slippedTicks(side, gap.anchor.ticks, pair.terms),

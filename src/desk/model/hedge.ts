@@ -1,5 +1,6 @@
 // The arithmetic of a hedged pair, for desks and backtests alike. The `lead` is the leg that a strategy trades, and the `hedge` offsets it.
 import { assert } from "../../core/assert.ts";
+import { nearestPowerOfTen } from "../../core/contract-size.ts";
 import { numberOnGrid } from "../../core/decimal.ts";
 import { roundDown, snapToWhole } from "../../core/nearly-whole.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
@@ -7,11 +8,19 @@ import type { Instrument } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import { partialSaleLots } from "./dust.ts";
 
+/** Legs of one asset are never so many times apart, and a wrong unit puts them ten times apart or more. */
+const PRICE_RATIO_MAX = 2;
+
 export interface HedgeTerms {
   /** How far the hedge may trade from the best price that it had when the lead changed. */
   readonly slippageMillionths: number;
   /** After this time, what is not hedged is unwound. */
   readonly withinMs: number;
+  /**
+   * How much of the lead a quantity of 1 in the hedge stands for: 1,000 for PEPE in 1000PEPE. Left out under the rules of
+   * earlier releases, which took it for 1 and compared no prices.
+   */
+  readonly size?: number;
 }
 
 export interface ByLeg<Each> {
@@ -44,9 +53,28 @@ export function amountOfLot({ lot, multiplier = 1 }: Instrument): number {
 }
 
 /** Both lots as multiples of the smaller one. On decimal grids they are whole numbers, so that sums are exact. */
-export function lotSizesOf({ lead, hedge }: ByLeg<Instrument>): ByLeg<number> {
-  const smaller = Math.min(amountOfLot(lead), amountOfLot(hedge));
-  return { lead: snapToWhole(amountOfLot(lead) / smaller), hedge: snapToWhole(amountOfLot(hedge) / smaller) };
+export function lotSizesOf({ lead, hedge }: ByLeg<Instrument>, { size = 1 }: HedgeTerms): ByLeg<number> {
+  const ofLead = amountOfLot(lead);
+  const ofHedge = amountOfLot(hedge) * size;
+  const smaller = Math.min(ofLead, ofHedge);
+  return { lead: snapToWhole(ofLead / smaller), hedge: snapToWhole(ofHedge / smaller) };
+}
+
+/** @param prices in one currency; 0 or NaN while one is unknown, which fits */
+export function pricesFit(prices: ByLeg<number>, { size }: Pick<HedgeTerms, "size">): boolean {
+  if (size === undefined || !(prices.lead > 0 && prices.hedge > 0)) return true;
+  const ratio = prices.hedge / (size * prices.lead);
+  return ratio < PRICE_RATIO_MAX && ratio > 1 / PRICE_RATIO_MAX;
+}
+
+/** Why two markets make no pair, and what would mend it. @param names such as "BTCUSDT at binance" */
+export function misfitText(names: ByLeg<string>, prices: ByLeg<number>): string {
+  const [lead, hedge] = [prices.lead, prices.hedge].map((price) => Number(price.toPrecision(6)));
+  const size = nearestPowerOfTen(hedge / lead);
+  const advice = pricesFit(prices, { size })
+    ? `If 1 of the second is ${size} of the first, give agent.hedge the option size: ${size}, or keep the exchange's name for the contract, such as 1000PEPEUSDT`
+    : "Check that both are the same asset";
+  return `the prices of ${names.lead} (${lead}) and ${names.hedge} (${hedge}) do not fit together. ${advice}`;
 }
 
 /** The net position, in the smaller of the two lots. */

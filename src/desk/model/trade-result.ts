@@ -4,9 +4,12 @@ export interface TradeResult {
   readonly id: number;
   /** The `tradeId` of the fill that has closed it. */
   readonly closedBy: string;
-  /** After fees, funding and dividends. Left out if the trade is older than these books. */
+  /**
+   * After fees, funding and dividends. Left out if the trade is older than these books. A desk counts prices and fees in
+   * the market's quote asset, and leaves their conversion to the reader.
+   */
   readonly net?: number | undefined;
-  /** Positive if it was paid. */
+  /** In the account's currency; positive if it was paid. */
   readonly funding: number;
   readonly dividends: number;
 }

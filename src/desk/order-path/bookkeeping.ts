@@ -107,7 +107,7 @@ export class Bookkeeping {
   }
 
   /** Books a venue's non-trade charge to the sub-accounts that held the position then. @returns their shares, if it is funding */
-  charge({ charge, heldLots, heldNs = charge.atNs }: ChargeEntry): readonly FundingShare[] {
+  charge({ charge, heldLots, heldNs = charge.atNs, quoteWorth }: ChargeEntry): readonly FundingShare[] {
     const { portfolio } = this.#options;
     const receivedUnits = portfolio.charge(charge, heldLots);
     // Earlier releases gave both sides their shares of a payment, which must not be offset once more.
@@ -115,14 +115,14 @@ export class Bookkeeping {
       this.history.holdings[charge.market].offsetUntilNs = charge.atNs + STAMP_ERROR_NS;
     const { venue, listed } = portfolio.listing.markets[charge.market];
     this.#reportFundsOf(venue, listed.quoteAsset);
-    return this.#noteFunding({ market: charge.market, atNs: heldNs, party: "venue" }, receivedUnits);
+    return this.#noteFunding({ market: charge.market, atNs: heldNs, party: "venue" }, receivedUnits, quoteWorth);
   }
 
   offsetFunding(offset: FundingOffset): readonly FundingShare[] {
-    const { market, atNs, receivedUnits } = offset;
+    const { market, atNs, receivedUnits, quoteWorth } = offset;
     this.#options.portfolio.offsetFunding(offset);
     this.history.holdings[market].offsetUntilNs = atNs;
-    return this.#noteFunding({ market, atNs, party: "members" }, receivedUnits);
+    return this.#noteFunding({ market, atNs, party: "members" }, receivedUnits, quoteWorth);
   }
 
   transfer(transfer: Transfer, atNs = this.#options.nowNs()): void {
@@ -201,11 +201,15 @@ export class Bookkeeping {
     }
   }
 
-  #noteFunding(payment: Omit<FundingShare, "agent" | "receivedUnits">, byAgent: readonly bigint[]): FundingShare[] {
+  #noteFunding(
+    payment: Omit<FundingShare, "agent" | "receivedUnits">,
+    byAgent: readonly bigint[],
+    quoteWorth: number | undefined,
+  ): FundingShare[] {
     const shares = byAgent.flatMap((receivedUnits, agent) =>
       receivedUnits === 0n ? [] : { ...payment, agent, receivedUnits },
     );
-    for (const share of shares) this.history.onFunding(share);
+    for (const share of shares) this.history.onFunding(share, quoteWorth);
     return shares;
   }
 

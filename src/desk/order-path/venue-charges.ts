@@ -1,6 +1,8 @@
+import { powerOfTen } from "../../core/decimal.ts";
 import { earlierNs } from "../../core/instants.ts";
-import type { Lots, Nanos } from "../../core/units.ts";
+import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import type { ChargeEntry, InForeignCurrency } from "../model/entries/portfolio-entry.ts";
 import type { FundingRate, FundingShare } from "../model/funding.ts";
 import type { AccountCharge, VenueAccount } from "../model/venue-account.ts";
 import { netLotsOf, offsetShares, onNetSide } from "../portfolio/funding-shares.ts";
@@ -42,10 +44,14 @@ export class VenueCharges {
       const { market, kind, units, atNs, isContinued } = charge;
       if (isContinued === true && atNs < portfolio.fundedNs[market]) continue;
       if (portfolio.charged[market][kind] === units) continue;
-      if (!isOurs(market)) this.#charge(charge, undefined);
-      else if (kind === "funding" && dividesFundingByTime)
+      if (isOurs(market) && kind === "funding" && dividesFundingByTime)
         this.#chargeFunding(charge, { hasRates: rates !== undefined });
-      else this.#charge(charge, heldAt(portfolio, charge, account.fills));
+      else
+        this.#charge({
+          kind: "accountCharged",
+          charge,
+          heldLots: isOurs(market) ? heldAt(portfolio, charge, account.fills) : undefined,
+        });
     }
     for (const rate of rates ?? []) if (rate.atNs <= account.asOfNs) this.#offset(rate);
   }
@@ -59,12 +65,12 @@ export class VenueCharges {
     const heldNs = [charge.atNs, ...near].find((atNs) => netLotsOf(past.at(atNs)) !== 0) ?? charge.atNs;
     const heldLots = hasRates ? onNetSide(past.at(heldNs)) : past.at(heldNs);
     if (heldNs < past.knownSinceNs) observers.onFundingInDoubt(charge.market);
-    this.#tell(this.#charge(charge, heldLots, heldNs === charge.atNs ? undefined : heldNs));
+    const more = { ...(heldNs !== charge.atNs && { heldNs }), ...this.#currencyOf(charge.market) };
+    this.#tell(this.#charge({ kind: "accountCharged", charge, heldLots, ...more }));
   }
 
-  #charge(charge: AccountCharge, heldLots: readonly Lots[] | undefined, heldNs?: Nanos): readonly FundingShare[] {
+  #charge(entry: ChargeEntry): readonly FundingShare[] {
     const { books, host } = this.#options;
-    const entry = { kind: "accountCharged", charge, heldLots, ...(heldNs !== undefined && { heldNs }) } as const;
     const shares = books.charge(entry);
     host.write(entry);
     return shares;
@@ -78,10 +84,21 @@ export class VenueCharges {
     const heldLots = past.at(atNs);
     if (!hasBothSides(heldLots)) return;
     const unitsPerLot = rate * priceTicks * portfolio.listing.markets[market].listed.tickLotUnits;
-    const entry = { kind: "fundingOffset", market, atNs, receivedUnits: offsetShares(heldLots, unitsPerLot) } as const;
+    const receivedUnits = offsetShares(heldLots, unitsPerLot);
+    const entry = { kind: "fundingOffset", market, atNs, receivedUnits, ...this.#currencyOf(market) } as const;
     const shares = books.offsetFunding(entry);
     host.write(entry);
     this.#tell(shares);
+  }
+
+  /** Without an exchange rate an amount counts as 0, as in the desk's own profit. */
+  #currencyOf(market: number): InForeignCurrency {
+    const { listing, valuation } = this.#options.risk.desk;
+    const { quoteAsset } = listing.markets[market].listed;
+    if (quoteAsset === valuation.reportingAsset) return {};
+    const scaleOf = (asset: number): number => powerOfTen(listing.assets.assets[asset].decimals);
+    const units = valuation.unitsOf(quoteAsset, scaleOf(quoteAsset));
+    return { quoteWorth: units === Infinity ? 0 : units / scaleOf(valuation.reportingAsset) };
   }
 
   #tell(shares: readonly FundingShare[]): void {

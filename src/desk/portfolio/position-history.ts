@@ -79,8 +79,9 @@ export class PositionHistory {
     this.#add(agent, 0 - lots, this.#dealOf({ market, priceTicks, cause: "dust" }, bookedNs));
   }
 
-  onFunding({ agent, market, atNs, receivedUnits }: FundingShare): void {
-    if (agent !== HOUSE) this.resultsOf(agent, market).payFunding(-Number(receivedUnits) / this.#scale(market), atNs);
+  onFunding({ agent, market, atNs, receivedUnits }: FundingShare, quoteWorth = 1): void {
+    if (agent !== HOUSE)
+      this.resultsOf(agent, market).payFunding(-Number(receivedUnits) / this.#scale(market), quoteWorth, atNs);
   }
 
   /** @param settledNs by venue: until when the desk has agreed with its account */

@@ -63,11 +63,11 @@ export class TradeResults {
     if (this.trades.length > TRADES_MAX) this.trades.shift();
   }
 
-  /** Charges the trade that was open at a time. */
-  payFunding(amount: number, atNs: Nanos): void {
+  /** Charges the trade that was open at a time. @param amount in the quote asset, of which 1 has that worth */
+  payFunding(amount: number, quoteWorth: number, atNs: Nanos): void {
     const trade = this.trades.length === 0 ? this.#open() : this.at(atNs);
     if (trade === undefined) return;
-    trade.funding += amount;
+    trade.funding += amount * quoteWorth;
     trade.heldCost += amount;
   }
 

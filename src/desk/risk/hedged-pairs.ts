@@ -6,7 +6,7 @@ import type { ByLeg, HedgeTerms } from "../model/hedge.ts";
 /** Two of an agent's markets, by number, whose positions are to offset each other. */
 export interface HedgedPair extends ByLeg<number>, HedgeMarks {
   readonly agent: number;
-  readonly lotSizes: ByLeg<number>;
+  lotSizes: ByLeg<number>;
   terms: HedgeTerms;
   /** The legs have been apart for longer than the rule allows. */
   isLate: boolean;

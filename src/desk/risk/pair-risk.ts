@@ -2,11 +2,12 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import { leastSaleLots, saleRulesOf } from "../model/dust.ts";
-import { type ByLeg, type HedgeLeg, nearestLots, netOf, slippedTicks } from "../model/hedge.ts";
+import { type ByLeg, type HedgeLeg, amountOfLot, nearestLots, netOf, pricesFit, slippedTicks } from "../model/hedge.ts";
 import type { Intent } from "../model/intent.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { HedgedPair } from "./hedged-pairs.ts";
 import { type RiskDesk, leastLotsAt } from "./risk-desk.ts";
+import { powerOfTen } from "../../core/decimal.ts";
 
 export const HALTED = "trading is halted";
 
@@ -57,6 +58,20 @@ export function obstacleAt(desk: RiskDesk, holder: Pick<Intent, "agent" | "marke
   return isHalted ? HALTED : undefined;
 }
 
+/** The legs' prices in the reporting asset, if they do not fit together. Such a pair may only shrink. */
+export function misfitOf(desk: RiskDesk, { lead, hedge, terms }: HedgedPair): ByLeg<number> | undefined {
+  const prices = { lead: reportedMidOf(desk, lead), hedge: reportedMidOf(desk, hedge) };
+  return pricesFit(prices, terms) ? undefined : prices;
+}
+
+/** 0 or NaN while it is unknown. */
+function reportedMidOf({ listing, references, valuation }: RiskDesk, market: number): number {
+  const { instrument, quoteAsset, tickLotUnits } = listing.markets[market].listed;
+  const units = valuation.unitsOf(quoteAsset, (midHalfTicks(references[market]) / 2) * tickLotUnits);
+  const { decimals } = listing.assets.assets[valuation.reportingAsset];
+  return units === Infinity ? NaN : units / powerOfTen(decimals) / amountOfLot(instrument);
+}
+
 /** An order in one leg that is not the rule's own. */
 export interface LegOrder extends Pick<Intent, "market" | "side"> {
   readonly lots: Lots;
@@ -68,7 +83,8 @@ export function mustAwaitOtherLeg(desk: RiskDesk, pair: HedgedPair, order: LegOr
   const { agent, lotSizes } = pair;
   const isLead = order.market === pair.lead;
   const other = isLead ? pair.hedge : pair.lead;
-  if (order.opens && (pair.isUnwinding || nowNs < pair.entriesFromNs)) return true;
+  if (order.opens && (pair.isUnwinding || nowNs < pair.entriesFromNs || misfitOf(desk, pair) !== undefined))
+    return true;
   if (!pair.isLate && obstacleAt(desk, { agent, market: other }, nowNs) === undefined) return false;
   if (order.opens) return true;
 

@@ -2,6 +2,7 @@ import { sum } from "../../core/statistics/descriptive.ts";
 import { assetKeyOf, isSameMarket } from "./hedged-trades.ts";
 import { netProfit } from "./performance.ts";
 import type { RoundTrip, TrackFill, TrackRecord } from "./track-record.ts";
+import { nearestPowerOfTen } from "../../core/contract-size.ts";
 
 /** Opposite fills in two markets that are no further apart count as one step of a pair. */
 const TOGETHER_MS = 60_000;
@@ -48,14 +49,20 @@ function basisOf(fills: readonly TrackFill[]): number {
     for (const earlier of unmatched.toReversed()) {
       if (size === 0) break;
       if (earlier.fill.side === fill.side || isSameMarket(earlier.fill, fill)) continue;
-      const matched = Math.min(size, earlier.size);
-      basis += matched * (proceedsOf(fill) + proceedsOf(earlier.fill));
-      earlier.size -= matched;
+      const scale = scaleOf(earlier.fill, fill);
+      const matched = Math.min(size, earlier.size * scale);
+      basis += matched * (proceedsOf(fill) + proceedsOf(earlier.fill) / scale);
+      earlier.size -= matched / scale;
       size -= matched;
     }
     unmatched.push({ fill, size });
   }
   return basis;
+}
+
+/** How much of the other market a quantity of 1 in the one is. A contract may be on 1,000 coins, which its price shows. */
+function scaleOf(one: TrackFill, other: TrackFill): number {
+  return one.price > 0 && other.price > 0 ? nearestPowerOfTen(one.price / other.price) : 1;
 }
 
 /** What one unit would have brought at the mid. Negative for a purchase. */

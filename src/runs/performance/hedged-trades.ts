@@ -3,6 +3,7 @@ import { splitMarketName } from "../../agents/market-name.ts";
 import { ratio, sum } from "../../core/statistics/descriptive.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import type { RoundTrip, TrackFill, TrackRecord } from "./track-record.ts";
+import { bundleOf } from "../../core/contract-size.ts";
 
 type Placed = Pick<TrackFill, "agent" | "instrument" | "venue">;
 
@@ -36,7 +37,7 @@ export function mayHavePairs({ fills, venues = [] }: Pick<TrackRecord, "fills"> 
 
 /** Equal for one agent's markets of one asset. */
 export function assetKeyOf({ agent, instrument }: Placed): string {
-  return `${agent} ${pairKey(splitMarketName(instrument).symbol).replace(DOLLARS, "")}`;
+  return `${agent} ${bundleOf(pairKey(splitMarketName(instrument).symbol).replace(DOLLARS, "")).coin}`;
 }
 
 export function isSameMarket(one: Placed, other: Placed): boolean {

@@ -34,8 +34,8 @@ const OF_FORMAT_11 = /^\{"kind":(?:"hedgeKept"|"paymentsKept".*"receivedAt":|"ca
 const OF_FORMAT_12 = /^\{"kind":(?:"holdsKept"|"positionTransferred","cause":"holds")/m;
 /** Texts of the user's own data. */
 const OF_FORMAT_13 = /^\{"kind":"ownTextsKept"/m;
-/** Funding between members. An older reader would leave it out of their equities. */
-const OF_FORMAT_14 = /^\{"kind":"fundingOffset"/m;
+/** Funding between members, or a hedge of another size than 1. An older reader would skip the one, and hedge the other one to one. */
+const OF_FORMAT_14 = /^\{"kind":(?:"fundingOffset"|"hedgeKept".*"size":(?!1[,}]))/m;
 /** A reader that skips these loses no order, position or money, so they do not stand in the way of a rollback. */
 const SKIPPABLE: ReadonlySet<string> = new Set(["signalPooled", "signalsKept", "pastHoldingsKept", "tradesKept"]);
 

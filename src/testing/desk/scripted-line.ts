@@ -17,6 +17,7 @@ import type { NamesakePolicy } from "../../live/exchange-link/namesakes.ts";
 import { PriceBands } from "../../live/exchange-link/price-bands.ts";
 import { ExchangeOrders } from "../../live/exchange-link/exchange-orders.ts";
 import { ExchangeTerms } from "../../live/exchange-link/exchange-terms.ts";
+import type { RateSource } from "../../live/exchange-link/offset-rates.ts";
 
 export const BTC = { symbol: "BTCUSDT", base: "BTC", quote: "USDT", tick: "0.1", lot: "0.001" };
 export const ORDER: OutgoingOrder = {
@@ -50,6 +51,7 @@ interface Script {
   readonly desk?: string;
   readonly tag?: string;
   readonly bestTicks?: () => number;
+  readonly rates?: RateSource;
   readonly pause?: LineParts["pause"];
 }
 
@@ -108,6 +110,6 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
     orders,
     fills,
     deadMan,
-    snapshots: new AccountSnapshots(parts, fills, script.namesakes ?? "off"),
+    snapshots: new AccountSnapshots(parts, fills, script.namesakes ?? "off", script.rates),
   };
 }

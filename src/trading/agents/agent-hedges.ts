@@ -50,6 +50,7 @@ export class AgentHedges {
     const { options, path, strategies } = this.#desk;
     const { markets } = options;
     return {
+      knowsSizes: options.rules?.["contract-sizes"] !== false,
       rules: () => this.#pairs.filter((pair) => pair.agent === agent).map((pair) => this.#ruleOf(pair)),
       ruleHedgingIn: (market) => {
         const number = markets.indexOf(market);

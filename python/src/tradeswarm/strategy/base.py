@@ -392,15 +392,18 @@ class Strategy:
         *,
         slippage: str | None = None,
         within: str | None = None,
+        size: float | None = None,
     ) -> bool:
         """From now on, a position in `in_` offsets the one in `market`. None ends the rule.
+
+        `size` is how much of `market` a quantity of 1 in `in_` stands for. By default their names tell it.
 
         Return False if nothing was changed: during the warm-up, or because an earlier hedge is still open.
         """
         link = self._engine_link
-        terms = fields(slippage=slippage, within=within)
+        terms = fields(slippage=slippage, within=within, size=size)
         if in_ is None and terms:
-            raise ValueError("hedge: None ends the rule, and takes neither slippage nor within")
+            raise ValueError("hedge: None ends the rule, and takes no slippage, within or size")
         options = None if in_ is None else {"in": link.name_of(in_), **terms}
         return bool(link.command("hedge", link.name_of(market), options))
 

@@ -59,8 +59,13 @@ export type PortfolioEntry =
   /** A fill that was booked and that no account of the venue's has shown yet. */
   | { readonly kind: "fillUnconfirmed"; readonly fill: VenueFill };
 
+export interface InForeignCurrency {
+  /** What 1 of the market's quote asset was worth in the reporting asset. Left out if that is the same asset. */
+  readonly quoteWorth?: number;
+}
+
 /** A venue's cumulative non-trade charges. */
-export interface ChargeEntry {
+export interface ChargeEntry extends InForeignCurrency {
   readonly kind: "accountCharged";
   readonly charge: AccountCharge;
   /**
@@ -73,7 +78,7 @@ export interface ChargeEntry {
 }
 
 /** Sub-accounts on opposite sides of a contract pay each other funding. The desk's account does not change. */
-export interface FundingOffset {
+export interface FundingOffset extends InForeignCurrency {
   readonly kind: "fundingOffset";
   readonly market: number;
   readonly atNs: Nanos;
@@ -107,7 +112,7 @@ export interface BookedTrade {
   gain?: number;
   /** What the lots that are still held have cost, with their fees and funding; negative for a short position. */
   heldCost: number;
-  /** Positive if it was paid. */
+  /** In the reporting asset, unlike the others; positive if it was paid. */
   funding: number;
   /** Both are left out while it is open. */
   closedNs?: Nanos;
