@@ -315,7 +315,7 @@ export const CHANGED_RULES = {
   "net-trades": kept(
     4,
     "`agent.trades` has each trade's `net`, lists one that a split ends, and dates an exit after a weekend by its own bar",
-    { isOptional: true, needs: "strategy-layer" },
+    { isOptional: true, needs: "instrument-kinds" },
   ),
   "contract-sizes": kept(
     4,

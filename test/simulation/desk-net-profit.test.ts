@@ -47,24 +47,29 @@ function dealer(ticksAt: (second: number) => number) {
 }
 
 /** Holds a quantity from second 10 to second 30, and so through five payments of 0.1%. */
-function holder(qty: number, told: Record<string, ClosedTrade[]>) {
-  const strategy = defineAgent(({ market, name }) => ({
-    onBar(agent) {
-      const second = Math.round(agent.nowNs / 1e9);
-      if (second === 10) agent[qty > 0 ? "buy" : "sell"](market, { qty: Math.abs(qty) });
-      if (second === 30) agent.close(market);
-      told[name] = agent.trades(market);
-    },
-  }));
+function holder(qty: number, told: Record<string, ClosedTrade[]>, paid: number[] = []) {
+  const strategy = defineAgent(({ market, name, indicators }) => {
+    const funding = indicators.fundingPaid();
+    return {
+      onBar(agent) {
+        if (!agent.isWarmingUp) paid.push(funding.value);
+        const second = Math.round(agent.nowNs / 1e9);
+        if (second === 10) agent[qty > 0 ? "buy" : "sell"](market, { qty: Math.abs(qty) });
+        if (second === 30) agent.close(market);
+        told[name] = agent.trades(market);
+      },
+    };
+  });
   return onBarsOf(strategy, { interval: "5s" });
 }
 
 function play({ short, reports = "USD", rules }: { short: number; reports?: string; rules?: string }) {
   const told: Record<string, ClosedTrade[]> = {};
+  const paid: number[] = [];
   const factories = new Map([
     ["shares", dealer(() => 10_000)],
     ["euros", dealer((second) => (second < 22 ? 10_000 : 12_500))],
-    ["up", holder(100, told)],
+    ["up", holder(100, told, paid)],
     ["down", holder(-short, told)],
   ]);
   const scenario = parseScenario(SCENARIO.replace("REPORTS", reports), "net.yaml");
@@ -81,7 +86,7 @@ function play({ short, reports = "USD", rules }: { short: number; reports?: stri
     const inChat = exits.find(({ first }) => first.agent === agent)?.profit;
     return { profit, funding, others: [told[agent][0].net, inChat] };
   };
-  return { up: rowOf("up-1"), down: rowOf("down-1"), overheads };
+  return { up: rowOf("up-1"), down: rowOf("down-1"), overheads, paid };
 }
 
 test.each([40, 100, 101])("a long of 100 and a short of %i each pay their own funding, in their trades", (short) => {
@@ -98,6 +103,10 @@ test("a trade in a foreign currency has the exchange rate's move in all three", 
   expect([up.profit, down.profit]).toEqual([expect.closeTo(-2_066, -1), expect.closeTo(2_026, -1)]);
   for (const { profit, others } of [up, down])
     expect(others).toEqual([expect.closeTo(profit, 6), expect.closeTo(profit, 6)]);
+});
+
+test("bars of five seconds have the payments that come every four", () => {
+  expect(play({ short: 1 }).paid.slice(0, 6)).toEqual([0.001, 0.001, 0.001, 0.001, 0.002, 0.001]);
 });
 
 test("under the rules of 0.3.0, positions that cancel out pay nothing", () => {

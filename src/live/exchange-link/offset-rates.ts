@@ -1,5 +1,5 @@
 import type { Exchange } from "../../connectors/connector.ts";
-import { MINUTE_MS } from "../../core/bar-interval.ts";
+import { closeBeforePayment } from "../../connectors/funding-times.ts";
 import type { FundingRate } from "../../desk/model/funding.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
 import type { LineParts } from "./line-parts.ts";
@@ -77,22 +77,9 @@ export class OffsetRates {
     for (const { timeMs, rate, markPrice } of paid.toSorted((a, b) => a.timeMs - b.timeMs)) {
       const atNs = this.#parts.terms.nsOf(timeMs);
       if (known.rates.some((each) => each.atNs === atNs)) continue;
-      const price = markPrice ?? (await this.#priceAt(symbol, timeMs));
+      const price = markPrice ?? (await closeBeforePayment(this.#source.candles, symbol, timeMs));
       known.rates.push({ market, atNs, rate, priceTicks: price / Number(tick.text) });
     }
     known.completeMs = known.askedMs - PUBLISHING_MS;
-  }
-
-  /** Where an exchange does not say at which price it has paid, the last close before the payment stands for it. */
-  async #priceAt(symbol: string, timeMs: number): Promise<number> {
-    const toMs = Math.floor(timeMs / MINUTE_MS) * MINUTE_MS;
-    const candles = await this.#source.candles?.(symbol, {
-      intervalMs: MINUTE_MS,
-      fromMs: toMs - 60 * MINUTE_MS,
-      toMs,
-    });
-    const last = candles?.at(-1);
-    if (last === undefined) throw new Error(`no candle tells the price at ${new Date(timeMs).toISOString()}`);
-    return last.close;
   }
 }

@@ -7,8 +7,9 @@ import { printable } from "../../core/printable.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { Side } from "../../model/side.ts";
 import type { PaperAccount } from "./paper-account.ts";
+import { closeBeforePayment } from "../../connectors/funding-times.ts";
+import { MINUTE_MS } from "../../core/bar-interval.ts";
 
-const MINUTE_MS = 60_000;
 /** How long after a possible funding time the rates are read. An exchange may take minutes to list one. */
 const READS_AFTER_MS = [10_000, MINUTE_MS, 4 * MINUTE_MS, 15 * MINUTE_MS];
 /** The pause between two reads, where funding may fall on any second. */
@@ -111,7 +112,7 @@ export class PaperFunding {
     const sinceMs = account.unfundedSince(symbol);
     if (sinceMs === undefined || Math.floor(nowMs / stepMs) * stepMs <= sinceMs) return;
     const due = (await rates(symbol, sinceMs + 1, nowMs))
-      .map(({ timeMs, rate }) => ({ timeMs: dueMsOf(timeMs), rate }))
+      .map((paid) => Object.assign({}, paid, { timeMs: dueMsOf(paid.timeMs) }))
       .filter(({ timeMs }) => timeMs > sinceMs && timeMs <= nowMs)
       .sort((one, other) => one.timeMs - other.timeMs);
     let missed = 0;
@@ -130,23 +131,27 @@ export class PaperFunding {
   }
 
   /** In the quote asset; positive if received. */
-  async #amountOf({ timeMs, rate }: PaidRate, perpetual: Perpetual): Promise<string> {
+  async #amountOf(payment: PaidRate, perpetual: Perpetual): Promise<string> {
     const { symbol, quoteDecimals } = perpetual.book.instrument;
-    const qty = this.#parts.account.heldBefore(symbol, timeMs);
+    const qty = this.#parts.account.heldBefore(symbol, payment.timeMs);
     if (Number(qty) === 0) return "0";
-    const present = presentPrice(perpetual);
-    const isFresh = present !== undefined && Date.now() - timeMs <= FRESH_MS;
-    const price = isFresh ? present : ((await this.#priceAt(symbol, timeMs)) ?? present);
-    if (price === undefined) throw new Error("its price is not known");
-    return unitsText(nearestUnits(quoteDecimals, qty, price, (-rate).toFixed(12)), quoteDecimals);
+    const price = await this.#priceOf(payment, perpetual);
+    return unitsText(nearestUnits(quoteDecimals, qty, price, (-payment.rate).toFixed(12)), quoteDecimals);
   }
 
-  /** The close of the minute before a time, if the exchange has that candle. */
-  async #priceAt(symbol: string, timeMs: number): Promise<string | undefined> {
-    const toMs = Math.floor(timeMs / MINUTE_MS) * MINUTE_MS;
-    const span = { intervalMs: MINUTE_MS, fromMs: toMs - MINUTE_MS, toMs };
-    const candles = await this.#parts.candles?.(symbol, span).catch(() => undefined);
-    return candles?.at(-1)?.close.toFixed(12);
+  async #priceOf({ timeMs, markPrice }: PaidRate, perpetual: Perpetual): Promise<string> {
+    const { candles, notice } = this.#parts;
+    const { symbol } = perpetual.book.instrument;
+    if (markPrice !== undefined) return markPrice.toFixed(12);
+    const present = presentPrice(perpetual);
+    if (present !== undefined && Date.now() - timeMs <= FRESH_MS) return present;
+    try {
+      return (await closeBeforePayment(candles, symbol, timeMs)).toFixed(12);
+    } catch (error) {
+      if (present === undefined) throw error;
+      notice(`an earlier payment of funding in ${symbol} is valued at the present price, since its own is not known`);
+      return present;
+    }
   }
 }
 

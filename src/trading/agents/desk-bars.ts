@@ -18,6 +18,8 @@ import { DAY_MS, isInMonths, isWholeDays, periodInUtc } from "../../core/bar-int
 import type { SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 import { fullName } from "../../agents/market-name.ts";
 import { AnnouncedRates, ListedRates, paymentsCounter, withFundingRate } from "../../agents/strategy/paid-rates.ts";
+import type { FundingSchedule } from "../../desk/model/funding.ts";
+import { scheduledFunding } from "./scheduled-funding.ts";
 
 /** A wide universe must not open a connection for each symbol at once. */
 const QUESTIONS_MAX = 16;
@@ -89,8 +91,12 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     if (readsFunding === undefined) return (bars) => bars;
     const readsPaid = readsFunding === "fundingPaid";
     if (options.bars?.source === "simulation") {
-      this.notice("a simulated market pays no funding, so its rate is 0");
-      return (bars) => bars.map((bar) => ({ ...bar, fundingRate: 0, ...(readsPaid && { fundingPaid: 0 }) }));
+      const scheduleOf = (market: Market): FundingSchedule | undefined =>
+        options.fundingSchedules?.[options.markets.indexOf(market)];
+      if (markets.every((market) => scheduleOf(market) === undefined))
+        this.notice("a simulated market pays no funding, so its rate is 0");
+      const withScheduled = scheduledFunding(scheduleOf, { originMs: this.originMs, readsPaid });
+      return (bars) => bars.map(withScheduled);
     }
     for (const market of [...markets, ...watched]) {
       if (!this.#funding.has(market)) this.#funding.set(market, new AnnouncedRates());
