@@ -2,11 +2,12 @@
 import { describe, expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
 import { backtest, type BacktestCall } from "../../src/api/lab.ts";
-import { bundleOf } from "../../src/core/contract-size.ts";
+import { bundleOf, unbundledKey } from "../../src/core/contract-size.ts";
 import { hedgesOf } from "../../src/live/desk/hedges-status.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { PairRig } from "./pair-rig.ts";
 import { cents } from "../backtests/markets.ts";
+import type { CandleStress } from "../../src/backtest/stress/run-stress.ts";
 
 test.each([
   ["1000PEPE", "PEPE", 1e3],
@@ -20,6 +21,7 @@ test.each([
   ["US100", "US100", 1],
 ])("%s is %s times %d", (asset, coin, count) => {
   expect(bundleOf(asset)).toEqual({ coin, count });
+  expect(unbundledKey(`${asset}/USDT:USDT`)).toBe(`${coin}USDT`);
 });
 
 interface Setting extends Partial<BacktestCall> {
@@ -84,6 +86,20 @@ describe("in a backtest", () => {
     [{ size: 1000, rules: "0.3.0" }, "needs the rule contract-sizes"],
   ])("%j is refused", async (options, message) => {
     await expect(run(options)).rejects.toThrow(message);
+  });
+
+  test("stress moves both legs together", async () => {
+    place.write(
+      "pair.ts",
+      `export default ({ markets: [spot, perp] }) => ({
+        onStart: (agent) => void agent.hedge(spot, { in: perp }),
+        onBars: (agent) => void (agent.holding(spot).qty === 0 && agent.buy(spot, { qty: 4e8 })),
+      });`,
+    );
+    const data = [`binance=${candles("PEPEUSDT", COIN)}`, `binance-usdm=${candles("1000PEPEUSDT", THOUSAND)}`];
+    const flags = [...data.flatMap((each) => ["--data", each]), "--workers", "1", "--stress", "gap=10%", "--json"];
+    const { struck } = JSON.parse((await place.run("stress", "pair.ts", ...flags)).stdout) as CandleStress;
+    expect(struck.map(({ held }) => held.side)).toEqual(["hedged"]);
   });
 
   test("a contract that changes its size on the way spoils the result", async () => {

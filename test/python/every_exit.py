@@ -25,7 +25,7 @@ class EveryExit(Strategy):
             self.set_exits("B", stop_price=None, trail="1%", trail_after="2%", remove="take_profit")
         elif step == 9:
             for trade in self.trades("A") + self.trades("B", 1):
-                self.state.setdefault("trades", []).append([*trade, trade.net, trade.funding, trade.dividends])
+                self.state.setdefault("trades", []).append(list(trade.to_dict().values()))
                 self.plot(trade.exit_reason, trade.profit)
 
     def on_fill(self, fill: Fill) -> None:

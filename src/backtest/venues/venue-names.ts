@@ -1,6 +1,7 @@
 import { splitMarketName } from "../../agents/market-name.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import type { BarFacts, BarSource } from "../../data/bar-types.ts";
+import { unbundledKey } from "../../core/contract-size.ts";
 
 /** A series' symbol without its venue. */
 export function bareSymbolOf({ symbol, venue }: Pick<BarFacts, "symbol" | "venue">): string {
@@ -22,9 +23,9 @@ export function isNamedForContracts(venue: string): boolean {
   return /(?:^|-)(?:usdm|perp|futures)$/.test(venue);
 }
 
-/** Equal for one symbol at several venues, however each spells it. */
+/** Equal for one symbol at several venues, however each spells it, and for a contract on 1,000 of its coin. */
 export function twinKeyOf(bars: Pick<BarFacts, "symbol" | "venue">): string {
-  return bars.venue === undefined ? bars.symbol : `${pairKey(bareSymbolOf(bars))}@`;
+  return bars.venue === undefined ? bars.symbol : `${unbundledKey(bareSymbolOf(bars))}@`;
 }
 
 /** Whether a strategy means this series. A bare symbol means it at every venue. */

@@ -1,9 +1,8 @@
 // One leg of a hedged pair wins what the other loses, so only both together are a trade that can be judged.
 import { splitMarketName } from "../../agents/market-name.ts";
 import { ratio, sum } from "../../core/statistics/descriptive.ts";
-import { pairKey } from "../../core/symbol-spelling.ts";
 import type { RoundTrip, TrackFill, TrackRecord } from "./track-record.ts";
-import { bundleOf } from "../../core/contract-size.ts";
+import { unbundledKey } from "../../core/contract-size.ts";
 
 type Placed = Pick<TrackFill, "agent" | "instrument" | "venue">;
 
@@ -37,7 +36,7 @@ export function mayHavePairs({ fills, venues = [] }: Pick<TrackRecord, "fills"> 
 
 /** Equal for one agent's markets of one asset. */
 export function assetKeyOf({ agent, instrument }: Placed): string {
-  return `${agent} ${bundleOf(pairKey(splitMarketName(instrument).symbol).replace(DOLLARS, "")).coin}`;
+  return `${agent} ${unbundledKey(splitMarketName(instrument).symbol).replace(DOLLARS, "")}`;
 }
 
 export function isSameMarket(one: Placed, other: Placed): boolean {

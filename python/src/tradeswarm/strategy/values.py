@@ -155,6 +155,10 @@ class Trade(_TradeFields):
     dividends: float = float("nan")
     """The dividends that it has received; negative if a short position has paid them."""
 
+    def to_dict(self) -> dict[str, object]:
+        """All nine values by name, as `pandas.DataFrame` needs them to show the last three."""
+        return {**self._asdict(), "net": self.net, "funding": self.funding, "dividends": self.dividends}
+
     def __repr__(self) -> str:
         return f"{super().__repr__()[:-1]}, net={self.net!r}, funding={self.funding!r}, dividends={self.dividends!r})"
 
