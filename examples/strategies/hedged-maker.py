@@ -20,6 +20,8 @@ class HedgedMaker(Strategy):
 
     def on_book(self) -> None:
         perp = self.book(self.perp)
+        if abs(perp.mid / self.book(self.spot).mid - 1) > 0.5:
+            raise ValueError("this maker needs both markets in one unit")
         # The usual gap between the two markets, averaged over about 30 seconds.
         gap = self.book(self.spot).mid - perp.mid
         self.basis = gap if self.basis is None else self.basis + (gap - self.basis) / 300

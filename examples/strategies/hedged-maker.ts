@@ -15,6 +15,7 @@ export default defineAgent<Settings>(({ markets, parameters: { value = 200, edge
     },
     onBook(agent) {
       const { bid, ask, mid } = agent.book(perp);
+      if (Math.abs(mid / agent.book(spot).mid - 1) > 0.5) throw new Error("this maker needs both markets in one unit");
       // The usual gap between the two markets, averaged over about 30 seconds.
       const gap = agent.book(spot).mid - mid;
       basis = basis === undefined ? gap : basis + (gap - basis) / 300;

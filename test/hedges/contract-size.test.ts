@@ -8,6 +8,7 @@ import { Workplace } from "../e2e/command-line.ts";
 import { PairRig } from "./pair-rig.ts";
 import { cents } from "../backtests/markets.ts";
 import type { CandleStress } from "../../src/backtest/stress/run-stress.ts";
+import { practiceInstrument } from "../../src/world/scenario/practice-market.ts";
 
 test.each([
   ["1000PEPE", "PEPE", 1e3],
@@ -111,6 +112,13 @@ describe("in a backtest", () => {
     const { fills } = await run({ contract: "PEPEUSDT", rules: "0.3.0", cash: 1e7 });
     expect(fills.slice(0, 2).map(({ qty }) => qty)).toEqual([4e8, 4e8]);
   });
+});
+
+test("in a made-up market, a coin costs a thousandth of its contract", () => {
+  const symbols = ["PEPEUSDT", "1000PEPEUSDT", "DOGEUSDT"];
+  expect(symbols.map((symbol) => practiceInstrument(symbol, undefined, symbols).referencePrice)).toEqual([
+    0.1, 100, 100,
+  ]);
 });
 
 describe("on a desk", () => {

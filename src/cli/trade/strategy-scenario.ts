@@ -156,7 +156,7 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
     ...venue,
     fees: { makerBps: 10, takerBps: 10, ...feesOf(flagsAt(flags, listings[at].exchange)) },
   }));
-  const instruments = symbols.map((symbol) => practiceInstrument(symbol, layers));
+  const instruments = symbols.map((symbol) => practiceInstrument(symbol, layers, symbols));
   const credit = instruments.map(({ base, referencePrice }) => [base, Math.ceil(1e7 / referencePrice)] as const);
   const built = buildScenario(
     strategy,

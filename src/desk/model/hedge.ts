@@ -72,7 +72,7 @@ export function misfitText(names: ByLeg<string>, prices: ByLeg<number>): string 
   const [lead, hedge] = [prices.lead, prices.hedge].map((price) => Number(price.toPrecision(6)));
   const size = nearestPowerOfTen(hedge / lead);
   const advice = pricesFit(prices, { size })
-    ? `If 1 of the second is ${size} of the first, give agent.hedge the option size: ${size}, or keep the exchange's name for the contract, such as 1000PEPEUSDT`
+    ? `If 1 of the second is ${size} of the first, give agent.hedge the option size: ${size}, or use the exchange's own symbols`
     : "Check that both are the same asset";
   return `the prices of ${names.lead} (${lead}) and ${names.hedge} (${hedge}) do not fit together. ${advice}`;
 }

@@ -3,6 +3,7 @@ import { NS_PER_DAY } from "../../core/units.ts";
 import { LOCAL_PRICES } from "../../connectors/local.ts";
 import { inferredDescription, MONEY_DECIMALS } from "./described-instruments.ts";
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
+import { bundleOf, unbundledKey } from "../../core/contract-size.ts";
 
 const DAILY_VOLATILITY = 0.03;
 /** Of a symbol that the local exchange does not list. */
@@ -38,7 +39,7 @@ export function practiceMarket({
   offset,
   layers,
 }: Practice): Record<"venues" | "fundamentals" | "population", object[]> {
-  const instruments = listed ?? symbols.map((symbol) => practiceInstrument(symbol, layers));
+  const instruments = listed ?? symbols.map((symbol) => practiceInstrument(symbol, layers, symbols));
   const points = symbols.map((symbol) => String((layers && inferredDescription(layers, symbol).multiplier) ?? 1));
   const decimals = instruments.map(
     ({ tick, lot }, at) => parseDecimal(tick).scale + parseDecimal(lot).scale + parseDecimal(points[at]).scale,
@@ -78,12 +79,13 @@ export function practiceMarket({
   };
 }
 
-/** The instrument of its description, if there are any. */
+/** The instrument of its description, if there are any. @param others the market's symbols */
 export function practiceInstrument(
   symbol: string,
   layers: readonly InstrumentDescriptions[] | undefined,
+  others: readonly string[] = [],
 ): PracticeInstrument {
-  const plain = instrumentOf(symbol);
+  const plain = instrumentOf(symbol, priceBeside(symbol, others));
   if (layers === undefined) return plain;
   const { base = symbol, currency = plain.quote, tick, lot = plain.lot } = inferredDescription(layers, symbol);
   const step = Number(tick ?? plain.tick);
@@ -93,12 +95,21 @@ export function practiceInstrument(
   return { symbol, base, quote: currency, tick: String(tick ?? plain.tick), lot: String(lot), referencePrice };
 }
 
+/** Beside a contract on 1,000 of it, a coin costs a thousandth of that. Otherwise undefined. */
+function priceBeside(symbol: string, others: readonly string[]): number | undefined {
+  const contract = others.find((other) => other !== symbol && unbundledKey(other) === symbol);
+  const { count } = bundleOf(contract === undefined ? "" : instrumentOf(contract).base);
+  return count === 1 ? undefined : OTHER_PRICE / count;
+}
+
 /** Prices have seven digits, and a lot is worth less than 1. */
 export function instrumentOf(
   symbol: string,
   referencePrice: number = LOCAL_PRICES.get(symbol) ?? OTHER_PRICE,
 ): PracticeInstrument {
   const digits = Number(referencePrice.toExponential().split("e")[1]) + 1;
-  const [tick, lot] = [7 - digits, digits].map((decimals) => (1 / powerOfTen(decimals)).toFixed(decimals));
+  const [tick, lot] = [7 - digits, digits].map((decimals) =>
+    decimals < 0 ? String(powerOfTen(-decimals)) : (1 / powerOfTen(decimals)).toFixed(decimals),
+  );
   return { symbol, base: symbol.replace(/(?<=.)USDT$/, ""), quote: "USDT", tick, lot, referencePrice };
 }
