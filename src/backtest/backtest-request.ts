@@ -5,6 +5,7 @@ import { UserError } from "../core/errors.ts";
 import type { InstrumentDescriptions } from "../model/instrument-description.ts";
 import type { BarOptions, Overrules, RateOverrules } from "../data/bar-types.ts";
 import { fundingIntervalOf } from "../data/settle-rates.ts";
+import { zoneOfText } from "../data/time-zones.ts";
 import { readText } from "../runs/inputs/read-text.ts";
 import { timeOption } from "../data/time-option.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
@@ -115,7 +116,12 @@ function rateOverrulesOf(request: BacktestRequest<DataSource>, { rules }: Backte
     throw new UserError(
       "without the rule checked-rates there is no --funding-unit, --funding-interval, --funding-columns or --funding-time-zone: leave them out, or choose later --rules",
     );
-  return { fundingUnit, fundingIntervalMs: fundingIntervalOf(fundingInterval), fundingColumns, fundingTimeZone };
+  return {
+    fundingUnit,
+    fundingIntervalMs: fundingIntervalOf(fundingInterval),
+    fundingColumns,
+    fundingTimeZone: fundingTimeZone === undefined ? undefined : zoneOfText(fundingTimeZone),
+  };
 }
 
 /** By venue, the files of funding rates join the data, and each path has a tag. */

@@ -7,6 +7,7 @@ import { pairKey, spellingKey } from "../core/symbol-spelling.ts";
 import type { BarOptions, Funding } from "../data/bar-types.ts";
 import { fundingOfReading } from "../data/bars.ts";
 import { dataFinding, readingNote } from "../data/data-findings.ts";
+import { DEFECT_ADVICE, type DefectKind } from "../data/defects.ts";
 import { joined } from "../data/join-readings.ts";
 import type { NoRates } from "../data/rate-columns.ts";
 import { readFiles } from "../data/read-files.ts";
@@ -23,6 +24,8 @@ export interface FundingOptions extends BarOptions {
 
 /** Symbols whose sentences are given in full. */
 const EXAMPLES = 3;
+/** Defects that may multiply what is paid. */
+const CRITICAL = new Set<DefectKind>(["scale", "spacing", "interval"]);
 
 /**
  * @param files by the market that they are named after, and under undefined those that are named after none
@@ -77,15 +80,24 @@ export async function openCheckedFunding(
 export function rateFindings(all: readonly MarketFunding[]): Finding[] {
   const defects = all.flatMap(({ symbol, defects: own }) => own.map((defect) => ({ ...defect, symbol })));
   const notes = all.flatMap(({ symbol, assumptions = [] }) => assumptions.map((sentence) => ({ symbol, sentence })));
-  const textOf = (group: readonly { symbol: string; sentence: string }[]): string => {
-    const shown = group.slice(0, EXAMPLES).map(({ symbol, sentence }) => `Funding of ${symbol}: ${sentence}`);
-    const rest = group.slice(EXAMPLES).map(({ symbol }) => symbol);
+  const textOf = (group: readonly { symbol: string; sentence: string }[], count = EXAMPLES): string => {
+    const shown = group.slice(0, count).map(({ symbol, sentence }) => `Funding of ${symbol}: ${sentence}`);
+    const rest = group.slice(count).map(({ symbol }) => symbol);
     return [...shown, ...(rest.length > 0 ? [`Likewise ${namesText(rest)}.`] : [])].join(" ");
+  };
+  const findingOf = (kind: DefectKind, group: readonly { symbol: string; sentence: string }[]): Finding => {
+    const advice = DEFECT_ADVICE[kind] ?? "";
+    const bare = group.map(({ symbol, sentence }) => ({ symbol, sentence: sentence.replace(advice, "").trim() }));
+    // The terminal has room for one example of a critical finding, and for its advice.
+    const text = `${textOf(bare, CRITICAL.has(kind) ? 1 : EXAMPLES)} ${advice}`.trim();
+    return CRITICAL.has(kind)
+      ? dataFinding("critical", `Do not rely on this result. ${text}`)
+      : dataFinding("warning", text);
   };
   return [
     ...Array.from(
       Map.groupBy(defects, ({ kind }) => kind),
-      ([kind, group]) => dataFinding(kind === "scale" || kind === "spacing" ? "critical" : "warning", textOf(group)),
+      ([kind, group]) => findingOf(kind, group),
     ),
     ...Array.from(Map.groupBy(notes, ({ sentence }) => sentence.split(": ")[0]).values(), (group) =>
       readingNote(textOf(group)),
@@ -152,7 +164,10 @@ function isTakenFor(symbol: string, reading: Reading, { findings }: FundingOptio
 
 function otherMarketFinding(severity: Finding["severity"], { places }: Reading, name: string, symbol: string): Finding {
   const sentence = `${symbol} pays the rates of ${basename(places[0])}, which seem to be those of ${name}: give --funding its own, or correct the name.`;
-  return dataFinding(severity, printable(sentence));
+  return dataFinding(
+    severity,
+    printable(severity === "critical" ? `Do not rely on this result. ${sentence}` : sentence),
+  );
 }
 
 function noneFitsError(paths: readonly string[], strangers: readonly Reading[], symbols: readonly string[]): UserError {

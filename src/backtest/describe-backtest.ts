@@ -7,7 +7,7 @@ import type { BarFacts } from "../data/bar-types.ts";
 import { dataFindings } from "../data/data-findings.ts";
 import { TRIM_MAX } from "./bar-desk.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
-import { holeFindings } from "./funding-findings.ts";
+import { holeFindings, isHeldBeyond } from "./funding-findings.ts";
 import {
   instrumentFindings,
   instrumentRows,
@@ -46,6 +46,7 @@ interface Backtest {
 }
 
 /** More instruments or notices than this are counted, and not listed. */
+const FUNDING_EXAMPLES = 3;
 const LISTED_MAX = 10;
 const FUNDS_HINT = "trade a smaller share of the equity, or raise --leverage";
 const VENUE_HINT = "each venue has only its part of --cash, and a spot venue lends neither cash nor coins";
@@ -265,20 +266,28 @@ function* orderFindings({ record, counts, venues, stage: { settings, incidents }
 function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding> {
   const [{ funding }, series] = [stage.options, traded.map(({ bars }) => bars)];
   if (funding === undefined) return;
-  const sentences = series.flatMap((bars) => {
+  const lacks = series.flatMap((bars) => {
     const times = fundingOf(funding, bars.symbol)?.timeMs;
     if (stage.venues.some(({ name, isSpot }) => isSpot && name === bars.venue)) return [];
-    if (times === undefined) return `${bars.symbol} has no funding rates.`;
+    if (times === undefined) return { symbol: bars.symbol, text: `${bars.symbol} has no funding rates.` };
     const [firstMs, lastMs] = [times[0], times[times.length - 1]];
     const [startMs, endMs] = [
       Math.max(record.startMs, bars.firstMs),
       Math.min(record.endMs, bars.lastMs + bars.intervalMs),
     ];
-    if (firstMs <= startMs + DAY_MS && lastMs >= endMs - DAY_MS) return [];
+    const isCovered = firstMs <= startMs + DAY_MS && lastMs >= endMs - DAY_MS;
+    const isChecked = stage.settings.rules["checked-rates"];
+    if (isCovered && !(isChecked && isHeldBeyond(times, bars.symbol, record))) return [];
     const whose = series.length > 1 ? ` of ${bars.symbol}` : "";
-    return `Funding${whose} is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
+    const text = `Funding${whose} is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
+    return { symbol: bars.symbol, text };
   });
-  if (sentences.length > 0) yield { check: "funding", severity: "warning", sentence: sentences.join(" ") };
+  if (lacks.length === 0) return;
+  // The terminal leaves out a finding that is too long for it.
+  const others = lacks.slice(FUNDING_EXAMPLES).map(({ symbol }) => symbol);
+  const shown = lacks.slice(0, FUNDING_EXAMPLES).map(({ text }) => text);
+  if (others.length > 0) shown.push(`Rates are also lacking for ${namesText(others)}.`);
+  yield { check: "funding", severity: "warning", sentence: shown.join(" ") };
 }
 
 /** To warm up on the first rows of a file is the usual case, and only a note. */

@@ -5,7 +5,7 @@ import { furtherNames } from "../data/own/further-values.ts";
 import { holesIn, holeText } from "../data/rate-checks.ts";
 import { isRateColumn } from "../data/rate-columns.ts";
 import type { SpooledBars } from "../data/spooled-bars.ts";
-import type { Finding, TrackRecord } from "../runs/performance/track-record.ts";
+import type { Finding, RoundTrip, TrackRecord } from "../runs/performance/track-record.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 
 /** Names the holes in the rates within a run's period. Only one in which a position was held has changed a payment. */
@@ -35,6 +35,15 @@ export function holeFindings(
     const sentence = `Funding rates are missing ${places}. ${effect}`;
     return { check: "funding", severity: wasHeld ? "warning" : "note", sentence };
   });
+}
+
+/** Whether a position was held when the payment before the first rate, or the one after the last, would have been due. */
+export function isHeldBeyond(timeMs: Float64Array, symbol: string, { trades, openTrades }: TrackRecord): boolean {
+  const last = timeMs.length - 1;
+  const duesMs = [2 * timeMs[0] - timeMs[1], 2 * timeMs[last] - timeMs[last - 1]];
+  const isHeld = ({ instrument, entryMs, exitMs }: RoundTrip): boolean =>
+    instrument === symbol && duesMs.some((dueMs) => entryMs < dueMs && dueMs < exitMs);
+  return trades.some(isHeld) || openTrades.some(isHeld);
 }
 
 /** Says so where rates lie beside the candles, or options describe rates, and nothing is paid. */

@@ -9,10 +9,12 @@ interface Contract {
 
 const QUOTES = "FDUSD|BUSD|USDT|USDC|USD|EUR";
 const PAIR = new RegExp(`^(.+?)(${QUOTES}|(?<=...)(?:BTC|ETH))M?$`);
-/** Before the pair: TradingView's exchange, or Kraken's kind of contract. */
-const PREFIX = /^(?:[A-Z]+:(?=.{6})|P[FI]_)/;
+/** Before the pair: the exchange, as TradingView and Coin Metrics write it, or Kraken's kind of contract. */
+const PREFIX = /^(?:[A-Z]+:(?=.{6})|(?:BINANCE|BYBIT|OKE?X|DERIBIT|BITMEX|BITGET|KRAKEN)-|P[FI]_)/;
+/** As in BINANCEFTS_PERP_BTC_USDT. */
+const OF_COINAPI = /^[A-Z]+_PERP_(?=[A-Z\d]+_USD)/;
 /** After it: the asset that settles it, or a word for a perpetual. */
-const SUFFIX = /(?::[A-Z]+|(?<=USD[TC])_USD[TC]|[-_. ]*(?:PERPETUAL|PERP|SWAP|UMCBL|FUTURES)(?:[-_. ].*)?|\.P)$/;
+const SUFFIX = /(?::[A-Z]+|(?<=USD[TC])_USD[TC]|[-_. ]*(?:PERPETUAL|PERP|SWAP|UMCBL|FUTURES?)(?:[-_. ].*)?|\.P)$/;
 /** The rate of 1000PEPE is that of PEPE. */
 const MULTIPLE = /^(?:10{3,}|1M)(?=[A-Z])/;
 const MAJOR_COINS = new Set("BTC ETH SOL XRP BNB DOGE ADA AVAX LTC BCH TRX".split(" "));
@@ -60,7 +62,8 @@ function contractOf(name: string): Contract {
   const capitals = name
     .normalize()
     .replace(/^k(?=[A-Z]{3})/, "1000")
-    .toUpperCase();
+    .toUpperCase()
+    .replace(OF_COINAPI, "");
   const letters = capitals
     .replace(SUFFIX, "")
     .replace(PREFIX, "")

@@ -295,6 +295,10 @@ export const CHANGED_RULES = {
     "a table of funding rates is read by its unit, its symbol and its funding times, and each payment is made once",
     { isOptional: true, needs: "files-as-meant" },
   ),
+  "header-zones": kept(4, "times of candles and rates are in the zone that their header names, as in `Time(UTC+8)`", {
+    isOptional: true,
+    needs: "files-as-meant",
+  }),
   "settled-contracts": kept(4, "a market whose candles end flat and without volume is delisted where that begins", {
     isOptional: true,
     needs: "files-as-meant",

@@ -17,7 +17,7 @@ type Role = keyof typeof NAMES;
 /** What a table holds, and in which columns. */
 export interface BarColumns {
   readonly kind: "candles" | "trades" | "funding";
-  /** -1 where the table has no such column. A trade's price and a funding rate count as `close`. */
+  /** -1 where the table has no such column. A trade's price and a funding rate count as `close`, and a rate's interval in hours as `volume`. */
   readonly at: Readonly<Record<Role, number>>;
   /** Sources with conventions of their own. */
   readonly origin: "metatrader" | "histdata" | "yahoo" | "binance" | undefined;
@@ -28,6 +28,8 @@ export interface BarColumns {
   readonly source?: string;
   readonly contract?: ContractTerms;
   readonly timeZone?: string | undefined;
+  /** Whether that zone counts although an option names one, since the option is meant for other files. */
+  readonly ignoresStatedZone?: boolean;
   readonly priceScale?: number | undefined;
   /** The local midnight from which its times count in milliseconds. */
   readonly midnightMs?: number;

@@ -25,6 +25,9 @@ const KINDS = {
   hole: ["hole", "in which no funding is paid"],
   scale: ["doubtful unit", "which may make funding 100 times too large or too small"],
   spacing: ["doubtful interval", "which may make funding several times too large or too small"],
+  interval: ["ill-fitting interval", "which may make funding several times too large or too small"],
+  missing: ["missing payment", "by the table's own column of intervals"],
+  rates: ["column", "read as prices although it looks like funding rates"],
   crowded: ["rate", "paid although it follows another within half an hour"],
   forecast: ["rate", "paid although it was announced over an hour earlier, and may have changed"],
   zone: ["doubtful time zone", "which may move each payment by hours"],
@@ -33,12 +36,19 @@ const KINDS = {
 export type DefectKind = keyof typeof KINDS;
 export const DEFECT_KINDS = Object.keys(KINDS) as DefectKind[];
 
+/** How to read a table whose markets pay at different intervals. */
+export const CONVERT_ALONE =
+  "convert each alone, as in `data import FILE --symbol SYMBOL --funding-interval 4h --out rates/SYMBOL.parquet`, and give --funding that folder";
+
 /** How the user settles what is in doubt. */
 export const DEFECT_ADVICE: Partial<Record<DefectKind, string>> = {
   jump: "A split or a crash? State the day under `splits` or `realJumps` in the --instruments file, or give --instrument SYMBOL:splits.DAY=RATIO.",
   unit: "In the --instruments file, `splits` of 100 or 0.01 converts the unit, `badDays` or `firstDay` leaves rows out, and `realJumps` accepts them.",
   scale: "State the unit with --funding-unit percent, bps or fraction.",
   spacing: "Say how often funding is paid, as in --funding-interval 8h.",
+  interval: `Each market needs its own interval: ${CONVERT_ALONE}. If a contract has changed its interval, keep only the rows of payments.`,
+  rates:
+    "To read it as rates, give a data command --funding-unit fraction or percent, and a backtest the file as --funding.",
   spike: "State the day under `badDays` or `realJumps` in the --instruments file.",
   negative: "State the day under `badDays` or `realJumps` in the --instruments file.",
   dividend:
@@ -125,6 +135,6 @@ export class DefectLog {
 /** The defects that a derived file must still report. Its gaps, delistings and doubts about rates are found anew. */
 export function inherited(defects: readonly Defect[]): Defect[] {
   return defects
-    .filter(({ kind }) => !["gap", "delisted", "halt", "hole", "scale", "spacing", "crowded"].includes(kind))
+    .filter(({ kind }) => !["gap", "delisted", "halt", "hole", "scale", "spacing", "crowded", "rates"].includes(kind))
     .map((defect) => ({ ...defect, sentence: defect.sentence.replace(/^(?=\d)/, "In the original file: ") }));
 }

@@ -124,7 +124,7 @@ function tableOfObjects(list: Row): Omit<Table, "key"> {
   const objects = list.map((row): Fields => {
     if (!isFields(row)) return {};
     const prices = row["mid"] ?? row["bid"] ?? row["ask"];
-    return isFields(prices) ? { ...prices, ...row } : row;
+    return isFields(prices) ? { ...prices, ...row } : withHourlyRate(row);
   });
   const found = new Set<string>();
   for (const row of objects)
@@ -135,6 +135,12 @@ function tableOfObjects(list: Row): Omit<Table, "key"> {
     key === "T" && typeof objects[0][key] === "string" && found.has("t") ? "ticker" : key,
   );
   return { names, rows: objects.map((row) => keys.map((key) => row[key])) };
+}
+
+/** ccxt's `fundingRate` of Deribit is for eight hours, in a row an hour. What is paid lies one level down. */
+export function withHourlyRate(row: Fields): Fields {
+  const { info } = row;
+  return isFields(info) && "interest_1h" in info ? { ...row, interest_1h: info["interest_1h"] } : row;
 }
 
 function joinedBySymbol(tables: readonly Table[]): Omit<Table, "key"> {

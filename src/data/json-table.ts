@@ -3,7 +3,7 @@ import { LINE_BYTES_MAX } from "../store/import/line-splitter.ts";
 import { printable } from "../core/printable.ts";
 import { BytesMax } from "../store/bounded-read.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { type JsonRows, rowsOfDocument } from "./json-document.ts";
+import { type JsonRows, rowsOfDocument, withHourlyRate } from "./json-document.ts";
 import { memorySource } from "./memory-source.ts";
 import { NoMarketData } from "./readings.ts";
 import { rulesOf } from "../core/rules.ts";
@@ -142,7 +142,7 @@ function objectRows(): RowWriter {
   const parts: Buffer[] = [];
   const linesOf = (text: string): string => {
     try {
-      const row = JSON.parse(text) as Record<string, unknown>;
+      const row = withHourlyRate(JSON.parse(text) as Record<string, unknown>);
       const header = keys === undefined ? lineOf((keys = Object.keys(row))) : "";
       return header + lineOf(keys.map((key) => row[key]));
     } catch {

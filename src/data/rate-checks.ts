@@ -1,13 +1,13 @@
 import { UserError } from "../core/errors.ts";
+import { printable } from "../core/printable.ts";
 import { plural } from "../runs/performance/figure-text.ts";
 import { DAY_MS, HOUR_MS, intervalText, timeText } from "./bar-time.ts";
 import type { BarOptions } from "./bar-types.ts";
+import { CONVERT_ALONE } from "./defects.ts";
+import { type RateRows, repeatedPayments } from "./filled-rates.ts";
 import { rateOption } from "./rate-columns.ts";
 import type { Reading } from "./readings.ts";
 import { weekdayOf } from "./time-zones.ts";
-
-/** Payments in time order, with the place of each in its file. */
-export type RateRows = Readonly<Record<"timeMs" | "rate" | "position", Float64Array>>;
 
 /** Payments are missing between these two. */
 export interface Hole {
@@ -31,6 +31,10 @@ const MEDIAN_MAX = { each: 0.003, perEightHours: 0.005 };
 const SQUEEZE = { rateMax: 0.04, lengthMs: 7 * DAY_MS };
 /** Fractions that were divided by 100 once more have a median below this. */
 const MEDIAN_MIN = 0.000002;
+/** A real contract hardly ever pays exactly 1%, which is how the base rate looks in per cent. */
+const BASE_IN_PERCENT = { rate: 0.01, shareMin: 0.05 };
+/** Closes that look like rates stay below the first, and mostly below the second. */
+const LIKE_RATES = { sizeMax: 0.05, usualMax: 0.001, baseShareMin: 0.1 };
 const FRIDAY = 4;
 
 interface Stated extends BarOptions {
@@ -80,6 +84,29 @@ export function logHoles({ timeMs, position }: RateRows, { log }: Reading, perio
   log.add("hole", position[timeMs.indexOf(holes[0].beforeMs)], () => detail, holes.length);
 }
 
+/** Logs the payments that a column of intervals shows to be missing, where the times alone show no hole. */
+export function logMissing({ timeMs, position }: RateRows, hours: Float64Array, { log }: Reading): void {
+  const holeEndsMs = new Set(holesIn(timeMs).map(({ beforeMs }) => beforeMs));
+  for (let at = 1; at < timeMs.length; at++) {
+    // Where the interval changes, either row may have the one between them.
+    const intervalMs = Math.max(hours[at - 1], hours[at]) * HOUR_MS;
+    const count = Math.floor((timeMs[at] - timeMs[at - 1]) / intervalMs) - 1;
+    if (!(Math.min(hours[at - 1], hours[at]) >= 1 && count > 0) || holeEndsMs.has(timeMs[at])) continue;
+    const hole = { afterMs: timeMs[at - 1], beforeMs: timeMs[at] };
+    log.add("missing", position[at], () => `nothing is paid ${holeText(hole)}`, count);
+  }
+}
+
+/** Where closes are tiny, and go below zero or rest at a base rate, says so instead of doubting single prices. */
+export function logRatesAsPrices({ rate, position }: RateRows, { log }: Reading): void {
+  const sizes = rate.map((each) => Math.abs(each)).sort();
+  if (!(sizes[sizes.length - 1] < LIKE_RATES.sizeMax && sizes[sizes.length >> 1] < LIKE_RATES.usualMax)) return;
+  const baseCount = rate.filter((each) => BASE_RATES.has(each)).length;
+  if (log.count("negative") === 0 && baseCount < rate.length * LIKE_RATES.baseShareMin) return;
+  for (const kind of ["negative", "jump", "unit", "spike"] as const) log.drop(kind);
+  log.add("rates", position[0], () => `its usual value is ${Number(sizes[sizes.length >> 1].toPrecision(3))}`);
+}
+
 /** The most frequent step between different times, and of equally frequent ones the shortest. NaN without a step. */
 export function usualStepMs(timeMs: Float64Array): number {
   const counts = new Map<number, number>();
@@ -103,13 +130,15 @@ function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading): void
   const isLasting = timeMs[timeMs.length - 1] - timeMs[0] >= SQUEEZE.lengthMs;
   const isLarge =
     median >= MEDIAN_MAX.each ||
+    paid.filter((each) => each === BASE_IN_PERCENT.rate).length >= paid.length * BASE_IN_PERCENT.shareMin ||
     (median * INTERVAL_MAX_MS) / Math.max(HOUR_MS, usualStepMs(timeMs)) >= MEDIAN_MAX.perEightHours ||
     size > (isLasting ? MEDIAN_MAX.each : SQUEEZE.rateMax);
   if (isLarge && units.includes(undefined))
     log.add(
       "scale",
       position[0],
-      () => `the usual rate is ${size}, or ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
+      () =>
+        `the usual rate is ${Number(size.toPrecision(3))}, or ${percentOf(size)} a payment, where exchanges mostly charge about 0.01%`,
     );
   const wereDivided = [...tables.values()].every(
     ({ rates }) => rates?.hasPercentSigns !== true && (rates?.unit ?? "fraction") !== "fraction",
@@ -123,12 +152,14 @@ function checkUnit({ timeMs, rate, position }: RateRows, reading: Reading): void
     );
 }
 
-function checkSpacing(rows: RateRows, { log, places, tables, assumptions }: Reading): void {
+function checkSpacing(rows: RateRows, { log, places, tables, assumptions, symbol, isNamed }: Reading): void {
   const { timeMs, rate, position } = rows;
   const stepMs = usualStepMs(timeMs);
+  const place = isNamed ? `${places[0]}: ${printable(symbol)}` : places[0];
+  const ofSeveral = isNamed ? `. If the table's markets pay at different intervals, ${CONVERT_ALONE}` : "";
   const refusal = (cause: string, intervalMs: number): UserError =>
     new UserError(
-      `${places[0]}: ${cause}, so its rows are not single payments: say how often funding is paid, as in --funding-interval ${intervalText(intervalMs)}`,
+      `${place}: ${cause}, so its rows are not single payments: say how often funding is paid, as in --funding-interval ${intervalText(intervalMs)}${ofSeveral}`,
     );
   const crowded = [...timeMs.keys()].filter((at) => timeMs[at] - timeMs[at - 1] <= CROWDED.stepMs);
   if (crowded.length > CROWDED.countMax)
@@ -151,6 +182,8 @@ function checkSpacing(rows: RateRows, { log, places, tables, assumptions }: Read
       filledMs,
     );
 
+  const repeated = repeatedPayments(rows, stepMs);
+  if (repeated !== undefined) log.add("interval", position[repeated.at], () => repeated.text);
   if (stepMs > INTERVAL_MAX_MS)
     assumptions.add(`Each row is one payment, so it must hold all funding of its time: ${intervalText(stepMs)}.`);
 
@@ -185,8 +218,10 @@ function isFilledForward({ timeMs, rate }: RateRows, stepMs: number, lengthMs: n
 }
 
 /** An export from an exchange's site has the times of the browser's zone. Payments are at multiples of four hours in UTC. */
-function checkZone({ timeMs, position }: RateRows, { log, wallZone }: Reading, stated: Stated): void {
-  const isZoneStated = (stated.wantsRates === true ? stated.fundingTimeZone : stated.timeZone) !== undefined;
+function checkZone({ timeMs, position }: RateRows, { log, wallZone, tables }: Reading, stated: Stated): void {
+  const isZoneStated =
+    (stated.wantsRates === true ? stated.fundingTimeZone : stated.timeZone) !== undefined ||
+    [...tables.values()].every(({ timeZone }) => timeZone !== undefined);
   const isOff = (ms: number): boolean => ms % (4 * HOUR_MS) !== 0;
   const stepMs = usualStepMs(timeMs);
   if (wallZone === undefined || isZoneStated || (stepMs !== INTERVAL_MAX_MS && stepMs !== INTERVAL_MAX_MS / 2)) return;

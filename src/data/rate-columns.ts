@@ -5,6 +5,7 @@ import { HOUR_MS } from "./bar-time.ts";
 import { type BarColumns, looksLikeTime, NO_COLUMNS, type RateLayout, type TableHead } from "./bar-columns.ts";
 import type { BarOptions, RateUnit } from "./bar-types.ts";
 import { englishKeys } from "./header-words.ts";
+import { withoutZone } from "./header-zone.ts";
 import { namedColumns } from "./named-columns.ts";
 import { NoMarketData } from "./readings.ts";
 
@@ -14,7 +15,7 @@ const UNIT = "(?:in)?(?:pct|percent(?:age)?|bps?|basispoints|decimal|fraction)?"
  * beside `relativeFundingRate`, and Deribit has a row an hour.
  */
 const RATES = [
-  /^(?:reali[sz]ed(?:funding)?rate|relativefundingrate|interest1h)$/,
+  /^(?:real(?:i[sz]ed)?(?:funding)?rate|relativefundingrate|(?:info)?interest1h)$/,
   new RegExp(`^(?:last|settled)?fundingrates?${UNIT}$`),
   new RegExp(`^(?:(?:\\dh|hourly)fundingrate|fundingrate(?:per)?\\dh(?:ours?)?|interest8h)${UNIT}$`),
 ];
@@ -30,12 +31,23 @@ const ROW_TIMES = [
   /^(?:opentime|timeopen|starttime|unix|timestamp|datetime|eventtime)/,
   /^(?:date|day$)/,
   /^(?:time(?:utc|ms|s)?|ts?|epoch|indexlevel0)$/,
+  /^(?:entrytime|timeexchange|exchangetimestamp|createdat)$/,
 ];
 const SYMBOLS = [
   /^(?:contractcode|instid|instrument(?:name|id)?)$/,
-  /^(?:symbol|ticker|pair)$/,
+  /^(?:symbol(?:id)?|ticker|pair)$/,
   /^(?:contracts?|market|coin|asset)$/,
 ];
+const INTERVAL = /^fundinginterval(?:hours)?$/;
+/** An account's statement has what it has paid, and often the position that has paid it. */
+const AMOUNT = /^(?:income|fundingfees?|funding(?:payment|paid|amount)|payment)(?:usd[tc]?)?$/;
+const OF_ACCOUNT = /^(?:side|direction|qty|quantity|size|position(?:size)?|cashflow|(?:wallet|cash)?balance)$/;
+/** The headers of exchanges' Chinese sites. */
+const CHINESE_KEYS = [
+  [/^[资資]金[费費]率/, "fundingrate"],
+  [/^合[约約]$/, "symbol"],
+  [/^(?:[结結]算)?[时時][间間]/, "time"],
+] as const;
 const PRICE = /^(?:\d?(?:open|high|low|close)|[ohlc]|closeprice)$/;
 
 /**
@@ -44,7 +56,7 @@ const PRICE = /^(?:\d?(?:open|high|low|close)|[ohlc]|closeprice)$/;
  */
 export function findRateColumns(head: TableHead, options: BarOptions): BarColumns | undefined {
   const { names, place, rows } = head;
-  const keys = englishKeys(names);
+  const keys = rateKeys(names);
   const isNamed = options.columns?.["rate"] !== undefined;
   const isWanted = areRatesWanted(options);
   const isBesidePrices = keys.some((key) => PRICE.test(key));
@@ -71,12 +83,17 @@ export function findRateColumns(head: TableHead, options: BarOptions): BarColumn
       .find((column) => column >= 0);
   const isFilled = (column: number): boolean => cellsAt(column).length > 0;
   const hasTimes = (column: number): boolean => cellsAt(column).some((cell) => looksLikeTime(cell));
-  const rates = [...RATES, VAGUE_RATES];
+  const rates = [...RATES, VAGUE_RATES, ...(width === 2 ? [/^v(?:alue)?$/] : [])];
   const rate = named["rate"] ?? find(rates, isFilled) ?? find(rates.slice(1), () => true) ?? -1;
   const longer = keys.findIndex((key, at) => OF_LONGER_TIME.test(key) && (rate < 0 || rate === at));
   if (longer >= 0 && (isNamed || /fund|rate|^ap[ry]/.test(keys[longer])))
     throw new UserError(
       `${place}: ${printable(names[longer])} is a rate for a longer time, and would be paid far too often: give the rate of each payment`,
+    );
+  const amount = rate < 0 ? keys.findIndex((key) => AMOUNT.test(key)) : keys[rate] === "funding" ? rate : -1;
+  if (amount >= 0 && !isNamed && (rate < 0 || keys.some((key) => OF_ACCOUNT.test(key))))
+    throw new NoRates(
+      `${place}: seems to be an account's statement with amounts under ${printable(names[amount])}, expected rates: give the exchange's history of funding rates, or name a column of rates with ${rateOption("columns", options)} rate=NAME`,
     );
   if (rate < 0) return undefined;
 
@@ -98,20 +115,21 @@ export function findRateColumns(head: TableHead, options: BarOptions): BarColumn
     time,
     clock: named["clock"] ?? (isDateAlone ? find([/^time(?:utc)?$/], isClock) : undefined) ?? -1,
     close: rate,
+    volume: find([INTERVAL], (column) => /^\d ?(?:h|hours?|\.0)?$/i.test(cellsAt(column).at(0) ?? "")) ?? -1,
     symbol: named["symbol"] ?? find(SYMBOLS, isFilled) ?? -1,
     announced: (fundingTime === undefined ? undefined : (rowTime ?? (unnamedTime === 0 ? 0 : undefined))) ?? -1,
   };
   if (at.announced === time) at.announced = -1;
-  const hours =
-    /(\d)h/.exec(keys[rate] ?? "") ??
-    /^(\d) ?(?:h|hours?)?$/i.exec(cellsAt(find([/^fundinginterval(?:hours)?$/], isFilled) ?? -1).at(0) ?? "");
+  // ccxt gives Deribit's rate for eight hours in a row an hour, which only the exchange's own answer beside it tells.
+  const isOfDeribit = cellsAt(keys.indexOf("info")).some((cell) => cell.includes("interest_8h"));
+  const hours = isOfDeribit ? "8" : (/(\d)h/.exec(keys[rate] ?? "")?.[1] ?? cellsAt(at.volume).at(0)?.[0]);
   return asRates(at, {
     unit: options.fundingUnit ?? unitInName(names[rate] ?? ""),
     hasPercentSigns: cellsAt(rate).some((cell) => cell.endsWith("%")),
     isBesidePrices,
     looksAhead: "next" in named || (fundingTime !== undefined && keys.some((key) => FUNDING_TIMES[1].test(key))),
     hasOnlyNextTime: !("next" in named) && FUNDING_TIMES[1].test(keys[time] ?? ""),
-    periodMs: hours === null ? undefined : Number(hours[1]) * HOUR_MS,
+    periodMs: hours === undefined ? undefined : Number(hours) * HOUR_MS,
   });
 }
 
@@ -125,7 +143,13 @@ export function pricesAsRates(columns: BarColumns, head: TableHead, options: Bar
   const isEmptyAt = (column: number): boolean => head.rows.every((row) => Number(row[column] ?? 0) === 0);
   const isOfFreqtrade = kind === "candles" && at.open >= 0 && [at.high, at.low, at.close].every((i) => isEmptyAt(i));
   const isBare = hasClosesOnly === true && (symbol !== undefined || (head.above ?? head.names).length === 0);
-  if (kind !== "funding" && !isOfFreqtrade && !isBare) throw noRatesError(head, kind, options);
+  if (kind !== "funding" && !isOfFreqtrade && !isBare) {
+    const mayBeOfRates = at.open >= 0 && at.volume < 0 && head.rows.every((row) => Math.abs(Number(row[at.open])) < 1);
+    if (!mayBeOfRates) throw noRatesError(head, kind, options);
+    throw new NoRates(
+      `${head.place}: holds candles, expected single payments. If they are candles of the running rate, each open is about what was paid at its time: ${rateOption("columns", options)} rate=${printable(head.names[at.open] ?? String(at.open + 1))} pays those`,
+    );
+  }
   const close = isOfFreqtrade ? at.open : at.close;
   const hasPercentSigns = head.rows.some((row) => row[close]?.endsWith("%"));
   return {
@@ -151,7 +175,7 @@ export function noRatesError({ place }: Pick<TableHead, "place">, holds: string,
 
 /** Whether these columns or keys can only be those of funding rates. Gate calls them `t` and `r`, and dYdX `rate`. */
 export function namesRates(names: readonly string[]): boolean {
-  const keys = names.map((name) => columnKey(name));
+  const keys = names.map((name) => chineseKey(name) ?? columnKey(name));
   if (keys.some((key) => RATES.some((pattern) => pattern.test(key)))) return true;
   return keys.toSorted().join() === "r,t" || (keys.includes("rate") && keys.includes("effectiveat"));
 }
@@ -164,7 +188,9 @@ export function isRateColumn(name: string): boolean {
 /** Like `namesRates`, for a table that was given as funding rates. */
 export function mayNameRates(names: readonly string[]): boolean {
   const keys = names.map((name) => columnKey(name));
-  return namesRates(names) || keys.some((key) => VAGUE_RATES.test(key) || OF_LONGER_TIME.test(key));
+  return (
+    namesRates(names) || keys.some((key) => [VAGUE_RATES, OF_LONGER_TIME, AMOUNT].some((pattern) => pattern.test(key)))
+  );
 }
 
 /** The data commands have no options of their own for the columns and the zone of rates. */
@@ -174,6 +200,14 @@ export function rateOption(name: "columns" | "time-zone", { wantsRates }: BarOpt
 
 export function columnsAdvice(options: BarOptions): string {
   return `name the columns with ${rateOption("columns", options)}, such as time=Datum,rate=Satz or time=1,rate=2`;
+}
+
+function rateKeys(names: readonly string[]): string[] {
+  return englishKeys(names.map((name) => withoutZone(name))).map((key, at) => chineseKey(names[at]) ?? key);
+}
+
+function chineseKey(name: string): string | undefined {
+  return CHINESE_KEYS.find(([pattern]) => pattern.test(name))?.[1];
 }
 
 function asRates(at: BarColumns["at"], rates: RateLayout): BarColumns {

@@ -24,7 +24,7 @@ export class RowClock {
   #zoneNote: string | undefined;
 
   constructor(reading: Reading, columns: BarColumns, statedZone: string | undefined) {
-    const guess = statedZone === undefined ? guessedZone(columns) : undefined;
+    const guess = statedZone === undefined || columns.ignoresStatedZone === true ? guessedZone(columns) : undefined;
     const name = guess === undefined ? (statedZone ?? "UTC") : `${guess.name}: --time-zone names another`;
     this.reading = reading;
     this.isZoneStated = statedZone !== undefined;

@@ -5,7 +5,10 @@ import { assert } from "../core/assert.ts";
 import { UserError } from "../core/errors.ts";
 import { openScratchFile } from "../store/scratch-file.ts";
 
-/** The numbers of a row. `extra` is a trade's id, a candle's adjusted close or second volume, or when a rate was announced. */
+/**
+ * The numbers of a row. `extra` is a trade's id, a candle's adjusted close or second volume, or when a rate was announced.
+ * While rates are read, `side` is the hours between their payments, or 0.
+ */
 export const RowSlot = {
   time: 0,
   open: 1,

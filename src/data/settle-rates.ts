@@ -3,7 +3,8 @@ import { UserError } from "../core/errors.ts";
 import { plural } from "../runs/performance/figure-text.ts";
 import { DAY_MS, HOUR_MS, intervalText, timeText } from "./bar-time.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { checkRates, type RateRows, STATED_INTERVAL, usualStepMs } from "./rate-checks.ts";
+import { checkStatedInterval, INTERVALS_MS, type RateRows } from "./filled-rates.ts";
+import { checkRates, logMissing, STATED_INTERVAL, usualStepMs } from "./rate-checks.ts";
 import { rateOption } from "./rate-columns.ts";
 import type { Reading } from "./readings.ts";
 import { blocksOf, forEachRow, rewritten, RowSlot, type Spool } from "./row-spool.ts";
@@ -11,10 +12,6 @@ import { sortRows } from "./sort-rows.ts";
 
 /** A stamp that is nearer than this to a full hour means that hour. */
 const LATE_MS = 60_000;
-/** Hourly snapshots of a running rate change between funding times in at least three of four cases. */
-const STRAY_SHARE_MAX = 0.6;
-/** The intervals at which exchanges pay, the longest first. */
-const INTERVALS_MS = [8, 4, 2, 1].map((hours) => hours * HOUR_MS);
 
 /**
  * Leaves one row for each payment, in time order, and logs what is doubtful about them.
@@ -43,7 +40,12 @@ export function settleRates(reading: Reading, options: BarOptions, sort: (readin
   spool = withRoundedTimes(spool, reading, intervalMs);
   if (intervalMs === undefined) spool = withoutFillingZeros(spool, reading);
   checkRates(rateRowsOf(spool), reading, { ...options, hasFundingTimes });
-  return spool;
+  if ([...reading.tables.values()].every(({ at }) => at.volume < 0)) return spool;
+  logMissing(rateRowsOf(spool), columnOf(spool, RowSlot.side), reading);
+  return rewritten(spool, (row) => {
+    row[RowSlot.side] = 0;
+    return true;
+  });
 }
 
 /** Reads `--funding-interval`. @throws {UserError} */
@@ -55,16 +57,18 @@ export function fundingIntervalOf(text: string | undefined): number | undefined 
 }
 
 export function rateRowsOf(spool: Spool): RateRows {
-  const column = (slot: number): Float64Array => {
-    const values = new Float64Array(spool.count);
-    let length = 0;
-    for (const block of blocksOf(spool, { slots: [RowSlot.time, slot] })) {
-      values.set(block[slot], length);
-      length += block[slot].length;
-    }
-    return values;
-  };
-  return { timeMs: column(RowSlot.time), rate: column(RowSlot.close), position: column(RowSlot.position) };
+  const [timeMs, rate, position] = [RowSlot.time, RowSlot.close, RowSlot.position].map((slot) => columnOf(spool, slot));
+  return { timeMs, rate, position };
+}
+
+function columnOf(spool: Spool, slot: number): Float64Array {
+  const values = new Float64Array(spool.count);
+  let length = 0;
+  for (const block of blocksOf(spool, { slots: [RowSlot.time, slot] })) {
+    values.set(block[slot], length);
+    length += block[slot].length;
+  }
+  return values;
 }
 
 /**
@@ -131,23 +135,17 @@ function noteSnapshots({ assumptions, log }: Reading, kept: readonly Float64Arra
 }
 
 /** Of rows that come more often than payments, the one at each funding time, or else the last one shortly before it. */
-function atFundingTimes(spool: Spool, { log }: Reading, intervalMs: number): Spool {
-  const { timeMs, rate, position } = rateRowsOf(spool);
-  const stepMs = usualStepMs(timeMs.map((ms) => roundedMs(ms)));
-  if (!(stepMs < intervalMs)) return spool;
+function atFundingTimes(spool: Spool, reading: Reading, intervalMs: number): Spool {
+  const rows = rateRowsOf(spool);
+  const { timeMs, rate } = rows;
+  const hoursMs = timeMs.map((ms) => roundedMs(ms));
+  const stepMs = usualStepMs(hoursMs);
   // BitMEX pays at 04:00, 12:00 and 20:00.
-  const changesMs = timeMs.filter((_, at) => at > 0 && rate[at] !== rate[at - 1]);
-  const shiftedCount = changesMs.filter((ms) => roundedMs(ms) % intervalMs === 4 * HOUR_MS).length;
-  const shiftMs = intervalMs === 8 * HOUR_MS && shiftedCount > changesMs.length / 2 ? 4 * HOUR_MS : 0;
-  // A running rate changes at any time. One that mostly changes at funding times was probably paid at the others too.
-  const strayMs = changesMs.filter((ms) => (roundedMs(ms) - shiftMs) % intervalMs !== 0);
-  if (stepMs >= HOUR_MS && strayMs.length > 0 && strayMs.length < changesMs.length * STRAY_SHARE_MAX)
-    log.add(
-      "spacing",
-      position[timeMs.indexOf(strayMs[0])],
-      () =>
-        `the rate also changes at ${plural(strayMs.length, "other time")}, from ${timeText(strayMs[0])} on, and these are not paid. If the interval changes, keep only the rows of payments`,
-    );
+  const changesMs = hoursMs.filter((_, at) => at > 0 && rate[at] !== rate[at - 1]);
+  const shiftedCount = changesMs.filter((ms) => ms % intervalMs === 4 * HOUR_MS).length;
+  const shiftMs = intervalMs === 8 * HOUR_MS && shiftedCount > changesMs.length * 0.75 ? 4 * HOUR_MS : 0;
+  checkStatedInterval({ ...rows, timeMs: hoursMs, stepMs }, reading, { intervalMs, shiftMs });
+  if (!(stepMs < intervalMs)) return spool;
   const lateMs = Math.min(LATE_MS, intervalMs / 2);
   const fundingMsOf = (ms: number): number =>
     (Math.floor((ms - lateMs - shiftMs) / intervalMs) + 1) * intervalMs + shiftMs;

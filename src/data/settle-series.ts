@@ -12,7 +12,7 @@ import type { BarFacts, BarOptions, SeriesTerms, SessionHours } from "./bar-type
 import { settleActions } from "./corporate-actions.ts";
 import { eveMsOf } from "./daily-stamps.ts";
 import { withinListing } from "./dead-runs.ts";
-import { logHoles } from "./rate-checks.ts";
+import { logHoles, logRatesAsPrices } from "./rate-checks.ts";
 import { rateRowsOf, settleRates } from "./settle-rates.ts";
 import { inherited } from "./defects.ts";
 import { daysOf } from "./market-calendar.ts";
@@ -134,6 +134,8 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   // Ratios say nothing about a price that crosses zero.
   if (spacing !== undefined && rules["corporate-actions"] && log.count("negative") === 0)
     findJumps(blocks(), { ...terms, ...spacing, ...series }, reading);
+  if (reading.columns.hasClosesOnly === true && rules["checked-rates"] && Math.abs(lastRow(settled)[RowSlot.close]) < 1)
+    logRatesAsPrices(rateRowsOf(settled), reading);
   const earlier = inherited(stored.flatMap(({ defects }) => defects)).filter(
     (defect) => !["jump", "unit", "spike", "negative"].includes(defect.kind),
   );

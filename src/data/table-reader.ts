@@ -265,6 +265,9 @@ export class TableReader {
     // Without the rounding, 0.07% would differ from 0.0007 in its last bit.
     if (divisor > 1 && !text.endsWith("%")) row[Slot.close] = Number((row[Slot.close] / divisor).toPrecision(15));
     row[Slot.extra] = unixMs(row[Slot.extra]);
+    // Rows are compared with their volume, and a rate with its interval equals the same rate without.
+    row[Slot.side] = row[Slot.volume] || 0;
+    row[Slot.volume] = NaN;
   }
 
   /** When a snapshot of the running rate was taken; NaN if that cannot be read. */
@@ -278,6 +281,8 @@ export class TableReader {
   /** A candle keeps its prices whatever stands for its volume. A trade needs its quantity. */
   #volume(fields: readonly Field[], reading: Reading, line: number): number | undefined {
     const { at, kind } = this.#columns;
+    // In a table of rates it is the hours between payments, as in "8h".
+    if (this.#columns.rates !== undefined) return Number.parseFloat(textAt(fields, at.volume));
     const volume = this.#number(fields, at.volume);
     const isKnown = volume !== undefined && volume >= 0 && volume < Number.MAX_VALUE;
     if (isKnown || at.volume < 0 || kind !== "candles" || !this.#rules["files-as-meant"]) return volume;

@@ -42,6 +42,19 @@ export function zoneNamed(name: string): string | undefined {
   return usualNames.get(name);
 }
 
+/** The name of the zone that an offset such as UTC+8 or GMT-03:30 means. Any other text stays as it is. */
+export function zoneOfText(text: string): string {
+  const offset = /^(?:UTC|GMT)? ?([-+−]) ?(\d\d?)(?::?(\d\d))?$/i.exec(text);
+  if (offset === null) return text;
+  const [, sign, hours, minutes = "00"] = offset;
+  // These names have the opposite sign.
+  const name =
+    minutes === "00"
+      ? `Etc/GMT${sign === "+" ? "-" : "+"}${Number(hours)}`
+      : `${sign === "+" ? "+" : "-"}${hours.padStart(2, "0")}:${minutes}`;
+  return zoneNamed(name) ?? text;
+}
+
 /** A zone that has these offsets; undefined for UTC, and where none does. */
 export function zoneOfOffsets(offsets: readonly WrittenOffset[], preferred: string | undefined): string | undefined {
   if (offsets.at(0)?.zone !== undefined) return offsets[0].zone;

@@ -3,6 +3,7 @@ import { rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
 import { type BarColumns, findColumns, looksLikeTime, type TableHead } from "./bar-columns.ts";
 import { bookRefusal, signOfBook } from "./book-updates.ts";
+import { withHeaderZone } from "./header-zone.ts";
 import { NoMarketData } from "./readings.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { areRatesWanted, findRateColumns, pricesAsRates } from "./rate-columns.ts";
@@ -26,6 +27,10 @@ const NO_TICKER =
  * @throws {UserError} where candles lack a column, or the rows are an order book's
  */
 export function columnSets(head: TableHead, options: BarOptions): BarColumns[] {
+  return rateOrPriceSets(head, options).map((columns) => withHeaderZone(columns, head, options));
+}
+
+function rateOrPriceSets(head: TableHead, options: BarOptions): BarColumns[] {
   if (!rulesOf(options)["checked-rates"]) return priceSets(head, options);
   const rates = findRateColumns(head, options);
   if (rates !== undefined) return [rates];

@@ -18,8 +18,12 @@ export class DataNotices {
 
   beforeRun({ dataFindings }: Pick<BacktestInputs, "dataFindings">, warnings: readonly string[]): void {
     for (const warning of warnings) {
-      this.#terminal.log(`warning: ${warning}`);
-      this.#printed.add(warning);
+      const isCritical = dataFindings?.some(
+        ({ sentence, severity }) => sentence === warning && severity === "critical",
+      );
+      this.#terminal.log(`${isCritical ? "critical" : "warning"}: ${warning}`);
+      // A critical finding is repeated beside the figures that it voids.
+      if (!isCritical) this.#printed.add(warning);
     }
     this.notes(dataFindings);
   }

@@ -7,6 +7,7 @@ import type { BarFacts, BarOptions, Overrules } from "../../data/bar-types.ts";
 import { holidayNotes } from "../../data/data-findings.ts";
 import { parseColumns } from "../../data/named-columns.ts";
 import { fundingIntervalOf } from "../../data/settle-rates.ts";
+import { zoneOfText } from "../../data/time-zones.ts";
 import type { SpooledBars } from "../../data/spooled-bars.ts";
 import { TABLE_FORMATS, writeBars } from "../../data/write-bars.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
@@ -63,7 +64,7 @@ export async function dataTask(options: DataOptions, work: (task: DataTask) => P
       signal,
       reading: {
         symbol,
-        timeZone,
+        timeZone: timeZone === undefined ? undefined : zoneOfText(timeZone),
         dateOrder,
         decimalMark,
         stamps,
