@@ -155,7 +155,7 @@ export class DeskRecord implements DeskObserver {
 
   onFundingInDoubt(): void {
     this.notice(
-      "a funding payment was older than the desk's memory of its positions, and went by the earliest that it knew",
+      "it is not certain who held the position for a payment of funding: see the members' shares in funding.ndjson",
     );
   }
 

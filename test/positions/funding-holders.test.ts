@@ -108,6 +108,32 @@ test("a payment that is stamped a moment after its position was closed still fin
   expect(received()).toEqual([0, 0, -0.3]);
 });
 
+test.each([
+  ["a large long joins a small short", [-0.01, 0, 1], [0, 0.003, -0.3]],
+  ["the short beside a long leaves", [1, -1, 1], [0, -0.3, 0]],
+])("the exchange takes its positions a second after its stamp, when %s", (_, [first, second, later], due) => {
+  const { rig, funding, trade, received } = contractDesk();
+  trade(1, first);
+  if (second !== 0) trade(2, second);
+  const stampNs = rig.nowNs;
+  trade(2, later);
+  funding.pay(RATE, stampNs, rig.nowNs);
+  expect(received()).toEqual(due);
+});
+
+test("a rate that comes after a busy stretch, a checkpoint and a restart is still paid", () => {
+  const { rig, trade, pay, received } = contractDesk();
+  trade(1, 1);
+  trade(2, -1);
+  pay(30);
+  rig.run(1);
+  const terms = { cause: "netting", market: 0, qtyLots: 1, priceTicks: 300_000 } as const;
+  for (let at = 0; at < 600; at++) rig.desk.path.transfer({ ...terms, buyer: 1 + (at % 2), seller: 2 - (at % 2) });
+  rig.desk.memory.keepNow();
+  rig.run(1).crash().start();
+  expect(received()).toEqual([0, -0.3, 0.3]);
+});
+
 test("what an earlier release has divided between both sides is not paid again", () => {
   const journal = new SimulatedJournal(() => undefined, []);
   const { rig, trade, pay, received } = contractDesk({ journal });
@@ -119,12 +145,14 @@ test("what an earlier release has divided between both sides is not paid again",
     .filter(({ entry }) => entry.kind !== "fundingOffset")
     .map((each) =>
       each.entry.kind === "accountCharged"
-        ? { ...each, entry: { ...each.entry, heldLots: [0, ETHER, -0.4 * ETHER] } }
+        ? { ...each, entry: { kind: each.entry.kind, charge: each.entry.charge, heldLots: [0, ETHER, -0.4 * ETHER] } }
         : each,
     );
   journal.durable = journal.entries.splice(0, Infinity, ...earlier).length - 1;
   rig.start();
   expect(received()).toEqual([0, -0.3, 0.12]);
+  // The results of that release have no such payment for the trade either.
+  expect(rig.desk.path.history.resultsOf(1, 0).trades).toMatchObject([{ funding: 0 }]);
 });
 
 test("funding that is listed after its trade has ended joins that trade, and the chat says so", async () => {

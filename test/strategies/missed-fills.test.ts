@@ -20,6 +20,8 @@ type Call = (agent: RunningAgent, market: Market) => unknown;
 
 const barMs = (bar: number): number => START_MS + bar * BAR_MS;
 const near = (value: number): unknown => expect.closeTo(value, 6);
+/** Without funding, a trade's net is its profit. */
+const made = (profit: unknown) => ({ profit, net: profit, funding: 0, dividends: 0 });
 
 /** An account that states what a fee in the coin is worth, as the link to a real exchange does. */
 function openAccount(...[rules, listed, host]: ConstructorParameters<typeof ModelAccount>): ModelAccount {
@@ -122,7 +124,7 @@ describe.each([
       expect(story.holding).toMatchObject({ qty: sign * 0.57, entryMs: barMs(2), entries: 1, tag: "in" });
 
       const profit = near(0.57 * 30 - 0.00057 * (at(-10) + at(20)));
-      const trade = { side, entryMs: barMs(2), exitMs: barMs(6), profit, exitReason: "out", tag: "in" };
+      const trade = { side, entryMs: barMs(2), exitMs: barMs(6), ...made(profit), exitReason: "out", tag: "in" };
       expect(story.next(close).next().trades).toEqual([trade]);
     });
 
@@ -149,7 +151,7 @@ describe.each([
       expect(story.holding).toMatchObject({ qty: sign * 0.75, entryPrice: at(-10), entries: 2, tag: "in" });
 
       const profit = near(0.5 * 20 + 0.25 * 50 - 0.001 * (1_500 + 0.25 * at(-30) + 0.75 * at(20)));
-      const trade = { side, entryMs: barMs(1), exitMs: barMs(7), profit, exitReason: "out", tag: "in" };
+      const trade = { side, entryMs: barMs(1), exitMs: barMs(7), ...made(profit), exitReason: "out", tag: "in" };
       expect(story.next(close).next().trades).toEqual([trade]);
     });
 
@@ -160,7 +162,7 @@ describe.each([
       expect(story.holding).toMatchObject({ qty: sign * 0.3, entryPrice: 3_000, entries: 1 });
 
       const profit = near(0.2 * 40 + 0.3 * 20 - 0.001 * (1_500 + 0.2 * at(40) + 0.3 * at(20)));
-      const trade = { side, entryMs: barMs(1), exitMs: barMs(7), profit, exitReason: "out", tag: "in" };
+      const trade = { side, entryMs: barMs(1), exitMs: barMs(7), ...made(profit), exitReason: "out", tag: "in" };
       expect(story.next(close).next().trades).toEqual([trade]);
     });
 
@@ -168,7 +170,7 @@ describe.each([
       const story = opened().next((agent, market) => agent[leave](market, { qty: 0.5, price: at(40), tag: "target" }));
       meanwhile(story, [at(10), at(40), at(20)]);
       const profit = near(0.5 * 40 - 0.0005 * (3_000 + at(40)));
-      const trade = { side, entryMs: barMs(1), exitMs: barMs(4), profit, exitReason: "target", tag: "in" };
+      const trade = { side, entryMs: barMs(1), exitMs: barMs(4), ...made(profit), exitReason: "target", tag: "in" };
       expect([story.holding, story.trades]).toMatchObject([{ qty: 0 }, [trade]]);
     });
 
@@ -176,7 +178,7 @@ describe.each([
       const story = opened().next((agent, market) => agent.setExits(market, { stopPrice: at(-20) }));
       meanwhile(story, [at(-25), at(20)]);
       const profit = near(0.5 * -25 - 0.0005 * (3_000 + at(-25)));
-      const trade = { side, entryMs: barMs(1), exitMs: barMs(3), profit, exitReason: "stop", tag: "in" };
+      const trade = { side, entryMs: barMs(1), exitMs: barMs(3), ...made(profit), exitReason: "stop", tag: "in" };
       expect([story.holding, story.trades]).toMatchObject([{ qty: 0 }, [trade]]);
       expect(story.fills.slice(1)).toMatchObject([{ orderId: 0, side: leave, exit: "stop", leavesQty: 0 }]);
     });
@@ -191,8 +193,8 @@ describe.each([
       const firstProfit = near(0.5 * 40 - 0.0005 * (3_000 + at(40)));
       const secondProfit = near(0.3 * 30 - 0.0003 * (at(40) + at(10)));
       expect(story.next(close).next().trades).toEqual([
-        { side, entryMs: barMs(1), exitMs: barMs(3), profit: firstProfit, exitReason: "turn", tag: "in" },
-        { side: other, entryMs: barMs(3), exitMs: barMs(7), profit: secondProfit, exitReason: "out", tag: "turn" },
+        { side, entryMs: barMs(1), exitMs: barMs(3), ...made(firstProfit), exitReason: "turn", tag: "in" },
+        { side: other, entryMs: barMs(3), exitMs: barMs(7), ...made(secondProfit), exitReason: "out", tag: "turn" },
       ]);
     });
 
@@ -202,7 +204,7 @@ describe.each([
         agent.submit(market, { side: leave, qty: 0.5, price: at(30), tag: "out" });
       });
       const profit = near(0.5 * 40 - 0.0005 * (at(-10) + at(30)));
-      const trade = { side, entryMs: barMs(2), exitMs: barMs(3), profit, exitReason: "out", tag: "in" };
+      const trade = { side, entryMs: barMs(2), exitMs: barMs(3), ...made(profit), exitReason: "out", tag: "in" };
       expect(meanwhile(story, [at(-10), at(30)]).trades).toEqual([trade]);
       expect(meanwhile(story, []).trades).toEqual([trade]);
       expect(story.fills).toHaveLength(2);

@@ -109,7 +109,10 @@ function priceIn(host: Host, market: Market): number {
 
 function problemOf({ lead, hedge, terms }: HedgeRule, others: readonly HedgeRule[]): string | undefined {
   if (lead === hedge) return `${placeOf(lead)} cannot be its own hedge`;
-  const isOneCoin = terms.size !== undefined && bundleIn(lead).coin === bundleIn(hedge).coin;
+  const [one, other] = [lead, hedge].map((leg) => bundleIn(leg).coin);
+  // In capitals, kPEPE cannot be told from a coin such as KAVA, so it needs its size stated.
+  const hasPrefix = terms.size === 1e3 ? other === `K${one}` : terms.size === 1e-3 && one === `K${other}`;
+  const isOneCoin = terms.size !== undefined && (one === other || hasPrefix);
   if (lead.instrument.base !== hedge.instrument.base && !isOneCoin) {
     const found = [lead, hedge].map((leg) => `${leg.instrument.base} in ${placeOf(leg)}`);
     return `expected two markets of one base asset, found ${found.join(" and ")}`;

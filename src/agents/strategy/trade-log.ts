@@ -194,7 +194,9 @@ export class TradeLog {
     const results = this.#resultsOf?.(market) ?? [];
     const lastId = this.#closed.get(market)?.at(-1)?.result?.id ?? -Infinity;
     const unseen = results.slice(results.findLastIndex(({ id }) => id <= lastId) + 1);
-    return unseen.find(({ closedBy }) => closedBy === tradeId) ?? unseen.at(-1);
+    // Some exchanges give fills no numbers, and the books may hold trades that an earlier release has logged without theirs.
+    const fitting = unseen.filter(({ closedBy }) => closedBy === tradeId);
+    return fitting.at(lastId === -Infinity ? -1 : 0) ?? unseen.at(-1);
   }
 
   #keep(market: Market, trade: LoggedTrade): void {

@@ -16,12 +16,10 @@ const CHECKPOINT_SPACING = 4;
 const LEADERS_OWN: ReadonlySet<DeskEntry["kind"]> = new Set(["fillUnconfirmed", "intentsKept"]);
 
 /** A standby of an earlier version skips these, and must still arrive at the same hash. */
-const SKIPPABLE: ReadonlySet<DeskEntry["kind"]> = new Set([
-  "signalPooled",
-  "signalsKept",
-  "pastHoldingsKept",
-  "tradesKept",
-]);
+const SIGNALS: ReadonlySet<DeskEntry["kind"]> = new Set(["signalPooled", "signalsKept"]);
+
+/** It skips these too. Nor do they count towards a checkpoint's size, so that stored runs make theirs when they did. */
+const HISTORY: ReadonlySet<DeskEntry["kind"]> = new Set(["pastHoldingsKept", "tradesKept"]);
 
 /** A desk's durable state: that of every stage, and their shared journal. */
 export class DeskMemory {
@@ -94,11 +92,11 @@ export class DeskMemory {
   }
 
   keepNow(): void {
-    const { texts, hash } = this.#remembered();
+    const { texts, size, hash } = this.#remembered();
     this.#journal.keep?.({ atNs: this.#nowNs(), texts });
     this.write({ kind: "hashed", hash });
     this.#sinceCheckpoint = 0;
-    this.#checkpointEntries = Math.max(CHECKPOINT_ENTRIES_MIN, CHECKPOINT_SPACING * texts.length);
+    this.#checkpointEntries = Math.max(CHECKPOINT_ENTRIES_MIN, CHECKPOINT_SPACING * size);
   }
 
   /** The same for two desks that remember the same: one that trades, and one that has followed all that it wrote. */
@@ -111,15 +109,18 @@ export class DeskMemory {
     for (const stage of this.#stages) yield* stage.remembered();
   }
 
-  #remembered(): { readonly texts: readonly string[]; readonly hash: string } {
+  #remembered(): { readonly texts: readonly string[]; readonly size: number; readonly hash: string } {
     const texts: string[] = [];
     const hash = new RollingHash();
+    let size = 0;
     for (const entry of this.entries()) {
       const text = exactJson(entry);
       texts.push(text);
-      if (!LEADERS_OWN.has(entry.kind) && !SKIPPABLE.has(entry.kind)) hash.longText(hashedText(entry, text));
+      if (HISTORY.has(entry.kind)) continue;
+      size++;
+      if (!LEADERS_OWN.has(entry.kind) && !SIGNALS.has(entry.kind)) hash.longText(hashedText(entry, text));
     }
-    return { texts, hash: hash.digest() };
+    return { texts, size, hash: hash.digest() };
   }
 }
 

@@ -30,7 +30,7 @@ export interface DeskObserver {
   onInternalFill?(fill: VenueFill, agent: number, cause: Transfer["cause"] | "fee"): void;
   /** One sub-account's part in a payment of funding has been booked. */
   onFunding?(share: FundingShare): void;
-  /** A payment is older than the desk's memory of who held what. It goes by the earliest positions that are known. */
+  /** A payment fits no position that the desk remembers. It goes by the earliest that is known, or to the house. */
   onFundingInDoubt?(market: number): void;
   /** A deposit or the like has been booked, which is no profit or loss. */
   onMoved?(venue: number, asset: number, units: bigint): void;

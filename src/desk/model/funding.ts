@@ -1,4 +1,7 @@
-import type { Nanos } from "../../core/units.ts";
+import { type Nanos, NS_PER_SECOND } from "../../core/units.ts";
+
+/** Binance says that it may take the positions for a payment this much off its time. */
+export const FUNDING_DEVIATION_NS = 15 * NS_PER_SECOND;
 
 /** What longs have paid shorts at one of a contract's funding times. */
 export interface FundingRate {

@@ -107,7 +107,7 @@ export class Bookkeeping {
   }
 
   /** Books a venue's non-trade charge to the sub-accounts that held the position then. @returns their shares, if it is funding */
-  charge({ charge, heldLots, heldNs = charge.atNs, quoteWorth }: ChargeEntry): readonly FundingShare[] {
+  charge({ charge, heldLots, heldNs, quoteWorth }: ChargeEntry): readonly FundingShare[] {
     const { portfolio } = this.#options;
     const receivedUnits = portfolio.charge(charge, heldLots);
     // Earlier releases gave both sides their shares of a payment, which must not be offset once more.
@@ -115,14 +115,16 @@ export class Bookkeeping {
       this.history.holdings[charge.market].offsetUntilNs = charge.atNs + STAMP_ERROR_NS;
     const { venue, listed } = portfolio.listing.markets[charge.market];
     this.#reportFundsOf(venue, listed.quoteAsset);
+    if (heldNs === undefined) return [];
+    this.history.holdings[charge.market].lastPayment = { atNs: charge.atNs, heldNs };
     return this.#noteFunding({ market: charge.market, atNs: heldNs, party: "venue" }, receivedUnits, quoteWorth);
   }
 
   offsetFunding(offset: FundingOffset): readonly FundingShare[] {
-    const { market, atNs, receivedUnits, quoteWorth } = offset;
+    const { market, atNs, heldNs, receivedUnits, quoteWorth } = offset;
     this.#options.portfolio.offsetFunding(offset);
     this.history.holdings[market].offsetUntilNs = atNs;
-    return this.#noteFunding({ market, atNs, party: "members" }, receivedUnits, quoteWorth);
+    return this.#noteFunding({ market, atNs: heldNs, party: "members" }, receivedUnits, quoteWorth);
   }
 
   transfer(transfer: Transfer, atNs = this.#options.nowNs()): void {

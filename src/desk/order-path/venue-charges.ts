@@ -3,15 +3,17 @@ import { earlierNs } from "../../core/instants.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { ChargeEntry, InForeignCurrency } from "../model/entries/portfolio-entry.ts";
-import type { FundingRate, FundingShare } from "../model/funding.ts";
+import { FUNDING_DEVIATION_NS, type FundingRate, type FundingShare } from "../model/funding.ts";
 import type { AccountCharge, VenueAccount } from "../model/venue-account.ts";
 import { netLotsOf, offsetShares, onNetSide } from "../portfolio/funding-shares.ts";
 import { heldAt } from "../portfolio/held-at.ts";
 import { hasBothSides } from "../portfolio/past-holdings.ts";
 import type { AccountSyncOptions } from "./account-sync-options.ts";
 
-/** Binance says that it may take the positions for a payment this much off its time. */
-const FUNDING_DEVIATION_NS = 15 * NS_PER_SECOND;
+/** A payment and a rate whose stamps are this near belong to one funding time. */
+const SAME_TIME_NS = 5 * NS_PER_SECOND;
+/** A position explains a payment if the two differ by no more than this share, since the price may be an estimate. */
+const PRICE_ERROR = 0.1;
 
 /** Books what venues charge apart from trades. Funding goes to those who held the position when it was paid. */
 export class VenueCharges {
@@ -44,8 +46,7 @@ export class VenueCharges {
       const { market, kind, units, atNs, isContinued } = charge;
       if (isContinued === true && atNs < portfolio.fundedNs[market]) continue;
       if (portfolio.charged[market][kind] === units) continue;
-      if (isOurs(market) && kind === "funding" && dividesFundingByTime)
-        this.#chargeFunding(charge, { hasRates: rates !== undefined });
+      if (isOurs(market) && kind === "funding" && dividesFundingByTime) this.#chargeFunding(charge, rates);
       else
         this.#charge({
           kind: "accountCharged",
@@ -56,17 +57,36 @@ export class VenueCharges {
     for (const rate of rates ?? []) if (rate.atNs <= account.asOfNs) this.#offset(rate);
   }
 
-  /** Where a venue tells no rates, its payment is all that is known, and both sides get their shares of that. */
-  #chargeFunding(charge: AccountCharge, { hasRates }: { readonly hasRates: boolean }): void {
+  /** @param rates undefined where a venue tells none. Its payment is then all that is known, and both sides share that. */
+  #chargeFunding(charge: AccountCharge, rates: readonly FundingRate[] | undefined): void {
     const { books, observers } = this.#options;
-    const past = books.history.holdings[charge.market];
-    // Somebody has held what the venue has paid for, if only a moment before or after its timestamp.
-    const near = past.changesNear(charge.atNs, FUNDING_DEVIATION_NS).flatMap((atNs) => [earlierNs(atNs), atNs]);
-    const heldNs = [charge.atNs, ...near].find((atNs) => netLotsOf(past.at(atNs)) !== 0) ?? charge.atNs;
-    const heldLots = hasRates ? onNetSide(past.at(heldNs)) : past.at(heldNs);
-    if (heldNs < past.knownSinceNs) observers.onFundingInDoubt(charge.market);
-    const more = { ...(heldNs !== charge.atNs && { heldNs }), ...this.#currencyOf(charge.market) };
-    this.#tell(this.#charge({ kind: "accountCharged", charge, heldLots, ...more }));
+    const { market } = charge;
+    const past = books.history.holdings[market];
+    const isOfPayment = ({ atNs }: Pick<FundingRate, "atNs">): boolean => Math.abs(atNs - charge.atNs) <= SAME_TIME_NS;
+    const rate = rates?.find((each) => each.market === market && isOfPayment(each));
+    // Members that have paid each other already were taken to hold what they held at the stamp.
+    const isOffset = isOfPayment({ atNs: past.offsetUntilNs }) && hasBothSides(past.at(charge.atNs));
+    const heldNs = isOffset ? charge.atNs : this.#heldNsOf(charge, rate);
+    const heldLots = rates === undefined ? past.at(heldNs) : onNetSide(past.at(heldNs));
+    if (heldNs < past.knownSinceNs || netLotsOf(heldLots) === 0) observers.onFundingInDoubt(market);
+    this.#tell(this.#charge({ kind: "accountCharged", charge, heldLots, heldNs, ...this.#currencyOf(market) }));
+    // Rates are booked in order, and the next payment would take this one's place as the last.
+    for (const each of rates ?? []) if (each.market === market && each.atNs <= (rate?.atNs ?? -1)) this.#offset(each);
+  }
+
+  /**
+   * When the venue has taken the positions for a payment. That is its stamp, unless the position of a moment nearby explains
+   * the amount and the one at the stamp does not. Without the rate, any position at all explains it.
+   */
+  #heldNsOf({ market, atNs, units }: AccountCharge, rate: FundingRate | undefined): Nanos {
+    const { books, portfolio } = this.#options;
+    const past = books.history.holdings[market];
+    const paidUnits = Number(units - portfolio.charged[market].funding);
+    const unitsPerLot = rate === undefined ? NaN : this.#unitsPerLotOf(rate);
+    const timesNs = [atNs, ...past.changesNear(atNs, FUNDING_DEVIATION_NS).flatMap((ns) => [earlierNs(ns), ns])];
+    const explains = (timeNs: Nanos): boolean =>
+      Math.abs(netLotsOf(past.at(timeNs)) * unitsPerLot - paidUnits) <= PRICE_ERROR * Math.abs(paidUnits) + 1;
+    return (rate && timesNs.find(explains)) ?? timesNs.find((timeNs) => netLotsOf(past.at(timeNs)) !== 0) ?? atNs;
   }
 
   #charge(entry: ChargeEntry): readonly FundingShare[] {
@@ -77,18 +97,24 @@ export class VenueCharges {
   }
 
   /** Has those on opposite sides pay each other for the lots that the venue has never seen. */
-  #offset({ market, atNs, rate, priceTicks }: FundingRate): void {
-    const { books, portfolio, host } = this.#options;
+  #offset(rate: FundingRate): void {
+    const { books, host } = this.#options;
+    const { market, atNs } = rate;
     const past = books.history.holdings[market];
     if (atNs <= Math.max(past.offsetUntilNs, past.knownSinceNs)) return;
-    const heldLots = past.at(atNs);
-    if (!hasBothSides(heldLots)) return;
-    const unitsPerLot = rate * priceTicks * portfolio.listing.markets[market].listed.tickLotUnits;
-    const receivedUnits = offsetShares(heldLots, unitsPerLot);
-    const entry = { kind: "fundingOffset", market, atNs, receivedUnits, ...this.#currencyOf(market) } as const;
+    const heldNs = Math.abs(past.lastPayment.atNs - atNs) <= SAME_TIME_NS ? past.lastPayment.heldNs : atNs;
+    const heldLots = past.at(heldNs);
+    // Even if nothing is owed, the entry ends the question for a time at which both sides were held.
+    if (!hasBothSides(heldLots) && !hasBothSides(past.at(atNs))) return;
+    const receivedUnits = offsetShares(heldLots, this.#unitsPerLotOf(rate));
+    const entry = { kind: "fundingOffset", market, atNs, heldNs, receivedUnits, ...this.#currencyOf(market) } as const;
     const shares = books.offsetFunding(entry);
     host.write(entry);
     this.#tell(shares);
+  }
+
+  #unitsPerLotOf({ market, rate, priceTicks }: FundingRate): number {
+    return rate * priceTicks * this.#options.portfolio.listing.markets[market].listed.tickLotUnits;
   }
 
   /** Without an exchange rate an amount counts as 0, as in the desk's own profit. */

@@ -4,7 +4,10 @@ import type { PastHoldingsEntry } from "../model/entries/portfolio-entry.ts";
 
 /** Once there are twice as many changes, the older half goes. A busy maker makes this many in a quarter of an hour. */
 const CHANGES_KEPT = 5_000;
-/** A checkpoint has at most so many changes, and none that is this much older than the last settled account. */
+/**
+ * A checkpoint has at most so many changes, and none that is this much older than the last settled account. While opposite
+ * sides may owe each other funding, it also has all that tell how much.
+ */
 const CHANGES_SAVED = 1_000;
 const SAVED_NS = NS_PER_DAY;
 
@@ -20,6 +23,8 @@ export class PastHoldings {
   knownSinceNs: Nanos = 0;
   /** Sub-accounts on opposite sides have paid each other the funding up to and including this time. */
   offsetUntilNs: Nanos = 0;
+  /** The venue's last payment: its stamp, and when the positions were held that it was for. */
+  lastPayment = { atNs: -Infinity, heldNs: -Infinity };
   readonly #heldNow: () => Lots[];
   /** The changes, in the order in which they were booked. That need not be the order of their times. */
   #timesNs: Nanos[] = [];
@@ -79,7 +84,10 @@ export class PastHoldings {
   saved(settledNs: Nanos): Omit<PastHoldingsEntry, "kind" | "market"> {
     const { length } = this.#timesNs;
     const firstRecent = this.#timesNs.findIndex((atNs) => atNs > settledNs - SAVED_NS);
-    const first = Math.max(length - CHANGES_SAVED, firstRecent < 0 ? length : firstRecent);
+    const { fromNs = Infinity, toNs = 0 } = this.unpaidOnBothSides ?? {};
+    const firstOwed = toNs > settledNs - SAVED_NS ? this.#timesNs.findIndex((atNs) => atNs > fromNs) : -1;
+    const usualFirst = Math.max(length - CHANGES_SAVED, firstRecent < 0 ? length : firstRecent);
+    const first = firstOwed < 0 ? usualFirst : Math.min(usualFirst, firstOwed);
     return {
       knownSinceNs: this.#knownSinceWithout(first),
       offsetUntilNs: this.offsetUntilNs,

@@ -61,7 +61,7 @@ test("no rate is asked for while all are on one side, or before a funding time",
   const fundingRates = vi.fn<RateSource["fundingRates"]>(none);
   expect((await fundedLine({ fundingRates }).accountAt(2 * EIGHT_MS)).rates).toEqual([]);
   await fundedLine({ fundingRates, bothSides: [EIGHT_MS - 60_000, Infinity] }).accountAt(EIGHT_MS - 1);
-  await fundedLine({ fundingRates, bothSides: [EIGHT_MS - 60_000, EIGHT_MS - 9] }).accountAt(2 * EIGHT_MS);
+  await fundedLine({ fundingRates, bothSides: [EIGHT_MS - 60_000, EIGHT_MS - 20_000] }).accountAt(2 * EIGHT_MS);
   expect(fundingRates).not.toHaveBeenCalled();
 });
 
@@ -71,9 +71,10 @@ test("a rate that cannot be read at first, and is listed late, comes with the ex
   );
   fundingRates.mockRejectedValueOnce(new Error("503")).mockResolvedValueOnce([]);
   const { accountAt, nsOf } = fundedLine({ fundingRates, bothSides: [EIGHT_MS - 60_000, Infinity] });
-  for (const afterMs of [1_000, 2_000, 10_000]) expect((await accountAt(EIGHT_MS + afterMs)).rates).toEqual([]);
+  for (const afterMs of [1_000, 2_000, 600_000, 601_000])
+    expect((await accountAt(EIGHT_MS + afterMs)).rates).toEqual([]);
   const rates = [{ market: 0, atNs: nsOf(EIGHT_MS + 3), rate: 1e-4, priceTicks: 600_000 }];
-  for (const afterMs of [300_000, 600_000]) expect((await accountAt(EIGHT_MS + afterMs)).rates).toEqual(rates);
+  for (const afterMs of [1_200_000, 3_000_000]) expect((await accountAt(EIGHT_MS + afterMs)).rates).toEqual(rates);
   expect(fundingRates).toHaveBeenCalledTimes(3);
 });
 

@@ -1,13 +1,12 @@
 import type { Exchange } from "../../connectors/connector.ts";
 import { closeBeforePayment } from "../../connectors/funding-times.ts";
-import type { FundingRate } from "../../desk/model/funding.ts";
+import { FUNDING_DEVIATION_NS, type FundingRate } from "../../desk/model/funding.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
 import type { LineParts } from "./line-parts.ts";
 
-/** An exchange may take this long to publish a rate. */
-const PUBLISHING_MS = 120_000;
-/** The least time between two questions about one market. */
-const PAUSE_MS = 5_000;
+/** The least time between two questions about one market. It grows to this share of the time since funding can last have been paid. */
+const PAUSE_MS_MIN = 5_000;
+const PAUSE_SHARE = 0.25;
 /** A snapshot of the account waits no longer for rates. The next one has those that were late. */
 const WAIT_MS = 2_000;
 
@@ -20,7 +19,7 @@ export interface RateSource {
 
 interface Known {
   rates: FundingRate[];
-  /** No earlier rate is still to be published. */
+  /** Just after the last rate that was read. The next one may be published however late. */
   completeMs: number;
   askedMs: number;
   isReading: boolean;
@@ -56,11 +55,14 @@ export class OffsetRates {
     const span = books.unpaidOnBothSides(market.number);
     const known = this.#known.get(market.number) ?? { rates: [], completeMs: 0, askedMs: 0, isReading: false };
     this.#known.set(market.number, known);
-    known.rates = known.rates.filter(({ atNs }) => span !== undefined && atNs >= span.fromNs && atNs < span.toNs);
+    const fromNs = (span?.fromNs ?? Infinity) - FUNDING_DEVIATION_NS;
+    const toNs = (span?.toNs ?? 0) + FUNDING_DEVIATION_NS;
+    known.rates = known.rates.filter(({ atNs }) => atNs >= fromNs && atNs < toNs);
     const nowMs = Math.floor(connector.nowMs());
-    if (span === undefined || known.isReading || nowMs < known.askedMs + PAUSE_MS) return undefined;
-    const fromMs = Math.ceil(Math.max(terms.msOf(span.fromNs), known.completeMs) / stepMs) * stepMs;
-    if (fromMs > Math.min(nowMs, span.toNs === Infinity ? nowMs : terms.msOf(span.toNs))) return undefined;
+    const pauseMs = Math.max(PAUSE_MS_MIN, PAUSE_SHARE * (nowMs % stepMs));
+    if (span === undefined || known.isReading || nowMs < known.askedMs + pauseMs) return undefined;
+    const fromMs = Math.ceil(Math.max(terms.msOf(fromNs), known.completeMs) / stepMs) * stepMs;
+    if (fromMs > Math.min(nowMs, terms.msOf(toNs))) return undefined;
     known.askedMs = nowMs;
     known.isReading = true;
     const { symbol } = market.listed.instrument;
@@ -76,10 +78,10 @@ export class OffsetRates {
     const paid = await this.#source.fundingRates(symbol, fromMs, known.askedMs);
     for (const { timeMs, rate, markPrice } of paid.toSorted((a, b) => a.timeMs - b.timeMs)) {
       const atNs = this.#parts.terms.nsOf(timeMs);
-      if (known.rates.some((each) => each.atNs === atNs)) continue;
+      if (timeMs < known.completeMs) continue;
       const price = markPrice ?? (await closeBeforePayment(this.#source.candles, symbol, timeMs));
       known.rates.push({ market, atNs, rate, priceTicks: price / Number(tick.text) });
+      known.completeMs = timeMs + 1;
     }
-    known.completeMs = known.askedMs - PUBLISHING_MS;
   }
 }

@@ -73,7 +73,7 @@ export interface ChargeEntry extends InForeignCurrency {
    * charges from before the desk began.
    */
   readonly heldLots: readonly Lots[] | undefined;
-  /** When they were held, if not at the charge's own time. */
+  /** For funding: when they were held. Earlier releases left it out, and kept such funding outside single trades. */
   readonly heldNs?: Nanos;
 }
 
@@ -81,7 +81,9 @@ export interface ChargeEntry extends InForeignCurrency {
 export interface FundingOffset extends InForeignCurrency {
   readonly kind: "fundingOffset";
   readonly market: number;
+  /** The funding time, and when the positions were held that it goes by. */
   readonly atNs: Nanos;
+  readonly heldNs: Nanos;
   /** By sub-account, in the quote asset. They add up to 0. */
   readonly receivedUnits: readonly bigint[];
 }
