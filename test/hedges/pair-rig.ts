@@ -28,6 +28,8 @@ export interface PairOptions {
   readonly limits?: Readonly<Record<string, number>>;
   /** The parts of the budget. */
   readonly cash?: readonly [spot: number, perp: number];
+  /** How many contracts make one ether. Only the strategy sees that, since ticks and lots stay the same. */
+  readonly contractsPerCoin?: number | undefined;
   /** Runs at each start. By default it hedges the coin in the perpetual. */
   readonly onStart?: Call;
   /** Takes the place of the strategy that makes the given calls. */
@@ -72,7 +74,7 @@ export class PairRig extends UnattendedDesk {
       serve: (question) =>
         "request" in (question as object)
           ? options.serve?.(question as RemoteQuestion)
-          : { rows: this.#candles(question as CandleQuestion) },
+          : { rows: this.#candles(question as CandleQuestion, options.contractsPerCoin) },
       openAccount: (rules, listed, host) =>
         new TroubledAccount({ ...rules, notionalUnitsMin: listed.notionalUnitsMin }, listed, host),
     });
@@ -136,8 +138,8 @@ export class PairRig extends UnattendedDesk {
     return this.move(account.bidTicks, venue);
   }
 
-  #candles({ fromMs, toMs }: CandleQuestion): number[][] {
-    const price = this.account.bidTicks / TICKS;
+  #candles({ fromMs, toMs, venue }: CandleQuestion, contractsPerCoin = 1): number[][] {
+    const price = this.account.bidTicks / (TICKS * (venue === "PERP" ? contractsPerCoin : 1));
     const lastMs = Math.min(toMs - 1, START_MS + this.nowNs / 1e6 - BAR_MS);
     const rows: number[][] = [];
     for (let openMs = Math.max(fromMs, START_MS - BAR_MS); openMs <= lastMs; openMs += BAR_MS)
@@ -146,10 +148,17 @@ export class PairRig extends UnattendedDesk {
   }
 }
 
-function pairScenario({ limits = {}, cash = [10_000, 10_000], desk: more, count }: PairOptions): Scenario {
+function pairScenario({
+  limits = {},
+  cash = [10_000, 10_000],
+  desk: more,
+  count,
+  contractsPerCoin = 1,
+}: PairOptions): Scenario {
   const names = ["SPOT", "PERP"];
   const venues = ["binance", "binance-usdm"].map((exchange, venue) => {
-    const grid = { tick: 1 / TICKS, lot: 1 / LOTS[venue], minNotional: NOTIONAL_MIN[venue] };
+    const perCoin = venue === PERP ? contractsPerCoin : 1;
+    const grid = { tick: 1 / (TICKS * perCoin), lot: perCoin / LOTS[venue], minNotional: NOTIONAL_MIN[venue] };
     const instruments = [{ symbol: "ETHUSDT", base: "ETH", quote: "USDT", ...grid }];
     return { name: names[venue], exchange, fees: { makerBps: 10, takerBps: 10 }, instruments };
   });

@@ -109,10 +109,11 @@ function priceIn(host: Host, market: Market): number {
 
 function problemOf({ lead, hedge, terms }: HedgeRule, others: readonly HedgeRule[]): string | undefined {
   if (lead === hedge) return `${placeOf(lead)} cannot be its own hedge`;
-  const [one, other] = [lead, hedge].map((leg) => bundleIn(leg).coin);
+  const [leadCoin, hedgeCoin] = [lead, hedge].map((leg) => bundleIn(leg).coin);
   // In capitals, kPEPE cannot be told from a coin such as KAVA, so it needs its size stated.
-  const hasPrefix = terms.size === 1e3 ? other === `K${one}` : terms.size === 1e-3 && one === `K${other}`;
-  const isOneCoin = terms.size !== undefined && (one === other || hasPrefix);
+  const hasPrefix =
+    terms.size === 1e3 ? hedgeCoin === `K${leadCoin}` : terms.size === 1e-3 && leadCoin === `K${hedgeCoin}`;
+  const isOneCoin = terms.size !== undefined && (leadCoin === hedgeCoin || hasPrefix);
   if (lead.instrument.base !== hedge.instrument.base && !isOneCoin) {
     const found = [lead, hedge].map((leg) => `${leg.instrument.base} in ${placeOf(leg)}`);
     return `expected two markets of one base asset, found ${found.join(" and ")}`;

@@ -4,7 +4,7 @@ import { Side } from "../../../src/model/side.ts";
 import { LOTS, NOTIONAL_MIN, PERP, PairRig, SPOT } from "../../hedges/pair-rig.ts";
 import { demand } from "../judge/evidence.ts";
 import { type Failure, violationOf } from "../trial.ts";
-import { NAMES, type PairAct, type PairCall, type PairCase } from "./random-pairs.ts";
+import { NAMES, type PairAct, type PairCall, type PairCase, sizeOf } from "./random-pairs.ts";
 import { FundingLedger } from "../funding-ledger.ts";
 
 /** Longer than a start and the longest `within`. */
@@ -40,13 +40,15 @@ class PairTrial {
   readonly #lead: number;
   readonly #ledger: FundingLedger | undefined;
 
-  constructor({ lead, cash, limits, fundingSeed }: PairCase, agent: AgentFactory | undefined) {
+  constructor(played: PairCase, agent: AgentFactory | undefined) {
+    const { lead, cash, limits, fundingSeed, contractsPerCoin } = played;
     this.#lead = lead;
     this.rig = new PairRig({
       cash,
       limits,
+      contractsPerCoin,
       ...(agent && { agent }),
-      onStart: (self) => self.hedge(NAMES[lead], { in: NAMES[1 - lead], within: "5s" }),
+      onStart: (self) => self.hedge(NAMES[lead], { in: NAMES[1 - lead], within: "5s", size: sizeOf(played) }),
     });
     this.#ledger =
       fundingSeed === undefined

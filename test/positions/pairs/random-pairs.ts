@@ -1,6 +1,7 @@
 // Draws a hedged pair's life: what its strategy calls, what the two exchanges do, and what goes wrong meanwhile.
 import { PERP, SPOT, type Trouble } from "../../hedges/pair-rig.ts";
 import { Dice } from "../dice.ts";
+import { rounded } from "../judge/steps.ts";
 
 export const NAMES = ["ETHUSDT@spot", "ETHUSDT@perp"];
 const STEPS = 8;
@@ -23,6 +24,8 @@ export interface PairCase {
   readonly lead: number;
   readonly cash: readonly [number, number];
   readonly limits: Readonly<Record<string, number>>;
+  /** How many contracts make one ether; 1 if left out. */
+  readonly contractsPerCoin?: number;
   /** Draws the perpetual's funding. Without it none is paid. */
   readonly fundingSeed?: number | undefined;
   /** The troubles of a step last until it has been judged once. */
@@ -34,6 +37,7 @@ export function pairCaseOf(seed: number): PairCase {
   const { dice, lead } = random;
   return {
     lead,
+    contractsPerCoin: random.contractsPerCoin,
     fundingSeed: seed,
     cash: dice.pick<PairCase["cash"]>([
       [10_000, 10_000],
@@ -47,14 +51,21 @@ export function pairCaseOf(seed: number): PairCase {
   };
 }
 
+/** What a quantity of 1 in the hedge is in the first leg. */
+export function sizeOf({ lead, contractsPerCoin = 1 }: Pick<PairCase, "lead" | "contractsPerCoin">): number {
+  return lead === PERP ? contractsPerCoin : 1 / contractsPerCoin;
+}
+
 class RandomPairs {
   readonly dice: Dice;
   readonly lead: number;
+  readonly contractsPerCoin: number;
   #price = 3_000;
 
   constructor(seed: number) {
     this.dice = new Dice(`pair ${seed}`);
     this.lead = this.dice.chance(0.7) ? SPOT : PERP;
+    this.contractsPerCoin = seed % 3 === 1 ? 10 : 1;
   }
 
   act(): PairAct {
@@ -78,26 +89,29 @@ class RandomPairs {
     const { dice, lead } = this;
     const [enter, leave] = lead === SPOT ? ["buy", "sell"] : ["sell", "buy"];
     const sign = lead === SPOT ? 1 : -1;
-    const qty = dice.between(0.01, 1, 3);
+    const perCoin = (venue: number): number => (venue === PERP ? this.contractsPerCoin : 1);
+    const coins = dice.between(0.01, 1, 3);
+    const [qty, hedgeQty] = [lead, 1 - lead].map((venue) => rounded(coins * perCoin(venue)));
     const away = sign * dice.between(6, 40, 0);
+    const [below, above] = [this.#price - away, this.#price + away].map((price) => price / perCoin(lead));
     const either = dice.pick(NAMES);
     const exits = { stopLoss: `${dice.between(0.5, 2)}%`, takeProfit: `${dice.between(0.5, 2)}%` };
     return dice.pick<PairCall>([
       [enter, NAMES[lead], { qty }],
       [enter, NAMES[lead], { qty, exits }],
-      [enter, NAMES[lead], { qty, price: this.#price - away }],
-      [enter, NAMES[lead], { qty, price: this.#price - away }],
-      [enter, NAMES[lead], { qty, price: this.#price - away, exits }],
-      [enter, NAMES[lead], { qty, triggerPrice: this.#price + away }],
-      [leave, NAMES[lead], { qty, price: this.#price + away }],
-      [dice.pick([enter, leave]), NAMES[1 - lead], { qty }],
+      [enter, NAMES[lead], { qty, price: below }],
+      [enter, NAMES[lead], { qty, price: below }],
+      [enter, NAMES[lead], { qty, price: below, exits }],
+      [enter, NAMES[lead], { qty, triggerPrice: above }],
+      [leave, NAMES[lead], { qty, price: above }],
+      [dice.pick([enter, leave]), NAMES[1 - lead], { qty: hedgeQty }],
       ["close", either, { share: dice.pick([0.3, 1, 1]) }],
       ["setExits", either, exits],
       ["target", { [NAMES[lead]]: sign * dice.between(0, 0.5) }],
       [
         "hedge",
         NAMES[lead],
-        { in: NAMES[1 - lead], slippage: dice.pick(["0%", "1%"]), within: dice.pick(["1s", "8s"]) },
+        { in: NAMES[1 - lead], size: sizeOf(this), slippage: dice.pick(["0%", "1%"]), within: dice.pick(["1s", "8s"]) },
       ],
     ]);
   }
