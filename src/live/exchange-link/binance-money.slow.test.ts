@@ -158,3 +158,19 @@ test("fees in three assets on one fill all count, also after a restart", async (
   // A whole lot has left the position for a fee of a tenth of one, and the rest of it stays the agent's.
   expect(paid).toContainEqual([600_002n + 301_000n, 1_000n - 10_000n]);
 });
+
+test("agents on opposite sides of a contract pay each other its funding, although the account holds nothing", async () => {
+  const rig = await ConnectedDesk.open(USDM, {
+    edit: (text) => text.replace("venue: USDM, makerBps", "fundingInterval: 2s, $&"),
+  });
+  rig.scenario = rig.scenario.replace("name: trader,", "$& count: 2,");
+  await rig.start();
+  const { path } = rig.desk;
+  path.transfer({ cause: "netting", market: 0, buyer: 1, seller: 2, qtyLots: 1_000, priceTicks: 300_000 });
+  const quote = path.portfolio.listing.assets.indexOf("USDT");
+  await eventually(() => {
+    const [house, long, short] = path.portfolio.subAccounts.map(({ funding }) => funding.of(quote));
+    expect(long).toBeLessThan(0n);
+    expect([house, short]).toEqual([0n, -long]);
+  });
+});
