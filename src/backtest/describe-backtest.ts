@@ -46,8 +46,9 @@ interface Backtest {
 }
 
 /** More instruments or notices than this are counted, and not listed. */
-const FUNDING_EXAMPLES = 3;
 const LISTED_MAX = 10;
+/** So many markets that lack rates get a sentence each. */
+const FUNDING_EXAMPLES = 3;
 const FUNDS_HINT = "trade a smaller share of the equity, or raise --leverage";
 const VENUE_HINT = "each venue has only its part of --cash, and a spot venue lends neither cash nor coins";
 const HINTS: Readonly<Record<string, string>> = {

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { bundleOf } from "../core/contract-size.ts";
 
 /** A contract as its name tells it, whichever exchange has spelt it. */
 interface Contract {
@@ -15,8 +16,6 @@ const PREFIX = /^(?:[A-Z]+:(?=.{6})|(?:BINANCE|BYBIT|OKE?X|DERIBIT|BITMEX|BITGET
 const OF_COINAPI = /^[A-Z]+_PERP_(?=[A-Z\d]+_USD)/;
 /** After it: the asset that settles it, or a word for a perpetual. */
 const SUFFIX = /(?::[A-Z]+|(?<=USD[TC])_USD[TC]|[-_. ]*(?:PERPETUAL|PERP|SWAP|UMCBL|FUTURES?)(?:[-_. ].*)?|\.P)$/;
-/** The rate of 1000PEPE is that of PEPE. */
-const MULTIPLE = /^(?:10{3,}|1M)(?=[A-Z])/;
 const MAJOR_COINS = new Set("BTC ETH SOL XRP BNB DOGE ADA AVAX LTC BCH TRX".split(" "));
 const WORD_OF_FILES =
   /^(?:FUNDING|RATES?|FUNDINGRATES?|DATA|ALL|PERPS?|SPOT|BARS|OHLCV?|PRICES?|TEST|BINANCE|BYBIT|OKX|GATE|LINEAR|FUTURES)$/;
@@ -31,9 +30,9 @@ export function fitOf(name: string, symbol: string): number {
   return one.base === other.base && one.quote === other.quote ? Fit.samePair : Fit.sameCoin;
 }
 
-/** BTC for BTCUSDT, BTC-USDT-SWAP and PF_XBTUSD. */
+/** BTC for BTCUSDT, BTC-USDT-SWAP and PF_XBTUSD. The rate of 1000PEPE is that of PEPE. */
 export function coinOf(name: string): string {
-  return contractOf(name).base.replace(MULTIPLE, "");
+  return bundleOf(contractOf(name).base).coin;
 }
 
 /** Whether a name can only be that of a market, unlike the `prices` of a file that names none. */

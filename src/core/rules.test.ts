@@ -14,8 +14,8 @@ import {
 } from "./stored-rules.ts";
 
 const off = (rules: Rules) => OPTIONAL_RULES.filter((name) => !rules[name]).join(" ");
-const since = (edition) => OPTIONAL_RULES.filter((name) => CHANGED_RULES[name].edition > edition).join(" ");
-const SINCE_0_2 = `one-budget widened-candles ${since(3)}`;
+const newerThan = (edition: number) => OPTIONAL_RULES.filter((name) => CHANGED_RULES[name].edition > edition).join(" ");
+const SINCE_0_2 = `one-budget widened-candles ${newerThan(3)}`;
 const ALL = `strategy-layer instrument-kinds series files-as-meant session-bars fair-start ${SINCE_0_2}`;
 const OF_COINS = `instrument-kinds files-as-meant session-bars fair-start ${SINCE_0_2}`;
 
@@ -29,7 +29,7 @@ test("the table is in the order of the editions, and a rule needs only a kept on
 
 test.each([
   [{}, ""],
-  [{ rules: "0.3.0" }, since(3)],
+  [{ rules: "0.3.0" }, newerThan(3)],
   [{ rules: "0.2.0" }, SINCE_0_2],
   [{ rules: 2 }, SINCE_0_2],
   [{ rules: "2c63eb4" }, `series files-as-meant session-bars fair-start ${SINCE_0_2}`],

@@ -110,7 +110,7 @@ test("two different orders under one client order id are a bug", () => {
 
 test("a cumulative charge is booked once, however often it is reported", () => {
   const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: ["ann"] });
-  const tell = (kind: "funding" | "fee" | "gas", units: bigint): void =>
+  const tell = (kind: "funding" | "fee" | "gas", units: bigint) =>
     portfolio.charge({ market: 0, kind, units, atNs: 0 }, [0, 7]);
   for (const units of [30n, 30n, 45n]) tell("fee", units);
   for (const units of [10n, -5n]) tell("funding", units);
