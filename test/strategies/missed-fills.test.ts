@@ -198,6 +198,16 @@ describe.each([
       ]);
     });
 
+    test("closes, and an older order opens it again", () => {
+      const story = opened()
+        .next((agent, market) => agent.submit(market, { side: enter, qty: 0.3, price: at(-10), tag: "anew" }))
+        .next((agent, market) => agent[leave](market, { qty: 0.5, price: at(40), tag: "target" }));
+      meanwhile(story, [at(40), at(-10)]);
+      const profit = near(0.5 * 40 - 0.0005 * (3_000 + at(40)));
+      expect(story.trades).toMatchObject([{ ...made(profit), exitReason: "target", tag: "in" }]);
+      expect(story.holding).toMatchObject({ qty: sign * 0.3, entryPrice: at(-10), entries: 1, tag: "anew" });
+    });
+
     test("opens and closes, and is listed once after another restart", () => {
       const story = new Story("contract").next((agent, market) => {
         agent.submit(market, { side: enter, qty: 0.5, price: at(-10), tag: "in" });
@@ -242,4 +252,14 @@ describe.each(["heard", "missed"])("a closing by the exchange that the strategy 
     expect(story.trades).toMatchObject([{ exitReason: exit, profit: near(-15.6) }]);
     expect(story.rig.account.open).toEqual([]);
   });
+});
+
+test("where the account cannot be read, a restarted desk has its orders' fills before it stops waiting", () => {
+  const story = new Story("contract").next((agent, market) => agent.buy(market, { qty: 0.5, price: 2_990 }));
+  const { rig } = story;
+  rig.crash().move(299_000);
+  rig.faults.isAccountDown = true;
+  rig.start().run(6);
+  expect([rig.held(), rig.desk.path.risk.desk.arePositionsKnown]).toEqual([rig.account.lots, [false]]);
+  expect(rig.held()).toBeGreaterThan(0);
 });

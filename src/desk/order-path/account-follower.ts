@@ -28,6 +28,8 @@ const CONFIRM_NS = 3 * NS_PER_SECOND;
 const SEARCH_NS = 10 * NS_PER_MINUTE;
 /** After a start or a stall, exits wait this long at most to learn what has become of their positions. */
 const BLIND_NS = 10 * NS_PER_SECOND;
+/** So much of that wait is left for asking about single orders, if the account has not come. */
+const QUERIES_NS = 6 * NS_PER_SECOND;
 
 /**
  * Keeps the books equal to an account at a real exchange, on which the owner and the exchange act too. A difference that
@@ -50,6 +52,7 @@ export class AccountFollower {
   #hasOrderInDoubt = false;
   #askNs: Nanos = Infinity;
   #blindUntilNs: Nanos = Infinity;
+  #isAccountLate = false;
   #acceptsUntilNs: Nanos = -Infinity;
   /** By asset: the last deposit. If it was a payment whose record came late, it is taken back. */
   readonly #deposits = new Map<number, { readonly units: bigint; readonly atNs: Nanos }>();
@@ -74,6 +77,11 @@ export class AccountFollower {
     return this.#suspected.length > 0 && this.unexplained.length === 0;
   }
 
+  /** Whether the desk has just started or stalled, and loses nothing by waiting for the account's fills. */
+  get awaitsAccount(): boolean {
+    return !this.#options.risk.desk.arePositionsKnown[this.#venue] && !this.#isAccountLate;
+  }
+
   /** Has the next comparisons book whatever differs. */
   accept(): void {
     this.#acceptsUntilNs = this.#options.host.nowNs + OVERLAP_NS;
@@ -83,6 +91,7 @@ export class AccountFollower {
     const { risk, execution, inner, portfolio } = this.#options;
     const { arePositionsKnown, references } = risk.desk;
     this.#blindUntilNs = arePositionsKnown[this.#venue] ? Infinity : Math.min(this.#blindUntilNs, nowNs + BLIND_NS);
+    this.#isAccountLate = nowNs >= this.#blindUntilNs - QUERIES_NS;
     if (nowNs >= this.#blindUntilNs) arePositionsKnown[this.#venue] = true;
     for (const { number } of this.#markets) {
       // Older journals have such fees in their positions, and a fee may be paid in the coin of another market.

@@ -174,3 +174,25 @@ test("agents on opposite sides of a contract pay each other its funding, althoug
     expect([house, short]).toEqual([0n, -long]);
   });
 });
+
+test("a position that was closed and opened again while the desk was dead is two trades", async () => {
+  const rig = await ConnectedDesk.open(USDM);
+  await rig.start();
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 100 });
+  await eventually(() => expect(rig.fillLots).toEqual([100]));
+  // The desk asks about its older order first, which fills last.
+  rig.wanted.push(
+    { side: "buy", priceTicks: 299_500, qtyLots: 60 },
+    { side: "sell", priceTicks: 300_500, qtyLots: 100 },
+  );
+  await eventually(async () => expect(await rig.read("openOrders")).toHaveLength(2));
+  await rig.crash();
+  await rig.other("BUY", "0.1", "3005");
+  await timers.setTimeout(5);
+  await rig.other("SELL", "0.06", "2995");
+  await rig.start();
+  expect(rig.desk.path.history.resultsOf(1, 0).trades.map(({ closedNs }) => closedNs !== undefined)).toEqual([
+    true,
+    false,
+  ]);
+});

@@ -149,3 +149,18 @@ test("a slow answer about a filled order also answers the query that came meanwh
   expect(told.filter(({ kind }) => kind === "status")).toMatchObject([{ query: 2, status: "done" }]);
   expect(order).toHaveBeenCalledOnce();
 });
+
+test("an order's fills wait for the account only as long as the desk does", async () => {
+  let isAwaited = true;
+  const order = { ...FILL, clientOrderId: "", filledQty: FILL.qty, status: "filled" } as const;
+  const { orders, told } = lineWith(
+    { order: () => Promise.resolve(order), fills: () => Promise.resolve([FILL]) },
+    { books: { awaitsAccount: () => isAwaited } },
+  );
+  const answered = orders.query(0, ORDER.clientOrderId, 1);
+  await turn();
+  expect(told).toEqual([]);
+  isAwaited = false;
+  await answered;
+  expect(told).toMatchObject([{ kind: "filled" }, { kind: "status", status: "done" }]);
+});

@@ -228,6 +228,7 @@ export class ExchangeOrders {
     const named = { ...order, clientOrderId: terms.exchangeId(clientOrderId) };
     fills.note(named);
     const { filledLots } = terms.orderOf(order);
+    if (filledLots > 0) await this.#afterAccount();
     // After a long outage, the fills are older than those that the desk asks for.
     const fetchedLots = filledLots > 0 ? await fills.fetch(named) : 0;
     // A status has no reason, and the desk needs one to send a remainder again.
@@ -244,6 +245,12 @@ export class ExchangeOrders {
     if (repeated !== undefined) this.#queries.delete(clientOrderId);
     const status = order.status === "open" ? "working" : "done";
     tell({ kind: "status", query: repeated?.query ?? query, clientOrderId, status, filledLots });
+  }
+
+  /** The account has all missed fills in their order. One order's alone could make two trades look like one. */
+  async #afterAccount(): Promise<void> {
+    const { books, pause } = this.#parts;
+    while (books.awaitsAccount() && (await pause(RETRY_MS_MIN)));
   }
 
   onOrder(order: ExchangeOrder): void {

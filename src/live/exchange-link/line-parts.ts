@@ -41,6 +41,8 @@ export interface DeskBooks {
   unpaidOnBothSides(market: number): Span | undefined;
   /** Whether the desk has its opening balances, and the time of the last snapshot that agreed with its books. */
   account(): { readonly isOpen: boolean; readonly settledNs: Nanos };
+  /** See `AccountFollower.awaitsAccount`. */
+  awaitsAccount(): boolean;
   /** Earlier fills are all booked, and their orders may be forgotten. */
   fillsSinceNs(): Nanos;
   /** Both are false again once the order is forgotten. */
@@ -61,6 +63,7 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
     funding: (market) => ({ units: portfolio.charged[market].funding, atNs: portfolio.fundedNs[market] }),
     unpaidOnBothSides: (market) => path.history.holdings[market].unpaidOnBothSides,
     account: () => path.accounts.seen[venue],
+    awaitsAccount: () => path.accounts.followers.get(venue)?.awaitsAccount === true,
     fillsSinceNs: () => path.accounts.fillsSinceNs(venue),
     hasSent: (clientOrderId) => execution.orders.of(clientOrderId) !== undefined,
     hasBooked: (clientOrderId) => portfolio.orders[venue].find(clientOrderId) !== undefined,

@@ -86,6 +86,7 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
       funding: () => ({ units: 0n, atNs: 0 }),
       unpaidOnBothSides: () => undefined,
       account: () => ({ isOpen: false, settledNs: -Infinity }),
+      awaitsAccount: () => false,
       fillsSinceNs: () => 0,
       hasSent: () => false,
       hasBooked: () => false,

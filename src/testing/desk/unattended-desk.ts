@@ -39,6 +39,8 @@ const NO_FAULTS = {
   isStreamDown: false,
   isFeedLost: false,
   isUnreachable: false,
+  /** Only requests for the whole account go unanswered. */
+  isAccountDown: false,
   losesAnswers: false,
   isDiskFull: false,
 };
@@ -314,6 +316,7 @@ export class UnattendedDesk {
   #perform(request: LineRequest, venue: number): void {
     const { accounts } = this;
     if (request.kind === "subscribe") return;
+    if (request.kind === "requestAccount" && this.faultsAt[venue].isAccountDown) return;
     if (request.kind === "requestAccount")
       return this.#answer({ kind: "account", account: this.#snapshot(request.fillsSinceNs, venue) }, venue);
     if (request.kind === "cancelAll") {
@@ -323,6 +326,10 @@ export class UnattendedDesk {
       return;
     }
     const account = accounts[request.kind === "submit" ? request.order.market : request.market];
+    // As a real line does, it lets the account's fills go first.
+    const hasFills = request.kind === "query" && (account.orders.get(request.clientOrderId)?.filledLots ?? 0) > 0;
+    if (hasFills && this.#running?.desk.path.accounts.followers.get(venue)?.awaitsAccount !== false)
+      return this.#laterInEpoch(() => this.#perform(request, venue));
     account.serve(request, (event) => this.#answer(event, venue));
   }
 
