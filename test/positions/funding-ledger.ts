@@ -18,6 +18,8 @@ export class FundingLedger {
   readonly #rig: UnattendedDesk;
   readonly #market: number;
   readonly #ownerOf: (clientOrderId: string) => number | undefined;
+  /** By the time of a payment: how many fills came before it. Times cannot tell that of a fill in the same instant. */
+  readonly #fillCounts = new Map<number, number>();
   #isPaying = true;
 
   /** @param soleAgent owns all fills, also the exchange's own */
@@ -33,6 +35,7 @@ export class FundingLedger {
     rig.onStep = (nowNs) => {
       if (!this.#isPaying || nowNs % EVERY_NS !== 0) return;
       const rate = dice.pick([0.0001, 0.0003, 0.0003, -0.0002]);
+      this.#fillCounts.set(nowNs, rig.accounts[market].fills.length);
       funding.pay(rate, nowNs, nowNs + 1e9 * dice.pick(LISTING_SECONDS));
     };
   }
@@ -90,11 +93,11 @@ export class FundingLedger {
     return this.#rig.fundingOf(this.#market).payments;
   }
 
-  #lotsAt(agent: number, timeNs: number): number {
+  #lotsAt(agent: number, paymentNs: number): number {
     let lots = 0;
-    for (const { clientOrderId, side, qtyLots, venueTimeNs } of this.#rig.accounts[this.#market].fills)
-      if (venueTimeNs <= timeNs && this.#ownerOf(clientOrderId) === agent)
-        lots += side === Side.buy ? qtyLots : 0 - qtyLots;
+    const fills = this.#rig.accounts[this.#market].fills.slice(0, this.#fillCounts.get(paymentNs));
+    for (const { clientOrderId, side, qtyLots } of fills)
+      if (this.#ownerOf(clientOrderId) === agent) lots += side === Side.buy ? qtyLots : 0 - qtyLots;
     return lots;
   }
 
