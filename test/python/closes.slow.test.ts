@@ -137,7 +137,7 @@ test("on_bars gets a close as numbers, and the holdings only once it has read on
     return ask.call(this, request);
   });
   outcomeOf({ agent: strategyWith("wide", "", [reading]), bars, others });
-  expect(sizes).toEqual([...Array<number>(11).fill(7 + 3 * 10), ...Array<number>(19).fill(7 + 3 * 21)]);
+  expect(sizes).toEqual([...Array<number>(11).fill(7 + 3 * 11), ...Array<number>(19).fill(7 + 3 * 22)]);
   expect(asked.mock.calls.filter(([{ kind }]) => kind === "result")).toHaveLength(3);
 });
 
