@@ -16,14 +16,12 @@ import {
 } from "./row-spool.ts";
 import { extentOf } from "./spooled-bars.ts";
 import { type ForEachPause, HOLIDAYS_MAX, MarketRests } from "./market-rests.ts";
-import { countByWeekday, weekdayOf } from "./time-zones.ts";
+import { countByWeekday, FRIDAY, SATURDAY, weekdayOf } from "./time-zones.ts";
 
 /** Distinct steps that are counted. Regular candles have a handful. */
 const STEPS_MAX = 10_000;
 /** 1970-01-03 was a Saturday. */
 const SATURDAY_MS = 2 * DAY_MS;
-const FRIDAY = 4;
-const SATURDAY = 5;
 /** No exchange rests on a greater share of its weekdays. */
 const HOLIDAY_SHARE_MAX = 0.1;
 

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { printable } from "../core/printable.ts";
 import { rulesOf } from "../core/rules.ts";
 import { columnKey } from "../store/import/delimited-text.ts";
-import type { BarColumns } from "./bar-columns.ts";
+import type { BarColumns, TableHead } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
 
 /** A `b` is left out, since it stands for a purchase as well. */
@@ -17,18 +17,11 @@ const BOOK_FILE = /order.?book|depth|(?<![a-z\d])l2(?![a-z\d])/i;
 /** Some exchanges call the sides of their trades bid and ask too. */
 const TRADE_COLUMN = /trade(?!date)|^(?:tid|hash)$|matchid|execid|taker|aggressor|buyer/;
 
-interface Head {
-  readonly place: string;
-  readonly names: readonly string[];
-  /** The first ones. */
-  readonly rows: readonly (readonly string[])[];
-}
-
 /**
  * What shows that a table holds the updates of an order book, if anything does.
  * @param columns as they would be read, if they could be
  */
-export function signOfBook(head: Head, columns: BarColumns | undefined, options: BarOptions): string | undefined {
+export function signOfBook(head: TableHead, columns: BarColumns | undefined, options: BarOptions): string | undefined {
   const { place, names, rows } = head;
   const keys = names.map((name) => columnKey(name));
   // The advice for Tardis' and Databento's books is to import them.
@@ -46,7 +39,7 @@ export function signOfBook(head: Head, columns: BarColumns | undefined, options:
 }
 
 /** False where the table or the user says that its rows are trades. */
-export function mayBeBook({ place, names }: Omit<Head, "rows">, options: BarOptions): boolean {
+export function mayBeBook({ place, names }: Omit<TableHead, "rows">, options: BarOptions): boolean {
   if (!rulesOf(options)["book-updates"] || options.columns?.["side"] !== undefined) return false;
   const isNamedForTrades = /trade|fills|executions/i.test(basename(place)) && !BOOK_FILE.test(basename(place));
   return !isNamedForTrades && !names.some((name) => TRADE_COLUMN.test(columnKey(name)));

@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, timeText } from "./bar-time.ts";
 import type { BarOptions } from "./bar-types.ts";
 import type { Reading } from "./readings.ts";
 import { blocksOf, rewritten, RowSlot, type Spool } from "./row-spool.ts";
-import { weekdayOf } from "./time-zones.ts";
+import { FRIDAY, SATURDAY, weekdayOf } from "./time-zones.ts";
 
 /** A shorter run of candles without a trade is a quiet spell or an outage. */
 const RUN_MIN = { lengthMs: DAY_MS, count: 5 };
@@ -13,8 +13,6 @@ const RUN_MIN = { lengthMs: DAY_MS, count: 5 };
 const RELISTING = { lengthMs: 30 * DAY_MS, priceFactor: 1.5 };
 /** A market that rarely trades has other pauses that are at least this share as long. */
 const SIMILAR_SHARE = 1 / 3;
-const FRIDAY = 4;
-const SATURDAY = 5;
 
 /** Consecutive candles with one price and a volume of 0, which follow a candle with trades. */
 interface DeadRun {

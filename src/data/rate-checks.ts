@@ -7,7 +7,7 @@ import { CONVERT_ALONE } from "./defects.ts";
 import { type RateRows, repeatedPayments } from "./filled-rates.ts";
 import { rateOption } from "./rate-columns.ts";
 import type { Reading } from "./readings.ts";
-import { weekdayOf } from "./time-zones.ts";
+import { FRIDAY, weekdayOf } from "./time-zones.ts";
 
 /** Payments are missing between these two. */
 export interface Hole {
@@ -35,7 +35,6 @@ const MEDIAN_MIN = 0.000002;
 const BASE_IN_PERCENT = { rate: 0.01, shareMin: 0.05 };
 /** Closes that look like rates stay below the first, and mostly below the second. */
 const LIKE_RATES = { sizeMax: 0.05, usualMax: 0.001, baseShareMin: 0.1 };
-const FRIDAY = 4;
 
 interface Stated extends BarOptions {
   /** Whether the table has named the funding time of each snapshot. */

@@ -118,6 +118,10 @@ export function isWeekday(wallMs: number): boolean {
   return weekdayOf(wallMs) < 5;
 }
 
+/** As `weekdayOf` counts them. */
+export const FRIDAY = 4;
+export const SATURDAY = 5;
+
 /** The days since Monday. */
 export function weekdayOf(wallMs: number): number {
   // The remainder of an integer takes a fraction of the time of a float's.

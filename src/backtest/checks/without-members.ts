@@ -12,8 +12,8 @@ const ROWS_MAX = 1_000_000;
 const RERUNS_MIN = 4;
 
 /**
- * Reruns a swarm once for each member with capital that the budget has room for, at a weight of 0. The member's cash goes to the others, and they still read
- * what it plots. Empty for a single strategy.
+ * Reruns a swarm once for each member with capital, at a weight of 0, as far as the budget allows. The member's cash goes
+ * to the others, and they still read what it plots. Empty for a single strategy.
  */
 export function memberChecks(subject: CheckSubject): Check[] {
   const funded = subject.record.members?.filter(({ weight }) => weight > 0) ?? [];
