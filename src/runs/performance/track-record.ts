@@ -74,6 +74,8 @@ export interface TrackDetails {
   readonly members?: readonly MemberTrack[] | undefined;
   /** Where the run had order books. */
   readonly maker?: MakerTrack | undefined;
+  /** Set if prices are made up: one sentence on how, with which every view of the results begins. */
+  readonly madeUp?: string | undefined;
   /** Labels that every view of the results must show, such as "scripted stand-in". */
   readonly stamps?: readonly string[] | undefined;
   /** Risk limits that were broken, and liquidations. */
