@@ -106,5 +106,5 @@ desks:
       - { scope: portfolio, limit: dailyLossMax, value: 5000 }
       - { scope: portfolio, limit: collarMax, value: 1% }
       - { scope: strategy, of: analyst, limit: positionLotsMax, value: 100 }
-      - { scope: strategy, of: dip, limit: positionLotsMax, value: 30 }
+      - { scope: strategy, of: dip, limit: positionLotsMax, value: 50 }
       - { scope: strategy, of: analyst, limit: stopRequired, value: true }

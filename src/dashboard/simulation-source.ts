@@ -21,9 +21,11 @@ export class SimulationSource implements DashboardSource {
   readonly #feed: DashboardFeed;
   #faults: FaultCommands | undefined;
   #driver: SteeredDriver | undefined;
+  readonly #hasTour: boolean;
   #folder = "";
 
-  constructor(world: World, journal: OperatorJournal) {
+  constructor(world: World, journal: OperatorJournal, { hasTour = false }: { readonly hasTour?: boolean } = {}) {
+    this.#hasTour = hasTour;
     this.#world = world;
     this.#journal = journal;
     this.#feed = new DashboardFeed(world);
@@ -71,6 +73,7 @@ export class SimulationSource implements DashboardSource {
       folder: this.#folder,
       pace: pace === Infinity ? null : pace,
       can: phase === "loading" ? [] : can,
+      ...(this.#hasTour && phase !== "ended" && { hasTour: true }),
       problems: failures.setAside.slice(0, 3).map(({ failure }) => failure.message),
     };
   }

@@ -135,6 +135,7 @@ test("the first screen has stops and limits, and one position is closed with the
   const page = await harness.open(url);
   await shows(panel(page, "Positions"), /dip-1 long 1 ACME.*\s+Stop [\d.]+ waits at the desk · Target/);
   await shows(panel(page, "Agents"), /analyst-1 AI.*of 5,000\.00/s);
+  expect(await panel(page, "Tour").count()).toBe(0);
   // Among other agents in a simulated market, a strategy's chart is a choice.
   await page.getByRole("img", { name: /^Price of ACME/ }).waitFor();
   await page.getByLabel("Chart", { exact: true }).selectOption("dip");
@@ -155,8 +156,17 @@ test("the first screen has stops and limits, and one position is closed with the
 });
 
 test("the first minute of npm start has messages on the map, an order that answers one, and an alert that ends", async () => {
-  const { url, stop } = await harness.fly("scenarios/start.yaml", 10);
-  const page = await harness.open(url);
+  const { url, stop } = await harness.serve(["run", "scenarios/start.yaml", "--demo", "--pace", "10"]);
+  const page = await harness.open(url, { viewport: PHONE });
+  await shows(panel(page, "Tour"), /simulated market.*The swarm.*The cut link.*The kill switch/s);
+  await button(page, "The cut link.").press("Enter");
+  expect(await panel(page, "Map").locator(":focus").count()).toBe(1);
+  expect([...(await violations(page)), ...(await overflowing(page))]).toEqual([]);
+  await button(page, "Got it").press("Enter");
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await page.reload();
+  await panel(page, "Map").waitFor();
+  expect(await panel(page, "Tour").count()).toBe(0);
   const travels = "[...document.querySelectorAll('.message-dot')].some((dot) => dot.getAnimations().length > 0)";
   await expect.poll(() => page.evaluate(travels), { timeout: WAIT_MS }).toBe(true);
   await page.goto("about:blank");

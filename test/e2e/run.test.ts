@@ -3,12 +3,27 @@ import { join } from "node:path";
 
 import { describe, expect, test } from "vitest";
 
+import type { Summary } from "../../src/runs/summary/summary.ts";
 import { verifyJournal } from "../../src/store/journal/recovery.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 import { Workplace } from "./command-line.ts";
 
 const place = new Workplace();
 place.write("small.yaml", scenarioText({ population: FEW, duration: "2m" }));
+
+test("npm start raises no alert but those of its cut cables, and ends in a few lines with a first backtest", async () => {
+  const scenario = join(import.meta.dirname, "../../scenarios/start.yaml");
+  const { code, stdout } = await place.run("run", scenario, "--demo", "--runs", "tour");
+  expect(code).toBe(0);
+  const summary = JSON.parse(readFileSync(place.file("tour/latest/result.json"), "utf8")) as Summary;
+  expect(summary.ended).toBe("time");
+  expect(summary.desks[0].alerts).toEqual([]);
+  expect(new Set(summary.networkAlerts?.map(({ alert }) => alert))).toEqual(new Set(["linkCut", "cutOff"]));
+  expect(stdout.split("\n").length).toBeLessThan(16);
+  expect(stdout).toMatch(
+    /report\.html\n.*\n {2}npx tradeswarm new strategy dip\n {2}npx tradeswarm backtest dip\.ts\n$/s,
+  );
+});
 
 describe("run", () => {
   test("ends with a summary for people, and the run's folder", async () => {

@@ -2,6 +2,7 @@ import { blockText } from "../../src/desk/model/block-kinds.ts";
 import type { Block } from "../../src/desk/model/block-kinds.ts";
 import { currentView, Navigation } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
+import { Tour } from "./tour.tsx";
 import { flightOf } from "../session/flight.ts";
 import { type Address, NOW, useAddress } from "../session/address.ts";
 import { useConnection } from "../session/turns.ts";
@@ -93,6 +94,7 @@ export function App(): ReactNode {
               Showing now, because that moment could not be loaded: {error}
             </p>
           )}
+          {status.hasTour === true && view.name === "deck" && <Tour />}
           <ErrorBoundary key={view.name}>
             <view.Content />
           </ErrorBoundary>

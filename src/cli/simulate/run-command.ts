@@ -13,6 +13,7 @@ import { flyRecorded } from "./recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import type { FlightParts } from "./recorded-flight.ts";
 import { summaryText } from "./summary-text.ts";
+import { TOUR_SCENARIO, tourEnding } from "./tour-text.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
@@ -102,8 +103,11 @@ export async function runCommand(
   await loadClients(advised);
   // A process that its supervisor starts over has been probed.
   if (CULPRITS.length === 0) await requireModels(users, (text) => terminal.log(text));
+  const hasTour = options.demo === true && built === undefined && scenario.name === TOUR_SCENARIO;
   const dashboard =
-    options.dashboard === true ? new (await import("./run-dashboard.ts")).RunDashboard(options) : undefined;
+    options.dashboard === true
+      ? new (await import("./run-dashboard.ts")).RunDashboard({ ...options, hasTour })
+      : undefined;
   const interrupt = onInterrupt();
   try {
     const { runs, pace = dashboard?.demo?.pace } = options;
@@ -124,7 +128,10 @@ export async function runCommand(
     if (contest !== undefined) return await flyContest(contest, parts, options);
     const { summary, results, run, wallMs, exitCode } = await flyRecorded(parts);
     if (options.json === true) terminal.outJson({ ...summary, wallMs, run });
-    else terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
+    else if (!hasTour) terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
+    dashboard?.announceLinger(interrupt.signal);
+    // The tour's last lines are the commands to try next.
+    if (hasTour && options.json !== true) terminal.out(`\n${tourEnding(summary, run)}`);
     await dashboard?.linger(interrupt.signal);
     return exitCode;
   } finally {

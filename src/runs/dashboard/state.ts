@@ -55,6 +55,8 @@ export interface RunStatus {
   readonly pace: number | null;
   /** The commands and routes that work now. */
   readonly can: readonly ("kill" | "limit" | "pace" | "fault" | "fork" | "seek" | "report" | "list")[];
+  /** Set while the run of `npm start` goes on, whose page tells a newcomer where to look. */
+  readonly hasTour?: boolean;
   /** What is missing or damaged, in sentences. */
   readonly problems: readonly string[];
   /** When the server made the update, in Unix milliseconds. */
