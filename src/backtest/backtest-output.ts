@@ -3,6 +3,7 @@ import { BACKTEST_FILE, stateKind } from "../runs/kinds/run-files.ts";
 import { currentVersions } from "../runs/manifest.ts";
 import type { ResultFigures, Results } from "../runs/performance/results.ts";
 import type { Costs, TrackRecord } from "../runs/performance/track-record.ts";
+import { type ResultSummary, summaryOf } from "../runs/performance/result-summary.ts";
 import { countTrials, trialOf } from "../runs/performance/trials.ts";
 import { writeReport, writeResults } from "../runs/report/results/write-results.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
@@ -20,7 +21,11 @@ import type { VenueSummary } from "./venues/backtest-venues.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary
-  extends BacktestCounts, ResultFigures, Pick<Results, "benchmarkReturn" | "findings" | "checklist" | "portfolio"> {
+  extends
+    BacktestCounts,
+    ResultFigures,
+    Pick<ResultSummary, "madeUp" | "verdict" | "doubts">,
+    Pick<Results, "benchmarkReturn" | "findings" | "checklist" | "portfolio"> {
   readonly benchmark: string;
   /** The account's. */
   readonly currency: string;
@@ -53,7 +58,11 @@ export function backtestSummary(
   const { benchmarkReturn, findings, checklist, portfolio } = results;
   const { instrument: benchmark, currency, costs, counts, instruments } = record;
   const [from, to] = [record.startMs, record.endMs].map((timeMs) => new Date(timeMs).toISOString());
+  const { madeUp, verdict, doubts } = summaryOf(results);
   return {
+    ...(madeUp !== undefined && { madeUp }),
+    verdict,
+    doubts,
     ...resultFigures(results),
     benchmark,
     benchmarkReturn,
@@ -149,5 +158,12 @@ function writePerformance(directory: RunDirectory, { record, luck, against }: Ch
   const pending = (record.findings ?? []).filter((finding) => isPendingFinding(finding));
   const unfinishedChecks = pending.length === 0 ? undefined : [...new Set(pending.map(({ check }) => check))];
   const figures = resultFigures(results);
-  directory.writeJson("performance.json", { ...figures, luck, advisers: record.advisers, against, unfinishedChecks });
+  directory.writeJson("performance.json", {
+    ...figures,
+    luck,
+    advisers: record.advisers,
+    against,
+    unfinishedChecks,
+    summary: summaryOf(results),
+  });
 }

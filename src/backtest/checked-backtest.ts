@@ -43,19 +43,13 @@ interface Job extends Checks, Pick<BacktestOptions, "onDivided" | "onDecision"> 
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
   readonly show?: (share: number, text: string) => void;
-  readonly listener?: CheckListener;
-  /** Whether the checks of a long backtest may use a second thread. */
-  readonly hasSpareCore?: boolean;
-}
-
-/** Follows a backtest as its parts end. */
-export interface CheckListener {
   /**
-   * @param sofar has the pending checks as not checked
+   * Hears of the result before its checks, which `sofar` has as not checked.
    * @returns what may end them. The result then has those that had not ended as not checked.
    */
-  onRun(sofar: CheckedBacktest, pending: readonly Check[]): Interruption | undefined;
-  onCheck(check: Check, outcome: CheckOutcome): void;
+  readonly onRun?: (sofar: CheckedBacktest, pending: readonly Check[]) => Interruption | undefined;
+  /** Whether the checks of a long backtest may use a second thread. */
+  readonly hasSpareCore?: boolean;
 }
 
 export interface CheckedBacktest {
@@ -81,7 +75,7 @@ export function runChecked(job: Job): Promise<CheckedBacktest> {
 }
 
 async function run(job: Job): Promise<CheckedBacktest> {
-  const { file, inputs, settings, show, listener, isThorough, isCompared, outsideTests = [] } = job;
+  const { file, inputs, settings, show, isThorough, isCompared, outsideTests = [] } = job;
   const paid = job.isChecked && job.isCostConfirmed !== true ? unrecordedModelOf(file) : undefined;
   const isChecked = job.isChecked && paid === undefined;
   beginJob([inputs.bars, ...inputs.others]);
@@ -137,16 +131,13 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const sofar = (): CheckedBacktest =>
     withOutcomes({ record, answers, orders: checkpoints }, { outcomes, settled, outsideTests });
 
-  const interruption = listener?.onRun(sofar(), checks);
+  const interruption = job.onRun?.(sofar(), checks);
   interruption?.signal.addEventListener("abort", () => spare?.stop());
   for (const check of checks) {
     phase = check.member === undefined ? `checking ${check.name}` : `without ${check.member}`;
     const outcome = await outcomeUnlessInterrupted(check, interruption);
     if (outcome === undefined) break;
     outcomes.set(check, outcome);
-    const { finding } = outcome;
-    const joined = finding?.check === "look-ahead" ? withOutsideTests([finding], outsideTests)[0] : finding;
-    listener?.onCheck(check, { ...outcome, finding: joined });
   }
   return sofar();
 }

@@ -1,5 +1,6 @@
 import { LOSS_LIMITS } from "../desk/model/limits.ts";
 import { plural } from "../runs/performance/figure-text.ts";
+import { netProfit } from "../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../runs/performance/track-record.ts";
 import { ReportClock } from "../runs/report/results/clock.ts";
 import type { BacktestRecord } from "./run-backtest.ts";
@@ -39,7 +40,9 @@ export function liveLimitFindings(record: BacktestRecord): Finding[] {
   }
 
   if (effects.length === 0) return [];
-  const sentence = `Live's default limits would have ${effects.join(" and ")}: ${options.join(" ")} changes that.`;
+  // A strategy that loses needs no more room.
+  const advice = netProfit(record) > 0 ? `: ${options.join(" ")} changes that` : "";
+  const sentence = `Live's default limits would have ${effects.join(" and ")}${advice}.`;
   return [{ check: "live limits", severity: "warning", sentence }];
 }
 

@@ -38,7 +38,8 @@ import { Interrupted } from "../../backtest/interruption.ts";
 import { LUCK } from "../../backtest/luck/luck.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
-import { BacktestPrinter } from "./backtest-printer.ts";
+import { backtestText, uncheckedLine } from "./backtest-text.ts";
+import { previousRunLine } from "./previous-run-line.ts";
 import { CtrlC } from "./ctrl-c.ts";
 import { openAdvisers } from "./open-advisers.ts";
 
@@ -57,7 +58,7 @@ export interface BacktestCommandOptions extends AdviceFlags, BacktestFlags, Luck
 }
 
 /**
- * `tradeswarm backtest <agent>`. The run is stored and printed once it has succeeded, and then checked.
+ * `tradeswarm backtest <agent>`. The run is stored once it has succeeded, and then checked and printed.
  * @param named the files as the user has listed them
  * @returns the exit code
  */
@@ -109,7 +110,6 @@ export async function backtestCommand(
     );
     const isTold = options.json !== true && !terminal.isQuiet;
     const storing = { runs: options.runs, started, command: commandLine(args), code, sources, inputs, settings };
-    const printer = options.json === true ? undefined : new BacktestPrinter(terminal, bar, notices);
     const show = (share: number, text: string): void => bar.update(share, text);
     using checking = new DisposableStack();
     let kept: { readonly stored: StoredBacktest; readonly ctrlC: CtrlC } | undefined;
@@ -125,7 +125,8 @@ export async function backtestCommand(
       // A queue's worker could not print the division at the start.
       if (isTold) logInstruments(terminal, options.queueUrl === undefined ? { ...record, venues: undefined } : record);
       notices.notes(record.findings);
-      printer?.figures(sofar, stored.results, pending);
+      const isLast = pending.length === 0 && unfinishedFindings(sofar, options).length === 0;
+      if (isTold && !isLast) terminal.log(uncheckedLine(stored.results));
       kept = { stored, ctrlC };
       return kept;
     };
@@ -139,10 +140,7 @@ export async function backtestCommand(
               settings,
               show,
               hasSpareCore: Math.min(options.workers ?? Infinity, availableParallelism()) > 1,
-              listener: {
-                onRun: (sofar, pending) => keep(sofar, pending).ctrlC,
-                onCheck: (check, outcome) => printer?.check(check, outcome),
-              },
+              onRun: (sofar, pending) => keep(sofar, pending).ctrlC,
               onDecision: advice?.onDecision,
               onDivided: isTold
                 ? (venues, currency) => logInstruments(terminal, { instruments: [], venues, currency })
@@ -159,13 +157,11 @@ export async function backtestCommand(
     const { directory } = stored;
     const complete = (): Results => stored.complete(withUnfinished(checked, options));
     let results = checks.isChecked || checks.isCompared ? complete() : stored.results;
-    printer?.endOfChecks(checked, results);
 
     const { against, luck } = options;
     if (advice !== undefined && against !== undefined) {
       checked = await unlessInterrupted(checked, ctrlC, () => advice.compared(checked, show, ctrlC));
       results = complete();
-      printer?.advice(checked);
     }
     if (luck !== undefined) {
       const { withLuck } = await import("../../backtest/luck/backtest-luck.ts");
@@ -179,8 +175,11 @@ export async function backtestCommand(
     bar.clear();
     await paying.disposeAsync();
     const unfinished = unfinishedFindings(checked, options);
-    if (printer === undefined) terminal.outJson(backtestSummary(checked, results, directory.path));
-    else printer.end(checked, results, unfinished, directory);
+    if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
+    else
+      terminal.out(
+        `${backtestText(checked, results, notices)}${previousRunLine(directory.path)}Report: ${directory.report}`,
+      );
     checking.dispose();
     if (ctrlC.signal.aborted || unfinished.length > 0) {
       terminal.log("Interrupted. The result is kept, with the checks that had ended.");

@@ -1,11 +1,15 @@
 import { LUCK, type Luck } from "../../backtest/luck/luck.ts";
 import { numberText, percentText } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
 import { quantile } from "../../core/statistics/descriptive.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
 
-/** The verdict was asked for, so it gets a paragraph of its own, also if it is good. */
-export function luckLines(luck: Luck | undefined, { findings }: Results): string {
+/**
+ * The verdict was asked for, so it gets a paragraph of its own, also if it is good.
+ * @param told the doubts that stand above it, and are not repeated
+ */
+export function luckLines(luck: Luck | undefined, { findings }: Results, told: readonly Finding[] = []): string {
   if (luck === undefined) return "";
   const { sentence, scoreName, real, outcomes, stoppedShortOf } = luck;
   const scores = outcomes.flatMap((outcome) => ("score" in outcome ? (outcome.score ?? []) : []));
@@ -13,10 +17,11 @@ export function luckLines(luck: Luck | undefined, { findings }: Results): string
   const median = stoppedShortOf === undefined ? "their median" : `the median of those ${outcomes.length}`;
   const figures = `Its ${scoreName} is ${text(real.score)}, and ${median} is ${text(quantile(scores, 0.5))}.`;
   const caveats = findings.filter((each) => each.check === LUCK && each.sentence !== sentence);
+  const isTold = (said: string): boolean => told.some((doubt) => doubt.sentence === said);
   const sentences = [
-    `Luck: ${sentence}`,
+    `Luck: ${isTold(sentence) ? `${luck.verdict}, as said above.` : sentence}`,
     ...(scores.length > 0 ? [figures] : []),
-    ...caveats.map((each) => each.sentence),
+    ...caveats.map((each) => each.sentence).filter((each) => !isTold(each)),
   ];
   return `\n${sentences.flatMap((each) => wrap(each, 80)).join("\n")}\n\n`;
 }

@@ -17,6 +17,7 @@ import { checkAllHistories } from "../../backtest/luck/luck-request.ts";
 import { withLuck } from "../../backtest/luck/backtest-luck.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
+import { summaryOf } from "../../runs/performance/result-summary.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 import { commandLine } from "../shell/shell-word.ts";
@@ -24,7 +25,7 @@ import { reportTableText } from "../shell/table-text.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings } from "./backtest-command.ts";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
-import { luckLines, withoutLuck } from "./luck-text.ts";
+import { luckLines } from "./luck-text.ts";
 import { previousRunLine } from "./previous-run-line.ts";
 import { marketModelOf } from "./market-options.ts";
 import { planSwarmTraders } from "./trader-swarm.ts";
@@ -118,7 +119,7 @@ export async function traderCommand(
     const tables = (results.record.tables ?? []).map((each) => `${reportTableText(each)}\n`);
     terminal.out(
       [
-        resultsText(withoutLuck(results)) + luckLines(runs[0].luck, results).slice(0, -1),
+        resultsText(results) + luckLines(runs[0].luck, results, summaryOf(results).doubts).slice(0, -1),
         ...tables,
         ...rivals.map(({ line }) => line),
         `${rivals.length === 0 ? previousRunLine(directory.path) : ""}Report: ${directory.report}`,

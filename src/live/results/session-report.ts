@@ -4,6 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND, NS_PER_DAY } from "../../core/units.ts";
 import type { ResultFigures } from "../../runs/performance/results.ts";
 import { sessionRecord } from "../../runs/performance/sources/session-record.ts";
+import { summaryOf } from "../../runs/performance/result-summary.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
 import type { SessionSummary } from "../../runs/summary/session-results.ts";
@@ -51,8 +52,15 @@ export async function writeSessionReport(folder: string, summary: SessionSummary
   if (record === undefined) return undefined;
   const results = writeResults(folder, record);
   const figures = resultFigures(results);
-  writeFileSync(join(folder, "performance.json"), `${JSON.stringify(figures, undefined, 2)}\n`);
-  return { ...figures, text: `${resultsText(results)}\nreport        ${relative(".", join(folder, "report.html"))}` };
+  const opening = summaryOf(results);
+  writeFileSync(
+    join(folder, "performance.json"),
+    `${JSON.stringify({ ...figures, summary: opening }, undefined, 2)}\n`,
+  );
+  return {
+    ...figures,
+    text: `${resultsText(results, opening)}\nreport        ${relative(".", join(folder, "report.html"))}`,
+  };
 }
 
 /** The report of a desk that has ended in order, which neither holds it up nor makes it fail. */

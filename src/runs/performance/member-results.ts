@@ -11,6 +11,10 @@ const TELLING_RETURN_MIN = 1e-9;
 /** What one member of a swarm has achieved. Money is in the account's currency, and null means undefined. */
 export interface MemberResult extends Pick<MemberTrack, "name" | "weight" | "startingCash" | "transferred" | "fees"> {
   readonly profit: number;
+  /** What it has paid for funding and borrowing, less what it has received. */
+  readonly funding: number;
+  /** Its part of the summary's costs: fees, spread, slippage, impact, model calls and, unless there are hedged pairs, funding. */
+  readonly costs: number;
   /** Of its own capital. Transfers do not count. Null for a member that never had any, as is the drawdown. */
   readonly return: number | null;
   readonly drawdown: number | null;
@@ -34,9 +38,19 @@ export function membersOf(record: TrackRecord): MemberResult[] | undefined {
   const { members } = record;
   if (members === undefined) return undefined;
   const tradesByAgent = Map.groupBy(record.trades, ({ agent }) => agent);
+  const allTrades = [...record.trades, ...record.openTrades];
+  const hasPairs = allTrades.some(({ isPair }) => isPair === true);
+  const fundingPaid = new Map<string, number>();
+  for (const { agent, funding } of allTrades) fundingPaid.set(agent, (fundingPaid.get(agent) ?? 0) + funding);
+  const otherCosts = new Map(record.overheads);
+  for (const { agent, spread = 0, slippage = 0, impact = 0 } of record.fills)
+    otherCosts.set(agent, (otherCosts.get(agent) ?? 0) + spread + slippage + impact);
   const days = members.map((member) => daysOf(member));
   return members.map((member, at): MemberResult => {
     const { name, weight, startingCash, transferred, fees, growth } = member;
+    const ofAgents = (amounts: ReadonlyMap<string, number>): number =>
+      sum(member.agents.map((agent) => amounts.get(agent) ?? 0));
+    const funding = ofAgents(fundingPaid);
     const isFunded = hadCapital(member);
     const pearson = correlation(returnsOf(growth), jointReturns(days.toSpliced(at, 1)));
     return {
@@ -49,6 +63,8 @@ export function membersOf(record: TrackRecord): MemberResult[] | undefined {
       drawdown: isFunded ? member.drawdown : null,
       sharpe: sharpe(excessReturnsOf(growth, record.daily.cashGrowth), periodsPerYear(record)),
       fees,
+      funding,
+      costs: fees + ofAgents(otherCosts) + (hasPairs ? 0 : funding),
       trades: sum(member.agents.map((agent) => tradesByAgent.get(agent)?.length ?? 0)),
       correlation: Number.isNaN(pearson) ? null : pearson,
       without: member.without ?? null,

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { RunsFolder } from "../../testing/recorded-run.ts";
 import { dailyRecord, fillOn, fillsFor } from "../../testing/track-records.ts";
 import { modelCaveats } from "./findings/models.ts";
-import { headlineRows } from "../report/results/headline.ts";
+import { headlineFigures } from "./headline-figures.ts";
 import { profitFactor } from "./statistics/profit-factor.ts";
 import { resultsOf } from "./results.ts";
 import type { TrackRecord } from "./track-record.ts";
@@ -32,7 +32,7 @@ test("no share is given of a profit that rounds to nothing", () => {
   const fills = fillsFor([0.1, 0.2, 0.1, 0.1, 0.1, -0.599]);
   const even = dailyRecord([10_000, 9_997.001], fills);
   const results = resultsOf({ ...even, costs: { ...even.costs, fees: 3 } });
-  expect(JSON.stringify([headlineRows(results), results.findings])).not.toMatch(
+  expect(JSON.stringify([headlineFigures(results), results.findings])).not.toMatch(
     /% of the (gross )?profit|although it made/,
   );
   expect(profitFactor([5, 0.3 - (0.1 + 0.2)])).toBeNull();

@@ -71,7 +71,7 @@ const CHECKS: Readonly<Record<string, (evidence: Evidence) => Outcome>> = {
 };
 
 /** The worst first. */
-export const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "not checked", "note", "passed"];
+const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "not checked", "note", "passed"];
 
 /** Judges a track record. A search over many runs needs only `performanceOf`, which is much cheaper. */
 export function resultsOf(record: TrackRecord): Results {

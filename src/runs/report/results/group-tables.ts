@@ -13,9 +13,9 @@ type GroupList = keyof typeof GROUP_NAMES;
 
 const PAGE_ROWS_MAX = 41;
 const TERMINAL_ROWS_MAX = 7;
-const HEAD = ["Trades", "Won", "P&L", "Return", "Run-up", "Drawdown"];
+const HEAD = ["Trades", "Win rate", "P&L", "Return", "Run-up", "Drawdown"];
 const NAME_COLUMNS = 20;
-const FIGURE_COLUMNS = [7, 6, 13, 8, 8, 9];
+const FIGURE_COLUMNS = [6, 8, 12, 8, 8, 9];
 
 /** Its P&L adds up to the net profit. */
 export function groupTable(results: Results, list: GroupList): string {

@@ -1,5 +1,4 @@
 // A maker's figures as text, for both terminal and page.
-import { sum } from "../../../core/statistics/descriptive.ts";
 import { amountText, moneyText, numberText, percentText, plural, signed } from "../../performance/figure-text.ts";
 import { type MakerParts, PART_NAMES } from "../../performance/maker/maker-parts.ts";
 import type { MakerMarket, MakerResult } from "../../performance/maker/maker-result.ts";
@@ -32,17 +31,6 @@ export function makerPartRows(maker: MakerResult): FigureRow[] {
     })),
     maker.profit,
   );
-}
-
-/** In place of the closed trades and the costs. */
-export function makerHeadline({ markets }: MakerResult, currency: string): FigureRow[] {
-  const total = (figure: "fills" | "passiveFills" | "volume" | "orders"): number =>
-    sum(markets.map((market) => market[figure]));
-  const passive = total("fills") === 0 ? "" : `${percentText(total("passiveFills") / total("fills"))} passive, `;
-  return [
-    ["Fills", numberText(total("fills"), 0), `${passive}from ${plural(total("orders"), "order")}`],
-    ["Volume", moneyText(total("volume")), currency],
-  ];
 }
 
 export function marketTitle({ name, isHedge }: MakerMarket): string {

@@ -9,7 +9,6 @@ import { plot, readoutsOf, scaleOf, timeAxis, x } from "./time-charts.ts";
 const COLUMNS = 80;
 const INDENT = "  ";
 const NAME_COLUMNS = 20;
-const FIGURE_COLUMNS = 10;
 /** From this much starting cash on, the terminal leaves out the cents. */
 const WHOLE_MONEY_FROM = 1_000;
 const POINTS_MAX = 600;
@@ -23,14 +22,14 @@ export function memberLines(members: readonly MemberResult[], startingCash: numb
   const money = (amount: number): string =>
     startingCash >= WHOLE_MONEY_FROM ? numberText(amount, 0) : moneyText(amount);
   const own = [
-    ["Member", "Weight", "Profit", "Return", "Drawdown", "Fees", "Corr."],
+    ["Member", "Weight", "Profit", "Return", "Drawdown", "Costs", "Corr."],
     ...members.map((member) => [
       shortName(member.name),
       percentText(member.weight),
       signed(money(member.profit)),
       signed(percentText(member.return)),
       percentText(member.drawdown),
-      money(member.fees),
+      money(member.costs),
       numberText(member.correlation),
     ]),
   ];
@@ -44,23 +43,13 @@ export function memberLines(members: readonly MemberResult[], startingCash: numb
   return [...fitted(own), "", ...fitted(apart), ""];
 }
 
-/** The head of the reruns' table, for a terminal that gets each row as its rerun ends. */
-export const WITHOUT_MEMBER_HEAD: string = evenLine("Swarm without", WITHOUT_HEAD);
-
-export function withoutMemberLine(name: string, without: MemberResult["without"]): string {
-  return evenLine(shortName(name), withoutCells({ without }));
-}
-
-function evenLine(name: string, cells: readonly string[]): string {
-  return INDENT + name.padEnd(NAME_COLUMNS) + cells.map((cell) => ` ${cell.padStart(FIGURE_COLUMNS)}`).join("");
-}
-
 function shortName(name: string): string {
   return name.length > NAME_COLUMNS ? `${name.slice(0, NAME_COLUMNS - 1)}…` : name;
 }
 
 export function membersTable(members: readonly MemberResult[]): string {
   const hasTransfers = members.some(({ transferred }) => transferred !== 0);
+  const hasFunding = members.some(({ funding }) => funding !== 0);
   const showsReruns = hasReruns(members);
   const head = [
     "Name",
@@ -72,6 +61,8 @@ export function membersTable(members: readonly MemberResult[]): string {
     "Sharpe",
     "Closed",
     "Fees",
+    ...(hasFunding ? ["Funding paid"] : []),
+    "All costs",
     "Correlation",
     ...(showsReruns ? WITHOUT_HEAD.map((name) => `${name} without it`) : []),
   ];
@@ -85,6 +76,8 @@ export function membersTable(members: readonly MemberResult[]): string {
     numberText(member.sharpe),
     numberText(member.trades, 0),
     moneyText(member.fees),
+    ...(hasFunding ? [moneyText(member.funding)] : []),
+    moneyText(member.costs),
     numberText(member.correlation),
     ...(showsReruns ? withoutCells(member) : []),
   ]);
@@ -145,7 +138,7 @@ function hasReruns(members: readonly MemberResult[]): boolean {
   return members.some(({ without }) => without !== null);
 }
 
-function withoutCells({ without }: Pick<MemberResult, "without">): string[] {
+function withoutCells({ without }: MemberResult): string[] {
   if (without === null) return WITHOUT_HEAD.map(() => "-");
   return [signed(percentText(without.return)), percentText(without.drawdown), numberText(without.sharpe)];
 }

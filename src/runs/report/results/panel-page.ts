@@ -1,5 +1,6 @@
 import { plural } from "../../performance/figure-text.ts";
-import { SEVERITIES } from "../../performance/results.ts";
+import { type Verdict, weighFindings } from "../../performance/findings/weigh.ts";
+import type { ResultSummary } from "../../performance/result-summary.ts";
 import type { Finding } from "../../performance/track-record.ts";
 import { escapeHtml as escape, pageOf } from "../html.ts";
 import { REPORT_STYLE } from "../report-assets.ts";
@@ -15,6 +16,8 @@ export interface PanelArticle {
   readonly kind: string;
   readonly heading: string;
   readonly subtitleHtml: string;
+  /** The sentence on made-up prices, which comes before the header. */
+  readonly madeUp?: string | undefined;
   /** Labels that a reader must not miss. */
   readonly stamps?: readonly string[] | undefined;
   /** What follows the header, as HTML. */
@@ -46,9 +49,9 @@ export function panelPage(page: PanelPage): string {
 }
 
 /** The article as part of a page, which must include `RESULTS_STYLE`. */
-export function articleHtml({ kind, heading, subtitleHtml, stamps = [], parts }: PanelArticle): string {
+export function articleHtml({ kind, heading, subtitleHtml, madeUp, stamps = [], parts }: PanelArticle): string {
   const stampsHtml = stamps.map((stamp) => `<p class="stamp">${escape(stamp)}</p>`).join("");
-  return `<article class="results">
+  return `<article class="results">${madeUp === undefined ? "" : `<p class="stamp">${escape(madeUp)}</p>`}
 <header><b>${kind}</b><div><h1>${escape(heading)}</h1><p>${subtitleHtml}</p></div>${stampsHtml}</header>
 ${parts.join("\n")}
 </article>
@@ -91,23 +94,33 @@ export function panelHtml({ title, remark = "", width, isEssential, html }: Pane
   return `<details open class="${classes}"><summary><h2>${title}</h2><span>${escape(remark)}</span></summary><div>${html}</div></details>`;
 }
 
+/** @param headlines by the verdict's level, in place of its text */
 export function findingsHtml(
   findings: readonly Finding[],
-  headlines: Partial<Record<Finding["severity"], string>> = {},
+  headlines: Partial<Record<Verdict["level"], string>> = {},
 ): string {
-  const doubts = findings.filter(({ severity }) => severity !== "passed");
-  const passed = findings.filter(({ severity }) => severity === "passed");
-  const worst = SEVERITIES.find((each) => findings.some(({ severity }) => severity === each)) ?? "passed";
-  const verdict = {
-    critical: "Do not rely on it",
-    warning: "Not proven",
-    "not checked": "Not fully checked",
-    note: "No warnings",
-    passed: "No warnings",
-  }[worst];
-  const rest = `<details${doubts.length === 0 ? " open" : ""}><summary>${plural(passed.length, "check")} passed</summary>${findingList(passed)}</details>`;
-  return `<div class="findings ${worst.replace(" ", "-")}"><div><span>How far can this be trusted?</span><strong>${headlines[worst] ?? verdict}</strong><span>${plural(doubts.length, "finding")} from ${plural(findings.length, "check")}</span></div>
-<div>${findingList(doubts)}${passed.length === 0 ? "" : rest}</div></div>`;
+  const weighed = weighFindings(findings);
+  const { verdict, notes } = weighed;
+  const text = headlines[verdict.level] ?? verdict.text;
+  // These pages have few findings, so their notes are not folded.
+  const doubts = [...weighed.doubts, ...notes];
+  return verdictHtml({ ...weighed, verdict: { ...verdict, text }, doubts, otherDoubts: [], notes: [] });
+}
+
+/** The verdict beside the heaviest doubts. All other findings are folded. */
+export function verdictHtml(
+  summary: Pick<ResultSummary, "verdict" | "doubts" | "otherDoubts" | "notes" | "passed">,
+): string {
+  const { verdict, doubts, otherDoubts, notes, passed } = summary;
+  const counts = [
+    ...(otherDoubts.length > 0 ? [plural(otherDoubts.length, "more doubt")] : []),
+    ...(notes.length > 0 ? [plural(notes.length, "note")] : []),
+    ...(passed.length > 0 ? [`${plural(passed.length, "check")} passed`] : []),
+  ];
+  const folded = findingList([...otherDoubts, ...notes, ...passed]);
+  const rest = counts.length === 0 ? "" : `<details><summary>${counts.join(", ")}</summary>${folded}</details>`;
+  return `<div class="findings ${verdict.level.replace(" ", "-")}"><div><span>How far can this be trusted?</span><strong>${verdict.text}</strong><span>${verdict.remark}</span></div>
+<div>${findingList(doubts)}${rest}</div></div>`;
 }
 
 function findingList(findings: readonly Finding[]): string {

@@ -106,7 +106,7 @@ export function instrumentsTable({ instruments, otherProfit }: PortfolioResults,
     "Fees",
     "Traded",
     "Closed",
-    "Won",
+    "Win rate",
     "Mean weight",
     "Last weight",
   ];

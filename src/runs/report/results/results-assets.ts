@@ -22,6 +22,8 @@ body { max-width: 80rem; margin: 1rem auto; }
 .findings li { display: grid; grid-template-columns: 7.2em 7.5em 1fr; gap: 0 10px; align-items: baseline; padding: 3px 0; overflow-wrap: anywhere; }
 .findings li b { font-weight: 600; } .findings li b::first-letter { text-transform: uppercase; } .findings summary { padding: 3px 0; }
 .tiles { display: grid; grid-template-columns: repeat(6, 1fr); font-size: 12px; }
+.tiles b { color: var(--ink); font-weight: 600; } .results > p.stamp { border: 0; margin: 0; }
+@media (min-width: 1001px), print { .tiles.headline { grid-template-columns: none; grid-auto-flow: column; } }
 .tiles div { padding: 12px 16px; margin: -1px 0 0 -1px; border: solid var(--line); border-width: 1px 0 0 1px; overflow-wrap: anywhere; }
 .panel > summary { position: relative; display: flex; flex-wrap: wrap; gap: 0 10px; padding: 9px 32px 9px 16px; background: var(--card); }
 .panel[open] > summary { padding-right: 16px; } .panel:not([open]) > summary::after { content: "+"; position: absolute; right: 16px; }

@@ -5,7 +5,8 @@ import type { Results } from "../../performance/results.ts";
 import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
 import { escapeHtml as escape, tableOf } from "../html.ts";
 import { ReportClock } from "./clock.ts";
-import { headlineRows } from "./headline.ts";
+import type { Figure } from "../../performance/headline-figures.ts";
+import { summaryOf } from "../../performance/result-summary.ts";
 import { membersChart, membersRemark, membersTable } from "./member-panels.ts";
 import {
   panelPage,
@@ -14,7 +15,7 @@ import {
   type PanelArticle,
   type Panel,
   panelsHtml,
-  findingsHtml,
+  verdictHtml,
 } from "./panel-page.ts";
 import { instrumentsTable, weightsChart } from "./portfolio-panels.ts";
 import {
@@ -51,21 +52,25 @@ function articleOf(byLeg: Results): PanelArticle {
   const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
   const { record } = results;
   const clock = new ReportClock(record);
-  const tiles = headlineRows(results).map(([name, value, remark], index) => {
-    const tone = index === 0 && /[1-9]/.test(value) ? ` class="${value.startsWith("+") ? "gain" : "loss"}"` : "";
-    return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${remark.split("; ").map(escape).join("<br>")}</span></div>`;
-  });
+  const summary = summaryOf(results);
   return {
     kind: record.mode,
     heading: record.name,
-    subtitleHtml: `${escape(record.market ?? record.instrument)} &middot; ${clock.period}`,
-    stamps: record.stamps,
+    subtitleHtml: `${escape(record.market ?? record.instrument)} &middot; ${summary.period}`,
+    madeUp: summary.madeUp,
+    stamps: summary.stamps,
     parts: [
-      findingsHtml(results.findings),
-      `<div class="tiles">${tiles.join("")}</div>`,
+      verdictHtml(summary),
+      `<div class="tiles headline">${summary.figures.map((figure, at) => tileHtml(figure, at === 0)).join("")}</div>`,
       ...panelsHtml(panelsOf(results, clock)),
     ],
   };
+}
+
+function tileHtml({ name, value, held, remark }: Figure, isColoured: boolean): string {
+  const tone = isColoured && /[1-9]/.test(value) ? ` class="${value.startsWith("+") ? "gain" : "loss"}"` : "";
+  const lines = [...(held === undefined ? [] : [`buy and hold <b>${held}</b>`]), ...remark.split("; ").map(escape)];
+  return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${lines.join("<br>")}</span></div>`;
 }
 
 function panelsOf(results: Results, clock: ReportClock): Panel[] {
@@ -74,7 +79,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
   return [
     {
       title: "Equity and drawdown",
-      remark: `${currency}, after costs`,
+      remark: `${currency}, after costs; buy and hold is ${record.instrument}, without costs`,
       width: 4,
       isEssential: true,
       html: equityChart(record, clock),
@@ -115,7 +120,7 @@ function tradePanels(results: Results, clock: ReportClock): Panel[] {
   // A table of one row would repeat the totals, unless a part of the profit belongs to no trade.
   const hasRemainder = Math.abs(portfolio.otherProfit - (record.interest ?? 0)) >= 0.01;
   const years = yearsOf(record);
-  const marked = all.length > MARKED_TRADES_MAX ? `, the ${MARKED_TRADES_MAX} largest by P&L` : "";
+  const marked = all.length > MARKED_TRADES_MAX ? `, a fair sample of ${MARKED_TRADES_MAX}` : "";
   return [
     {
       title: "Monthly returns",

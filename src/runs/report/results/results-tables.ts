@@ -29,7 +29,7 @@ import { winRate } from "../../performance/statistics/win-rate.ts";
 import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
 import { tableOf } from "../html.ts";
 import type { ReportClock } from "./clock.ts";
-import { intervalText } from "./headline.ts";
+import { intervalText } from "../../performance/headline-figures.ts";
 import { GROUP_NAMES, groupOf } from "../../performance/trade-groups.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -136,7 +136,7 @@ export function agentsTable(record: TrackRecord): string {
   const rest = netProfit(record) - attributed - interest;
   if (interest !== 0) rows.push(["(interest on cash)", signed(moneyText(interest)), "", "", ""]);
   if (Math.abs(rest) >= 0.01) rows.push(["(valuation, other costs)", signed(moneyText(rest)), "", "", ""]);
-  return tableOf(["Name", "P&L", "Closed", "Won", "Fees"], rows);
+  return tableOf(["Name", "P&L", "Closed", "Win rate", "Fees"], rows);
 }
 
 export function tradesTable(trades: readonly RoundTrip[], clock: ReportClock): string {

@@ -1,103 +1,100 @@
 import { printable } from "../../../core/printable.ts";
-import { numberText, percentText, plural, amountText, moneyText } from "../../performance/figure-text.ts";
+import { amountText, moneyText, plural } from "../../performance/figure-text.ts";
+import { withPairsJoined } from "../../performance/hedged-trades.ts";
+import type { Figure } from "../../performance/headline-figures.ts";
+import { type ResultSummary, type SummaryCurve, summaryOf } from "../../performance/result-summary.ts";
 import type { Results } from "../../performance/results.ts";
 import type { Finding } from "../../performance/track-record.ts";
-import { ReportClock } from "./clock.ts";
-import { headlineRows } from "./headline.ts";
-import { memberLines } from "./member-panels.ts";
-import { portfolioRows } from "./portfolio-panels.ts";
-import { groupLines } from "./group-tables.ts";
-import { withPairsJoined } from "../../performance/hedged-trades.ts";
 import { carryRows } from "./carry-rows.ts";
+import { groupLines } from "./group-tables.ts";
 import { makerLines } from "./maker-rows.ts";
+import { memberLines } from "./member-panels.ts";
+import type { FigureRow } from "./part-rows.ts";
+import { portfolioRows } from "./portfolio-panels.ts";
 
 const COLUMNS = 80;
-const REMARK_COLUMN = 32;
-/** Leaves room on a screen of 24 lines for the report's path and the prompt. */
-export const LINES_MAX = 21;
+const NAME_COLUMNS = 14;
+const VALUE_COLUMNS = 13;
+const CURVE_COLUMNS = 60;
+const CURVE_LEVELS = "▁▂▃▄▅▆▇█";
+/** A doubt on many symbols can be longer than the screen. */
+const DOUBT_LINES_MAX = 8;
 
-/** What fits on a screen before the count of checks. */
-export interface Screen {
-  readonly lines: readonly string[];
-  /** The findings that are on it. */
-  readonly shown: readonly Finding[];
-  /** The lines that still fit. */
-  readonly freeLines: number;
+/** The summary, and the tables of trades, members or a maker, in 80 columns. It ends with a line break. */
+export function resultsText(results: Results, summary: ResultSummary = summaryOf(results)): string {
+  const tables = tableLines(results);
+  return screenText([...summaryLines(summary, results.record.mode), ...(tables.length > 0 ? ["", ...tables] : [])]);
 }
 
-interface ScreenOptions {
-  /** Whether a table will follow, which takes the place of the lesser figures. */
-  readonly hasTable?: boolean;
-  /** The lines that will follow. They take the room of notes, and never that of a warning. */
-  readonly laterLines?: number;
-}
-
-/** The results for a terminal, in at most 21 lines of 80 columns and the tables of trades, members or a maker. It ends with a line break. */
-export function resultsText(results: Results): string {
-  const { lines, shown } = screenOf(results);
-  const hidden = results.findings.filter((finding) => finding.severity !== "passed" && !shown.includes(finding));
-  return screenText([...lines, tallyLine(results.findings, hidden)]);
-}
-
-/** The figures, and the worst findings. */
-export function screenOf(byLeg: Results, { hasTable = false, laterLines = 0 }: ScreenOptions = {}): Screen {
-  const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
-  const { record, carry, maker, performance, checklist, findings } = results;
-  const { sortino, volatility } = performance;
-  const passed = checklist.filter((item) => item.passed);
-  const rows = [
-    ...headlineRows(results).toSpliced(4, 0, [
-      "Sortino ratio",
-      numberText(sortino),
-      volatility === null ? "" : `volatility ${percentText(volatility)} a year`,
-    ]),
-    ...portfolioRows(results.portfolio).filter(([name]) => carry === undefined || name !== "Instruments"),
-    ...(record.interest === undefined
-      ? []
-      : [
-          [
-            "Interest",
-            moneyText(record.interest),
-            `${amountText(100 * (record.cashRate ?? 0))}% a year on cash, included in the net return`,
-          ],
-        ]),
-    ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
-  ];
-  const ofTrades = !hasTable && maker === undefined ? groupLines(results) : [];
-  const groups = [
-    ...(maker === undefined ? [] : makerLines(maker, figureLines)),
-    ...(carry === undefined || maker !== undefined ? [] : [...carryRows(carry).flatMap(figureLines), ""]),
-    ...(results.members === undefined ? ofTrades : memberLines(results.members, record.startingCash)),
-  ];
-  const lines = [
-    `${record.name} on ${record.market ?? record.instrument} (${record.mode})`,
-    ...wrap(new ReportClock(record).period, COLUMNS),
-    ...wrap((record.stamps ?? []).join("; "), COLUMNS),
-    "",
-    ...(maker === undefined ? rows.slice(0, hasTable ? 4 : undefined) : headlineRows(results)).flatMap(figureLines),
-    "",
-    ...groups,
-  ];
-  const doubts = findings.filter(({ severity }) => severity !== "passed");
+/** @param kind such as "backtest" */
+export function summaryLines(summary: ResultSummary, kind: string): string[] {
+  const { madeUp = "", title, period, stamps, verdict, figures, curve, doubts } = summary;
+  const hasHeld = figures.some(({ held }) => held !== undefined);
+  const head = { name: "", value: "Strategy", held: "Buy and hold", remark: `of ${summary.benchmark}, without costs` };
   const indent = indentFor(doubts);
-  const shown: Finding[] = [];
-  const linesMax = LINES_MAX + groups.length - 1;
-  for (const finding of doubts) {
-    const wrapped = findingLines(finding, indent);
-    const reserved = finding.severity === "note" && !leadsWarning(finding, doubts) ? laterLines : 0;
-    const room = linesMax - reserved - lines.length;
-    if (wrapped.length > room && (shown.length > 0 || room < 1 || reserved > 0)) break;
-    // A finding on many symbols can be longer than the screen.
-    if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);
-    lines.push(...wrapped);
-    shown.push(finding);
-  }
-  return { lines, shown, freeLines: linesMax - lines.length };
+  const ofDoubts = [...doubts.flatMap((doubt) => shortened(findingLines(doubt, indent))), ...foldedLines(summary)];
+  return [
+    ...wrap(madeUp, COLUMNS),
+    `${title} (${kind})`,
+    ...wrap(period, COLUMNS),
+    ...wrap(stamps.join("; "), COLUMNS),
+    "",
+    `Verdict: ${verdict.text} (${verdict.remark})`,
+    "",
+    ...(hasHeld ? [head, ...figures] : figures).flatMap((figure) => figureLines(figure, hasHeld)),
+    "",
+    ...curveLines(curve),
+    ...(ofDoubts.length > 0 ? ["", ...ofDoubts] : []),
+  ];
 }
 
-/** A strategy's own notes come before all warnings. */
-function leadsWarning(note: Finding, doubts: readonly Finding[]): boolean {
-  return doubts.slice(doubts.indexOf(note)).some(({ severity }) => severity !== "note");
+/** Names the subjects of all that is left to the report. */
+function foldedLines({ otherDoubts, notes }: ResultSummary): string[] {
+  const counted = (findings: readonly Finding[], noun: string): string[] => {
+    const checks = [...new Set(findings.map(({ check }) => check))];
+    return findings.length === 0 ? [] : [`${plural(findings.length, noun)} (${checks.join(", ")})`];
+  };
+  const parts = [...counted(otherDoubts, "more doubt"), ...counted(notes, "note")];
+  return parts.length === 0
+    ? []
+    : wrap(`The report has ${parts.join(" and ")}.`, COLUMNS - 2).map((line) => `  ${line}`);
+}
+
+/** Both curves on one scale, a line each. */
+function curveLines({ timeMs, equity, held }: SummaryCurve): string[] {
+  const spanMs = timeMs[timeMs.length - 1] - timeMs[0];
+  let point = 0;
+  const points = Array.from({ length: CURVE_COLUMNS }, (_, column) => {
+    while (timeMs[point + 1] <= timeMs[0] + (spanMs * column) / (CURVE_COLUMNS - 1)) point++;
+    return point;
+  });
+  const curves = Object.entries({ Strategy: equity, "Buy and hold": held })
+    .map(([name, values]) => ({ name, values: points.map((at) => values[at]) }))
+    .filter(({ values }) => values.some((value) => value !== null));
+  const known = curves.flatMap(({ values }) => values.filter((value) => value !== null));
+  const low = Math.min(...known);
+  const range = Math.max(...known) - low || 1;
+  const markOf = (value: number | null): string =>
+    value === null ? " " : CURVE_LEVELS[Math.round(((value - low) / range) * (CURVE_LEVELS.length - 1))];
+  return curves.map(({ name, values }) => `  ${name.padEnd(NAME_COLUMNS)}${values.map(markOf).join("")}`);
+}
+
+/** What follows the summary. The tables are an empty line apart. */
+function tableLines(byLeg: Results): string[] {
+  const results = { ...byLeg, record: withPairsJoined(byLeg.record) };
+  const { record, carry, maker, members, portfolio } = results;
+  const rowLines = ([name, value, remark]: FigureRow): string[] => figureLines({ name, value, remark }, false);
+  const rows: FigureRow[] = portfolioRows(portfolio).filter(([name]) => carry === undefined || name !== "Instruments");
+  if (record.interest !== undefined) {
+    const remark = `${amountText(100 * (record.cashRate ?? 0))}% a year on cash, included in the net return`;
+    rows.push(["Interest", moneyText(record.interest), remark]);
+  }
+  const lines = members === undefined ? [] : memberLines(members, record.startingCash);
+  if (maker !== undefined) return [...lines, ...makerLines(maker, rowLines)].slice(0, -1);
+  for (const table of [carry === undefined ? [] : carryRows(carry), rows])
+    if (table.length > 0) lines.push(...table.flatMap(rowLines), "");
+  if (members === undefined) lines.push(...groupLines(results));
+  return lines.slice(0, -1);
 }
 
 /** The column in which the sentences of these findings begin. */
@@ -109,14 +106,9 @@ export function findingLines({ severity, sentence }: Finding, indent: number): s
   return wrap(sentence, COLUMNS - indent).map((line, at) => (at === 0 ? `  ${severity}` : "").padEnd(indent) + line);
 }
 
-/** @param hidden those that have not passed, and are not on the screen */
-export function tallyLine(findings: readonly Finding[], hidden: readonly Finding[]): string {
-  const doubts = findings.filter(({ severity }) => severity !== "passed");
-  const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
-  const warnings = hidden.filter(({ severity }) => severity === "critical" || severity === "warning").length;
-  const rest = warnings > 0 ? plural(warnings, "more warning") : plural(hidden.length, "more finding");
-  const more = hidden.length > 0 ? `; the report has ${rest}` : "";
-  return `  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${unchecked > 0 ? `, ${unchecked} not checked` : ""}${more}.`;
+function shortened(lines: readonly string[]): readonly string[] {
+  if (lines.length <= DOUBT_LINES_MAX) return lines;
+  return lines.toSpliced(DOUBT_LINES_MAX - 1, Infinity, `${lines[DOUBT_LINES_MAX - 1]} …`);
 }
 
 /** Each line is made to fit, and ends with a line break. */
@@ -124,13 +116,14 @@ export function screenText(lines: readonly string[]): string {
   return lines.map((line) => `${clip(printable(line).trimEnd())}\n`).join("");
 }
 
-/** A remark in two parts takes two lines where one is too short. */
-function figureLines([name, value, remark]: readonly string[]): string[] {
-  const [first, ...rest] = REMARK_COLUMN + remark.length > COLUMNS ? remark.split("; ") : [remark];
-  return [
-    `  ${name.padEnd(14)}${value.padStart(13)}   ${first}`,
-    ...rest.map((part) => " ".repeat(REMARK_COLUMN) + part),
-  ];
+/** A remark that is too long goes on in further lines, from one of its semicolons if it has any. */
+function figureLines({ name, value, held = "", remark }: Figure, hasHeld: boolean): string[] {
+  const ofHeld = hasHeld ? ` ${held.padStart(VALUE_COLUMNS)}` : "";
+  const start = `  ${name.padEnd(NAME_COLUMNS)}${value.padStart(VALUE_COLUMNS)}${ofHeld}   `;
+  const room = COLUMNS - start.length;
+  const [first = "", ...rest] =
+    remark.length > room ? remark.split("; ").flatMap((part) => wrap(part, room)) : [remark];
+  return [start + first, ...rest.map((part) => " ".repeat(start.length) + part)];
 }
 
 export function wrap(text: string, width: number): string[] {

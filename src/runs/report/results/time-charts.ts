@@ -58,7 +58,7 @@ export function equityChart(record: TrackRecord, clock: ReportClock): string {
 ${plots.join("")}<div class="plot low">${plot(depth, { name: "Drawdown", shapes: area })}</div>${timeAxis(record, clock)}</figure>`;
 }
 
-/** An instrument's price with the entries and exits of the largest trades. */
+/** An instrument's price with the entries and exits of a fair sample of its trades. */
 export function tradesChart(record: TrackRecord, symbol: string, clock: ReportClock): string {
   const { timeMs, leadPrice: price = record.curve.price } = record.curve;
   // A trade's average allows for later splits, and the line does not: its first fill lies on the line.
@@ -66,15 +66,12 @@ export function tradesChart(record: TrackRecord, symbol: string, clock: ReportCl
   const entries = new Map(
     fills.map((fill) => [`${fill.timeMs} ${fill.side === "buy" ? "long" : "short"}`, fill.price]),
   );
-  const trades = [...record.trades, ...record.openTrades]
-    .filter(({ instrument }) => instrument === symbol)
-    .toSorted((a, b) => Math.abs(b.profit) - Math.abs(a.profit))
-    .slice(0, MARKED_TRADES_MAX)
-    .map((trade) => ({
-      ...trade,
-      entryPrice: entries.get(`${trade.entryMs} ${trade.side}`) ?? trade.entryPrice,
-      isOpen: record.openTrades.includes(trade),
-    }));
+  const all = [...record.trades, ...record.openTrades].filter(({ instrument }) => instrument === symbol);
+  const trades = fairSample(all).map((trade) => ({
+    ...trade,
+    entryPrice: entries.get(`${trade.entryMs} ${trade.side}`) ?? trade.entryPrice,
+    isOpen: record.openTrades.includes(trade),
+  }));
   const scale = scaleOf([...price, ...trades.flatMap(({ entryPrice, exitPrice }) => [entryPrice, exitPrice])], 5);
   const y = (value: number): string => scale.y(value).toFixed(2);
   const spans = trades.map(
@@ -96,6 +93,14 @@ export function tradesChart(record: TrackRecord, symbol: string, clock: ReportCl
   const shapes = line(record, price.map(scale.y), "market") + spans.join("");
   return `<figure data-readouts="${readouts}"><figcaption><span>▲ long ▼ short ● exit ○ open</span><span class="gain">━ won</span><span class="loss">━ lost</span>${scale.isLog ? "<span>log scale</span>" : ""}<output></output></figcaption>
 <div class="plot">${plot(scale, { name: "Price and trades", shapes })}${markers.join("")}</div>${timeAxis(record, clock)}</figure>`;
+}
+
+/** Even steps from the worst trade to the best, so that the sample wins as often and as much as all of them. */
+function fairSample(trades: readonly RoundTrip[]): RoundTrip[] {
+  const byProfit = trades.toSorted((a, b) => a.profit - b.profit);
+  if (byProfit.length <= MARKED_TRADES_MAX) return byProfit;
+  const step = byProfit.length / MARKED_TRADES_MAX;
+  return Array.from({ length: MARKED_TRADES_MAX }, (_, at) => byProfit[Math.floor((at + 0.5) * step)]);
 }
 
 function toneOf({ profit }: RoundTrip): string {

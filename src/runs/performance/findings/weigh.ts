@@ -1,0 +1,116 @@
+import { namesText } from "../../../core/names-text.ts";
+import { plural } from "../figure-text.ts";
+import type { Finding } from "../track-record.ts";
+
+/** How far a result can be trusted. */
+export interface Verdict {
+  /** The severity of the worst doubt, or "passed" where there is no warning. */
+  readonly level: "critical" | "warning" | "not checked" | "passed";
+  /** Such as "Not proven". */
+  readonly text: string;
+  /** Counts the doubts. */
+  readonly remark: string;
+}
+
+/** Findings, sorted by what they mean for the profit. */
+export interface WeighedFindings {
+  readonly verdict: Verdict;
+  /** The heaviest first. */
+  readonly doubts: readonly Finding[];
+  /** On how the run went, such as rounding and the warm-up. */
+  readonly notes: readonly Finding[];
+  readonly passed: readonly Finding[];
+}
+
+const VERDICTS = [
+  { level: "critical", text: "Do not rely on it" },
+  { level: "warning", text: "Not proven" },
+  { level: "not checked", text: "Not fully checked" },
+] as const;
+const NO_WARNINGS = { level: "passed", text: "No warnings" } as const;
+
+/**
+ * The doubts below critical ones, the heaviest first, each as its severity and its check.
+ * A star stands for all checks that have no row of that severity. A note without a row is no doubt.
+ */
+const BY_WEIGHT = [
+  // The figures may not be those of the strategy at all.
+  "warning rules",
+  "warning funding",
+  "warning look-ahead",
+  "not checked look-ahead",
+  "warning stand-in",
+  "warning contamination",
+  // The profit may be chance.
+  "warning luck",
+  "warning against",
+  "warning overfitting",
+  "warning length",
+  "warning sample size",
+  "warning trials",
+  "warning best trades",
+  "warning best days",
+  "warning timing",
+  "warning significance",
+  // It may not survive a real market.
+  "warning fees",
+  "warning delay",
+  "warning latency",
+  "warning queue",
+  "warning ambiguous bars",
+  "warning survivors",
+  "warning data",
+  "note best trades",
+  "warning *",
+  "not checked *",
+  // These concern how it would run, and leave the profit as it is.
+  "warning warm-up",
+  "warning live limits",
+  "warning order rate",
+  "note borrowing",
+  "note benchmark",
+];
+/** Rounding to whole lots is a note here, although its finding is a warning. */
+const ROUNDING = "lots";
+
+/** @param members the names with which the findings of a swarm's members begin */
+export function weighFindings(findings: readonly Finding[], members: readonly string[] = []): WeighedFindings {
+  const problems = mergedByCause(
+    findings.filter(({ severity }) => severity !== "passed"),
+    new Set(members),
+  );
+  const doubts = problems.filter((each) => placeOf(each) !== undefined);
+  const notes = problems.filter((each) => placeOf(each) === undefined);
+  const verdict = VERDICTS.find(({ level }) => doubts.some(({ severity }) => severity === level)) ?? NO_WARNINGS;
+  return {
+    verdict: { ...verdict, remark: doubts.length === 0 ? "no doubts" : plural(doubts.length, "doubt") },
+    doubts: doubts.toSorted((a, b) => Number(placeOf(a)) - Number(placeOf(b))),
+    notes: notes.map((note) => ({ ...note, severity: "note" })),
+    passed: findings.filter(({ severity }) => severity === "passed"),
+  };
+}
+
+/** @returns a doubt's place in the order of weight, or undefined for a note */
+function placeOf({ severity, check }: Finding): number | undefined {
+  if (severity === "critical") return -1;
+  if (check === ROUNDING) return undefined;
+  const places = [`${severity} ${check}`, `${severity} *`].map((row) => BY_WEIGHT.indexOf(row));
+  return places.find((place) => place >= 0);
+}
+
+/** Findings of several members that end in the same advice become one: the first, with the names of the others. */
+function mergedByCause(findings: readonly Finding[], members: ReadonlySet<string>): Finding[] {
+  const ownersOf = ({ sentence }: Finding): string[] => {
+    const names = sentence.split(": ")[0].split(", ");
+    return members.has(names[0]) ? names : [];
+  };
+  const causeOf = (finding: Finding): string | Finding => {
+    if (ownersOf(finding).length === 0) return finding;
+    const advice = finding.sentence.slice(finding.sentence.lastIndexOf(": "));
+    return `${finding.severity} ${finding.check} ${advice.replaceAll(/\d/g, "")}`;
+  };
+  return Array.from(Map.groupBy(findings, causeOf).values(), ([first, ...alike]) => {
+    if (alike.length === 0) return first;
+    return { ...first, sentence: `${first.sentence} Likewise ${namesText(alike.flatMap(ownersOf))}.` };
+  });
+}
