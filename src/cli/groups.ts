@@ -3,22 +3,20 @@ import { assert } from "../core/assert.ts";
 
 export const FIRST_STEPS = [
   ["tradeswarm new strategy dip", "writes dip.ts"],
-  ["tradeswarm data download BTCUSDT --from 2022-01-01 --interval 1h --out data/BTCUSDT.parquet", "fetches candles"],
-  ["tradeswarm backtest dip.ts --data data/ --dashboard", "tests it, and shows each trade"],
-  [
-    "tradeswarm paper dip.ts --exchange binance --symbol BTCUSDT",
-    "real prices, and no money; --exchange local needs no network",
-  ],
-  [
-    "tradeswarm live dip.ts --exchange binance --symbol BTCUSDT --cash 500 --confirm=dip",
-    "with 500 USDT of your account",
-  ],
+  ["tradeswarm backtest dip.ts", "tests it on sample candles"],
+  ["tradeswarm backtest dip.ts --set oversold=25", "tests a change"],
+  ["tradeswarm compare", "shows what the change did"],
+  ["tradeswarm paper dip.ts --exchange local", "trades with play money, without a network"],
+  ["tradeswarm data download BTCUSDT --from 2022-01-01 --out data/", "fetches real candles"],
+  ["tradeswarm backtest dip.ts --data data/", "tests it on those"],
 ] as const;
 
-/** The commands in the order of the help, by the folder that has their code. */
+/** The commands of the short help, in the order in which a user first needs them. */
+export const MAIN_COMMANDS = "new backtest compare sweep data dashboard paper live status kill run doctor".split(" ");
+
+/** All commands in the order of the long help, by the folder that has their code. */
 const GROUPS = {
-  // Scripts that read the help look for the commands after the usual heading.
-  start: ["Commands:\n\nFirst steps", "new dashboard doctor"],
+  start: ["First steps", "new dashboard doctor"],
   data: ["Get market data", "data import record"],
   backtest: ["Test a strategy", "backtest sweep research worker upload"],
   learn: ["Train models", "train policy"],
@@ -31,12 +29,10 @@ const GROUPS = {
 } as const;
 
 /** Adds all commands, still without options. @returns a function that finds one */
-export function addGroupedCommands(program: Command, examplesOf: (name: string) => string): (name: string) => Command {
+export function addGroupedCommands(program: Command): (name: string) => Command {
   for (const [heading, names] of Object.values(GROUPS))
-    for (const name of names.split(" "))
-      program.command(name).helpGroup(`${heading}:`).addHelpText("before", examplesOf(name));
-  program.commandsGroup(`${GROUPS.start[0]}:`).helpCommand("help [command]", "show a command's examples and options");
-  program.configureHelp({ subcommandTerm: (command) => command.name() });
+    for (const name of names.split(" ")) program.command(name).helpGroup(heading);
+  program.commandsGroup(GROUPS.start[0]).helpCommand("help [command]", "show a command's examples and options");
   return (name) => {
     const command = program.commands.find((each) => each.name() === name);
     assert(command !== undefined, "each command is in a group");

@@ -27,6 +27,9 @@ afterEach(() => {
 
 test.each([
   [["rnu"], /^error: unknown command 'rnu'\n\(Did you mean run\?\)\n$/],
+  [["calibrat"], /Did you mean calibrate\?/],
+  [["backtest", "a.ts", "--data", "a.csv", "--almgre", "1"], /Did you mean --almgren\?/],
+  [["backtest", "a.ts", "--data", "a.csv", "--help-al"], /Did you mean --help-all\?/],
   [[], /^Examples:\n/],
   [["run"], /^error: missing required argument 'scenario'\n$/],
   [["run", "s.yaml", "--sede", "3"], /^error: unknown option '--sede'\n\(Did you mean --seed\?\)\n$/],
@@ -73,6 +76,7 @@ test.each([
   [["watch", "--hangs-after", "soon"], /Expected a duration above 0, such as 2s or 500ms\.\n$/],
   [["study", "--queu=redis://me:p/w@d@host"], /^error: unknown option '--queu=redis:\/\/me:\[secret\]@host'/],
   [["run", "redis://:pw@host"], /^error: redis:\/\/:\[secret\]@host cannot be read(?!.*pw@)/],
+  [["compare", "nowhere"], /^error: there is no other backtest on the data of nowhere: /],
   [["schema", "more"], /^error: too many arguments/],
 ])("%j is refused", async (args, message) => {
   expect(await main(args)).toBe(2);
@@ -80,8 +84,8 @@ test.each([
   expect(stdout).toBe("");
 });
 
-test("help begins with examples, and names every command", async () => {
-  expect(await main(["--help"])).toBe(0);
+test("the long help begins with examples, and names every command", async () => {
+  expect(await main(["--help-all"])).toBe(0);
   expect(stdout).toMatch(/^Examples:\n {2}tradeswarm new strategy dip\s/);
   const [, commands] = stdout.split("Commands:\n\nFirst steps:\n");
   const named = Array.from(commands.matchAll(/^ {2}([\w-]+) /gm), ([, name]) => name);
@@ -96,6 +100,9 @@ test.each([
     ["help", "run"],
     /^Examples:\n {2}tradeswarm run dip\.ts .*Usage: tradeswarm run \[options\] <scenario> \[members\.{3}\]\n/s,
   ],
+  [["backtest", "--help"], /^Examples:(?!.*--almgren).*--leverage.*backtest --help-all\n$/s],
+  [["backtest", "--help-all"], /^Examples:.*\nSimulated market:\n.*--almgren/s],
+  [["help", "sweep", "--help-all"], /^Examples:.*--almgren/s],
   [["replay", "-h"], /^Examples:\n {2}tradeswarm replay runs\/latest .*--until <point>/s],
 ])("%j begins with the command's own examples", async (args, expected) => {
   expect(await main(args)).toBe(0);

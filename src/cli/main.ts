@@ -3,7 +3,8 @@ import { ExitCode, UserError } from "../core/errors.ts";
 import { withConsole } from "../backtest/agent-console.ts";
 import { withStoreUrls } from "../store/s3/store-paths.ts";
 import { READER_GONE } from "./shell/interrupt.ts";
-import { createProgram } from "./program.ts";
+import { HELP_ALL, useHelp } from "./help.ts";
+import { createProgram, EXAMPLES } from "./program.ts";
 import { styled } from "./shell/terminal.ts";
 import { useProxy } from "../store/proxy.ts";
 import { readProxySettings } from "../store/proxy-settings.ts";
@@ -25,13 +26,16 @@ export async function main(args: readonly string[]): Promise<number> {
   const program = createProgram((code) => {
     exitCode = code;
   }, root);
+  useHelp(program, { examples: EXAMPLES, isLong: args.includes(HELP_ALL) });
+  // Commander knows one help option, for which it finds the command and waives what that requires.
+  const words = args.map((arg) => (arg === HELP_ALL ? "--help" : arg));
   // A desk's or a watcher's command line is written by the command that owns it.
   if (process.env["TRADESWARM_OWNER"] === undefined)
     warnOfRepeatedOptions(program, (text) => void process.stderr.write(`warning: ${text}\n`));
   const fail = (error: unknown): void => {
     exitCode = report(error, args);
   };
-  const run = (): Promise<unknown> => program.parseAsync([...args], { from: "user" }).catch(fail);
+  const run = (): Promise<unknown> => program.parseAsync(words, { from: "user" }).catch(fail);
   // What an agent logs must not end up in data.
   await (args.includes("--json") || args[0] === "export" ? withConsole("stderr", run) : run());
   // The journal of a run that failed is worth keeping, too.

@@ -35,9 +35,10 @@ import { addChainCommand, CHAIN_EXAMPLES } from "./ethereum/chain-program.ts";
 import { addSwapCommand, SWAP_EXAMPLES } from "./ethereum/swap-program.ts";
 import { addStrategyFlags, isScenarioFile, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./trade/strategy-options.ts";
 import { addGroupedCommands, FIRST_STEPS } from "./groups.ts";
+import { type Examples, HELP_ALL } from "./help.ts";
 
 /** What help begins with, by command; the program's own under the empty name. */
-export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: string, does: string])[]>> = {
+export const EXAMPLES: Readonly<Record<string, Examples>> = {
   "": FIRST_STEPS,
   run: [
     ["tradeswarm run dip.ts", "a strategy in a simulated market"],
@@ -114,7 +115,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .exitOverride()
     .showSuggestionAfterError()
     .hook("preAction", (_program, action) => acceptRawData(action))
-    .addHelpText("before", examplesText(""));
+    .option(HELP_ALL, "show all commands or options, by topic");
   const json = new Option("--json", "print the result as JSON");
   const quiet = new Option("-q, --quiet", "hide progress and messages");
   const data = usedAs(
@@ -128,7 +129,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   const localRuns = (): Option => new Option("--runs <folder>", "folder of the recorded runs").default("runs");
   const runs = usedAs("outputFolder", localRuns());
   const trials = usedAs("trialsFolder", localRuns());
-  const command = addGroupedCommands(program, examplesText);
+  const command = addGroupedCommands(program);
 
   addStrategyFlags(command("run"))
     .description("run a scenario or a strategy in a simulated market, and record it")
@@ -351,14 +352,4 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .description("print the JSON Schema of scenario files")
     .action(async () => exitWith((await import("./simulate/schema-command.ts")).schemaCommand()));
   return program;
-}
-
-function examplesText(name: string): string {
-  const examples = EXAMPLES[name];
-  const width = Math.max(...examples.map(([command]) => command.length));
-  const isWide = examples.some(([command, does]) => command.length + does.length > 110);
-  const lines = examples.map(([command, does]) =>
-    isWide ? `  ${command}\n      ${does}` : `  ${command.padEnd(width)}  ${does}`,
-  );
-  return `Examples:\n${lines.join("\n")}\n`;
 }

@@ -46,6 +46,6 @@ function accepts(command: Command, words: readonly string[]): boolean {
   const inner = command.commands.find((each) => each.name() === words[0]);
   if (inner !== undefined) return accepts(inner, words.slice(1));
   if (command.commands.length > 0 && /^[a-z]/.test(words[0] ?? "")) return words[0] === "help";
-  const flags = ["--help", ...command.options.map(({ long }) => long)];
+  const flags = ["--help", "--help-all", ...command.options.map(({ long }) => long)];
   return words.every((word) => !/^--\w/.test(word) || flags.includes(word));
 }

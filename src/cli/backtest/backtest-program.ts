@@ -10,16 +10,13 @@ import { portOption } from "../start/dashboard-program.ts";
 import { addAdviceFlags } from "./advice-flags.ts";
 
 export const BACKTEST_EXAMPLES = [
-  ["tradeswarm backtest my-agent.ts --data btc-1h.csv", "tests a strategy on candles"],
-  [
-    "tradeswarm backtest my-agent.ts --data btc-1h.csv --from 2022-01-01 --fee 0.05%",
-    "a later start, and your venue's fee",
-  ],
+  ["tradeswarm backtest dip.ts", "tests a strategy on sample candles"],
+  ["tradeswarm backtest dip.ts --data btc-1h.csv --from 2022-01-01 --fee 0.05%", "on your candles, with your fee"],
+  ["tradeswarm backtest dip.ts --data btc-1h.csv --luck 99", "how often luck alone does as well"],
   [
     "tradeswarm backtest my-agent.ts --data btc-1h.csv --set fast=10 --limit drawdownMax=2000",
     "another parameter, behind a risk limit",
   ],
-  ["tradeswarm backtest my-agent.ts --data btc-1h.csv --luck 99", "how often luck alone does as well"],
   ["tradeswarm backtest turtle.ts connors.py --data btc-1h.csv --weight turtle=2", "a swarm: two on one capital"],
   ["tradeswarm backtest my-agent.ts --data btcusdt.tsd --compare", "what spread, queue and impact cost"],
   ["tradeswarm backtest scenarios/ai/trader.yaml --data btc-1h.csv --max-cost 50", "tests an AI trader"],

@@ -1,4 +1,5 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { relative } from "node:path";
 import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import type { CompareCommandOptions } from "./compare-command.ts";
@@ -8,6 +9,7 @@ import { aboveZero, wholeNumber } from "../shell/option-values.ts";
 const OF_RUNS = new Set(["json", "quiet"]);
 
 export const COMPARE_EXAMPLES = [
+  ["tradeswarm compare", "the latest backtest beside the one before it on the same data"],
   ["tradeswarm compare runs/dip/2026-01-05T09-30-00Z runs/latest", "what has changed between two backtests"],
   ["tradeswarm compare continuous.yaml batches.yaml --seeds 20", "lists the significant differences"],
   ["tradeswarm compare a.yaml b.yaml --measure spread", "one question, with a narrower interval"],
@@ -18,13 +20,14 @@ export function addCompareCommand(command: Command, exitWith: (code: number) => 
     .description(
       "show what differs between two runs, or run two scenarios on the same seeds and test their differences",
     )
-    .argument("<a>", "the folder of a run, or a scenario file (YAML)")
-    .argument("<b>", "the run or scenario to compare with it")
+    .argument("[a]", "the folder of a run, or a scenario file (YAML) (default: runs/latest)")
+    .argument("[b]", "the run or scenario to compare with it (default: the latest other backtest on its data)")
     .option("--seeds <count>", "how many pairs of runs of two scenarios", wholeNumber, 20)
     .option("--seed <number>", "the first seed", wholeNumber, 1)
     .option("--measure <text>", "only the measures whose name contains this")
     .option("--workers <count>", "number of parallel runs (default: one per core)", aboveZero)
-    .action(async (a: string, b: string, options: CompareCommandOptions) => {
+    .action(async (first: string | undefined, second: string | undefined, options: CompareCommandOptions) => {
+      const [a, b] = first !== undefined && second !== undefined ? [first, second] : await withPreviousRun(first);
       if (isRun(a) || isRun(b)) {
         checkTwoRuns(command, [a, b]);
         const { compareRunsCommand } = await import("../inspect/compare-runs-command.ts");
@@ -33,6 +36,16 @@ export function addCompareCommand(command: Command, exitWith: (code: number) => 
       const { compareCommand } = await import("./compare-command.ts");
       exitWith(await compareCommand([a, b], options));
     });
+}
+
+/** @returns the latest other backtest on the data of a run, and that run @throws {UserError} if there is none */
+async function withPreviousRun(run = "runs/latest"): Promise<[string, string]> {
+  const { previousRunOf } = await import("../../runs/comparison/previous-run.ts");
+  const previous = existsSync(run) && isRun(run) ? previousRunOf(realpathSync(run)) : undefined;
+  if (previous !== undefined) return [relative(".", previous.folder), run];
+  throw new UserError(
+    `there is no other backtest on the data of ${run}: backtest a change first, or name two runs or two scenarios`,
+  );
 }
 
 function isRun(path: string): boolean {

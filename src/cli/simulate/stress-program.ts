@@ -88,7 +88,7 @@ function addDataFlags(command: Command): Option[] {
     const present = command.options.find(({ long }) => long === option.long);
     const use = useOf(option);
     if (present === undefined) {
-      command.addOption(option.helpGroup("With --data:"));
+      command.addOption(option.helpGroup("with --data"));
       added.push(option);
     } else if (use !== undefined) usedAs(use, present);
     else if (BY_VENUE.some((name) => name === option.attributeName())) {

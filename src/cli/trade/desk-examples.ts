@@ -1,4 +1,4 @@
-type Examples = readonly (readonly [command: string, does: string])[];
+import type { Examples } from "../help.ts";
 
 export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   paper: [

@@ -67,7 +67,7 @@ const CASH_DEFAULTS: Partial<Record<string, string>> = {
   live: "default: the scenario's cash; required with a strategy's file",
 };
 const SET_PARAMETER = "a parameter of the agent, or member.parameter in a swarm";
-const GROUP = "With a strategy's file:";
+const GROUP = "with a strategy's file";
 
 /** Adds the options, and refuses them beside a scenario, which would ignore them. */
 export function addStrategyFlags(command: Command): Command {
