@@ -41,7 +41,10 @@ try {
   for (const [name, viewport] of Object.entries(STRATEGY_PICTURES)) {
     // The last bar but one of a trade, which still has its stop.
     const page = await harness.open(`${strategy.url}&time=${trades[0].exitMs * 1e6 - 86_400e9}`, { viewport });
-    await page.getByRole("button", { name: /^Stop/ }).waitFor();
+    await page
+      .getByRole("group", { name: "Legend" })
+      .getByText(/^\s*Stop/)
+      .waitFor();
     if (name === "dashboard-phone") await page.getByRole("button", { name: "Timeline" }).click();
     await settled(page);
     await page.screenshot({ path: pathOf(name) });

@@ -1,6 +1,7 @@
 import type { Money, RunInfo, ScopeName } from "../src/runs/dashboard/state.ts";
 import { grouped } from "../src/runs/summary/grouped.ts";
 import { decimalGrid, formatOnGrid } from "../src/core/decimal.ts";
+import { agentText, symbolOfAgent } from "./member-names.ts";
 
 export const UNKNOWN = "–";
 
@@ -134,6 +135,10 @@ export function countText(count: number, noun: string): string {
 
 export function scopeText({ scope, name }: ScopeName): string {
   if (scope === "swarm") return "all members";
+  if (scope === "agent") {
+    const symbol = symbolOfAgent(name);
+    return symbol === undefined ? `agent ${agentText(name)}` : `${agentText(name)} in ${symbol}`;
+  }
   return scope === "portfolio" ? "whole desk" : `${scope} ${name}`;
 }
 

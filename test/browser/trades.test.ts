@@ -98,6 +98,8 @@ test("the deck of a swarm has each member's own chart, on paper from the start, 
   expect(await page.getByRole("banner").innerText()).not.toMatch(/Seed/);
   await page.getByLabel("Chart", { exact: true }).selectOption("fast");
   await shows(price, /1 s bars of.*sma\(3\) [\d,]+.*Stop [\d,.]+\s+Target [\d,.]+/s);
+  await shows(panel(page, "Positions"), /fast long 0\.01/);
+  expect(await page.getByRole("main").innerText()).not.toMatch(/\.BTCUSDT-1/);
   await page.getByLabel("Chart", { exact: true }).selectOption("the market");
   await panel(page, "Book").waitFor();
   await page.getByLabel("Chart", { exact: true }).selectOption("fast");
@@ -239,7 +241,7 @@ test("the list of runs names damaged and foreign folders, and sorts, compares an
   expect((await fetch(new URL("/report?run=docs", url))).status).toBe(400);
   expect((await fetch(new URL("/api/open?run=docs", url), { method: "POST" })).status).toBe(403);
   await button(page, /^ema-cross/).click();
-  await button(page, "Deck").waitFor();
+  await button(page, "Overview").waitFor();
   await settled(page);
   await shows(page.getByRole("banner"), /BACKTEST.*ema-cross.*Ended/s);
 });

@@ -11,9 +11,9 @@ const SCENARIO = "test/browser/two-desks.yaml";
 
 /** In the order of their keys: what each view says with data, and before the first event. */
 const VIEWS = [
-  ["Deck", /ACME \d.*BOLT \d.*Ours.*quoter-1/s, /No prices yet.*Empty book/s],
+  ["Overview", /ACME \d.*BOLT \d.*Ours.*quoter-1/s, /No prices yet.*Empty book/s],
   ["Decisions", /Own position.*(Buy|Sell) \d+ ACME.*takes the position.*Parameters/s, /No decisions/],
-  ["Risk", /Gross exposure max.*3,000,000.*%.*trial.*Shadow/s, /Nothing is stopped.*No denials/s],
+  ["Risk", /Gross exposure.*3,000,000\.00.*%.*trial.*Shadow/s, /Nothing is stopped.*No denials/s],
   ["Trades", /bars of the market.*Exit reason|does not answer/s, /\d trades/],
   ["Network", /Blocks \d+ to \d+, \d+ fork.*Sum of USD\s+206,000,000[.0]*, conserved.*Mines/s, /with its first block/],
   ["System", /Memory.*XSIM/s, /No feeds.*No commands/s],

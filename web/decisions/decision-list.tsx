@@ -1,4 +1,5 @@
 import { clockText, labelText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { useKeys } from "../session/keys.ts";
 import { useVisibleRows } from "../parts/table.tsx";
@@ -48,7 +49,8 @@ export function DecisionList({
                 {entry.record?.outcome && entry.intents.length > 0 && <Profit value={entry.record.outcome.profit} />}
               </span>
               <small className="clip">
-                {clockText(run, entry.timeNs)} {entry.agent} <span className="muted">{entryReason(entry)}</span>
+                {clockText(run, entry.timeNs)} {agentText(entry.agent)}{" "}
+                <span className="muted">{entryReason(entry)}</span>
               </small>
             </button>
           );

@@ -1,5 +1,6 @@
 import { EarlierButton } from "../time/earlier.tsx";
 import { clockText, quantityText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { atEvent, atTime } from "../session/address.ts";
 import { useKeys } from "../session/keys.ts";
@@ -108,7 +109,7 @@ function Heading({ entry }: { entry: DecisionEntry }): ReactNode {
       <div>
         <h2 className="figure">{entryTitle(run, entry)}</h2>
         <p>
-          <b>{entry.agent}</b> at {clockText(run, entry.timeNs)} <VerdictTag entry={entry} />
+          <b>{agentText(entry.agent)}</b> at {clockText(run, entry.timeNs)} <VerdictTag entry={entry} />
         </p>
       </div>
       {intent && (

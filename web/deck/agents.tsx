@@ -1,4 +1,6 @@
-import { labelText, moneyText, numberText, quantityText } from "../format.ts";
+import { labelText, numberText, quantityText } from "../format.ts";
+import { agentText, symbolOfAgent } from "../member-names.ts";
+import { limitAmountText, limitTitle } from "../views/limit-text.ts";
 import { useFlight } from "../session/flight.ts";
 import { Table } from "../parts/table.tsx";
 import { Panel } from "../parts/panel.tsx";
@@ -29,12 +31,12 @@ export function AgentsPanel(): ReactNode {
               27,
               ({ name, count, isAi, strategy }) => (
                 <>
-                  <b title={name}>
-                    {name}
+                  <b title={agentText(name)}>
+                    {agentText(name)}
                     {count > 1 && ` ×${count}`}
                   </b>{" "}
                   {isAi && <span className="tag">AI</span>}
-                  <small className="clip">{strategy}</small>
+                  <small className="clip">{symbolOfAgent(name) ?? (strategy !== agentText(name) && strategy)}</small>
                 </>
               ),
               "text",
@@ -91,19 +93,15 @@ function NearestLimits(): ReactNode {
     <div className="row limits">
       {limits
         .filter((each) => nearest.includes(each))
-        .map(({ limit, scope, name, used, max, share }, index) => (
+        .map((limit, index) => (
           <div key={index}>
             <small className="clip muted">
-              {labelText(limit.replace(/Max$/, ""))}
-              {scope !== "portfolio" && ` of ${name}`}
+              {limitTitle(limit)}
+              {limit.scope !== "portfolio" && `, ${agentText(limit.name)}`}
             </small>
-            <Meter share={share ?? 0} />
+            <Meter share={limit.share ?? 0} />
             <small className="clip">
-              {[used, max]
-                .map((text) =>
-                  /^[\d.]+$/.test(text ?? "") && text?.includes(".") ? moneyText(text) : numberText(text),
-                )
-                .join(" of ")}
+              {limitAmountText(limit, limit.used)} of {limitAmountText(limit, limit.max)}
             </small>
           </div>
         ))}

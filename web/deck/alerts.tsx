@@ -1,4 +1,5 @@
 import { clockText, durationText, labelText } from "../format.ts";
+import { withMemberNames } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { atEvent } from "../session/address.ts";
 import { useIsPhone } from "../session/phone.ts";
@@ -37,12 +38,12 @@ export function activeAlerts({ network }: Moment, desk: DeskView | undefined): A
 /** "Link cut: London–Tokyo". An alert about the whole desk needs no subject. */
 export function alertText(name: string, subject: string): string {
   const title = TITLES.get(name) ?? labelText(name);
-  return subject === "" || subject === "desk" ? title : `${title}: ${subject}`;
+  return subject === "" || subject === "desk" ? title : `${title}: ${withMemberNames(subject)}`;
 }
 
 export function markText({ kind, label }: MarkRow): string {
   const [name, ...subject] = label.split(" ");
-  return kind === "alert" ? alertText(name, subject.join(" ")) : label;
+  return kind === "alert" ? alertText(name, subject.join(" ")) : withMemberNames(label);
 }
 
 export function AlertsPanel(): ReactNode {
@@ -78,7 +79,7 @@ export function AlertsPanel(): ReactNode {
         <div className="entry" key={index}>
           <b className={severity}>{alertText(alert, subject)}</b>
           <p className="muted">
-            {labelText(severity)} since {clockText(run, sinceNs)}: {detail}
+            {labelText(severity)} since {clockText(run, sinceNs)}: {withMemberNames(detail)}
           </p>
           {MEANINGS.has(alert) && <small>{MEANINGS.get(alert)}</small>}
         </div>

@@ -69,7 +69,7 @@ export function FlightDeck(): ReactNode {
   if (now.markets.length === 0)
     return (
       <Empty title={status.phase === "loading" ? "Loading the run" : "Nothing to show"}>
-        The deck needs the run’s journal.
+        The overview needs the run’s journal.
       </Empty>
     );
   const hasMap = (live.now.network?.conversations.length ?? 0) > 0;

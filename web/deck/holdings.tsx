@@ -1,4 +1,5 @@
 import { marketText, priceText, quantityText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { atFill } from "../session/address.ts";
 import { useCommand } from "../session/api.ts";
 import { useFlight } from "../session/flight.ts";
@@ -18,14 +19,14 @@ export function Holdings(): ReactNode {
         return (
           <div key={`${agent} ${market}`} className="holding row spread">
             <button onClick={() => go(atFill({ agent, market, timeNs: now.timeNs }))}>
-              <b>{agent}</b> {sizeText(run, holding)}{" "}
+              <b>{agentText(agent)}</b> {sizeText(run, holding)}{" "}
               <span className="muted">at {priceText(run, market, costTicks)}</span>
               <Protection holding={holding} />
             </button>
             {status.can.includes("kill") && past === undefined && agent !== "house" && (
               <button
                 className="button"
-                aria-label={`Close ${marketText(run, market)} of ${agent}`}
+                aria-label={`Close ${marketText(run, market)} of ${agentText(agent)}`}
 
                 onClick={() => setChosen(holding)}
               >
@@ -86,11 +87,11 @@ function CloseDialog({ chosen: { agent, market }, onClose }: { chosen: HoldingVi
   const desk = live.now.desks[deskIndex];
   const held = desk.holdings?.find((each) => each.agent === agent && each.market === market);
   return (
-    <Dialog dismissal="Back" title={`${marketText(run, market)} of ${agent}`} onClose={onClose}>
+    <Dialog dismissal="Back" title={`${marketText(run, market)} of ${agentText(agent)}`} onClose={onClose}>
       <div className="stack">
         <p>
           <b>
-            {agent} is {held ? sizeText(run, held) : "flat"}.
+            {agentText(agent)} is {held ? sizeText(run, held) : "flat"}.
           </b>
           {held && <Protection holding={held} />}
         </p>

@@ -1,5 +1,6 @@
 import { EarlierButton } from "../time/earlier.tsx";
 import { clockText, durationText, labelText, marketText, priceText, quantityText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { type LiveColumn, liveTable } from "../parts/live-table.tsx";
 import { Panel, Tabs } from "../parts/panel.tsx";
@@ -41,7 +42,7 @@ const ORDER_COLUMNS: LiveColumn<OrderView | FillRow | IntentRow>[] = [
     ],
     "text",
   ],
-  ["Agent", 20, ({ agent }) => [[agent, PENS.text]], "text"],
+  ["Agent", 20, ({ agent }) => [[agentText(agent), PENS.text]], "text"],
   [
     "Price",
     19,

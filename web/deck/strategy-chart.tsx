@@ -1,4 +1,5 @@
 import { countText, marketText, momentText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { atFill } from "../session/address.ts";
 import { useFetched } from "../session/fetched.ts";
 import { type Flight, useFlight } from "../session/flight.ts";
@@ -18,7 +19,9 @@ export function StrategyCandles({ agent }: { agent: AgentView }): ReactNode {
   const { chart, error } = useChart(agent.name);
   if (chart === undefined)
     return (
-      <Empty title={error ? "No candles" : "Loading the candles"}>{error ?? `They are those of ${agent.name}.`}</Empty>
+      <Empty title={error ? "No candles" : "Loading the candles"}>
+        {error ?? `They are those of ${agentText(agent.name)}.`}
+      </Empty>
     );
   const { candles, exits, originMs } = chart;
   if (candles.length === 0)

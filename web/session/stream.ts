@@ -2,6 +2,7 @@ import type { DashboardState } from "../../src/runs/dashboard/state.ts";
 import type { Update } from "../../src/runs/dashboard/protocol.ts";
 import { reduce } from "../../src/runs/dashboard/reduce.ts";
 import { roundMoneyFor } from "../format.ts";
+import { nameMembersOf } from "../member-names.ts";
 
 export interface Connection {
   readonly live?: DashboardState;
@@ -30,6 +31,8 @@ export function followStream(publish: (connection: Connection) => void, before =
       const sentMs = live?.status.sentMs;
       live = reduce(live, JSON.parse(data) as Update);
       if (live.run !== latest.live?.run) roundMoneyFor(live.run);
+      if (live.run !== latest.live?.run || live.now.agents.length !== latest.live.now.agents.length)
+        nameMembersOf(live.now);
       // The server repeats the last values of a desk that hangs.
       latest = { live, isOffline: false, receivedMs: live.status.sentMs === sentMs ? latest.receivedMs : Date.now() };
       publish(latest);

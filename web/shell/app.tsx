@@ -2,6 +2,7 @@ import { blockText } from "../../src/desk/model/block-kinds.ts";
 import type { Block } from "../../src/desk/model/block-kinds.ts";
 import { currentView, Navigation } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
+import { withMemberNames } from "../member-names.ts";
 import { Tour } from "./tour.tsx";
 import { flightOf } from "../session/flight.ts";
 import { type Address, NOW, useAddress } from "../session/address.ts";
@@ -71,7 +72,7 @@ export function App(): ReactNode {
             ),
           )}
           {status.phase === "running" &&
-            [...new Set(flight.desk?.blocks?.filter(isForBanner).map((block) => blockText(block)))]
+            [...new Set(flight.desk?.blocks?.filter(isForBanner).map((block) => withMemberNames(blockText(block))))]
               .slice(0, 3)
               .map((text) => (
                 <p key={text} className="banner">

@@ -32,14 +32,17 @@ import { RunsView } from "../views/runs.tsx";
 import { SwarmView } from "../views/swarm.tsx";
 
 interface View {
+  /** In the address, where it never changes. */
   readonly name: string;
+  /** Its button's text, if that is not its name. */
+  readonly title?: string;
   readonly icon: ReactNode;
   readonly applies?: (flight: Flight) => boolean;
   readonly Content: ComponentType;
 }
 
 const VIEWS: readonly View[] = [
-  { name: "deck", icon: <Gauge size={20} />, Content: paced(FlightDeck, 1_000) },
+  { name: "deck", title: "Overview", icon: <Gauge size={20} />, Content: paced(FlightDeck, 1_000) },
   {
     name: "decisions",
     icon: <MessageSquareText size={20} />,
@@ -124,10 +127,10 @@ export function Navigation(): ReactNode {
     <>
       <nav aria-label="Views">
         <Navigation2 fill="currentColor" />
-        {views.map(({ name, icon }) => (
+        {views.map(({ name, title, icon }) => (
           <button key={name} aria-current={name === current.name && "page"} onClick={() => go({ view: name })}>
             {icon}
-            {labelText(name)}
+            {title ?? labelText(name)}
           </button>
         ))}
         <div className="settings">

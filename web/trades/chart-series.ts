@@ -2,6 +2,7 @@ import { axisText, plainText } from "../format.ts";
 import { candleChart } from "../parts/candle-chart.ts";
 import { cssToken } from "../parts/drawing.ts";
 import { candleAt, type ColouredLine, panesOf } from "./lines.ts";
+import { type NamedLevel, PriceReach } from "./price-reach.ts";
 import type { SideName } from "../../src/runs/dashboard/state.ts";
 import type { Candle, TradeChart, TradeView } from "../../src/runs/dashboard/trades/trade-views.ts";
 import {
@@ -58,8 +59,8 @@ export class ChartSeries {
   readonly #fillMarkers: ISeriesMarkersPluginApi<Time>;
   readonly #startMarker: ISeriesMarkersPluginApi<Time>;
   readonly #levelLines = new Map<string, IPriceLine>();
+  readonly #reach: PriceReach;
   #version = "";
-  #levels: Levels = {};
   #slots: readonly Slot[] = [];
   #fills: readonly DrawnFill[] = [];
 
@@ -78,7 +79,8 @@ export class ChartSeries {
     this.api = api;
     this.#candles = chart.candles;
     api.timeScale().applyOptions({ lockVisibleTimeRangeOnResize: trade !== undefined });
-    this.#candles.applyOptions({ autoscaleInfoProvider: (own: () => AutoscaleInfo | null) => this.#withLevels(own()) });
+    this.#reach = new PriceReach(this.#candles);
+    const nearCandles = { autoscaleInfoProvider: (own: () => AutoscaleInfo | null) => this.#reach.nearPartOf(own()) };
     this.#candles.priceScale().applyOptions({ scaleMargins: { top: 0.08, bottom: 0.2 } });
     this.#volume = api.addSeries(HistogramSeries, { ...QUIET, priceScaleId: "volume", color: cssToken("market-soft") });
     this.#volume.priceScale().applyOptions({ scaleMargins: { top: 0.85, bottom: 0 } });
@@ -87,15 +89,15 @@ export class ChartSeries {
         const size = candles.findLast((candle) => candle.lines[name])?.lines[name] ?? 1;
         const options = { ...QUIET, priceFormat: isPrice ? priceFormat : formatOf(size), color: cssToken(colour) };
         const pane = isPrice ? 0 : 1 + panesOf(lines).indexOf(group);
-        return [name, api.addSeries(LineSeries, { ...options, lineWidth: 1 }, pane)];
+        return [name, api.addSeries(LineSeries, { ...options, ...(isPrice && nearCandles), lineWidth: 1 }, pane)];
       }),
     );
     api.panes()[0].setStretchFactor(trade === undefined ? 3.5 : 5);
     const steps = (title: keyof typeof LEVEL_COLOURS): ISeriesApi<"Line"> =>
       api.addSeries(LineSeries, {
         ...QUIET,
-        // Without a trade, the exits of long ago must not flatten the candles.
-        ...(trade ? { title, lastValueVisible: true } : { autoscaleInfoProvider: () => null }),
+        // Without a trade, the exits of long ago are not worth any room.
+        ...(trade ? { title, lastValueVisible: true, ...nearCandles } : { autoscaleInfoProvider: () => null }),
         priceFormat,
         color: cssToken(LEVEL_COLOURS[title]),
         lineWidth: trade ? 2 : 1,
@@ -135,6 +137,10 @@ export class ChartSeries {
     this.#steps.Stop.setData(withGaps(during, (slot) => exitsIn(slot)?.stop));
     this.#steps.Target.setData(withGaps(during, (slot) => exitsIn(slot)?.target));
     this.#steps.Entry.setData(withGaps(during, () => trade?.entryPrice));
+    if (trade !== undefined) {
+      const final = exitsIn(during.findLast((slot) => exitsIn(slot)?.stop ?? exitsIn(slot)?.target) ?? slots[0]);
+      this.#reach.levels = namedLevels({ Stop: final?.stop, Target: final?.target });
+    }
     this.#fillMarkers.setMarkers(fills.map((fill) => markerOf(fill, slots[candleAt(slots, fill.timeMs)].time)));
     const lastOfWarmUp = closed.findLast(({ isWarmUp }) => isWarmUp);
     const start = {
@@ -148,9 +154,9 @@ export class ChartSeries {
     if (sight !== null) this.api.timeScale().setVisibleLogicalRange(sight);
   }
 
-  /** Draws each of them across the chart, and keeps it in sight. */
+  /** Draws each of them across the chart, or at its edge if it is far from the candles. */
   showLevels(levels: Levels): void {
-    this.#levels = levels;
+    this.#reach.levels = namedLevels(levels);
     for (const [title, colour] of Object.entries(LEVEL_COLOURS)) {
       const price = levels[title as keyof Levels];
       const line = this.#levelLines.get(title) ?? this.#candles.createPriceLine({ price: 0, color: cssToken(colour) });
@@ -179,13 +185,13 @@ export class ChartSeries {
     const near = this.#fills.filter((fill) => distanceOf(fill) < CLICK_PX);
     return near.sort((a, b) => distanceOf(a) - distanceOf(b)).at(0);
   }
+}
 
-  #withLevels(own: AutoscaleInfo | null): AutoscaleInfo | null {
-    if (!own?.priceRange) return own;
-    const prices = Object.values(this.#levels).filter((price) => price !== undefined);
-    const { minValue, maxValue } = own.priceRange;
-    return { ...own, priceRange: { minValue: Math.min(minValue, ...prices), maxValue: Math.max(maxValue, ...prices) } };
-  }
+function namedLevels(levels: Levels): NamedLevel[] {
+  return Object.entries(LEVEL_COLOURS).flatMap(([title, colour]) => {
+    const price = levels[title as keyof Levels];
+    return price === undefined ? [] : [{ title, price, colour }];
+  });
 }
 
 function formatOf(size: number): { type: "custom"; minMove: number; formatter: typeof plainText } {

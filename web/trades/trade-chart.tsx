@@ -27,10 +27,6 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
   const series = useRef<ChartSeries>(undefined);
   const range = useRef<IRange<number>>(null);
   const [chosen, setChosen] = useState<ReadonlyMap<string, boolean>>(new Map());
-  // A far stop or target flattens the candles.
-  const [hiddenExits, setHiddenExits] = useState<readonly string[]>([]);
-  const toggleExit = (name: string): void =>
-    setHiddenExits(hiddenExits.includes(name) ? hiddenExits.filter((each) => each !== name) : [...hiddenExits, name]);
   const [pointedAt, setPointedAt] = useState<number>();
   const lines = useMemo(() => colouredLinesOf(candles), [candles]);
   const isShown = ({ name, group, isPrice }: ChartLine): boolean =>
@@ -57,8 +53,7 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
     };
   }, [setup]);
   useLayoutEffect(() => series.current?.show(drawing), [drawing]);
-  const drawnLevels = levels && { ...levels, ...Object.fromEntries(hiddenExits.map((name) => [name, undefined])) };
-  useLayoutEffect(() => drawnLevels && series.current?.showLevels(drawnLevels), [setup, JSON.stringify(drawnLevels)]);
+  useLayoutEffect(() => levels && series.current?.showLevels(levels), [setup, JSON.stringify(levels)]);
 
   const read = candles[pointedAt ?? -1] ?? candles[candles.length - 1];
   return (
@@ -84,11 +79,9 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
         {(["Stop", "Target"] as const).map(
           (name) =>
             levels?.[name] !== undefined && (
-              <button key={name} aria-pressed={!hiddenExits.includes(name)} onClick={() => toggleExit(name)}>
-                <Swatch colour={LEVEL_COLOURS[name]}>
-                  {name} <b>{plainText(levels[name])}</b>
-                </Swatch>
-              </button>
+              <Swatch key={name} colour={LEVEL_COLOURS[name]}>
+                {name} <b>{plainText(levels[name])}</b>
+              </Swatch>
             ),
         )}
         {!levels && <Swatch colour="market-soft">Volume</Swatch>}

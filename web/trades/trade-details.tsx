@@ -92,7 +92,7 @@ export function TradeDetails({
               className="button"
               onClick={() => go({ ...atTime(entryMs * 1e6), view: "deck", market: String(market) })}
             >
-              Show on deck
+              Show in overview
             </button>
           )
         }

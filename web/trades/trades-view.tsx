@@ -1,4 +1,5 @@
 import { countText, momentText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { useFlight, type Flight } from "../session/flight.ts";
 import { useFetched } from "../session/fetched.ts";
 import { useKeys } from "../session/keys.ts";
@@ -90,7 +91,7 @@ export function TradesView(): ReactNode {
                         <Profit value={String(profit)} />
                       </span>
                       <small className="clip">
-                        {timeText(entryMs)} {(run.isOnBars !== true || run.agents > 1) && agent}{" "}
+                        {timeText(entryMs)} {(run.isOnBars !== true || run.agents > 1) && agentText(agent)}{" "}
                         <span className="muted">
                           {tag} {exitReason === undefined ? "(open)" : `→ ${exitReason}`}
                         </span>

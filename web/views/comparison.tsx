@@ -1,4 +1,5 @@
 import { clockText, numberText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { useFetched } from "../session/fetched.ts";
 import { SeriesChart, mainSeries } from "../parts/series-chart.tsx";
@@ -110,7 +111,7 @@ function Standing({
         rows={state.now.agents}
         empty={["No agents", "This scenario has no population."]}
         columns={[
-          ["Agent", 2, ({ name }) => name, "text"],
+          ["Agent", 2, ({ name }) => agentText(name), "text"],
           ["P&L", 2, ({ profit }) => <Profit value={profit} />],
           ["Fills", 1, ({ fills }) => numberText(fills)],
           ["Denied", 1, ({ denied }) => numberText(denied)],

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { DeskView } from "../../src/runs/dashboard/state.ts";
 import { labelText, numberText } from "../format.ts";
+import { agentText } from "../member-names.ts";
 import { Panel } from "../parts/panel.tsx";
 import { Table } from "../parts/table.tsx";
 
@@ -14,7 +15,7 @@ export function ForecastsPanel({ forecasts }: { forecasts: readonly Standing[] }
         empty={["No models", "The trained models of strategies appear here."]}
         minor={["Scored", "Forecast", "Outcome"]}
         columns={[
-          ["Model", 4, ({ agent, model }) => <b>{`${agent}/${model}`}</b>, "text"],
+          ["Model", 4, ({ agent, model }) => <b>{`${agentText(agent)}/${model}`}</b>, "text"],
           ["Scored", 2, ({ right, wrong }) => numberText(right + wrong)],
           ["Right", 2, ({ right, wrong }) => percent(right + wrong > 0 ? right / (right + wrong) : null)],
           ["Forecast", 2, ({ output, meanForecast }) => meanText(output, meanForecast)],

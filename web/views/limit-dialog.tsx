@@ -1,4 +1,5 @@
-import { labelText, scopeText } from "../format.ts";
+import { scopeText } from "../format.ts";
+import { limitTitle } from "./limit-text.ts";
 import { useFlight } from "../session/flight.ts";
 import { useCommand } from "../session/api.ts";
 import { Dialog, Receipt } from "../parts/dialog.tsx";
@@ -18,7 +19,7 @@ export function LimitDialog({
   const [receipt, send] = useCommand(useFlight().status.commands);
   const [value, setValue] = useState(max);
   return (
-    <Dialog title={`${labelText(limit)}: ${scopeText(edited)}`} onClose={onClose}>
+    <Dialog title={`${limitTitle(edited)}: ${scopeText(edited)}`} onClose={onClose}>
       <form
         className="stack"
         onSubmit={(event) => {
@@ -29,7 +30,20 @@ export function LimitDialog({
         <p>The change applies to the running desk at once, whichever moment is shown.</p>
         <label className="field">
           New value
-          <input type="text" data-autofocus required value={value} onChange={({ target }) => setValue(target.value)} />
+          {edited.unit === "yes or no" ? (
+            <select data-autofocus value={value} onChange={({ target }) => setValue(target.value)}>
+              <option value="true">Yes</option>
+              <option value="false">No</option>
+            </select>
+          ) : (
+            <input
+              type="text"
+              data-autofocus
+              required
+              value={value}
+              onChange={({ target }) => setValue(target.value)}
+            />
+          )}
         </label>
         <button className="button primary">Change the limit</button>
         <Receipt status={receipt} />

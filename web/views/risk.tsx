@@ -2,6 +2,8 @@ import { blockText } from "../../src/desk/model/block-kinds.ts";
 import { UNKNOWN, labelText, moneyText, numberText, scopeText } from "../format.ts";
 import { KillProgress } from "../shell/kill-switch.tsx";
 import { StrategiesPanel } from "./strategies.tsx";
+import { limitAmountText, limitTitle, shownLimits } from "./limit-text.ts";
+import { withMemberNames } from "../member-names.ts";
 import { LimitDialog } from "./limit-dialog.tsx";
 import type { DeskView, LimitView } from "../../src/runs/dashboard/state.ts";
 import { useFlight } from "../session/flight.ts";
@@ -40,7 +42,7 @@ export function RiskView(): ReactNode {
     <div className={isOnBars ? "view risk-on-bars" : "view risk"}>
       <Panel title="Limits" note="Tightest first">
         <Table
-          rows={desk.limits.toSorted((a, b) => (b.share ?? -1) - (a.share ?? -1))}
+          rows={shownLimits(desk).toSorted((a, b) => (b.share ?? -1) - (a.share ?? -1))}
           rowPx={42}
           empty={[
             "No limits",
@@ -53,7 +55,7 @@ export function RiskView(): ReactNode {
               4,
               (limit) => (
                 <>
-                  <b>{labelText(limit.limit)}</b>
+                  <b>{limitTitle(limit)}</b>
                   <small>{scopeText(limit)}</small>
                 </>
               ),
@@ -65,17 +67,17 @@ export function RiskView(): ReactNode {
               ({ share }) => (share === null ? <small>Checked on each order</small> : <Meter share={share} />),
               "text",
             ],
-            ["Used", 2, ({ used }) => numberText(used)],
+            ["Used", 2, (limit) => limitAmountText(limit, limit.used)],
             [
               "Allowed",
               2.6,
               (limit) =>
                 status.can.includes("limit") ? (
                   <button className="button" title="Change this limit" onClick={() => setEdited(limit)}>
-                    {numberText(limit.max)}
+                    {limitAmountText(limit, limit.max)}
                   </button>
                 ) : (
-                  numberText(limit.max)
+                  limitAmountText(limit, limit.max)
                 ),
             ],
             [
@@ -134,7 +136,7 @@ function StoppedPanel({ desk }: { desk: DeskView }): ReactNode {
           {desk.kills.map((kill) => (
             <KillProgress key={scopeText(kill)} kill={kill} />
           ))}
-          {[...new Set(desk.blocks?.map((block) => blockText(block)))].map((text) => (
+          {[...new Set(desk.blocks?.map((block) => withMemberNames(blockText(block))))].map((text) => (
             <p key={text}>{text}</p>
           ))}
         </div>
