@@ -45,6 +45,7 @@ export interface DataSources<Source extends DataSource = string> extends Pick<Gi
     | "columns"
     | "wantedIntervalMs"
     | "wantedSymbols"
+    | "sample"
     | keyof Overrules
     | keyof RateOverrules
   > & {

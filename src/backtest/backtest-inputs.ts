@@ -13,6 +13,8 @@ import { DAY_MS, isInMonths, parseInterval } from "../core/bar-interval.ts";
 import { isSwarmFile, isTrader } from "../runs/inputs/swarm-file.ts";
 import { type LoadedSwarm, swarmOf } from "../runs/inputs/swarm-module.ts";
 import { checkBooksServed, declaresBooks } from "./books/staged-books.ts";
+import { isSample } from "../data/sample-names.ts";
+import { withFittedSample } from "./sample-sources.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources extends DataSources {
@@ -38,7 +40,10 @@ export async function loadInputs(
   const code =
     typeof agent === "string" ? await loadCode(agent) : { name: "strategy", agent, services: {}, warnings: [] };
   const readsBook = sources.readsBook === true || declaresBooks(code.agent);
-  const data = await loadData({ ...sources, readsBook, reading: wantedBy(code.agent, sources.reading) }, onProgress);
+  const fitted = sources.data.some((source) => isSample(source))
+    ? withFittedSample(sources, { ...code, file: typeof agent === "string" ? agent : undefined })
+    : sources;
+  const data = await loadData({ ...fitted, readsBook, reading: wantedBy(code.agent, fitted.reading) }, onProgress);
   const warnings = [
     ...code.warnings,
     ...data.dataFindings.filter(({ severity }) => severity !== "note").map(({ sentence }) => sentence),

@@ -13,6 +13,8 @@ import type { Checkpoint } from "./order-tape.ts";
 import { type BacktestSettings, settingsOf, storedSettings, type StoredSettings } from "./settings.ts";
 import type { CandleTrader } from "./trader/cast-trader.ts";
 import { hashSource, isFile } from "../runs/code/source-files.ts";
+import { isSample } from "../data/sample-names.ts";
+import { withPathsFrom } from "../runs/inputs/moved-files.ts";
 
 /** What it takes to repeat a backtest and to prove the repeat equal. */
 export interface BacktestManifest extends RuleStamp, Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {
@@ -51,8 +53,12 @@ export function codeFiles(agent: string): ManifestFile[] {
   }));
 }
 
-export function dataFiles(names: readonly string[], sha256: string): ManifestFile[] {
-  return names.map((name) => ({ role: "recording", name, path: resolve(name), sha256 }));
+/** Files of data as the manifest in the folder `run` lists them. A sample is no file, and keeps its name. */
+export function dataFiles(run: string, names: readonly string[], sha256: string): ManifestFile[] {
+  return names.flatMap((name) => {
+    const file = { role: "recording" as const, name, path: name, sha256 };
+    return isSample(name) ? file : withPathsFrom(run, [{ ...file, path: resolve(name) }]);
+  });
 }
 
 /** Of the rates and times, whatever files they came from. */

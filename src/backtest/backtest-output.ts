@@ -111,7 +111,7 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
     storing.directory ?? RunDirectory.create(runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
   const { path: run } = directory;
   const extraData = (sources.extraData ?? []).map(({ path, delayMs }, at) => {
-    const [file] = withPathsFrom(run, dataFiles([path], inputs.extraSha256s?.[at] ?? ""));
+    const [file] = dataFiles(run, [path], inputs.extraSha256s?.[at] ?? "");
     return { ...file, delayMs };
   });
   const manifest = sealed({
@@ -120,11 +120,8 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
     versions: currentVersions(),
     command,
     code: withPathsFrom(run, code),
-    data: withPathsFrom(run, dataFiles(sources.data, inputs.sha256)),
-    funding: withPathsFrom(
-      run,
-      dataFiles(sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
-    ),
+    data: dataFiles(run, sources.data, inputs.sha256),
+    funding: dataFiles(run, sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
     ...(sources.funding === undefined && inputs.funding !== undefined && { foundFunding: fundingHash(inputs.funding) }),
     ...(extraData.length > 0 && { extraData }),
     reading: sources.reading,

@@ -20,6 +20,7 @@ import { datasetsAt } from "../data/recording-files.ts";
 import { exchangeOf, isInverse } from "../data/recorded-venues.ts";
 import type { PathAtVenue } from "./books/open-books.ts";
 import { CHANGED_RULES } from "../core/changed-rules.ts";
+import { isSample, missingDataError } from "../data/sample-names.ts";
 
 /** The edition of the rules with which backtests got an account at each venue. */
 const VENUES_EDITION = 3;
@@ -130,6 +131,8 @@ async function taggedSources<Source extends DataSource>(
   wantsVenues: boolean,
 ): Promise<Pick<DataSources<Source>, "data" | "funding"> & { readonly venues?: readonly VenueTag[] }> {
   const candles = data.flatMap((source) => (typeof source === "string" ? splitVenuePath(source) : []));
+  const missing = candles.find(({ path }) => !isSample(path) && !existsSync(path));
+  if (missing !== undefined) throw missingDataError(missing.path);
   const givenRates = [funding].flat().map((text) => ({ ...splitVenuePath(text), isFunding: true }));
   const rates = givenRates.filter((each) => each === givenRates.findLast(({ venue }) => venue === each.venue));
   const recorded = candles.map((each) => recordingsAt(each, takesInverse === true));

@@ -21,6 +21,7 @@ import { modelFindings } from "./model-findings.ts";
 import { divisionText, type VenueSummary } from "./venues/backtest-venues.ts";
 import { declaresBooks } from "./books/staged-books.ts";
 import { limitsText } from "./ticks/order-rate.ts";
+import { madeUpOf } from "../data/made-up.ts";
 
 export interface BacktestCounts {
   readonly bars: number;
@@ -66,7 +67,7 @@ const HINTS: Readonly<Record<string, string>> = {
 /** What the report says about a backtest's assumptions, and the findings that need no second run. */
 export function describeBacktest(
   backtest: Backtest,
-): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps"> {
+): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps" | "madeUp"> {
   const {
     stage: { settings, barMs, incidents },
     traded,
@@ -80,7 +81,9 @@ export function describeBacktest(
     : [];
   const notices = [...noticeFindings(backtest)];
   const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
+  const madeUp = madeUpOf(backtest.stage.options);
   return {
+    ...(madeUp !== undefined && { madeUp }),
     ...(stamps.length > 0 && { stamps }),
     market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${declaresBooks(backtest.stage.options.agent) ? "order book" : `${intervalText(barMs)} bars`}${layer === "bars" ? "" : `, ${layer}`}`,
     assumptions: [

@@ -31,7 +31,7 @@ export async function openFundingOf(
       const fitting = (fit: number): string | undefined => longestFirst.find((symbol) => fitOf(name, symbol) === fit);
       return longestFirst.find((symbol) => isOf(file, symbol)) ?? fitting(Fit.samePair) ?? fitting(Fit.sameCoin);
     };
-    const checked = await openCheckedFunding(Map.groupBy(paths, ownerOf), symbols, options);
+    const checked = await openCheckedFunding(Map.groupBy(paths, ownerOf), symbols, { ...options, sample: { symbols } });
     options.findings.push(...rateFindings(checked));
     return joinedFunding(checked);
   }
@@ -132,7 +132,9 @@ export function fundingOfBars(
 
 export function joinedFunding(all: readonly (Funding & { readonly symbol: string })[]): Funding {
   let to = 0;
+  const madeUp = all.find((each) => each.madeUp !== undefined)?.madeUp;
   return {
+    ...(madeUp !== undefined && { madeUp }),
     timeMs: Float64Array.from(all.flatMap(({ timeMs }) => Array.from(timeMs))),
     rate: Float64Array.from(all.flatMap(({ rate }) => Array.from(rate))),
     defects: all.flatMap(({ defects }) => defects),
@@ -155,6 +157,13 @@ function beginsWithPair(file: string, symbol: string): boolean {
 export function fundingOf(funding: Funding | undefined, symbol: string): Funding | undefined {
   if (funding?.parts === undefined) return funding;
   const part = funding.parts.find((each) => each.symbol === symbol);
-  const { timeMs, rate, defects } = funding;
-  return part && { timeMs: timeMs.subarray(part.from, part.to), rate: rate.subarray(part.from, part.to), defects };
+  const { timeMs, rate, defects, madeUp } = funding;
+  return (
+    part && {
+      timeMs: timeMs.subarray(part.from, part.to),
+      rate: rate.subarray(part.from, part.to),
+      defects,
+      ...(madeUp !== undefined && { madeUp }),
+    }
+  );
 }

@@ -20,3 +20,10 @@ export function strategySources(file: string): StrategySource[] {
     return { path, text, code: text.replaceAll(COMMENT, "") };
   });
 }
+
+/** Where there is no funding, a bar's rate is undefined, and a rule that compares it never fires. */
+export function readsFundingRate(source: string): boolean {
+  return /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/.test(
+    source.replaceAll(/\/\*[^]*?\*\/|^\s*(?:\/\/|#).*$/gm, ""),
+  );
+}

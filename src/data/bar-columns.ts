@@ -11,6 +11,7 @@ import type { FurtherTable } from "./own/table-types.ts";
 import { type AdjustmentColumn, findAdjustmentColumns } from "./adjustment-columns.ts";
 import { englishKeys } from "./header-words.ts";
 import type { ContractTerms } from "../model/contract-terms.ts";
+import type { MadeUp } from "./made-up.ts";
 
 type Role = keyof typeof NAMES;
 
@@ -34,6 +35,7 @@ export interface BarColumns {
   /** The local midnight from which its times count in milliseconds. */
   readonly midnightMs?: number;
   readonly hasClosesOnly?: boolean;
+  readonly madeUp?: MadeUp | undefined;
   /** Whether its symbols are futures contracts, whatever they look like. */
   readonly hasContracts?: boolean;
   /** What its prices allow for, where the names of the columns tell. */

@@ -3,6 +3,7 @@ import type { ContractTerms } from "../model/contract-terms.ts";
 import type { Spool } from "./row-spool.ts";
 import type { FurtherTables, OwnTable } from "./own/table-types.ts";
 import type { Rules } from "../core/rules.ts";
+import type { MadeUp } from "./made-up.ts";
 
 /** Candles or trades of one instrument, in time order. A trade is a bar with one price. */
 export interface Bars extends BarFacts {
@@ -54,6 +55,8 @@ export interface BarFacts {
   readonly hasClosesOnly?: boolean | undefined;
   /** What the prices allow for already, where the file or the user says so. */
   readonly prices?: SeriesTerms["prices"];
+  /** Set if its files say that they are made up. */
+  readonly madeUp?: MadeUp | undefined;
   /** What the data's vendor says about the instrument. */
   readonly contract?: ContractTerms | undefined;
   /** Weekdays of the period without bars or with an early close, each as the midnight UTC of its date. */
@@ -164,6 +167,8 @@ export interface BarOptions extends Overrules, RateOverrules {
   /** The bars and the markets that a strategy asks for. They choose among a folder's files. */
   readonly wantedIntervalMs?: number | undefined;
   readonly wantedSymbols?: readonly string[] | undefined;
+  /** The markets that a sample is to have, and the lengths of the bars that its candles must make. */
+  readonly sample?: { readonly symbols: readonly string[]; readonly intervalsMs?: readonly number[] } | undefined;
   readonly termsOf?: ((symbol: string) => SeriesTerms) | undefined;
   /** The rules to read by; today's if left out. */
   readonly rules?: Rules | undefined;
@@ -183,6 +188,7 @@ export interface Funding {
   readonly defects: readonly Defect[];
   /** Sentences on how the rows were turned into payments. */
   readonly assumptions?: readonly string[];
+  readonly madeUp?: MadeUp | undefined;
 }
 
 /** All that was read about one instrument. */

@@ -62,7 +62,7 @@ export function barsOfArrays(symbol: string, data: BarArrays, options: BarOption
   const own = { ...columns, ...finder.note, at: { ...columns.at, symbol: -1, qualifier: -1 } };
   const [reader] = readersOf(
     readings,
-    { place, symbol, names, sets: [own], dialect: PLAIN_DIALECT },
+    { place, symbol, names, firstRow: firstRows.at(0) ?? [], sets: [own], dialect: PLAIN_DIALECT },
     { ...options, symbol, dateOrder },
   );
   const collector = readings.further.map((further) => new FurtherCollector(further, further.names)).at(0);

@@ -59,6 +59,7 @@ export function fundingOfReading(reading: Reading, options: BarOptions): Funding
     rate,
     defects: [...inherited(stored.flatMap(({ defects }) => defects)), ...log.list()],
     assumptions: [...assumptions].filter((sentence) => !sentence.startsWith("Times have no zone")),
+    ...(reading.madeUp !== undefined && { madeUp: reading.madeUp }),
   };
 }
 

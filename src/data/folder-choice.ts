@@ -6,6 +6,7 @@ import { namesText } from "../core/names-text.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { pairKey, spellingsIn } from "../core/symbol-spelling.ts";
 import { rulesOf } from "../core/rules.ts";
+import { WHERE_CANDLES_ARE } from "./sample-names.ts";
 
 const DATA_FILE = /^(?!\.|readme).*\.(?:csv|tsv|txt|json|gz|zst|zip|parquet|feather|tsd|dbn)$/i;
 export const WORKBOOK = /\.xls[xm]$/i;
@@ -233,7 +234,7 @@ function unreadIn(folder: string, given: ReadonlySet<string>): string[] {
 
 function noDataIn(folder: string): UserError {
   const inner = foldersIn(folder);
-  const advice = inner.length === 0 ? "" : `: give one of ${namesText(inner)}`;
+  const advice = inner.length === 0 ? `. ${WHERE_CANDLES_ARE}` : `: give one of ${namesText(inner)}`;
   return new UserError(`${folder}: expected a folder with data files, found none in it${advice}`);
 }
 

@@ -195,7 +195,7 @@ async function readersFor({ path: place, symbol, readings, options }: Job, table
   const hasWallDates = rulesOf(options)["share-files"] && table.isWall?.(time) === true;
   return readersOf(
     readings,
-    { place, symbol: stored?.symbol ?? symbol, names, sets, dialect: PLAIN_DIALECT, stored, hasWallDates },
+    { place, symbol: stored?.symbol ?? symbol, names, firstRow, sets, dialect: PLAIN_DIALECT, stored, hasWallDates },
     { ...options, dateOrder },
   );
 }

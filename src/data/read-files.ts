@@ -14,6 +14,7 @@ import { holdsDbn } from "../connectors/databento/import/holds-dbn.ts";
 import { memorySource } from "./memory-source.ts";
 import { chooseFiles, WORKBOOK } from "./folder-choice.ts";
 import { rulesOf } from "../core/rules.ts";
+import { isSample, type Sample } from "./sample-names.ts";
 
 /** What Databento adds to a download. */
 const BESIDE_DBN = /(?:^|[/\\.])(?:metadata|manifest|condition|symbology)\.(?:json|csv)$/;
@@ -32,7 +33,7 @@ export async function readFiles(paths: readonly string[], options: ReadOptions):
   const choice = chooseFiles(paths, options);
   const found = choice.files;
   const dbn = new Set<string>();
-  for (const path of found) if (await holdsDbn(path)) dbn.add(path);
+  for (const path of found) if (!isSample(path) && (await holdsDbn(path))) dbn.add(path);
   if (dbn.size > 0) await (await import("./read-dbn.ts")).readDbn([...dbn], readings, options);
   const all = dbn.size === 0 ? found : found.filter((path) => !dbn.has(path) && !BESIDE_DBN.test(path));
   const names = options.isSingle
@@ -52,10 +53,12 @@ export async function readFiles(paths: readonly string[], options: ReadOptions):
     const maySkip = !options.isSingle && !given.has(path);
     try {
       if (maySkip && statSync(path, { throwIfNoEntry: false })?.size === 0) throw new NoMarketData(`${path}: is empty`);
-      const file = {
-        sha256: await readTables({ ...inspectInput(path), symbol, room }, readings, each),
-        writtenMs: statSync(path).mtimeMs,
-      };
+      const file = isSample(path)
+        ? { sha256: await readSample(path, readings, each), writtenMs: NaN }
+        : {
+            sha256: await readTables({ ...inspectInput(path), symbol, room }, readings, each),
+            writtenMs: statSync(path).mtimeMs,
+          };
       while (readings.files.length < readings.places.length) readings.files.push(file);
       const origin = { name: path, path: resolve(path), sha256: file.sha256 };
       for (const table of readings.further.slice(furtherBefore)) table.file = origin;
@@ -86,6 +89,13 @@ function chosen<Input extends { readonly symbol: string }>(inputs: Input[], opti
     [input.symbol, withoutPeriod(input.symbol, () => true)].some((name) => isWanted(name)),
   );
   return own.length > 0 ? withoutOtherKind(own, options) : inputs;
+}
+
+/** @returns its hash */
+async function readSample(sample: Sample, readings: Readings, options: BarOptions): Promise<string> {
+  const content = Buffer.from((await import("./sample-tables.ts")).sampleTable(sample, options));
+  await readText({ ...memorySource(content, { name: sample, place: sample }), symbol: sample }, readings, options);
+  return hash("sha256", content);
 }
 
 /** @returns its hash */

@@ -59,7 +59,7 @@ export async function readText(
   const name = { symbol: ticker ?? text.symbol, isNamed: ticker !== undefined };
   const readers = readersOf(
     readings,
-    { place: source.place, ...name, names: table.names, sets, dialect: layout },
+    { place: source.place, ...name, names: table.names, firstRow: layout.firstRow, sets, dialect: layout },
     { ...options, dateOrder },
   );
   const [reader] = readers;

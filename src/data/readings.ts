@@ -8,6 +8,7 @@ import type { ContractTerms } from "../model/contract-terms.ts";
 import type { FurtherTable } from "./own/table-types.ts";
 import { pairKey, spellingKey } from "../core/symbol-spelling.ts";
 import { rulesOf } from "../core/rules.ts";
+import { joinedMadeUp, type MadeUp } from "./made-up.ts";
 
 const SYMBOLS_MAX = 50_000;
 
@@ -74,6 +75,10 @@ export class Reading {
 
   get places(): string[] {
     return Array.from(this.tables.keys(), (table) => this.log.files[table]);
+  }
+
+  get madeUp(): MadeUp | undefined {
+    return joinedMadeUp(Array.from(this.tables.values(), ({ madeUp }) => madeUp));
   }
 
   /** @throws {UserError} where the table does not go with the earlier ones */

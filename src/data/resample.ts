@@ -131,6 +131,7 @@ export function resample(bars: Bars, options: Resampling): SpooledBars {
       timeZone: zone,
       formerly,
       hasClosesOnly,
+      ...(bars.madeUp !== undefined && { madeUp: bars.madeUp }),
       holidays,
       ...(bars.contract && { contract: bars.contract }),
     },

@@ -128,6 +128,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
         : hash("sha256", options.files.map(({ sha256 }) => sha256).join("")),
     ...(rules["instrument-kinds"] && { ...shares, timeZone, ...originOf(reading), ...contractIn(reading) }),
     ...(session !== undefined && { session }),
+    ...(reading.madeUp !== undefined && { madeUp: reading.madeUp }),
   };
   const holidays =
     spacing && findGaps((needs) => byDate(blocks(needs), eveMs), { ...spacing, symbol, timeZone }, log, assumptions);

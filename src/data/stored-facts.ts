@@ -5,6 +5,7 @@ import type { BarFacts } from "./bar-types.ts";
 import { sqlPath, sqlText } from "./database.ts";
 import { DEFECT_KINDS } from "./defects.ts";
 import { contractTermsSchema } from "../model/contract-terms.ts";
+import { MADE_UP_KINDS } from "./made-up.ts";
 
 const KEY = "tradeswarm";
 const time = z.number().min(-1e15).max(1e15);
@@ -26,6 +27,7 @@ const factsSchema = z.object({
   timeZone: z.string().optional(),
   formerly: z.array(z.string()).optional(),
   hasClosesOnly: z.boolean().optional(),
+  madeUp: z.enum(MADE_UP_KINDS).optional(),
   contract: contractTermsSchema.optional(),
 });
 

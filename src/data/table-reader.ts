@@ -21,6 +21,7 @@ import { noNumberText } from "./own/cells.ts";
 import { RowClock } from "./row-clock.ts";
 import { withOverrules } from "./source-conventions.ts";
 import { type WrittenTime, writtenTime } from "./written-time.ts";
+import { madeUpOfTable } from "./made-up.ts";
 
 const Slot = { ...RowSlot, ...ActionSlot };
 /** A table that changes its symbol more often holds no single share under several names. */
@@ -53,13 +54,14 @@ interface Table {
 interface FoundTable extends Omit<Table, "index" | "columns" | "lastTime" | "mayBeBook"> {
   readonly place: string;
   readonly names: readonly string[];
+  readonly firstRow: readonly string[];
   readonly sets: readonly BarColumns[];
 }
 
 /** A reader for each set of a table's columns. */
 export function readersOf(
   readings: Readings,
-  { place, names, sets, ...table }: FoundTable,
+  { place, names, firstRow, sets, ...table }: FoundTable,
   options: BarOptions,
 ): TableReader[] {
   // Text has settled its mark. A typed table may have numbers as text too.
@@ -75,12 +77,13 @@ export function readersOf(
   };
   const further = furtherTableOf({ place, names, dialect, unit: "line" }, sets, options);
   if (further !== undefined) readings.further.push(further);
+  const madeUp = madeUpOfTable(names, firstRow);
   return sets.map((columns) => {
     const name = columns.symbol === undefined ? {} : { symbol: columns.symbol, isNamed: true };
     const adjustments = adjustmentColumnsOf(columns.at, names);
     return new TableReader(
       readings,
-      { ...common, ...name, columns: { ...withOverrules(columns, options), further, adjustments } },
+      { ...common, ...name, columns: { ...withOverrules(columns, options), further, adjustments, madeUp } },
       options,
     );
   });

@@ -4,8 +4,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { DuckDBConnection } from "@duckdb/node-api";
 
 import type { BarOptions, Bars } from "./bar-types.ts";
-import { copyTo, sqlName, withDatabase } from "./database.ts";
+import { copyTo, sqlName, sqlText, withDatabase } from "./database.ts";
 import { factsOption } from "./stored-facts.ts";
+import { MADE_UP_COLUMN } from "./made-up.ts";
 
 const ISO_TIMES = "TIMESTAMPFORMAT '%Y-%m-%dT%H:%M:%S.%gZ'";
 const PARQUET = "FORMAT parquet, COMPRESSION zstd";
@@ -78,7 +79,8 @@ export async function loadBars(connection: DuckDBConnection, bars: Bars, options
   }
   appender.closeSync();
   const further = kept.map(([name], at) => `, nullif(kept${at}, 'NaN') AS ${sqlName(name)}`).join("");
-  return `SELECT epoch_ms(openMs::BIGINT) AS time, ${COLUMNS[bars.kind]}${actionColumns(bars)}${further} FROM raw.bars`;
+  const origin = bars.madeUp === undefined ? "" : `, ${sqlText(bars.madeUp)} AS ${MADE_UP_COLUMN}`;
+  return `SELECT epoch_ms(openMs::BIGINT) AS time, ${COLUMNS[bars.kind]}${actionColumns(bars)}${further}${origin} FROM raw.bars`;
 }
 
 /** Raw prices are wrong without them, and only Parquet has a footer. */

@@ -81,7 +81,7 @@ test.each([
   ["sweep s.yaml --vary value.count=1,2 --data dip.ts", /has no recorded book/],
   ["sweep s.yaml --vary value.count=1,0", /population\[1\].count: expected .*found 0\nNothing has been run/],
   ["sweep s.yaml", /--vary: missing/],
-  ["sweep dip.ts --vary oversold=1,2", /required option '--data <file>' not specified/],
+  ["sweep dip.ts --vary oversold=1,2 --data nowhere/", /nowhere\/: does not exist/],
   ["sweep dip.ts --vary oversold=1,2 --data dip.ts --measure spread", /--measure is for a scenario/],
   ["run s.yaml --set seed=2 --seed 3", /both give the seed/],
   ["run dip.ts --market s.yaml --set network.high=9ms", /save the output of --print-scenario/],

@@ -36,7 +36,7 @@ export function describeSwarm(
   played: PlayedSwarm,
   all: readonly FinishedMember[],
   fills: readonly TrackFill[],
-): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps"> {
+): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken" | "stamps" | "madeUp"> {
   const funded = all.filter(({ run }) => run.weight > 0);
   const symbols = [...new Set(funded.flatMap(({ run }) => run.symbols))].sort((a, b) =>
     bySymbol({ symbol: a }, { symbol: b }),
@@ -44,7 +44,9 @@ export function describeSwarm(
   const lengths = [...new Set(funded.map(({ record }) => record.barMs))].sort((a, b) => a - b);
   const traded = symbols.length > SYMBOLS_LISTED_MAX ? `${symbols.length} instruments` : symbols.join(", ");
   const stamps = [...new Set(all.flatMap(({ record }) => record.stamps ?? []))];
+  const madeUp = all.find(({ record }) => record.madeUp !== undefined)?.record.madeUp;
   return {
+    ...(madeUp !== undefined && { madeUp }),
     ...(stamps.length > 0 && { stamps }),
     market: `${traded}, ${lengths.map((ms) => intervalText(ms)).join(", ")} bars`,
     assumptions: [...swarmRows(played), ...memberRows(funded)],

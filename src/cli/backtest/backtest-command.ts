@@ -29,7 +29,7 @@ import { CONFIRM_COST } from "./luck-options.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
-import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
+import { parameterDoubts } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
 import { stepToPaper, stepToStress } from "./steps-after.ts";
@@ -42,6 +42,7 @@ import { backtestText, uncheckedLine } from "./backtest-text.ts";
 import { previousRunLine } from "./previous-run-line.ts";
 import { CtrlC } from "./ctrl-c.ts";
 import { openAdvisers } from "./open-advisers.ts";
+import { readsFundingRate } from "../../backtest/strategy-sources.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 

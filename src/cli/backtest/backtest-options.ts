@@ -19,6 +19,7 @@ import {
   stampsOption,
 } from "../shell/reading-options.ts";
 import { byVenue, pathByVenue } from "./venue-flags.ts";
+import { DEFAULT_SAMPLE, SAMPLES } from "../../data/sample-names.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<
@@ -45,11 +46,9 @@ export function addBacktestFlags(command: Command): Command {
         "input",
         new Option(
           "--data <file>",
-          "candles, trades or order books: a file or a folder; repeat it for more periods or instruments; binance=FILE names its venue",
+          "candles, trades or order books: a file or a folder; repeat it for more periods or instruments; binance=FILE names its venue; sample:pattern and sample:random are made up (default for a strategy: sample:pattern)",
         ),
-      )
-        .argParser((file, files?: string[]) => collect(file, files ?? []))
-        .makeOptionMandatory(),
+      ).argParser((file, files?: string[]) => collect(file, files ?? [])),
     )
     .option("--from <date>", "first day or time, such as 2022-01-01")
     .option("--to <date>", "end of the period, which is not included")
@@ -191,11 +190,20 @@ export function extraDelayOption(): Option {
   return option.argParser((delay, delays?: string[]) => collect(delay, delays ?? []));
 }
 
+/** Without `--data`, a strategy is tested on a sample. */
+export function withDefaultData<Flags extends Partial<Pick<BacktestFlags, "data">>>(flags: Flags): Flags {
+  return { ...flags, data: flags.data ?? [DEFAULT_SAMPLE] };
+}
+
 /** @throws {UserError} */
 export async function requestOfFlags(
   agent: string,
   flags: BacktestFlags,
 ): Promise<{ sources: BacktestSources; settings: BacktestSettings; swarm: Swarm | undefined }> {
+  if ((flags as Partial<BacktestFlags>).data === undefined)
+    throw new UserError(
+      `--data is missing: give a file or a folder from tradeswarm data download, or the made-up ${SAMPLES.join(" or ")}`,
+    );
   // Loaded late, because every command reads this file.
   const [{ settleRequest }, { parseColumns }, { askedSwarm, namesExchanges }] = await Promise.all([
     import("../../backtest/backtest-request.ts"),

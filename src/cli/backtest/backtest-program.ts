@@ -2,7 +2,14 @@ import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { aboveZero, collect } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
-import { addBacktestFlags, addTraderFlags, isYamlOrJson, payingMemberOf, weightOption } from "./backtest-options.ts";
+import {
+  addBacktestFlags,
+  addTraderFlags,
+  isYamlOrJson,
+  payingMemberOf,
+  weightOption,
+  withDefaultData,
+} from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
@@ -66,7 +73,8 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     )
     .option("--anonymise", "compare the AI trader with a copy that sees disguised names, dates and prices")
     .option("--dry-run", "print the AI trader's settings and expected cost, without calling the model")
-    .action(async (files: string[], options: TraderCommandOptions) => {
+    .action(async (files: string[], given: TraderCommandOptions) => {
+      const options = withDefaultData(given);
       const args = command.parent?.args ?? [];
       const { fileOfList } = await import("../../runs/inputs/swarm-list.ts");
       const { isSwarmFile } = await import("../../runs/inputs/swarm-file.ts");

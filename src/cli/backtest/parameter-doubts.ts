@@ -20,10 +20,3 @@ export function parameterDoubts(
     return expected === undefined ? [] : `${place}: expected ${expected}, found the text "${value}"`;
   });
 }
-
-/** Where there is no funding, a bar's rate is undefined, and a rule that compares it never fires. */
-export function readsFundingRate(source: string): boolean {
-  return /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/.test(
-    source.replaceAll(/\/\*[^]*?\*\/|^\s*(?:\/\/|#).*$/gm, ""),
-  );
-}

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Windows } from "../../backtest/sweep/walk-forward.ts";
-import { addBacktestFlags, addCapFlags, isYamlOrJson, weightOption } from "./backtest-options.ts";
+import { addBacktestFlags, addCapFlags, isYamlOrJson, weightOption, withDefaultData } from "./backtest-options.ts";
 import { UserError } from "../../core/errors.ts";
 import { isScenarioFile } from "../trade/strategy-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
@@ -84,8 +84,6 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
     .option("--no-cache", "repeat runs that are already in the cache");
   addCapFlags(addAdviceFlags(command));
   addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search"))));
-  // Only a strategy needs data.
-  const data = command.options.find(({ long }) => long === "--data")?.makeOptionMandatory(false);
   command.action(async (files: string[]) => {
     const args = command.parent?.args ?? [];
     if (isYamlOrJson(files[0]) && (await isScenarioFile(files))) {
@@ -93,13 +91,11 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
       const { scenarioSweepCommand } = await import("../simulate/scenario-sweep-command.ts");
       return exitWith(await scenarioSweepCommand(files[0], command.opts(), args));
     }
-    if (command.getOptionValue("data") === undefined)
-      command.error(`error: required option '${data?.flags}' not specified`);
     if (command.getOptionValue("measure") !== undefined)
       throw new UserError("--measure is for a scenario: a strategy's variants are ranked by --objective");
     const { sweepCommand } = await import("./sweep-command.ts");
     const { seeds = 1 } = command.opts<Partial<SweepCommandOptions>>();
-    exitWith(await sweepCommand(files, { ...command.opts<SweepCommandOptions>(), seeds }, args));
+    exitWith(await sweepCommand(files, { ...withDefaultData(command.opts<SweepCommandOptions>()), seeds }, args));
   });
 }
 

@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { MARKET_LAYERS } from "../../backtest/layers/market-layers.ts";
 import { DEFAULT_HISTORIES } from "../../backtest/histories/history-counts.ts";
-import { addBacktestFlags, addTraderFlags } from "../backtest/backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, withDefaultData } from "../backtest/backtest-options.ts";
 import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
 import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";
 import { addMarketFlags } from "../backtest/market-options.ts";
@@ -53,14 +53,17 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
 
   command.action(async (files: string[], flags: StressFlags & { readonly runs: string }) => {
     const file = (await import("../../runs/inputs/swarm-list.ts")).fileOfList(files, flags.runs);
-    if (flags.data !== undefined) {
+    if (flags.data !== undefined || flags.market === undefined) {
       const foreign = TWIN_ONLY.find((name) => isGiven(name));
       if (foreign !== undefined)
-        throw new UserError(`--${foreign} is for a twin: with --data, use --histories, --from, --to or --delay`);
+        throw new UserError(
+          `--${foreign} is for a twin, which --market names: on candles, use --histories, --from, --to or --delay`,
+        );
       const { candleStressCommand } = await import("../backtest/candle-stress-command.ts");
-      return exitWith(await candleStressCommand(file, asBacktestFlags(flags), command.parent?.args ?? [], files));
+      return exitWith(
+        await candleStressCommand(file, asBacktestFlags(withDefaultData(flags)), command.parent?.args ?? [], files),
+      );
     }
-    if (flags.market === undefined) throw new UserError("expected --data with candles, or --market with a twin");
     const foreign = dataOnly.find((option) => isGiven(option.attributeName()));
     if (foreign !== undefined) throw new UserError(`${foreign.long} needs --data, found --market ${flags.market}`);
     if (BY_VENUE.some((name) => typeof flags[name] === "object"))
@@ -84,7 +87,7 @@ function addDataFlags(command: Command): Option[] {
     new Option("--queue <url>", "redis://… to run on workers"),
   ];
   const added: Option[] = [];
-  for (const option of [data.makeOptionMandatory(false), ...own, ...ofBacktest]) {
+  for (const option of [data, ...own, ...ofBacktest]) {
     const present = command.options.find(({ long }) => long === option.long);
     const use = useOf(option);
     if (present === undefined) {

@@ -13,17 +13,17 @@ import {
   testTemplate,
   traderTemplate,
 } from "./new-templates.ts";
-import { commandLine, shellWord } from "../shell/shell-word.ts";
+import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { deskNameOf } from "../trade/desk-name.ts";
-import { parseInterval } from "../../core/bar-interval.ts";
-import { carryDownloadArgs, downloadArgs, nextStep } from "../shell/next-step.ts";
+import { nextStep } from "../shell/next-step.ts";
 import { IS_IN_WHEEL, PACKAGE_ROOT } from "../../store/installation.ts";
 
 const COMMAND = IS_IN_WHEEL ? "tradeswarm" : "npx tradeswarm";
 const SWARM_EXAMPLE = join(import.meta.dirname, "../../../examples/swarm");
 const EXAMPLES = join(import.meta.dirname, "../../../examples");
 const NAME_A_MODEL = "Name its language model with --model. Without one, each answer is the adviser's otherwise.";
+const ON_A_SAMPLE = "Without --data, a backtest runs on made-up sample candles.";
 const PYTHON_START_MS_MAX = 30_000;
 const REGISTER_URL = pathToFileURL(join(PACKAGE_ROOT, "bin", "register.js")).href;
 
@@ -36,7 +36,7 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
       `--from: expected dip, rotation, carry, ladder, hedged-maker or headlines in Python, found ${template}`,
     );
   const source = boundedFile(example, BytesMax.note).toString();
-  const [setting = "", sign = "", interval = ""] = /interval(: |=)"(\w+)"/.exec(source) ?? [];
+  const [setting = "", sign = ""] = /interval(: |=)"\w+"/.exec(source) ?? [];
   const universe = symbols.length === 1 ? "" : `, symbols${sign}["${symbols.join('", "')}"]`;
   const text = source.replace(setting, setting + universe);
   if (template === "headlines") return writeWithNews(path, extension, text);
@@ -51,29 +51,25 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
     createTerminal({}).out(`Wrote ${shellWord(file)}. A backtest needs ${need}.${ofModel}\n${steps.join("\n")}`);
     return ExitCode.ok;
   }
-  const download = (template === "carry" ? carryDownloadArgs : downloadArgs)(symbols, parseInterval(interval));
   const other =
     template === "ai"
       ? "\nIt asks a model for one word at each bar. For an AI trader with tools: tradeswarm new trader NAME"
       : "";
-  createTerminal({}).out(
-    `Wrote ${shellWord(file)}. It needs candles for a backtest; without a network, add --exchange local.${ofModel}${other}\n${nextStep(download)}`,
-  );
+  createTerminal({}).out(`Wrote ${shellWord(file)}. ${ON_A_SAMPLE}${ofModel}${other}\n${nextStep(["backtest", file])}`);
   return ExitCode.ok;
 }
 
 /** No command downloads news, so this template comes with made-up data. @returns the exit code */
 function writeWithNews(path: string, extension: string, strategy: string): number {
   const exampleOf = (file: string): string => boundedFile(join(EXAMPLES, file), BytesMax.text).toString();
-  const [file, candles, news] = writeFiles(path.replace(/\.py$/, ""), (name) => ({
+  const [file, news] = writeFiles(path.replace(/\.py$/, ""), (name) => ({
     [`${name}.${extension}`]: strategy,
-    [`${name}-1d.csv`]: exampleOf("synthetic-1d.csv"),
     [`${name}-news.csv`]: exampleOf("made-up-news.csv"),
   }));
   const lines = [
-    `Wrote ${shellWord(file)}, with made-up candles and headlines to try it on. The headlines predict nothing.`,
+    `Wrote ${shellWord(file)}, with made-up headlines to try it on. They predict nothing. ${ON_A_SAMPLE}`,
     NAME_A_MODEL,
-    nextStep(["backtest", file, "--data", candles, "--extra-data", news]),
+    nextStep(["backtest", file, "--extra-data", news]),
   ];
   createTerminal({}).out(lines.join("\n"));
   return ExitCode.ok;
@@ -92,15 +88,12 @@ export function newSwarmCommand(path: string): number {
   });
   const remedy = "name a new folder, as in tradeswarm new swarm textbook/book";
   const book = writeFiles(path.replace(/\.ya?ml$/, ""), filesOf, remedy)[members.length];
-  const download = downloadArgs(STRATEGY_SYMBOLS["dip"]);
-  const backtest = commandLine(["backtest", book, "--data", download[download.length - 1]]);
   const lines = [
     `Wrote ${shellWord(book)} and its members ${members.join(", ")}.`,
     "They are textbook rules, not tuned, and not known to make money.",
     ...(usesPython ? [] : ["Python 3.10 or newer was not found, so connors is in TypeScript too."]),
-    "It needs candles; without a network, add --exchange local to the next step.",
-    `After that: ${backtest}`,
-    nextStep(download),
+    ON_A_SAMPLE,
+    nextStep(["backtest", book]),
   ];
   createTerminal({}).out(lines.join("\n"));
   return ExitCode.ok;
@@ -118,7 +111,7 @@ export function newTraderCommand(path: string): number {
   );
   createTerminal({}).out(`Wrote ${file}. A script stands in until you choose a model there.
 
-  on candles   ${COMMAND} backtest ${file} --data CANDLES
+  on candles   ${COMMAND} backtest ${file}
   on paper     ${COMMAND} paper ${file}
   live         ${COMMAND} live ${file} --confirm=${deskNameOf(basename(path, ".yaml"))}`);
   return ExitCode.ok;

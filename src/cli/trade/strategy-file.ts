@@ -19,7 +19,7 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import { parameterDoubts, readsFundingRate } from "../backtest/parameter-doubts.ts";
+import { parameterDoubts } from "../backtest/parameter-doubts.ts";
 import { symbolAt } from "./named-exchange.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
@@ -38,6 +38,7 @@ import {
   symbolsAt,
   venueOf,
 } from "./exchange-listings.ts";
+import { readsFundingRate } from "../../backtest/strategy-sources.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {

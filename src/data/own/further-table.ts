@@ -8,6 +8,7 @@ import { type Cell, cellOf, lineText, noNumberText, numberOf } from "./cells.ts"
 import { isKnownAt } from "./column-roles.ts";
 import { readStamps } from "./stamps.ts";
 import type { FurtherTable, TableColumn, TableHead } from "./table-types.ts";
+import { isMadeUpColumn } from "../made-up.ts";
 
 /** A candle's time once more, or the number of its row. */
 const NO_FIGURE =
@@ -46,7 +47,8 @@ export function furtherTableOf(
   if (kind !== "candles" || hasTwoHeaders) return undefined;
   const stillReadable = { quoteVolume: -1, previous: -1, change: -1, factor: -1 };
   const taken = new Set(sets.flatMap(({ at }) => Object.values({ ...at, ...stillReadable })));
-  const others = head.names.filter((name, at) => !taken.has(at) && name !== "" && !NO_FIGURE.test(columnKey(name)));
+  const isFigure = (name: string): boolean => name !== "" && !NO_FIGURE.test(columnKey(name)) && !isMadeUpColumn(name);
+  const others = head.names.filter((name, at) => !taken.has(at) && isFigure(name));
   const names = others.filter((name) => !isKnownAt(name));
   if (names.length === 0) return undefined;
   const { timeZone, dateOrder, decimalMark, rules } = options;

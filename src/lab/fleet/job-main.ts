@@ -19,6 +19,7 @@ import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
 import type { AgentWork, Outcome, Results, ScenarioWork, StudyWork, Task, Work } from "./work.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
+import { isSample } from "../../data/sample-names.ts";
 
 avoidCompilerFault();
 
@@ -133,6 +134,7 @@ async function openScenario({ file, data, sha256 }: ScenarioWork): Promise<Runne
 }
 
 async function localPath(source: string): Promise<string> {
+  if (isSample(source)) return source;
   if (!isStoreUrl(source)) return resolve(folder, source);
   using store = await openStore();
   return await mirror(store, source);

@@ -19,6 +19,7 @@ import type { AgentWork, Parcel, ScenarioWork, StudyWork, Work } from "./work.ts
 import { placesInCode } from "../../runs/code/kept-code.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
 import { wantedBy } from "../../backtest/backtest-inputs.ts";
+import { isSample } from "../../data/sample-names.ts";
 
 const MIB = 2 ** 20;
 /** Redis keeps them in memory. */
@@ -103,6 +104,7 @@ class Packer {
 
   /** Data in a store stays there. What is in an outbox has not reached the store yet. */
   addData(path: string, index: number, options: BarOptions = {}): string {
+    if (isSample(path)) return path;
     const url = storeUrlOf(path);
     if (url !== undefined && writerSuffix(path) === "") return url;
     const name = `data/${index}/${basename(resolve(path))}`;

@@ -1,0 +1,58 @@
+// How a table says that it is made up: by a column, which other tools keep when they cut, join or convert it.
+import { namesText } from "../core/names-text.ts";
+import type { BarFacts, Funding } from "./bar-types.ts";
+
+export const MADE_UP_COLUMN = "made_up";
+
+/** What the column may hold, and what each value means. */
+const MEANINGS = {
+  "random walk": "a random walk, with nothing to find",
+  "planted pattern": "a random walk with a planted pattern, by which each move is partly taken back",
+  simulation: "they come from a simulated market",
+  partly: "some of the rows say nothing about a real market",
+  yes: "they say nothing about a real market",
+} as const;
+
+/** How the rows of a table were made up. */
+export type MadeUp = keyof typeof MEANINGS;
+
+export const MADE_UP_KINDS = Object.keys(MEANINGS) as MadeUp[];
+
+/** Judges a table by its header and its first row. @returns undefined for a table without the column */
+export function madeUpOfTable(names: readonly string[], firstRow: readonly string[]): MadeUp | undefined {
+  const at = names.findIndex((name) => isMadeUpColumn(name));
+  if (at < 0) return undefined;
+  const cell = (firstRow.at(at) ?? "").trim();
+  return cell === "" ? "partly" : (MADE_UP_KINDS.find((kind) => kind === cell) ?? "yes");
+}
+
+export function isMadeUpColumn(name: string): boolean {
+  return name.toLowerCase() === MADE_UP_COLUMN;
+}
+
+/** The origin of a series that is joined from tables with these origins. */
+export function joinedMadeUp(origins: readonly (MadeUp | undefined)[]): MadeUp | undefined {
+  if (new Set(origins).size <= 1) return origins.at(0);
+  return origins.includes(undefined) ? "partly" : "yes";
+}
+
+/** The sentence with which every result on such prices begins. */
+export function madeUpText(madeUp: MadeUp, subject = "prices"): string {
+  return `Made-up ${subject}: ${MEANINGS[madeUp]}.`;
+}
+
+interface TestedData {
+  readonly bars: BarFacts;
+  readonly others?: readonly BarFacts[] | undefined;
+  readonly funding?: Funding | undefined;
+}
+
+/** The sentence for a result on this data. @returns undefined if all of it is real */
+export function madeUpOf({ bars, others = [], funding }: TestedData): string | undefined {
+  const series = [bars, ...others];
+  const marked = series.filter(({ madeUp }) => madeUp !== undefined);
+  const madeUp = joinedMadeUp(marked.map((each) => each.madeUp));
+  if (madeUp === undefined) return funding?.madeUp && madeUpText(funding.madeUp, "funding rates");
+  if (marked.length === series.length) return madeUpText(madeUp);
+  return madeUpText(madeUp, `prices of ${namesText(marked.map(({ symbol }) => symbol))}`);
+}
