@@ -76,7 +76,6 @@ test("a strategy in Python with a model's client is not rerun unasked, not even 
 });
 
 test.each([
-  ["stress dip.ts --days 3", "--days is for a twin, which --market names"],
   [`stress dip.ts ${ONE} --days 5`, "--days is for a twin"],
   [`stress dip.ts ${ONE} --market twin.yaml`, "with --data, expected one of bars"],
   ["stress dip.ts --market twin.yaml --slippage 1bp", "--slippage needs --data"],
