@@ -1,9 +1,11 @@
 import { resolve } from "node:path";
+import { withoutComments } from "../runs/code/without-comments.ts";
 import { modulesOf } from "../runs/inputs/agent-modules.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|py)$/;
 const COMMENT = /^[ \t]*(?:\/\/|\/?\*|#).*/gm;
+const FUNDING_FIELD = /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/;
 
 interface StrategySource {
   readonly path: string;
@@ -23,7 +25,5 @@ export function strategySources(file: string): StrategySource[] {
 
 /** Where there is no funding, a bar's rate is undefined, and a rule that compares it never fires. */
 export function readsFundingRate(source: string): boolean {
-  return /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/.test(
-    source.replaceAll(/\/\*[^]*?\*\/|^\s*(?:\/\/|#).*$/gm, ""),
-  );
+  return FUNDING_FIELD.test(source) && FUNDING_FIELD.test(withoutComments(source));
 }

@@ -96,7 +96,7 @@ export class ParameterWatch {
   }
 
   #useOf(name: string): SourceUse {
-    return useInSource([...this.#sources].join("\n"), name);
+    return useInSource(this.#sources, name);
   }
 
   #badHabit(change: "lease" | "lasting", name: string): string | undefined {

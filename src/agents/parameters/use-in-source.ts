@@ -4,7 +4,11 @@ import type { AgentFactory } from "../port.ts";
 /** How code seems to treat a parameter. `stored` means that it assigns the value to something that outlives the call. */
 export type SourceUse = "absent" | "used" | "stored";
 
-const COMMENTS = /\/\*[^]*?\*\/|(?<!:)\/\/.*/g;
+const STRING = /(["'`])(?:\\[^]|[^\\])*?\1/;
+/** A slash begins a regular expression where no value stands before it. */
+const REGULAR_EXPRESSION = /\/(?<=(?:[(,=:[!&|?{;>]|\breturn)\s*\/)(?![/*])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\//;
+const COMMENT = /\/\*[^]*?\*\/|\/\/.*/;
+const LITERAL_OR_COMMENT = new RegExp(`${STRING.source}|${REGULAR_EXPRESSION.source}|(${COMMENT.source})`, "g");
 const DECLARATIONS = /\b(?:const|let|var)\s+(?:\{[^}]*\}|[^=;]*)\s*=/g;
 /** `=`, `??=` or `||=`, but no comparison, arrow or arithmetic. */
 const ASSIGNMENT = /(?<![-+*/=!<>])=(?![=>])/;
@@ -28,8 +32,9 @@ export function sourceOfFactory(create: AgentFactory): string {
   return (ownFactories.get(create) ?? create).toString();
 }
 
-export function useInSource(source: string, name: string): SourceUse {
-  const statements = source.replaceAll(COMMENTS, "").split(/[;\n]/);
+/** @param handlers the text of each function */
+export function useInSource(handlers: Iterable<string>, name: string): SourceUse {
+  const statements = [...handlers].flatMap((handler) => withoutComments(handler).split(/[;\n]/));
   let use: SourceUse = "absent";
   for (const statement of statements) {
     if (!hasWord(statement, name)) continue;
@@ -46,19 +51,28 @@ export function useInSource(source: string, name: string): SourceUse {
  * @param handlers the text of each later handler
  */
 export function startKeepsNothing(factory: string, handlers: Iterable<string>, name: string): boolean {
-  let start = factory;
+  let start = withoutComments(factory);
   let later = "";
   for (const handler of handlers) {
-    start = start.replace(handler, "");
-    const code = handler.replaceAll(COMMENTS, "");
+    const code = withoutComments(handler);
+    start = start.replace(code, "");
     const hasOwnVariable = code.match(DECLARATIONS)?.some((declaration) => hasWord(declaration, name)) === true;
     if (!hasOwnVariable) later += `${code}\n`;
   }
-  start = start.replaceAll(COMMENTS, "");
   if (!hasWord(start, name)) return false;
   const rest = start.replaceAll(PASSING_USES, "").replaceAll(UNPACKING, "");
   const isVariableUsed = hasWord(later.replaceAll(PROPERTIES, ""), name);
   return !hasWord(rest, name) && !WHOLE_USE.test(rest) && !isVariableUsed;
+}
+
+/**
+ * Steps over literals, in which `/*` begins no comment. A simulation also runs in a browser and cannot wait for a module,
+ * so using the parser here would load it at every start.
+ */
+function withoutComments(source: string): string {
+  return source.replaceAll(LITERAL_OR_COMMENT, (token, _quote, comment?: string) =>
+    comment === undefined ? token : "",
+  );
 }
 
 function hasWord(text: string, word: string): boolean {

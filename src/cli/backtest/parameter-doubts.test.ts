@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { startKeepsNothing, useInSource } from "../../agents/parameters/use-in-source.ts";
+import { readsFundingRate } from "../../backtest/strategy-sources.ts";
 import { parameterDoubts } from "./parameter-doubts.ts";
 
 const SOURCE = `/** With a stop. */ ({ parameters: { stoploss = 0.03, trail = true, side = "long" } }) => {}`;
@@ -11,4 +13,26 @@ test.each([
   [{ stoploss: "5%" }, /expected a number such as 0.03/],
 ])("--set of %j", (parameters, doubt) => {
   expect(parameterDoubts(parameters, SOURCE, "a.ts").join()).toMatch(doubt);
+});
+
+test.each([
+  ['const notes = "notes/*.txt"; use(p.stake, bar.fundingRate); /** Buys. */', true],
+  ["const slashes = /[/*]/; use(p.stake, bar.fundingRate); /* Buys. */", true],
+  ["const text = `\n// ${p.stake} ${bar.fundingRate}`;", true],
+  ['export default "/*" as string;\nexport default [p.stake, bar.fundingRate]; /**/', true],
+  ["use(1); // p.stake, bar.fundingRate", false],
+  ['def on_bar(bar):\n    use("#", p.stake // 2, bar.funding_rate)', true],
+  ['def on_bar(bar):\n    use("a/*", p.stake, bar.funding_rate, "*/b")', true],
+  ['def on_bar(bar):\n    use(f"""\n# {p.stake} {bar.funding_rate}""")', true],
+  ["def on_bar(bar):\n    use('\\'')  # p.stake isn't bar.funding_rate", false],
+])("only comments hide what %j reads", (source, isRead) => {
+  expect(parameterDoubts({ stake: 1 }, source, "a")).toHaveLength(isRead ? 0 : 1);
+  expect(readsFundingRate(source)).toBe(isRead);
+});
+
+test("a literal in a handler begins no comment", () => {
+  const handler = 'onBar() { log("a // b", /[/*"]/, 1 / 2); kept = parameters.size; /* parameters.stop */ }';
+  expect([useInSource([handler], "size"), useInSource([handler], "stop")]).toEqual(["stored", "absent"]);
+  const factory = '({ parameters }) => { const { size } = parameters; use("/*", size); /* Done. */ }';
+  expect(startKeepsNothing(factory, [], "size")).toBe(false);
 });

@@ -1,4 +1,5 @@
 import { didYouMean } from "../../core/suggestion.ts";
+import { withoutComments } from "../../runs/code/without-comments.ts";
 
 /** What looks wrong about the values of `--set`, judged by the text of a strategy and its imports. @param member its name in a swarm */
 export function parameterDoubts(
@@ -7,15 +8,17 @@ export function parameterDoubts(
   file: string,
   member?: string,
 ): string[] {
-  const words = new Set(source.replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*$/gm, "").match(/[\w$]+/g));
+  if (Object.keys(parameters).length === 0) return [];
+  const code = withoutComments(source);
+  const words = new Set(code.match(/[\w$]+/g));
   return Object.entries(parameters).flatMap(([name, value]) => {
     const place = member === undefined ? `--set ${name}` : `the parameter ${member}.${name}`;
     const isWord = /^\w+$/.test(name);
-    if (!(isWord ? words.has(name) : source.includes(name)))
+    if (!(isWord ? words.has(name) : code.includes(name)))
       return `${place}: ${file} never mentions this parameter${didYouMean(name, [...words])}`;
     if (typeof value !== "string" || !isWord) return [];
     // As text, Python's False counts as true, and 5% as no number.
-    const given = new RegExp(String.raw`[{,]\s*${name}\s*=\s*(true|false|-?[\d.][\d._e-]*)\s*[,}]`).exec(source)?.[1];
+    const given = new RegExp(String.raw`[{,]\s*${name}\s*=\s*(true|false|-?[\d.][\d._e-]*)\s*[,}]`).exec(code)?.[1];
     const expected = /^(?:true|false)$/i.test(given ?? value) ? "true or false" : given && `a number such as ${given}`;
     return expected === undefined ? [] : `${place}: expected ${expected}, found the text "${value}"`;
   });

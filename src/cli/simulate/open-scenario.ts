@@ -115,7 +115,8 @@ function checkOwnParameters({ agents }: Scenario, file: string, { original }: Ch
           return doubtsOf(value as Parameters, knownValue as Parameters, `${owner}.${name}`);
         // An agent may pass a mapping on without naming its keys, so only a near miss counts within one.
         if (known !== earlier && nearest(name, Object.keys(known)) === undefined) return [];
-        const source = [...Object.keys(known), ...groupKeys, ...code].join("\n");
+        // The known names count as mentioned. Written as a list, they leave the text fit for the parser.
+        const source = [...code, `;${JSON.stringify([...Object.keys(known), ...groupKeys])}`].join("\n");
         return parameterDoubts({ [name]: value }, source, group.file, owner);
       });
     return doubtsOf(group.parameters, earlier, group.name);

@@ -1,0 +1,39 @@
+import { createRequire } from "node:module";
+import type * as Parser from "@babel/parser";
+
+type Comments = NonNullable<ReturnType<typeof Parser.parse>["comments"]>;
+
+const PYTHON_FUNCTION = /^\s*def \w+\(/m;
+const SCRIPT_EXPORT = /^export /m;
+/** Python has no other token in which a `#` can stand. */
+const PYTHON_STRING_OR_COMMENT = /("""|''')(?:\\[^]|[^\\])*?\1|(["'])(?:\\[^]|[^\\\n])*?\2|#.*/g;
+
+/**
+ * The text of one or more modules, in TypeScript, JavaScript or Python, without its comments.
+ * Text that cannot be parsed stays whole.
+ */
+export function withoutComments(source: string): string {
+  if (PYTHON_FUNCTION.test(source) && !SCRIPT_EXPORT.test(source))
+    return source.replaceAll(PYTHON_STRING_OR_COMMENT, (token) => (token.startsWith("#") ? "" : token));
+  if (!/\/[/*]/.test(source)) return source;
+
+  let code = "";
+  let copied = 0;
+  for (const { start = 0, end = 0 } of commentsIn(source)) {
+    code += source.slice(copied, start);
+    copied = end;
+  }
+  return code + source.slice(copied);
+}
+
+function commentsIn(program: string): Comments {
+  // Loaded late, because most commands read no code.
+  const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof Parser;
+  try {
+    // Recovery lets several modules stand in one text, although each has a default export.
+    const options = { sourceType: "module", errorRecovery: true, attachComment: false } as const;
+    return parse(program, { ...options, plugins: ["typescript"] }).comments ?? [];
+  } catch {
+    return [];
+  }
+}
