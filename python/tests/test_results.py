@@ -68,10 +68,23 @@ def test_a_cell_shows_the_result_and_nothing_else(
     with pytest.raises(EngineError, match="Did you mean --slippage"):
         backtest(TREND, DAYS, slipage="1bp")
     assert capfd.readouterr() == ("", "")
-    html = replace(result, findings=result.findings.assign(sentence="<script>"))._repr_html_()
-    assert f"{result.performance['total_return']:+.1%}" in html
-    assert f"{result.equity['equity'].max():,.0f}" in html
+    assert result.overview is not None
+    doubt = {"check": "profit", "severity": "critical", "sentence": "<script>"}
+    marked = replace(result, overview={**result.overview, "madeUp": "Made-up <b>", "doubts": [doubt]})
+    html = marked._repr_html_()
+    in_order = [
+        "Made-up &lt;b&gt;",
+        result.summary["verdict"]["text"],
+        f"{result.performance['total_return']:+.1%}",
+        f"buy and hold {result.benchmark['total_return']:+.1%}",
+        "<polyline",
+        "<polyline",
+        "&lt;script&gt;",
+        "<details>",
+    ]
+    assert re.search(".*".join(map(re.escape, in_order)), html)
     assert "<script" not in html
+    assert re.match(r"Made-up <b>\n.*\nVerdict: .*Buy and hold.*<script>", repr(marked), re.DOTALL)
 
 
 def test_a_long_curve_stays_small_and_keeps_its_extremes() -> None:

@@ -9,15 +9,6 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-_HEADLINE = {
-    "total_return": ("Return", "+,.1%"),
-    "cagr": ("A year", "+,.1%"),
-    "sharpe": ("Sharpe", ".2f"),
-    "max_drawdown": ("Drawdown", ".1%"),
-    "trades": ("Trades", ",.0f"),
-    "win_rate": ("Won", ".0%"),
-    "fees": ("Fees", ",.2f"),
-}
 _COLOURS = {"critical": "#e5484d", "warning": "#c77700", "passed": "#2f9e63"}
 _CALM = ("passed", "note")
 _STORED = re.compile(r"\S*[/\\]\.inputs[/\\]\w{16}[/\\]")
@@ -32,15 +23,45 @@ def text(body: str, findings: pd.DataFrame, report: Path) -> str:
 
 def page(title: str, parts: Iterable[str], findings: pd.DataFrame, report: Path) -> str:
     are_shown = _are_shown(findings)
-    others = _findings(findings[~are_shown])
-    # These classes keep MathJax from reading the text between two dollar signs as a formula.
-    return (
-        f'<div class="tex2jax_ignore mathjax_ignore" style="max-width:740px;line-height:1.45"><b>{escape(title)}</b>'
-        + "".join(parts)
-        + _findings(findings[are_shown])
-        + (others and f"<details><summary>Notes and passed checks</summary>{others}</details>")
-        + f'<div style="opacity:.7;overflow-wrap:anywhere">Report: {escape(str(report))}</div></div>'
-    )
+    body = f"<b>{escape(title)}</b>{''.join(parts)}{_findings(findings[are_shown])}"
+    return _cell(body, findings[~are_shown], report)
+
+
+def overview_text(overview: Mapping[str, Any], tables: Iterable[str], report: Path) -> str:
+    """The engine's summary of a result, as a terminal has it."""
+    rows = {each["name"]: (each["value"], each.get("held", "")) for each in overview["figures"]}
+    shown, _ = _shown_and_folded(overview)
+    lines = [
+        *_labels(overview),
+        f"Verdict: {overview['verdict']['text']} ({overview['verdict']['remark']})",
+        pd.DataFrame.from_dict(rows, orient="index", columns=["Strategy", "Buy and hold"]).to_string(),
+        *shown["sentence"],
+        *tables,
+        f"Report: {report}",
+    ]
+    return "\n".join(lines)
+
+
+def overview_page(overview: Mapping[str, Any], tables: Iterable[str], report: Path) -> str:
+    """The engine's summary of a result, and then the tables."""
+    verdict = overview["verdict"]
+    colour = _COLOURS.get(verdict["level"], "inherit")
+    tiles = [
+        (each["name"], each["value"], f"buy and hold {each['held']}" if "held" in each else "")
+        for each in overview["figures"]
+    ]
+    points = overview["curve"]
+    times = pd.to_datetime(points["timeMs"], unit="ms", utc=True)
+    shown, folded = _shown_and_folded(overview)
+    parts = [
+        *(f"<div><b>{escape(label)}</b></div>" for label in _labels(overview)),
+        f'<div><b style="font-size:1.35em;color:{colour}">{escape(verdict["text"])}</b> {escape(verdict["remark"])}</div>',
+        _tiles(tiles),
+        curve(pd.Series(points["equity"], times, float), "Equity", pd.Series(points["held"], times, float)),
+        _findings(shown),
+        *tables,
+    ]
+    return _cell("".join(parts), folded, report)
 
 
 def figure(value: float | None, form: str) -> str:
@@ -48,15 +69,7 @@ def figure(value: float | None, form: str) -> str:
 
 
 def figures(by_label: Mapping[str, str]) -> str:
-    cells = [
-        f'<div><div style="opacity:.7">{escape(label)}</div><div style="font-size:1.35em">{escape(value)}</div></div>'
-        for label, value in by_label.items()
-    ]
-    return f'<div style="display:flex;flex-wrap:wrap;gap:6px 32px;margin:8px 0">{"".join(cells)}</div>'
-
-
-def performance(values: "pd.Series[Any]") -> str:
-    return figures({label: figure(values[name], form) for name, (label, form) in _HEADLINE.items()})
+    return _tiles((label, value, "") for label, value in by_label.items())
 
 
 def amounts(values: "pd.Series[float]") -> str:
@@ -68,23 +81,29 @@ def table(frame: pd.DataFrame) -> str:
     return rows.to_html(index=False, border=0, na_rep="-", max_rows=_TABLE_ROWS_MAX, escape=True)
 
 
-def curve(equity: "pd.Series[float]", title: str = "Equity") -> str:
+def curve(equity: "pd.Series[float]", title: str = "Equity", held: "pd.Series[float] | None" = None) -> str:
+    """`held` is buy and hold at the same times. It is drawn in grey."""
     values = equity.to_numpy(float)
+    held_values = np.full(len(values), np.nan) if held is None else held.to_numpy(float)
+    both = np.concatenate([values, held_values[~np.isnan(held_values)]])
     times = pd.DatetimeIndex(equity.index)
     seconds = (times - times[0]).total_seconds().to_numpy()
-    margin = 0 if np.ptp(values) > 0 else 1
-    high = values.max() + margin
-    low = values.min() - margin
+    margin = 0 if np.ptp(both) > 0 else 1
+    high = both.max() + margin
+    low = both.min() - margin
     xs = seconds / (seconds[-1] or 1) * _PLOT_WIDTH
     ys = pd.Series((high - values) / (high - low) * _PLOT_HEIGHT)
     # The highest and the lowest point of each pixel draw the same line as all points.
     by_pixel = ys.groupby(xs.astype(int))
     rows = np.unique([0, *by_pixel.idxmin(), *by_pixel.idxmax(), len(ys) - 1])
     points = " ".join(f"{xs[row]:.1f},{ys[row]:.1f}" for row in rows)
+    held_ys = (high - held_values) / (high - low) * _PLOT_HEIGHT
+    held_points = " ".join(f"{xs[row]:.1f},{held_ys[row]:.1f}" for row in rows if not np.isnan(held_ys[row]))
+    held_line = held_points and f'<polyline points="{held_points}" fill="none" stroke="#98a1ad"/>'
 
     decimals = 0 if high - low >= 20 else 2
     time_form = "%Y-%m-%d" if (times[-1] - times[0]).days >= 7 else "%Y-%m-%d %H:%M"
-    marks = [f'<text y="-9">{escape(title)}</text>']
+    marks = [f'<text y="-9">{escape(title)}{held_points and ", and buy and hold in grey"}</text>']
     for share, anchor in ((0, "start"), (0.5, "middle"), (1, "end")):
         y = share * _PLOT_HEIGHT
         time = times[0] + (times[-1] - times[0]) * share
@@ -96,16 +115,51 @@ def curve(equity: "pd.Series[float]", title: str = "Equity") -> str:
     return (
         f'<svg viewBox="-1 -26 {_PLOT_WIDTH + 100} {_PLOT_HEIGHT + 56}" width="100%" role="img" '
         f'aria-label="{escape(title)}, from {values[0]:,.0f} to {values[-1]:,.0f}">'
-        f'<g fill="currentColor" opacity=".7" font-size="12">{"".join(marks)}</g>'
+        f'<g fill="currentColor" opacity=".7" font-size="12">{"".join(marks)}</g>{held_line}'
         f'<polyline points="{points}" fill="none" stroke="#3b82f6" stroke-width="1.5" stroke-linejoin="round"/></svg>'
     )
 
 
+def _cell(body: str, folded: pd.DataFrame, report: Path) -> str:
+    others = _findings(folded)
+    # These classes keep MathJax from reading the text between two dollar signs as a formula.
+    return (
+        f'<div class="tex2jax_ignore mathjax_ignore" style="max-width:740px;line-height:1.45">{body}'
+        + (others and f"<details><summary>All other findings</summary>{others}</details>")
+        + f'<div style="opacity:.7;overflow-wrap:anywhere">Report: {escape(str(report))}</div></div>'
+    )
+
+
+def _tiles(rows: Iterable[tuple[str, str, str]]) -> str:
+    """Each row has a label, a value and a remark."""
+    cells = [
+        f'<div><div style="opacity:.7">{escape(label)}</div><div style="font-size:1.35em">{escape(value)}</div>'
+        f'<div style="opacity:.7;font-size:.85em">{escape(remark)}</div></div>'
+        for label, value, remark in rows
+    ]
+    return f'<div style="display:flex;flex-wrap:wrap;gap:6px 32px;margin:8px 0">{"".join(cells)}</div>'
+
+
+def _labels(overview: Mapping[str, Any]) -> list[str]:
+    origin = [overview["madeUp"]] if "madeUp" in overview else []
+    return [*origin, f"{overview['title']}, {overview['period']}", *overview["stamps"]]
+
+
+def _shown_and_folded(overview: Mapping[str, Any]) -> tuple[pd.DataFrame, pd.DataFrame]:
+    rows = [each for name in ("doubts", "otherDoubts", "notes", "passed") for each in overview[name]]
+    findings = pd.DataFrame(rows, columns=["check", "severity", "sentence"], dtype=str)
+    are_shown = (findings.index < len(overview["doubts"])) | _are_asked_for(findings)
+    return findings[are_shown], findings[~are_shown]
+
+
 def _are_shown(findings: pd.DataFrame) -> "pd.Series[bool]":
-    """Doubts, the verdict on luck, and the rules by which the user's own data counts."""
+    return ~findings["severity"].isin(_CALM) | _are_asked_for(findings)
+
+
+def _are_asked_for(findings: pd.DataFrame) -> "pd.Series[bool]":
+    """The verdict on luck, and the rules by which the user's own data counts."""
     is_of_function = findings["sentence"].str.contains(_STORED.pattern + r"series\.csv: ")
-    is_rule = (findings["check"] == "own data") & ~is_of_function
-    return ~findings["severity"].isin(_CALM) | (findings["check"] == "luck") | is_rule
+    return (findings["check"] == "luck") | ((findings["check"] == "own data") & ~is_of_function)
 
 
 def _findings(findings: pd.DataFrame) -> str:

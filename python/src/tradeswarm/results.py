@@ -1,5 +1,6 @@
 """What `backtest`, `sweep` and `train` return."""
 
+import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -13,7 +14,7 @@ from .advice import questions_frame
 
 _TEXTS = ("agent", "instrument", "member", "name", "tag", "exitReason")
 _VARIANTS_SHOWN = 5
-_MEMBER_COLUMNS_SHOWN = ["weight", "profit", "return", "drawdown", "fees", "correlation", "without_sharpe"]
+_MEMBER_COLUMNS_SHOWN = ["weight", "profit", "return", "drawdown", "costs", "correlation", "without_sharpe"]
 
 
 @dataclass(frozen=True, repr=False)
@@ -30,6 +31,8 @@ class BacktestResult:
     """All that `tradeswarm backtest --json` prints."""
     run: Path
     """The run's folder, which holds report.html."""
+    overview: dict[str, Any] | None = None
+    """What a cell shows first: the verdict, the figures and the curve beside buy and hold, and the heaviest doubts."""
 
     @property
     def benchmark(self) -> "pd.Series[Any]":
@@ -93,21 +96,24 @@ class BacktestResult:
         return frame.set_axis(_snake(frame.columns), axis="columns")
 
     def __repr__(self) -> str:
-        members = "" if self.members.empty else f"\n\n{self.members[_MEMBER_COLUMNS_SHOWN].to_string()}"
-        figures = self.performance if self.maker.empty else self.maker
-        advisers = "" if self.advisers.empty else f"\n\n{self.advisers.to_string()}"
-        return display.text(figures.to_string() + members + advisers, self.findings, self.run / "report.html")
+        tables = [table.to_string() for table in (self.maker, *self._tables()) if not table.empty]
+        if self.overview is None:
+            body = "\n\n".join([*tables, self.performance.to_string()])
+            return display.text(body, self.findings, self.run / "report.html")
+        return display.overview_text(self.overview, tables, self.run / "report.html")
 
     def _repr_html_(self) -> str:
-        figures = display.performance(self.performance) if self.maker.empty else display.amounts(self.maker)
-        parts = [figures, display.curve(self.equity["equity"])]
-        if not self.members.empty:
-            parts.append(display.table(self.members[_MEMBER_COLUMNS_SHOWN]))
-        if not self.advisers.empty:
-            parts.append(display.table(self.advisers))
-        if not self.against.empty:
-            parts.append(display.table(self.against.drop(columns="sentence")))
-        return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
+        tables = [display.table(table) for table in self._tables() if not table.empty]
+        if not self.maker.empty:
+            tables.insert(0, display.amounts(self.maker))
+        if self.overview is None:
+            parts = [display.curve(self.equity["equity"]), *tables]
+            return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
+        return display.overview_page(self.overview, tables, self.run / "report.html")
+
+    def _tables(self) -> list[pd.DataFrame]:
+        members = self.members.filter(_MEMBER_COLUMNS_SHOWN)
+        return [members, self.advisers, self.against.drop(columns="sentence", errors="ignore")]
 
 
 @dataclass(frozen=True, repr=False)
@@ -190,6 +196,7 @@ def backtest_result(summary: dict[str, Any]) -> BacktestResult:
         findings=_findings(summary),
         summary=summary,
         run=run,
+        overview=json.loads((run / "performance.json").read_bytes()).get("summary"),
     )
 
 

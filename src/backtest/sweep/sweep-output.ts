@@ -2,6 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
+import { summaryOf } from "../../runs/performance/result-summary.ts";
+import { resultFigures } from "../../runs/performance/results.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
@@ -48,7 +50,9 @@ export function storeSweep(sweep: JudgedSweep, command: string): { directory: Ru
   stateKind(directory.path, sweep.walkForward === undefined ? "sweep" : "walk-forward");
   directory.writeJson("sweep.json", summary);
   writeFileSync(join(directory.path, "sweep.csv"), sweepCsv(sweep));
-  writeResults(directory.child("best").path, sweep.results.record);
+  const best = directory.child("best");
+  const results = writeResults(best.path, sweep.results.record);
+  best.writeJson("performance.json", { ...resultFigures(results), summary: summaryOf(results) });
   writeFileSync(directory.report, sweepPage(sweep, command));
   return { directory, summary };
 }

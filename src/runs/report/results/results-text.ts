@@ -72,10 +72,12 @@ function curveLines({ timeMs, equity, held }: SummaryCurve): string[] {
     .map(([name, values]) => ({ name, values: points.map((at) => values[at]) }))
     .filter(({ values }) => values.some((value) => value !== null));
   const known = curves.flatMap(({ values }) => values.filter((value) => value !== null));
-  const low = Math.min(...known);
-  const range = Math.max(...known) - low || 1;
+  // On a plain scale, a market that has multiplied would flatten the other curve.
+  const warp = known.every((value) => value > 0) ? Math.log : Number;
+  const low = warp(Math.min(...known));
+  const range = warp(Math.max(...known)) - low || 1;
   const markOf = (value: number | null): string =>
-    value === null ? " " : CURVE_LEVELS[Math.round(((value - low) / range) * (CURVE_LEVELS.length - 1))];
+    value === null ? " " : CURVE_LEVELS[Math.round(((warp(value) - low) / range) * (CURVE_LEVELS.length - 1))];
   return curves.map(({ name, values }) => `  ${name.padEnd(NAME_COLUMNS)}${values.map(markOf).join("")}`);
 }
 
