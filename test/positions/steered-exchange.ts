@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import type { Body, TestAccount } from "../../src/testing/test-exchange.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import type { MarketEvidence } from "./judge/evidence.ts";
@@ -11,6 +12,9 @@ const SYMBOLS = Object.keys(LISTED_PRICES);
 const OWNER = "web";
 const DEEP_QTY = 30;
 const PAGE_ROWS = 1_000;
+const TICK = 0.01;
+/** Just inside the 5% that the exchange allows. */
+const MARK_BAND = 0.0499;
 const THIN_QTY = 0.07;
 const TRADE_EVERY_MS = 600;
 
@@ -57,6 +61,7 @@ export class SteeredExchange {
   move(symbol: string, price: number): Promise<void> {
     return this.#inTurn(async () => {
       if (!this.isOpen(symbol)) return;
+      if (this.#product === "usdm") await this.#markComesNear(symbol, price);
       const sides = price > this.prices[symbol] ? ["SELL", "BUY"] : ["BUY", "SELL"];
       this.prices[symbol] = price;
       for (const { api } of new Set([PRODUCTS.spot, PRODUCTS[this.#product]])) {
@@ -66,7 +71,7 @@ export class SteeredExchange {
             symbol,
             side,
             quantity: this.#quotedQty,
-            price: (side === "BUY" ? price : price + 0.01).toFixed(2),
+            price: (side === "BUY" ? price : price + TICK).toFixed(2),
           };
           await ask(this.#dealer, `POST ${api}/order`, { ...quote, type: "LIMIT", timeInForce: "GTC" });
           for (const { orderId } of old.filter((order) => order.side === side))
@@ -158,6 +163,14 @@ export class SteeredExchange {
     await this.exchange.close();
   }
 
+  /** The mark price follows a move only at the next full second, and contracts refuse a quote that is far from it. */
+  async #markComesNear(symbol: string, price: number): Promise<void> {
+    const { usdm } = this.exchange.server.session.exchange;
+    const contract = usdm.contracts[Number(usdm.findMarket(symbol)?.listed.index)];
+    const isFarFrom = (other: number): boolean => Math.abs(price / other - 1) > MARK_BAND;
+    while (isFarFrom(TICK * contract.markTicks) && !isFarFrom(this.prices[symbol])) await setTimeout(100);
+  }
+
   async #history(route: string, symbol: string, names: Record<"from" | "id", string>): Promise<Body[]> {
     const rows: Body[] = [];
     for (;;) {
@@ -202,7 +215,7 @@ async function ask(account: TestAccount, route: string, fields: Body): Promise<B
 }
 
 function scenarioText(spotTerms: object): string {
-  const grid = { quote: "USDT", tick: 0.01, lot: LOT, minNotional: NOTIONAL_MIN, maxQty: 9_000 };
+  const grid = { quote: "USDT", tick: TICK, lot: LOT, minNotional: NOTIONAL_MIN, maxQty: 9_000 };
   const instruments = SYMBOLS.map((symbol) => ({
     symbol,
     base: symbol.slice(0, 3),
