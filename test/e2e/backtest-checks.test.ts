@@ -54,14 +54,12 @@ function severitiesOf(json: string): Record<string, string> {
   return Object.fromEntries(findings.map(({ check, severity }) => [check, severity]));
 }
 
-test("a pipe gets the figures and the ended checks at once, and Ctrl-C keeps them with a run that replays", async () => {
+test("a pipe gets the figures at once, and Ctrl-C keeps the ended checks with a run that replays", async () => {
   const { output, ctrlC } = start(stuckAt(11), "--luck", "19");
   await expect.poll(() => output.stderr).toContain(STUCK);
-  await expect
-    .poll(() => output.stdout)
-    .toMatch(/Net return.*passed +The look-ahead check.*passed +The warm-up check/s);
+  expect(output.stderr).toMatch(/^Checking the result.*: [+-][\d.]+%, drawdown -[\d.]+%, Sharpe /m);
   const { stdout, stderr, code } = await ctrlC();
-  expect(stdout).toMatch(/not checked +The delay check did not.*not checked +The luck check did not.*\nReport: /s);
+  expect(stdout).toMatch(/Verdict: .*Net return.*\bluck\b.*\bdelay\b.*\nReport: /s);
   const lines = stdout.split("\n").filter((line) => line !== "");
   expect(lines).toEqual([...new Set(lines)]);
   expect([code, stderr]).toEqual([130, expect.stringContaining("Interrupted. The result is kept")]);
@@ -110,7 +108,7 @@ class Stuck(Strategy):
   await expect.poll(() => isAlive(Number(pidFile()?.slice("pid-".length)))).toBe(false);
 });
 
-test("the advisers' table comes before --against, which Ctrl-C ends too", async () => {
+test("Ctrl-C ends --against too, and leaves the advisers' table", async () => {
   const strategy = place.write(
     "advised.mjs",
     `export const bars = { interval: "1d" };
@@ -125,8 +123,7 @@ test("the advisers' table comes before --against, which Ctrl-C ends too", async 
   const { flags } = await servedModel(() => says({ share: 0 }));
   const { output, ctrlC } = start(strategy, ...flags, "--against", "risk.share=1");
   await expect.poll(() => output.stderr).toContain(STUCK);
-  await expect.poll(() => output.stdout).toMatch(/Net return.*\brisk\b/s);
   const { stdout, code } = await ctrlC();
-  expect([code, stdout]).toEqual([130, expect.stringMatching(/not checked +The against check did not/)]);
+  expect([code, stdout]).toEqual([130, expect.stringMatching(/Net return.*\bagainst\b.*\brisk\b/s)]);
   expect(await place.json("replay", "runs/latest")).toMatchObject({ proof: "equal" });
 });

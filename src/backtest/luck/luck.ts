@@ -11,7 +11,7 @@ export const LUCK = "luck";
 const ODDS = 20;
 /** A test can stop only after a multiple of so many histories, so that the number of threads does not decide where. */
 const ROUND = 8;
-const DAYS_MIN = 30;
+export const LUCK_DAYS_MIN = 30;
 const BARS_MIN = 60;
 /** Histories end at the real price only up to rounding, so returns that are this near, relative to their size, are equal. */
 const RETURN_TOLERANCE = 0.01;
@@ -88,7 +88,7 @@ export interface LuckTest {
 /** Counts the histories without an edge on which the same strategy or search does as well. */
 export async function testLuck(test: LuckTest): Promise<Luck> {
   const { period, seed, histories, withPremises = (counted) => counted } = test;
-  const lack = lackOfHistory(period, test.barMs, DAYS_MIN);
+  const lack = lackOfHistory(period, test.barMs, LUCK_DAYS_MIN);
   const recipes = Array.from({ length: test.histories }, (_, at): HistoryRecipe => {
     return { kind: "flipped", seed, number: at + 1, fromMs: period.startMs };
   });

@@ -32,7 +32,7 @@ import { DataNotices } from "./data-notices.ts";
 import { parameterDoubts } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import { divisionText, type VenuePart } from "../../backtest/venues/backtest-venues.ts";
-import { stepToPaper, stepToStress } from "./steps-after.ts";
+import { stepByVerdict } from "./step-by-verdict.ts";
 import { type Check, pendingFinding } from "../../backtest/checks/check.ts";
 import { Interrupted } from "../../backtest/interruption.ts";
 import { LUCK } from "../../backtest/luck/luck.ts";
@@ -190,9 +190,10 @@ export async function backtestCommand(
     const { record } = checked;
     if (isTold && advice !== undefined)
       terminal.out(`Questions and answers: ${commandLine(["decisions", directory.path])}`);
-    const hasShortLeg = results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks;
-    const next = hasShortLeg ? stepToStress(args, named) : stepToPaper(named, { record, inputs, settings }, options);
-    if (isTold && next !== undefined) terminal.out(next);
+    const next = isTold
+      ? stepByVerdict({ file, named, args, options, record, inputs, settings, results, luck: checked.luck })
+      : undefined;
+    if (next !== undefined) terminal.out(next);
     if (options.dashboard === true)
       return await (await import("../start/dashboard-command.ts")).showBacktest(directory.path, options);
     return ExitCode.ok;

@@ -28,7 +28,8 @@ import type { TraderCommandOptions } from "./trader-command.ts";
 import { withWorkers } from "./with-workers.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
-import { stepToPaper, type Tested } from "./steps-after.ts";
+import { stepAfterStress } from "./step-by-verdict.ts";
+import type { Tested } from "./steps-after.ts";
 import { openAdvisers } from "./open-advisers.ts";
 
 const COLUMNS = 80;
@@ -90,7 +91,7 @@ export async function candleStressCommand(
     terminal.out(`${stressText(stress, notices.withoutRepeats({ findings }).findings)}\nReport: ${directory.report}`);
   if (stress.failures.length > 0) return ExitCode.failed;
   // The backtest of a hedged pair leads here instead of to paper.
-  const next = stress.margins && tested && stepToPaper(named, tested, options);
+  const next = stress.margins && tested && stepAfterStress({ ...tested, named, options }, findings);
   if (options.json !== true && !terminal.isQuiet && next !== undefined) terminal.out(next);
   return doubtOf(stress) === undefined ? ExitCode.ok : ExitCode.inconclusive;
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
-import { nextStep, stepAfterBacktest } from "../shell/next-step.ts";
+import { stepAfterBacktest } from "../shell/next-step.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import { paperVenueArgs } from "./paper-venues.ts";
 import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
@@ -14,22 +14,10 @@ import type { BacktestFlags } from "./backtest-options.ts";
 import { isKnownExchange } from "../../data/venue-files.ts";
 import { rateText } from "../../backtest/instruments/describe-instruments.ts";
 
-/** The options of `backtest` that `stress` does not have. */
-const BACKTEST_ONLY = /^--(?:dashboard|port|compare|against|luck|all-histories|check|no-check|no-cache)(?:=|$)/;
-
 export interface Tested {
   readonly record: BacktestRecord;
   readonly inputs: BacktestInputs;
   readonly settings: BacktestSettings;
-}
-
-/** @param args a backtest's command line, with the strategy's files `named` */
-export function stepToStress(args: readonly string[], named: readonly string[]): string {
-  const kept = args.filter((word, at) => {
-    const isValue = !word.startsWith("-") && !named.includes(word);
-    return at > 0 && !BACKTEST_ONLY.test(isValue ? args[at - 1] : word);
-  });
-  return nextStep(["stress", ...kept]);
 }
 
 /** Undefined if the data names venues that are no exchanges. */

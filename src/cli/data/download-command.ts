@@ -25,7 +25,7 @@ import { isStrategyFile } from "../trade/strategy-options.ts";
 import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
 import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
 
-const DEFINES_STRATEGY = /export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
+const DEFINES_STRATEGY = /export const bars\b|export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
 const READS_BOOKS = /^export const books\b|^ +books = /m;
 
 export type DownloadOptions = DataOptions &

@@ -44,7 +44,7 @@ test("a member is correlated with the others as one account, also after a transf
 
 test("the terminal has a row for each member, with the reruns where there are any", () => {
   const checked = resultsText(resultsOf(swarmRecord({ ...ANN, without: WITHOUT }, BOB, SEER)));
-  expect(checked).toMatch(/Swarm without it\n {2}Member +Weight +Profit +Return +Drawdown +Fees +Corr\. +Return/);
+  expect(checked).toMatch(/Swarm without it\n {2}Member +Weight +Profit +Return +Drawdown +Costs +Corr\. +Return/);
   expect(checked).toMatch(/\n {2}ann +50\.0% +\+10 +\+0\.98% +-10\.0% +12 +-0\.40 +\+12\.5% +-5\.0% +1\.50\n/);
   expect(checked).toMatch(/\n {2}seer +0\.0% +0 +- +- +12 +- +- +- +-\n/);
   expect(resultsText(resultsOf({ ...swarmRecord(ANN, BOB), mode: "live" }))).not.toContain("without it");

@@ -112,7 +112,7 @@ test.each([[[100]], [[0, 0]], [[100, 100, 100]], [[100, 60, -20]], [[1e-6, 1e30,
   },
 );
 
-test("names stay text in the page, the CSV and a summary of 80 by 24", () => {
+test("names stay text in the page, the CSV and a summary of 80 columns", () => {
   const name = `=<img>,"\u001B[2J${"x".repeat(90)}`;
   const fills = fillsFor([5]).map((fill) => ({ ...fill, agent: name, instrument: name }));
   const findings = Array.from({ length: 30 }, () => ({ check: name, severity: "note" as const, sentence: name }));
@@ -120,17 +120,14 @@ test("names stay text in the page, the CSV and a summary of 80 by 24", () => {
   const { text, page, trades } = written({ ...dailyRecord([100, 105], fills), ...texts });
   expect(page).not.toContain("<img");
   expect(trades).toContain(`,"'=<img>,""`);
-  expect(text).toMatch(/^(\P{Cc}{0,80}\n){1,21}$/u);
-  expect(text).toMatch(/the report has 1 more warning\./);
+  expect(text).toMatch(/^(\P{Cc}{0,80}\n){1,40}$/u);
+  expect(text).toMatch(/The report has [^]*30 notes/);
 });
 
-test("the summary says how many of the findings that it has no room for are warnings", () => {
-  const findings = Array.from({ length: 30 }, (_, at) => ({
-    check: "own",
-    severity: "warning" as const,
-    sentence: `Doubt ${at}.`,
-  }));
-  const { text } = written({ ...dailyRecord([100, 105], fillsFor([5])), findings });
-  const [, hidden] = /the report has (\d+) more warnings/.exec(text) ?? [];
-  expect(Number(hidden) + text.split("Doubt").length - 1).toBeGreaterThanOrEqual(30);
+test("the chart's marks win as often as the trades, although each large trade is a winner", () => {
+  const profits = Array.from({ length: 600 }, (_, at) => (at % 3 === 0 ? 40 : -25));
+  const days = Array.from({ length: 1_201 }, (_, day) => 100_000 - day);
+  const { page } = written(dailyRecord(days, fillsFor(profits)));
+  const marked = (tone: string): number => page.split(`<path class="${tone}"`).length - 1;
+  expect([marked("gain"), marked("loss")]).toEqual([33, 67]);
 });
