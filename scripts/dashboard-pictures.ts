@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 import { Harness, settled } from "../test/browser/harness.ts";
@@ -21,9 +22,24 @@ const STRATEGY_PICTURES = {
   "dashboard-phone": { width: 390, height: 844 },
 };
 
+const CANDLES = join(import.meta.dirname, "../../shared/data/market/candles");
+
 const pathOf = (name: string): string => join(import.meta.dirname, "..", "docs", "pictures", `${name}.png`);
 const harness = new Harness();
 try {
+  // The README's swarm, on real candles.
+  const [candles, funding] = ["1h_2020-01-01", "funding_8h_2021-05-01"].map((part) =>
+    join(CANDLES, `BTCUSDT_perp_${part}_2026-04-30.csv.gz`),
+  );
+  if (existsSync(candles)) {
+    const real = ["backtest", "--data", candles, "--funding", funding, "--from", "2021-05-01", "--cash", "100000"];
+    const swarm = await harness.serve(["dashboard", harness.record("examples/swarm/book.yaml", real)]);
+    const page = await harness.open(swarm.url, { colorScheme: "light", viewport: { width: 1400, height: 760 } });
+    await page.getByRole("row", { name: /turtle/ }).waitFor();
+    await settled(page);
+    await page.screenshot({ path: pathOf("result") });
+    await swarm.stop();
+  } else console.warn(`result.png is kept as it is, because ${candles} is missing`);
   for (const { name, scenario, address, colorScheme } of PICTURES) {
     const { url } = await harness.serve(["dashboard", harness.record(scenario)]);
     const page = await harness.open(`${url}&${address}`, { colorScheme });
@@ -50,7 +66,7 @@ try {
     await page.screenshot({ path: pathOf(name) });
   }
   // The kill switch is there only while a run goes on.
-  const { url } = await harness.fly("scenarios/start.yaml", 100);
+  const { url } = await harness.serve(["run", "scenarios/start.yaml", "--demo", "--pace", "100"]);
   const client = new DashboardClient(url);
   await client.until(({ now }) => now.timeNs > 960e9);
   await client.perform({ kind: "pace", pace: 10 });

@@ -10,6 +10,11 @@ export function numberText(value: string | number | null | undefined): string {
   return value === null || value === undefined ? UNKNOWN : grouped(String(value)).replace("-", "−");
 }
 
+/** A text of the server, with a true minus before its negative numbers. Dates keep their hyphens. */
+export function withTrueMinus(text: string): string {
+  return text.replaceAll(/(?<=^|\s)-(?=\d)/g, "−");
+}
+
 const HAS_CENTS = /USD|EUR|^(?:DAI|GBP|CHF|JPY|CAD|AUD|TRY|BRL|INR|KRW|HKD|CNY)$/;
 let countsInCoins = false;
 

@@ -236,6 +236,11 @@ export class DashboardServer {
         return sendJson(response, await this.#archive.endOf(run ?? "none", this.#status));
       case "/api/result":
         return sendRunFile("result.json");
+      case "/api/summary": {
+        const result = await this.#source.result?.(url.searchParams.get("desk"));
+        if (result === undefined) return sendError(response, 404, "the run has no summary");
+        return sendJson(response, JSON.stringify(result));
+      }
       case "/report":
         return sendRunFile("report.html");
       default:

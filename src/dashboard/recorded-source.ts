@@ -5,7 +5,7 @@ import { errorText } from "../core/errors.ts";
 import { NS_PER_SECOND } from "../core/units.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { DashboardFeed } from "../runs/dashboard/feed.ts";
-import type { Update } from "../runs/dashboard/protocol.ts";
+import type { RunResult, Update } from "../runs/dashboard/protocol.ts";
 import { runInfo } from "../runs/dashboard/run-info.ts";
 import type { RunInfo, RunStatus } from "../runs/dashboard/state.ts";
 import { reloadFiles } from "../runs/inputs/load-files.ts";
@@ -21,6 +21,7 @@ import type { Playback } from "./playback/playback.ts";
 import { END } from "./playback/playback.ts";
 import type { ArchiveOptions } from "./run-archive.ts";
 import { RunArchive } from "./run-archive.ts";
+import { replayedResult, storedResult } from "./run-result.ts";
 import type { DashboardSource } from "./source.ts";
 import { SessionTrades } from "./trades/session-trades.ts";
 
@@ -37,6 +38,8 @@ export class RecordedSource implements DashboardSource {
   #info: RunInfo | undefined;
   #clock: Playback["clock"] = { events: 0, nowNs: 0 };
   #feed: Playback["feed"] | undefined;
+  /** The stored one, or else that of a backtest's replay. */
+  #result: RunResult | undefined;
 
   /** @throws {UserError} if the folder holds no run */
   constructor(options: ArchiveOptions, signal: AbortSignal) {
@@ -50,6 +53,7 @@ export class RecordedSource implements DashboardSource {
     }));
     if (existsSync(join(folder, "report.html"))) this.#can.push("report");
     else this.#problems.push("The run has no report.html.");
+    this.#result = storedResult(folder);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.loaded = this.#replay(signal, resolve)
       .catch((error: unknown) => {
@@ -77,7 +81,24 @@ export class RecordedSource implements DashboardSource {
   }
 
   get status(): DashboardSource["status"] {
-    return { phase: this.#phase, folder: this.#options.folder, pace: null, can: this.#can, problems: this.#problems };
+    const { folder } = this.#options;
+    // A backtest without a stored summary gets one from its replay, unless that fails.
+    const hasSummary = this.#result !== undefined || (this.#phase === "loading" && isBacktest(folder));
+    return {
+      phase: this.#phase,
+      folder,
+      pace: null,
+      can: hasSummary ? [...this.#can, "summary"] : this.#can,
+      ...(this.#result?.summary.madeUp !== undefined && { hasMadeUpPrices: true }),
+      problems: this.#problems,
+    };
+  }
+
+  async result(desk: string | null): Promise<RunResult | undefined> {
+    const { folder } = this.#options;
+    if (isSession(folder)) return storedResult(folder, desk);
+    if (this.#result === undefined) await this.loaded;
+    return this.#result;
   }
 
   reach(): Promise<void> {
@@ -101,6 +122,7 @@ export class RecordedSource implements DashboardSource {
       onOpened();
       await playback.advance(END, signal);
       this.#problems.push(...playback.problems);
+      this.#result ??= playback.record && replayedResult(playback.record);
       return;
     }
     const directory = RunDirectory.open(folder);

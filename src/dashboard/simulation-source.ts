@@ -3,13 +3,14 @@ import { UserError } from "../core/errors.ts";
 import type { Driver } from "../kernel/driver.ts";
 import type { VirtualDriver } from "../kernel/virtual-driver.ts";
 import { DashboardFeed } from "../runs/dashboard/feed.ts";
-import type { Update } from "../runs/dashboard/protocol.ts";
+import type { RunResult, Update } from "../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../runs/dashboard/state.ts";
 import { FaultCommands } from "../world/fault-commands.ts";
 import type { OperatorJournal } from "../runs/journal-recorder.ts";
 import type { World } from "../world/world.ts";
 import { planDeskCommand } from "./desk-commands.ts";
 import { RunArchive } from "./run-archive.ts";
+import { storedResult } from "./run-result.ts";
 import type { Action, ControlCommand, DashboardSource } from "./source.ts";
 import { SteeredDriver } from "./steered-driver.ts";
 
@@ -23,6 +24,7 @@ export class SimulationSource implements DashboardSource {
   #driver: SteeredDriver | undefined;
   readonly #hasTour: boolean;
   #folder = "";
+  #result: RunResult | undefined;
 
   constructor(world: World, journal: OperatorJournal, { hasTour = false }: { readonly hasTour?: boolean } = {}) {
     this.#hasTour = hasTour;
@@ -66,6 +68,9 @@ export class SimulationSource implements DashboardSource {
     const { phase, pace } = this.#driver ?? ({ phase: "loading", pace: Infinity } as const);
     const { desks, network, failures } = this.#world;
     const can: RunStatus["can"][number][] = ["seek", "fork", phase === "ended" ? "report" : "pace"];
+    // The run writes its results a moment after it has ended.
+    if (phase === "ended") this.#result ??= storedResult(this.#folder);
+    if (this.#result !== undefined) can.push("summary");
     if (phase !== "ended" && desks.length > 0) can.push("kill", "limit");
     if (phase !== "ended" && network !== undefined) can.push("fault");
     return {
@@ -76,6 +81,10 @@ export class SimulationSource implements DashboardSource {
       ...(this.#hasTour && phase !== "ended" && { hasTour: true }),
       problems: failures.setAside.slice(0, 3).map(({ failure }) => failure.message),
     };
+  }
+
+  result(): Promise<RunResult | undefined> {
+    return Promise.resolve(this.#result);
   }
 
   update(status: RunStatus, after?: number): Update {

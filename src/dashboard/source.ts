@@ -1,5 +1,5 @@
 import type { ComparisonTables } from "../runs/comparison/comparison-tables.ts";
-import type { Command, ListedRun, Update } from "../runs/dashboard/protocol.ts";
+import type { Command, ListedRun, RunResult, Update } from "../runs/dashboard/protocol.ts";
 import type { Moment, RunStatus } from "../runs/dashboard/state.ts";
 import type { Point } from "./playback/playback.ts";
 import type { RunArchive } from "./run-archive.ts";
@@ -7,7 +7,7 @@ import type { ChartSource, TradeSource } from "../runs/dashboard/trades/trade-vi
 
 /** What a dashboard's server shows and controls: a simulation, a recorded run or a desk's process. */
 export interface DashboardSource {
-  readonly status: Pick<RunStatus, "phase" | "folder" | "pace" | "can" | "hasTour" | "problems">;
+  readonly status: Pick<RunStatus, "phase" | "folder" | "pace" | "can" | "hasTour" | "hasMadeUpPrices" | "problems">;
   /** The kernel's events so far. */
   readonly events: number;
   /** Undefined if the source has no journal to replay. */
@@ -21,6 +21,8 @@ export interface DashboardSource {
   readonly memoryBytes?: number;
   /** Resolves once the archive is ready to seek to this point. */
   reach?(point: Point): Promise<void>;
+  /** Undefined unless the run is over and has a summary. */
+  result?(desk: string | null): Promise<RunResult | undefined>;
   update(status: RunStatus, after?: number): Update;
   /**
    * Checks a command that `status.can` allows, and changes nothing.

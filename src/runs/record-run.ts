@@ -12,6 +12,7 @@ import { fly, guardsOf } from "./flight.ts";
 import type { OperatorJournal } from "./journal-recorder.ts";
 import { stateKind } from "./kinds/run-files.ts";
 import type { Manifest } from "./manifest.ts";
+import { summaryOf } from "./performance/result-summary.ts";
 import type { Results } from "./performance/results.ts";
 import { resultsOf, resultFigures } from "./performance/results.ts";
 import { RunTracker } from "./performance/sources/run-tracker.ts";
@@ -125,6 +126,9 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   writeFileSync(directory.report, renderReport(world, summary, manifest, results));
   writeSeries(join(directory.path, SERIES_FILE), world, summary.simulatedNs);
   if (results !== undefined) writeResultTables(directory.path, results.record);
+  // Rivals trade for different owners, so the summary of their sum would judge nobody.
+  if (results !== undefined && rivals === undefined)
+    directory.writeJson("performance.json", { ...resultFigures(results), summary: summaryOf(results) });
   return { world, summary, results, directory, failure };
 }
 

@@ -38,11 +38,11 @@ test("a backtest on bars has a deck whose fills and equity are those of its file
     rows("fills.csv").map((row) => [Date.parse(row[0]), row[3]]),
   );
   expect(Number(now.desks[0].equity)).toBe(Number(rows("equity.csv").at(-1)?.[1]));
-  const page = await harness.open(url);
+  const page = await harness.open(`${url}&view=deck`);
   await shows(page.getByRole("banner"), /BACKTEST.*ema-cross.*\d{4}-\d\d-\d\d/s);
   expect(await violations(page)).toEqual([]);
   await shows(panel(page, "Agents"), /Ended/);
-  await press(page, "2");
+  await press(page, "3");
   await shows(page.getByRole("main"), /Last close.*Allowed.*before fees/s);
   await button(page, "Show on chart").click();
   await settled(page);
@@ -155,6 +155,8 @@ test("a paper desk is replayed as it was live, while it runs and afterwards", as
   const page = await harness.open(url);
   await shows(page.getByRole("banner"), /PAPER.*Ended.*Equity/s);
   expect(await page.getByRole("alert").count()).toBe(0);
-  await button(page, "Results").click();
+  await button(page, "Result").click();
+  await shows(panel(page, "Result"), /Net return/);
+  await button(page, "Full report").click();
   await shows(page.frameLocator("iframe").locator("h1"), /alpha/);
 });

@@ -84,7 +84,7 @@ test.each([
 
 test("the keyboard hides the benchmark inside the dashboard, and the strategy then fills the chart", async () => {
   const page = await harness.open((await harness.serve(["dashboard", runs.luck])).url);
-  await button(page, "Results").click();
+  await button(page, "Full report").click();
   const figure = page.frameLocator("iframe").locator("figure").first();
   const heightOf = async (selector: string): Promise<number> =>
     (await figure.locator(`${selector}:visible`).first().boundingBox())?.height ?? NaN;

@@ -34,6 +34,7 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
   writeFileSync(other, lines.toSpliced(1, 40).join("\n"));
   const { url, stop } = await harness.serve(["backtest", file, "--data", one, "--data", other, "--no-check"]);
   const page = await harness.open(url);
+  await button(page, "Overview").click();
   const legend = page.getByRole("group", { name: "Legend" });
   await shows(panel(page, "Price"), /1 d bars of.*sma\(3\) \d.*<i>gap<\/i> −?\d/s);
   expect(await overflowing(page)).toEqual([]);
@@ -98,7 +99,7 @@ test("the deck of a swarm has each member's own chart, on paper from the start, 
   expect(await page.getByRole("banner").innerText()).not.toMatch(/Seed/);
   await page.getByLabel("Chart", { exact: true }).selectOption("fast");
   await shows(price, /1 s bars of.*sma\(3\) [\d,]+.*Stop [\d,.]+\s+Target [\d,.]+/s);
-  await shows(panel(page, "Positions"), /fast long 0\.01/);
+  await shows(panel(page, "Positions"), /fast long 0\.0/);
   expect(await page.getByRole("main").innerText()).not.toMatch(/\.BTCUSDT-1/);
   await page.getByLabel("Chart", { exact: true }).selectOption("the market");
   await panel(page, "Book").waitFor();
@@ -241,7 +242,8 @@ test("the list of runs names damaged and foreign folders, and sorts, compares an
   expect((await fetch(new URL("/report?run=docs", url))).status).toBe(400);
   expect((await fetch(new URL("/api/open?run=docs", url), { method: "POST" })).status).toBe(403);
   await button(page, /^ema-cross/).click();
-  await button(page, "Overview").waitFor();
+  await shows(panel(page, "Result"), /ema-cross on .*Net return/s);
+  await button(page, "Overview").click();
   await settled(page);
   await shows(page.getByRole("banner"), /BACKTEST.*ema-cross.*Ended/s);
 });

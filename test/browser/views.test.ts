@@ -17,7 +17,7 @@ const VIEWS = [
   ["Trades", /bars of the market.*Exit reason|does not answer/s, /\d trades/],
   ["Network", /Blocks \d+ to \d+, \d+ fork.*Sum of USD\s+206,000,000[.0]*, conserved.*Mines/s, /with its first block/],
   ["System", /Memory.*XSIM/s, /No feeds.*No commands/s],
-  ["Results", /Report.*new tab/s, /Report/],
+  ["Report", /Report.*new tab/s, /Report/],
   ["Compare", /This run at.*The other run at 09:31:30.*quoter-1|does not answer/s, /No run chosen/],
 ] as const;
 

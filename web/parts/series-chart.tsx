@@ -5,17 +5,27 @@ import type { DashboardState, Row } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import UPlot from "uplot";
 
-/** The desk's equity, or the price in a run without a desk. */
+/** The equity, or the price in a run that has none. */
 export function mainSeries(
-  { run, now, history }: DashboardState,
+  state: DashboardState,
   { deskIndex, market }: Pick<Flight, "deskIndex" | "market">,
 ): UPlot.AlignedData {
-  const { capital } = run;
-  if (capital !== undefined)
-    return sampled(history.points, ({ profits }) =>
-      profits.reduce<number>((sum, profit) => sum + (profit ?? 0), capital),
-    );
-  if (now.desks.length > 0) return sampled(history.points, ({ equity }) => equity[deskIndex] ?? equity[0]);
+  return hasEquity(state) ? equitySeries(state, deskIndex) : priceSeries(state, market);
+}
+
+/** False for a market without a desk. A swarm's backtest has no desk either, but has an equity. */
+export function hasEquity({ run, now }: DashboardState): boolean {
+  return now.desks.length > 0 || run.isOnBars === true;
+}
+
+export function equitySeries({ run: { capital }, history }: DashboardState, deskIndex: number): UPlot.AlignedData {
+  if (capital === undefined) return sampled(history.points, ({ equity }) => equity[deskIndex] ?? equity[0]);
+  return sampled(history.points, ({ profits }) =>
+    profits.reduce<number>((sum, profit) => sum + (profit ?? 0), capital),
+  );
+}
+
+export function priceSeries({ run, history }: DashboardState, market: number): UPlot.AlignedData {
   return sampled(
     history.bars.filter((bar) => bar.market === market),
     ({ close }) => close * Number(run.markets[market].tick),
@@ -27,19 +37,22 @@ export function sampled<T extends Row>(points: readonly T[], value: (point: T) =
 }
 
 /**
- * Plots one or two series over the run's time; the second is dashed. With the colour "each", any number in those of `lineColour`.
+ * Plots one or two series over the run's time; the second is dashed, unless `second` gives its colour.
+ * With the colour "each", any number in those of `lineColour`.
  * With `spanNs` it has no axes and that width.
  */
 export function SeriesChart({
   label,
   data,
   colour = "gain",
+  second,
   spanNs,
   timeText,
 }: {
   label: string;
   data: UPlot.AlignedData;
   colour?: string;
+  second?: string;
   spanNs?: number;
   timeText?: (timeNs: number) => string;
 }): ReactNode {
@@ -65,7 +78,7 @@ export function SeriesChart({
         ? data.map((_, index) => ({ stroke: cssToken(lineColour(index)), spanGaps: true }))
         : [
             { stroke: cssToken(colour), fill: `${cssToken(colour)}22` },
-            { stroke: cssToken("text"), dash: [5, 3] },
+            second === undefined ? { stroke: cssToken("text"), dash: [5, 3] } : { stroke: cssToken(second) },
           ];
     const created = new UPlot(
       {
@@ -103,7 +116,7 @@ export function SeriesChart({
       observer.disconnect();
       created.destroy();
     };
-  }, [run, theme, colour, hasAxes, data.length]);
+  }, [run, theme, colour, second, hasAxes, data.length]);
   useEffect(() => {
     plot?.setData(data);
     if (spanNs !== undefined) plot?.setScale("x", { min: 0, max: spanNs });
@@ -113,5 +126,5 @@ export function SeriesChart({
 
 const TIME_STEPS_NS = [
   1, 5, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 10_800, 21_600, 86_400, 604_800, 2_592_000, 7_889_400, 31_557_600,
-  157_788_000, 631_152_000,
+  63_115_200, 94_672_800, 157_788_000, 631_152_000,
 ].map((seconds) => seconds * 1e9);

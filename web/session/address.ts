@@ -49,7 +49,9 @@ export function useAddress(): [Address, (change: Address) => void] {
 function read(url: string): Address {
   const { token, ...address } = Object.fromEntries(new URLSearchParams(new URL(url).hash.slice(1)));
   if (token) sessionStorage.setItem("token", token);
-  return address;
+  // Without a view, these choices mean the overview, even where a run opens on its result.
+  const isOfOverview = ["time", "event", "market", "chart", "closed"].some((key) => key in address);
+  return isOfOverview ? { view: "deck", ...address } : address;
 }
 
 export const NOW: Address = { time: undefined, event: undefined, play: undefined };

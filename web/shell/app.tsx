@@ -1,6 +1,6 @@
 import { blockText } from "../../src/desk/model/block-kinds.ts";
 import type { Block } from "../../src/desk/model/block-kinds.ts";
-import { currentView, Navigation } from "./navigation.tsx";
+import { currentView, Navigation, showsResult } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
 import { withMemberNames } from "../member-names.ts";
 import { Tour } from "./tour.tsx";
@@ -85,7 +85,7 @@ export function App(): ReactNode {
               dashboard.
             </p>
           )}
-          {status.phase === "loading" && (
+          {status.phase === "loading" && !showsResult(flight) && (
             <p className="banner" role="status">
               Loading the run. The panels show how far it has been read.
             </p>
@@ -100,7 +100,7 @@ export function App(): ReactNode {
             <view.Content />
           </ErrorBoundary>
         </main>
-        <ErrorBoundary>{flight.live.now.markets.length > 0 && <PacedTimeline />}</ErrorBoundary>
+        <ErrorBoundary>{flight.live.now.markets.length > 0 && !showsResult(flight) && <PacedTimeline />}</ErrorBoundary>
       </div>
     </SelectionContext>
   );

@@ -2,6 +2,7 @@ import { paced } from "../session/paced.tsx";
 import { labelText } from "../format.ts";
 import { ComparisonView } from "../views/comparison.tsx";
 import { ResultsView } from "../views/results.tsx";
+import { ResultView } from "../result/result-view.tsx";
 import { SystemView } from "../views/system.tsx";
 import { RiskView } from "../views/risk.tsx";
 import { FlightDeck } from "../deck/flight-deck.tsx";
@@ -14,6 +15,7 @@ import { DecisionsView } from "../decisions/decisions-view.tsx";
 import { type ComponentType, type ReactNode, useState } from "react";
 import {
   Activity,
+  ClipboardCheck,
   ChartCandlestick,
   FileChartColumn,
   Gauge,
@@ -40,6 +42,23 @@ interface View {
   readonly applies?: (flight: Flight) => boolean;
   readonly Content: ComponentType;
 }
+
+const RESULT: View = {
+  name: "summary",
+  title: "Result",
+  icon: <ClipboardCheck size={20} />,
+  Content: paced(ResultView, 1_000),
+  applies: ({ status }) => status.can.includes("summary"),
+};
+
+/** Where there is a result, the report is a button in that view. */
+const REPORT: View = {
+  name: "results",
+  title: "Report",
+  icon: <FileChartColumn size={20} />,
+  Content: paced(ResultsView, 1_000),
+  applies: ({ status }) => status.can.includes("report") && !status.can.includes("summary"),
+};
 
 const VIEWS: readonly View[] = [
   { name: "deck", title: "Overview", icon: <Gauge size={20} />, Content: paced(FlightDeck, 1_000) },
@@ -82,12 +101,8 @@ const VIEWS: readonly View[] = [
     // A backtest on bars has no process, feeds or commands to watch.
     applies: ({ run }) => run.isOnBars !== true,
   },
-  {
-    name: "results",
-    icon: <FileChartColumn size={20} />,
-    Content: paced(ResultsView, 1_000),
-    applies: ({ status }) => status.can.includes("report"),
-  },
+  RESULT,
+  REPORT,
   {
     name: "compare",
     icon: <GitFork size={20} />,
@@ -98,17 +113,28 @@ const VIEWS: readonly View[] = [
 
 const RUNS: View = { name: "runs", icon: <List size={20} />, Content: paced(RunsView, 1_000) };
 
+const WITHOUT_REPLAY = new Set(["summary", "trades", "results"]);
+
 /** The views that have something to show for this run. */
 function viewsOf(flight: Flight): View[] {
-  const { now, status } = flight;
+  const { run, now, status } = flight;
   if (status.can.includes("list")) return [RUNS];
   const hasOnlyReport = now.markets.length === 0 && status.phase === "ended" && status.can.includes("report");
-  return VIEWS.filter(({ name, applies }) =>
-    hasOnlyReport && name !== "trades" ? name === "results" : (applies?.(flight) ?? true),
+  const views = VIEWS.filter(
+    ({ name, applies }) => (!hasOnlyReport || WITHOUT_REPLAY.has(name)) && (applies?.(flight) ?? true),
   );
+  // A finished backtest opens on its result.
+  const opensOnResult = run.mode === "BACKTEST" && views.includes(RESULT);
+  return opensOnResult ? [RESULT, ...views.filter((view) => view !== RESULT)] : views;
+}
+
+/** The result is of the whole run, so it needs neither the timeline nor the figures of a moment. */
+export function showsResult(flight: Flight): boolean {
+  return currentView(flight) === RESULT;
 }
 
 export function currentView(flight: Flight): View {
+  if (flight.address.view === REPORT.name && flight.status.can.includes("report")) return REPORT;
   const views = viewsOf(flight);
   return views.find(({ name }) => name === flight.address.view) ?? views[0];
 }
@@ -117,7 +143,7 @@ export function Navigation(): ReactNode {
   const flight = useFlight();
   const { go, toggleTheme } = flight;
   const views = viewsOf(flight);
-  const current = currentView(flight);
+  const current = views.includes(currentView(flight)) ? currentView(flight) : RESULT;
   const [showsHelp, setShowsHelp] = useState(false);
   useKeys({
     ...Object.fromEntries(views.map(({ name }, index) => [index + 1, () => go({ view: name })])),

@@ -1,6 +1,7 @@
 import { clockText, countText, moneyText, numberText, UNKNOWN } from "../format.ts";
 import { activeAlerts, alertText } from "../deck/alerts.tsx";
 import { KillSwitch } from "./kill-switch.tsx";
+import { showsResult } from "./navigation.tsx";
 import { useFlight } from "../session/flight.ts";
 import { Profit } from "../parts/figures.tsx";
 import type { AlertView, DeskView, Moment } from "../../src/runs/dashboard/state.ts";
@@ -16,7 +17,8 @@ const STALE_MS = 3_000;
 
 /** What is at stake now, whichever moment the panels show. Once the run has ended, it follows the timeline. */
 export function RunBar(): ReactNode {
-  const { run, status, live, now: shown, deskIndex, theme, receivedMs, go } = useFlight();
+  const flight = useFlight();
+  const { run, status, live, now: shown, deskIndex, theme, receivedMs, go } = flight;
   if (status.can.includes("list"))
     return (
       <header className="run-bar project">
@@ -56,22 +58,29 @@ export function RunBar(): ReactNode {
         ) : (
           now.markets.length > 0 && (
             <small className="clip">
+              {status.hasMadeUpPrices === true && run.mode === "BACKTEST" && (
+                <span className="warning">Made-up prices · </span>
+              )}
               {hasSeed && `Seed ${run.seed} · `}
               {countText(run.agents, isSwarmOnBars ? "member" : "agent")}
             </small>
           )
         )}
       </div>
-      <div className="clock">
-        <b className="figure">{now.markets.length > 0 ? clockText(run, now.timeNs) : UNKNOWN}</b>
-        <small>
-          {speed}
-          {status.phase === "running" && <DataAge receivedMs={receivedMs} />}
-        </small>
-      </div>
-      {desk && <Stakes desk={desk} now={now} />}
-      {isSwarmOnBars && <SwarmProfit now={now} />}
-      {run.isOnBars !== true && (desk ?? now.network) && <AlertCount alerts={activeAlerts(now, desk)} />}
+      {!showsResult(flight) && (
+        <>
+          <div className="clock">
+            <b className="figure">{now.markets.length > 0 ? clockText(run, now.timeNs) : UNKNOWN}</b>
+            <small>
+              {speed}
+              {status.phase === "running" && <DataAge receivedMs={receivedMs} />}
+            </small>
+          </div>
+          {desk && <Stakes desk={desk} now={now} />}
+          {isSwarmOnBars && <SwarmProfit now={now} />}
+          {run.isOnBars !== true && (desk ?? now.network) && <AlertCount alerts={activeAlerts(now, desk)} />}
+        </>
+      )}
       {desk && status.can.includes("kill") && <KillSwitch key={desk.name} desk={desk} />}
     </header>
   );

@@ -2,7 +2,7 @@ import { axisText, clockText } from "../format.ts";
 import { markText } from "../deck/alerts.tsx";
 import { useFlight } from "../session/flight.ts";
 import { NOW, atTime } from "../session/address.ts";
-import { SeriesChart, mainSeries } from "../parts/series-chart.tsx";
+import { SeriesChart, hasEquity, mainSeries } from "../parts/series-chart.tsx";
 import { type ReactNode, useMemo } from "react";
 
 const STEPS = 1_800;
@@ -10,11 +10,12 @@ const AXIS_PARTS = 6;
 
 /** The whole run in one strip: equity, fills and marks, under a slider. */
 export function Track({ timeNs }: { timeNs: number }): ReactNode {
-  const { run, live, status, deskIndex, market, desk, go } = useFlight();
+  const { run, live, status, deskIndex, market, go } = useFlight();
   const { points, marks } = live.history;
   const isOpenEnded = run.mode === "PAPER" || run.mode === "LIVE";
   const spanNs = Math.max(1, live.now.timeNs, isOpenEnded ? 0 : run.durationNs);
   const percent = (ns: number): string => `${(ns / spanNs) * 100}%`;
+  const isEquity = hasEquity(live);
   const data = useMemo(() => mainSeries(live, { deskIndex, market }), [points, deskIndex, market]);
   const ticks = (count: "buys" | "sells", top: number): string =>
     points
@@ -32,10 +33,10 @@ export function Track({ timeNs }: { timeNs: number }): ReactNode {
     <div className="track">
       <div className="curve">
         <SeriesChart
-          label={desk ? "Equity over the run" : "Price over the run"}
+          label={isEquity ? "Equity over the run" : "Price over the run"}
           data={data}
           spanNs={spanNs}
-          colour={desk ? "gain" : "market"}
+          colour={isEquity ? "gain" : "market"}
         />
       </div>
       <svg className="marks" aria-hidden viewBox={`0 0 ${STEPS} 58`} preserveAspectRatio="none">

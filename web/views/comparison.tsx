@@ -2,7 +2,7 @@ import { clockText, numberText } from "../format.ts";
 import { agentText } from "../member-names.ts";
 import { useFlight } from "../session/flight.ts";
 import { useFetched } from "../session/fetched.ts";
-import { SeriesChart, mainSeries } from "../parts/series-chart.tsx";
+import { SeriesChart, equitySeries, hasEquity, priceSeries } from "../parts/series-chart.tsx";
 import { Table } from "../parts/table.tsx";
 import { Empty, Panel, Tabs } from "../parts/panel.tsx";
 import { Profit } from "../parts/figures.tsx";
@@ -65,12 +65,11 @@ function Notice({ title, text }: { title: string; text: string }): ReactNode {
 }
 
 function SideBySide({ other }: { other: DashboardState }): ReactNode {
-  const { live, desk, deskIndex, market, address } = useFlight();
-  const hasEquity = desk !== undefined && other.now.desks.length > 0;
+  const { live, deskIndex, market, address } = useFlight();
+  const isEquity = hasEquity(live) && hasEquity(other);
   const data = useMemo(() => {
     const series = [live, other].map((state): UPlot.AlignedData => {
-      const now = hasEquity ? state.now : { ...state.now, desks: [] };
-      const [times, values] = mainSeries({ ...state, now }, { deskIndex, market });
+      const [times, values] = isEquity ? equitySeries(state, deskIndex) : priceSeries(state, market);
       // Backtests line up by date, other runs by their start.
       const shiftNs = live.run.isOnBars && other.run.isOnBars ? state.run.startNs - live.run.startNs : 0;
       return [Array.from(times, (timeNs) => timeNs + shiftNs), values];
@@ -86,7 +85,7 @@ function SideBySide({ other }: { other: DashboardState }): ReactNode {
         </p>
       ))}
       <div className="view comparison">
-        <Panel title={hasEquity ? "Equity" : "Price"} note={`Solid: this run. Dashed: ${title.toLowerCase()}.`}>
+        <Panel title={isEquity ? "Equity" : "Price"} note={`Solid: this run. Dashed: ${title.toLowerCase()}.`}>
           <SeriesChart label="Both runs over time" data={data} />
         </Panel>
         <Standing title="This run" note={live.status.folder} state={live} />

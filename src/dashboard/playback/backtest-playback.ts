@@ -19,9 +19,7 @@ import { SwarmQuestions } from "./swarm-questions.ts";
 /** Rows between two chances for the server to answer. */
 const SLICE_ROWS = 10_000;
 const DIFFERS =
-  "This replay differs from the recorded backtest, which only the report shows. tradeswarm replay says where.";
-const OF_SWARM =
-  "A swarm is drawn from its finished backtest, so working orders, denials and limits are not shown. Backtest one member to see them.";
+  "This replay differs from the recorded backtest, which only the result and the report show. tradeswarm replay says where.";
 
 type Loaded = BacktestSettings & BacktestInputs;
 
@@ -47,18 +45,22 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
     ...manifest.settings,
     ...(await reloadInputs(manifest, realpathSync(location.folder), { ...location, onKept })),
   });
+  let repeated: BacktestRecord | undefined;
   const onFinished = (record: BacktestRecord): void => {
-    if (resultHash(record) !== manifest.result) problems.push(DIFFERS);
+    if (resultHash(record) === manifest.result) repeated = record;
+    else problems.push(DIFFERS);
   };
   const rerun = { options: await load(), load, onFinished };
   const isSwarm = swarmOf(rerun.options.agent) !== undefined;
-  if (isSwarm) problems.push(OF_SWARM);
   const { feed, rows } = isSwarm ? playSwarm(rerun) : playStrategy(rerun, manifest.period?.toMs);
   let next = rows.next();
   return {
     clock: feed.clock,
     feed,
     problems,
+    get record() {
+      return repeated;
+    },
     async advance(to, signal) {
       while (next.done !== true && next.value <= to.timeNs && feed.clock.events < to.event) {
         next = rows.next();

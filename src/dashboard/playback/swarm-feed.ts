@@ -32,7 +32,7 @@ interface ShownMember {
 
 /**
  * Produces a dashboard's updates from a swarm's finished backtest, as its members do not run row by row together.
- * A moment is a whole row, dated by its opening. A member's profit is that of the last day that has closed.
+ * A moment is a whole row, dated by its opening. The equity and a member's profit are those of the last day that has closed.
  */
 export class SwarmFeed {
   trades: TradeSource | undefined;
@@ -127,6 +127,7 @@ export class SwarmFeed {
     this.#addFills(this.#point);
     for (const step of this.#questions.takeBefore(this.nextMs, this.originMs)) this.#onStep(step);
     while (this.#record.daily.timeMs[this.#day + 1] <= this.#closeMs) this.#day++;
+    this.#point.equity = [this.#record.daily.equity[this.#day]];
     this.#point.profits = this.#members.map(({ track }) => track.profit[this.#day]);
     this.#tables.points.touch(this.#point);
   }

@@ -7,6 +7,7 @@ import { kindOf } from "../../runs/kinds/run-kinds.ts";
 import { equityOf } from "../../runs/kinds/stored-equity.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
+import { storedResult } from "../run-result.ts";
 
 const FIGURES = ["totalReturn", "sharpe", "maxDrawdown", "trades"] as const;
 const STAMP = /(?:^|\/)([^/]+)\/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z[^/]*(.*)/;
@@ -59,7 +60,8 @@ function readInto(run: Draft): Readonly<Record<string, unknown>> {
   const { label = kind.label, detail = "", problem = null, performance = {} } = kind.describe?.(folder) ?? {};
   if (kind.replay === "backtest" || deskSummaries(folder).length > 0) run.opens = "dashboard";
   run.kind = label;
-  run.detail = detail;
+  const isMadeUp = kind.name === "backtest" && storedResult(folder)?.summary.madeUp !== undefined;
+  run.detail = isMadeUp ? `made-up prices: ${detail}` : detail;
   run.problem = problem;
   return performance;
 }

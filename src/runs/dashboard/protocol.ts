@@ -7,6 +7,7 @@
 //   GET  /api/runs                    the folders of the other runs, newest first
 //   GET  /api/end?run=FOLDER          an `Update` with the end of one of them
 //   GET  /api/result                  the run's result.json; with `?run=FOLDER`, that of another
+//   GET  /api/summary?desk=NAME       the `RunResult` of a finished run; only a paper run has one for each desk
 //   GET  /report                      likewise its report.html; with `desk=NAME`, that of a paper desk if there is one
 //   GET  /api/trades?desk=NAME        a `TradeList`
 //   GET  /api/trade?desk=NAME&key=K   the `TradeChart` of one of them
@@ -21,6 +22,8 @@
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import type { KindLabel } from "../kinds/kind-name.ts";
+import type { MemberResult } from "../performance/member-results.ts";
+import type { ResultSummary } from "../performance/result-summary.ts";
 import type { DashboardState, ScopeName } from "./state.ts";
 
 /** A row of the list of all runs. */
@@ -36,6 +39,13 @@ export interface ListedRun {
   readonly opens: "dashboard" | "report" | null;
   readonly isRunning: boolean;
   readonly problem: string | null;
+}
+
+/** What the view of a finished run's result shows. */
+export interface RunResult {
+  readonly summary: ResultSummary;
+  /** Only of a swarm. */
+  readonly members?: readonly MemberResult[] | undefined;
 }
 
 export type Update =

@@ -54,9 +54,11 @@ export interface RunStatus {
   /** Simulated time per wall time; null for as fast as possible. */
   readonly pace: number | null;
   /** The commands and routes that work now. */
-  readonly can: readonly ("kill" | "limit" | "pace" | "fault" | "fork" | "seek" | "report" | "list")[];
+  readonly can: readonly ("kill" | "limit" | "pace" | "fault" | "fork" | "seek" | "summary" | "report" | "list")[];
   /** Set while the run of `npm start` goes on, whose page tells a newcomer where to look. */
   readonly hasTour?: boolean;
+  /** Set for a stored run whose summary says that its prices are made up. */
+  readonly hasMadeUpPrices?: boolean;
   /** What is missing or damaged, in sentences. */
   readonly problems: readonly string[];
   /** When the server made the update, in Unix milliseconds. */
@@ -313,7 +315,7 @@ export interface BarRow extends Row, Readonly<Record<"market" | "open" | "high" 
 
 /** A sample for charts, in ordinary units of money. */
 export interface PointRow extends Row {
-  /** By desk. */
+  /** By desk. A swarm's backtest has no desk, and one value. */
   readonly equity: readonly (number | null)[];
   /** In the order of `Moment.agents`; empty in the points between two valuations. */
   readonly profits: readonly (number | null)[];

@@ -1,0 +1,42 @@
+import { countText, labelText, withTrueMinus } from "../format.ts";
+import { Panel } from "../parts/panel.tsx";
+import type { ResultSummary } from "../../src/runs/performance/result-summary.ts";
+import type { Finding } from "../../src/runs/performance/track-record.ts";
+import type { ReactNode } from "react";
+
+/** The heaviest doubts, with all other findings folded below them. */
+export function DoubtsPanel({ summary }: { summary: ResultSummary }): ReactNode {
+  const { doubts, otherDoubts, notes, passed } = summary;
+  return (
+    <Panel title="Doubts">
+      {doubts.length === 0 && <p className="finding prose">The checks have found no reason for doubt.</p>}
+      <Findings findings={doubts} />
+      <Folded title={countText(otherDoubts.length, "more doubt")} findings={otherDoubts} />
+      <Folded title={countText(notes.length, "note")} findings={notes} />
+      <Folded title={`${countText(passed.length, "check")} passed`} findings={passed} />
+    </Panel>
+  );
+}
+
+/** The class that colours a severity, if it has a colour. */
+export function toneOf(severity: Finding["severity"]): string | undefined {
+  return severity === "critical" || severity === "warning" ? severity : undefined;
+}
+
+function Folded({ title, findings }: { title: string; findings: readonly Finding[] }): ReactNode {
+  if (findings.length === 0) return null;
+  return (
+    <details className="group">
+      <summary>{title}</summary>
+      <Findings findings={findings} />
+    </details>
+  );
+}
+
+function Findings({ findings }: { findings: readonly Finding[] }): ReactNode {
+  return findings.map(({ severity, sentence }, index) => (
+    <p key={index} className="finding prose foreign">
+      <b className={toneOf(severity)}>{labelText(severity)}:</b> {withTrueMinus(sentence)}
+    </p>
+  ));
+}
