@@ -215,15 +215,19 @@ test("the last values stay while the server is down, and a damaged run on the sa
   harness.forgetFailedRequests();
 });
 
-test("a run with an unreadable journal shows its report, and without one says that there is nothing to show", async () => {
+test("a run with an unreadable journal shows its result or its report, and without them says that there is nothing to show", async () => {
   const ruined = join(harness.folder, "ruined");
   cpSync(folder, ruined, { recursive: true });
   writeFileSync(join(ruined, "journal.tsj"), "not a journal");
-  for (const text of [/journal.*Report/s, /journal.*Nothing to show/s]) {
+  for (const [text, file] of [
+    [/journal.*Net return.*Doubts/s, "performance.json"],
+    [/journal.*Report/s, "report.html"],
+    [/journal.*Nothing to show/s, "report.html"],
+  ] as const) {
     const page = await harness.open((await harness.serve(["dashboard", ruined])).url);
     await shows(page.getByRole("main"), text);
     await page.close();
-    rmSync(join(ruined, "report.html"), { force: true });
+    rmSync(join(ruined, file), { force: true });
   }
 });
 
