@@ -9,7 +9,7 @@ import { isSample, type Sample, SAMPLE_SYMBOL } from "../data/sample-names.ts";
 import { swarmOf } from "../runs/inputs/swarm-module.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
 import { declaresBooks } from "./books/staged-books.ts";
-import { isNamedForContracts } from "./venues/venue-names.ts";
+import { isNamedForContracts } from "../model/venue-kind.ts";
 import { readsFundingRate, strategySources } from "./strategy-sources.ts";
 
 /** What a strategy, or one member of a swarm, declares. */

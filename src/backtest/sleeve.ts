@@ -23,10 +23,10 @@ import { ratePaidBefore } from "../agents/strategy/paid-rates.ts";
 import { Ticker } from "./ticker.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import type { BacktestVenue } from "./venues/backtest-venues.ts";
-import { isNamedForContracts } from "./venues/venue-names.ts";
 import { bookOf, declaresBooks, isSpotBook, lendsNoCoins } from "./books/staged-books.ts";
 import { Side } from "../model/side.ts";
 import type { BarFill } from "./bars/bar-order.ts";
+import { isNamedForContracts } from "../model/venue-kind.ts";
 
 /** The first order fills at a later price than the first, so the cash that is advised leaves room. */
 const CASH_HEADROOM = 1.25;

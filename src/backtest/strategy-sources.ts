@@ -4,13 +4,12 @@ import { modulesOf } from "../runs/inputs/agent-modules.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|py)$/;
-const COMMENT = /^[ \t]*(?:\/\/|\/?\*|#).*/gm;
 const FUNDING_FIELD = /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/;
 
 interface StrategySource {
   readonly path: string;
   readonly text: string;
-  /** The text without its comment lines. */
+  /** The text without its comments. */
   readonly code: string;
 }
 
@@ -19,7 +18,7 @@ export function strategySources(file: string): StrategySource[] {
   const paths = modulesOf(resolve(file)).filter((path) => SOURCE_FILE.test(path));
   return paths.map((path) => {
     const text = boundedFile(path, BytesMax.text).toString();
-    return { path, text, code: text.replaceAll(COMMENT, "") };
+    return { path, text, code: withoutComments(text, path) };
   });
 }
 

@@ -10,7 +10,7 @@ import { addPolicyCommand, POLICY_EXAMPLES } from "./learn/policy-program.ts";
 import { addTrainCommand, TRAIN_EXAMPLES } from "./learn/train-program.ts";
 import { addResearchCommand, RESEARCH_EXAMPLES } from "./backtest/research-program.ts";
 import { addSweepCommand, SWEEP_EXAMPLES } from "./backtest/sweep-program.ts";
-import { addDashboardCommand, portOption } from "./start/dashboard-program.ts";
+import { addDashboardCommand } from "./start/dashboard-program.ts";
 import { addDataCommands, DATA_EXAMPLES } from "./data/data-program.ts";
 import { addBacktestCommand, BACKTEST_EXAMPLES } from "./backtest/backtest-program.ts";
 import { DESK_EXAMPLES } from "./trade/desk-examples.ts";
@@ -22,7 +22,7 @@ import { addCompareCommand, COMPARE_EXAMPLES } from "./simulate/compare-program.
 import { addStressCommand, STRESS_EXAMPLES } from "./simulate/stress-program.ts";
 import { addExportCommand, EXPORT_EXAMPLES } from "./inspect/export-program.ts";
 import type { FeaturesCommandOptions } from "./inspect/features-command.ts";
-import { aboveZero, address, collect, milliseconds, positive, wholeNumber } from "./shell/option-values.ts";
+import { aboveZero, collect, milliseconds, positive, wholeNumber } from "./shell/option-values.ts";
 import type { ReplayCommandOptions } from "./inspect/replay-command.ts";
 import type { McpCommandOptions } from "./simulate/mcp-command.ts";
 import type { RunCommandOptions } from "./simulate/run-command.ts";
@@ -36,6 +36,7 @@ import { addSwapCommand, SWAP_EXAMPLES } from "./ethereum/swap-program.ts";
 import { addStrategyFlags, isScenarioFile, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./trade/strategy-options.ts";
 import { addGroupedCommands, FIRST_STEPS } from "./groups.ts";
 import { type Examples, HELP_ALL } from "./help.ts";
+import { sharedOption } from "./shell/shared-options.ts";
 
 /** What help begins with, by command; the program's own under the empty name. */
 export const EXAMPLES: Readonly<Record<string, Examples>> = {
@@ -116,17 +117,11 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .showSuggestionAfterError()
     .hook("preAction", (_program, action) => acceptRawData(action))
     .option(HELP_ALL, "show all commands or options, by topic");
-  const json = new Option("--json", "print the result as JSON");
-  const quiet = new Option("-q, --quiet", "hide progress and messages");
-  const data = usedAs(
-    "input",
-    new Option("--data <file>", "imported recording to play in the scenario's recorded order book"),
-  );
-  const agents = usedAs(
-    "tree",
-    new Option("--agents <folder>", "folder with the run's agent files, if they have moved"),
-  );
-  const localRuns = (): Option => new Option("--runs <folder>", "folder of the recorded runs").default("runs");
+  const json = sharedOption("json");
+  const quiet = sharedOption("quiet");
+  const data = sharedOption("recording");
+  const agents = sharedOption("agents");
+  const localRuns = (): Option => sharedOption("runs").default("runs");
   const runs = usedAs("outputFolder", localRuns());
   const trials = usedAs("trialsFolder", localRuns());
   const command = addGroupedCommands(program);
@@ -135,8 +130,8 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .description("run a scenario or a strategy in a simulated market, and record it")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
     .argument("[members...]", MORE_MEMBERS)
-    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
-    .option("--pace <factor>", "simulation speed, where 1 is real time (default: as fast as possible)", positive)
+    .addOption(sharedOption("seed"))
+    .addOption(sharedOption("pace"))
     .addOption(
       new Option(
         "--demo",
@@ -145,14 +140,26 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
         dashboard: true,
       }),
     )
-    .option("--dashboard", "watch and control the run in a browser; on a terminal it stays open afterwards")
-    .addOption(portOption().implies({ dashboard: true }))
-    .option("--metrics <address>", "serve metrics of the run's desks to Prometheus at a port, or host:port", address)
-    .option("--tell-alerts", "send the desks' alerts to the scenario's channels, webhooks and commands included")
-    .option("--anonymise", "also run with a recording's names, dates and prices hidden from the model, and compare")
-    .option("--seeds <count>", "how many seeds a contest or --anonymise runs", aboveZero)
     .addOption(
-      new Option("--dry-run", "check the scenario, print the maximum cost of its models, and exit").conflicts("json"),
+      sharedOption("dashboard", "watch and control the run in a browser; on a terminal it stays open afterwards"),
+    )
+    .addOption(sharedOption("dashboardPort").implies({ dashboard: true }))
+    .addOption(sharedOption("metrics"))
+    .addOption(
+      new Option(
+        "--tell-alerts",
+        "send the desks' alerts to the scenario's channels, webhooks and commands included",
+      ).implies({ sendAlerts: true }),
+    )
+    .addOption(
+      sharedOption(
+        "anonymise",
+        "also run with a recording's names, dates and prices hidden from the model, and compare",
+      ),
+    )
+    .addOption(sharedOption("seeds", "how many seeds a contest or --anonymise runs"))
+    .addOption(
+      sharedOption("dryRun", "check the scenario, print the maximum cost of its models, and exit").conflicts("json"),
     )
     .option("--resume <run>", "continue an interrupted run, reusing the answers that its models already gave")
     .option("--inject <file>", "file of network faults, one command per line; - reads them from stdin during the run")
@@ -190,7 +197,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
       "stop at a time of day (10:30), a time since the start (45m) or an event number, and show the state",
     )
     .option("--fork", "continue from --until as a new run, with the changes in --set")
-    .option("--set <group.parameter=value>", "a parameter to change in the fork; may be repeated", collect, [])
+    .addOption(sharedOption("set", "a parameter to change in the fork; may be repeated").default([]))
     // Known only so that its refusal can say why, instead of suggesting --runs.
     .addOption(new Option("--rules [release]", "refused: a replay takes its rules from the stored run").hideHelp())
     .addOption(agents)
@@ -211,7 +218,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   command("features")
     .description("replay a run and export its desk's features as Parquet, for training models")
     .addArgument(runArgument())
-    .addOption(usedAs("outputFile", new Option("-o, --out <file>", "file to write").makeOptionMandatory()))
+    .addOption(usedAs("outputFile", sharedOption("outFile").makeOptionMandatory()))
     .option("--every <duration>", "time between rows for each market", "1s")
     .option(
       "--ahead <duration>",
@@ -264,14 +271,11 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
       "market time before the first call (default: 5m, at most a tenth of the run)",
       milliseconds,
     )
-    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
+    .addOption(sharedOption("seed"))
     .addOption(
       usedAs(
         "outputFolder",
-        new Option(
-          "--runs <folder>",
-          "folder of the recorded runs (default: runs, or ~/.tradeswarm/runs if not writable)",
-        ),
+        sharedOption("runs", "folder of the recorded runs (default: runs, or ~/.tradeswarm/runs if not writable)"),
       ),
     )
     .addOption(data)
@@ -300,7 +304,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   command("bench")
     .description("benchmark matching, the kernel and replay against comparable tools")
     .option("--only <part>", "one part: matching, venue, kernel or replay")
-    .addOption(usedAs("input", new Option("--data <file>", "imported recording for the replay benchmark")))
+    .addOption(sharedOption("recording", "imported recording for the replay benchmark"))
     .addOption(json)
     .addOption(quiet)
     .action(async (options: BenchCommandOptions) => {
@@ -311,8 +315,8 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   command("soak")
     .description("test the consensus protocols, the journal and the network under random simulated faults")
     .option("--protocol <name>", "protocol to test (default: all)")
-    .option("--seed <number>", "the first seed; without --seeds, run only this one", wholeNumber)
-    .option("--seeds <number>", "trials per protocol (default: 500); with --mutants, the maximum per bug", aboveZero)
+    .addOption(sharedOption("seed", "the first seed; without --seeds, run only this one"))
+    .addOption(sharedOption("seeds", "trials per protocol (default: 500); with --mutants, the maximum per bug"))
     .option("--minutes <number>", "run trials for this many minutes", positive)
     .option("--replicas <number>", "maximum number of replicas", aboveZero)
     .option("--clients <number>", "maximum number of clients", wholeNumber)
@@ -321,7 +325,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .option("--minimize", "shrink a failure to the smallest case that still fails")
     .option("--mutants", "plant each catalogued bug, and check that the tests find it")
     .option("--only <mutant>", "with --mutants: plant only this bug")
-    .option("--workers <number>", "number of threads (default: one per core)", aboveZero)
+    .addOption(sharedOption("workers"))
     .addOption(json)
     .addOption(quiet)
     .action(async (options: SoakCommandOptions) => {

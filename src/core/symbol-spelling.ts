@@ -2,6 +2,8 @@
 const PARTED_PAIR = /^([A-Z\d]+)[-_/]([A-Z]{3,5})(?:[:_]([A-Z]{3,5}))?$/;
 /** Binance's BTCUSD_PERP and FTX's BTC-PERP are names of their own. */
 const NO_ASSET = new Set(["PERP", "SWAP"]);
+/** As in BTCUSDT_perp, BTC-USDT-SWAP or BTCUSDT.P. */
+const PERPETUAL_MARK = /(?<=USD[TC])(?:[-_.]?(?:perp(?:etual)?|swap)|\.P)$/i;
 
 interface Spelling {
   /** In capitals, without the marks of a pair. */
@@ -15,6 +17,15 @@ export function joinedPair(symbol: string): string {
   const { letters } = spellingOf(symbol);
   const isPair = letters !== symbol.normalize().toUpperCase() && !letters.includes(":");
   return isPair ? letters : symbol;
+}
+
+/** Whether a symbol is spelt as a perpetual's: with a mark, or with the asset that settles it. */
+export function namesPerpetual(symbol: string): boolean {
+  return PERPETUAL_MARK.test(symbol) || spellingOf(symbol).isSettled;
+}
+
+export function withoutPerpetualMark(symbol: string): string {
+  return symbol.replace(PERPETUAL_MARK, "");
 }
 
 /** Equal for all spellings of a pair, be it the spot market or the perpetual. */

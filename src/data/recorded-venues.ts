@@ -1,6 +1,7 @@
 // What the venue and the symbol in a dataset's header say about its market.
 import type { DatasetHeader } from "../store/columnar/dataset-header.ts";
 import { isKnownExchange } from "./venue-files.ts";
+import { kindOfName } from "../model/venue-kind.ts";
 
 type Recorded = Pick<DatasetHeader["instrument"], "venue" | "symbol">;
 
@@ -43,5 +44,5 @@ export function isInverse(recorded: Recorded): boolean {
 
 /** A recording may name any venue, so an unknown one does not count. */
 export function isKnownSpotExchange(exchange: string): boolean {
-  return isKnownExchange(exchange) && !/-(?:usdm|perp)$/.test(exchange);
+  return isKnownExchange(exchange) && kindOfName(exchange) === "spot";
 }

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import type { AgentFactory } from "../../src/agents/port.ts";
 import { defineAgent } from "../../src/api/agents.ts";
 import { backtest } from "../../src/api/lab.ts";
-import { stepAfterBacktest } from "../../src/cli/shell/next-step.ts";
+import { settingsOf } from "../../src/backtest/settings.ts";
+import { stepToDesk } from "../../src/cli/backtest/desk-step.ts";
 import { simulatedScenario } from "../../src/cli/trade/strategy-scenario.ts";
 import { sum } from "../../src/core/statistics/descriptive.ts";
 import { DeskIdentity, listingIdentity } from "../../src/desk/journal/desk-identity.ts";
@@ -284,10 +285,15 @@ test.each([
 });
 
 test("the step after a backtest takes the descriptions to a made-up market", () => {
-  const flags = { instruments: "i.yaml", cash: 30_000, hasShorts: false, suitsExchange: false, namesSymbols: false };
-  expect(stepAfterBacktest(["a.ts"], ["BTCUSDT"], flags)).toContain(
-    "run a.ts --symbol BTCUSDT --cash 30000 --instruments i.yaml",
-  );
+  const trial = {
+    markets: [{ symbol: "BTCUSDT", isContract: false }],
+    settings: settingsOf({ cash: 30_000 }),
+    plan: { instruments: "i.yaml", cash: 30_000 },
+    areCoins: false,
+    barMs: 60_000,
+    listsSymbols: "none",
+  } as const;
+  expect(stepToDesk(["a.ts"], trial)).toContain("run a.ts --symbol BTCUSDT --cash 30000 --instruments i.yaml");
   const layers = [parseInstruments(FILE, "i.yaml"), { ES: { lastDay: "2024-03-15" } }];
   const strategy = {
     path: "a.ts",
@@ -301,7 +307,7 @@ test("the step after a backtest takes the descriptions to a made-up market", () 
     watched: [],
     warnings: [],
   };
-  expect(simulatedScenario(strategy, flags).scenario).toMatchObject({
+  expect(simulatedScenario(strategy, trial.plan).scenario).toMatchObject({
     date: "2024-03-01",
     venues: [{ instruments: [{ quote: "USD", tick: "0.25", multiplier: "50", referencePrice: "5000" }] }],
   });

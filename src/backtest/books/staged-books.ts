@@ -15,9 +15,9 @@ import type { LayerPlan } from "../layers/market-layers.ts";
 import type { BacktestSettings, GivenSettings } from "../settings.ts";
 import { TickEvents } from "../ticks/tick-events.ts";
 import { isContract, type VenueSigns } from "../venues/backtest-venues.ts";
-import { isNamedForContracts } from "../venues/venue-names.ts";
 import { PlayedBook } from "./played-book.ts";
 import { type Period, type RecordedBook, wholePeriodsOf } from "./recorded-book.ts";
+import { isNamedForContracts } from "../../model/venue-kind.ts";
 
 export interface BookData {
   readonly bars: Bars;

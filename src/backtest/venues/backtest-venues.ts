@@ -6,7 +6,8 @@ import { numberText } from "../../runs/performance/figure-text.ts";
 import { fundingOf } from "../funding-by-symbol.ts";
 import { isMargined, type MarketTerms } from "../instruments/market-terms.ts";
 import { type BacktestSettings, settingsAt } from "../settings.ts";
-import { isNamedForContracts, venueNamesOf } from "./venue-names.ts";
+import { venueNamesOf } from "./venue-names.ts";
+import { isNamedForContracts } from "../../model/venue-kind.ts";
 
 export interface BacktestVenue {
   /** Undefined for the one account of data that names no venue. */

@@ -17,9 +17,9 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { fundingBeside, fundingOf, fundingOptionsOf, joinedFunding, openFundingOf } from "../funding-by-symbol.ts";
 import { chainContracts } from "../instruments/contract-chain.ts";
 import { namedAsWanted } from "../spellings.ts";
-import { isNamedForContracts } from "./venue-names.ts";
 import { checkVenue } from "./venue-options.ts";
 import { type FileAtVenue, twinDownloads } from "./side-by-side.ts";
+import { isNamedForContracts } from "../../model/venue-kind.ts";
 
 /** What the user has said about a file or a folder. */
 export interface VenueTag {

@@ -19,10 +19,6 @@ export function venueNamesOf(series: readonly Pick<BarFacts, "venue">[]): string
   return [...new Set(series.flatMap(({ venue }) => venue ?? []))];
 }
 
-export function isNamedForContracts(venue: string): boolean {
-  return /(?:^|-)(?:usdm|perp|futures)$/.test(venue);
-}
-
 /** Equal for one symbol at several venues, however each spells it, and for a contract on 1,000 of its coin. */
 export function twinKeyOf(bars: Pick<BarFacts, "symbol" | "venue">): string {
   return bars.venue === undefined ? bars.symbol : `${unbundledKey(bareSymbolOf(bars))}@`;

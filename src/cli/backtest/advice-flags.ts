@@ -1,9 +1,9 @@
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 
 import type { AdviceRequest } from "../../backtest/advice/advised.ts";
 import { UserError } from "../../core/errors.ts";
 import { pairs } from "./backtest-options.ts";
-import { collect } from "../shell/option-values.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export interface AdviceFlags {
   readonly model?: string | undefined;
@@ -13,18 +13,8 @@ export interface AdviceFlags {
   readonly maxTokens?: number | undefined;
 }
 
-export function adviceOptions(): Option[] {
-  const many = (flags: string, text: string): Option =>
-    new Option(flags, `${text}; may be repeated`).argParser(collect);
-  return [
-    new Option("--model <name>", "the language model of the strategy's advisers; without one, their otherwise answers"),
-    many("--model-option <field=value>", "a setting of that model, such as provider=openai"),
-    many("--model-budget <field=value>", "the advisers' usdPerDay (default: 5), tokensPerDay or usdRate"),
-  ];
-}
-
 export function addAdviceFlags(command: Command): Command {
-  for (const option of adviceOptions()) command.addOption(option);
+  for (const name of ["model", "modelOption", "modelBudget"] as const) command.addOption(sharedOption(name));
   return command;
 }
 

@@ -4,22 +4,16 @@ import { errorMessage, UserError } from "../../core/errors.ts";
 import type { BacktestSources } from "../../backtest/backtest-inputs.ts";
 import type { BacktestRequest } from "../../backtest/backtest-request.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
-import { collect, milliseconds, positive, wholeNumber } from "../shell/option-values.ts";
+import { collect, milliseconds, wholeNumber, rate } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
-import { AN_INTERVAL, parseFixedInterval, parseInterval } from "../../core/bar-interval.ts";
 import { type Rules, rulesOf } from "../../core/rules.ts";
 import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
-import {
-  decimalMarkOption,
-  fundingIntervalOption,
-  fundingUnitOption,
-  priceScaleOption,
-  stampsOption,
-} from "../shell/reading-options.ts";
-import { byVenue, pathByVenue } from "./venue-flags.ts";
 import { DEFAULT_SAMPLE, SAMPLES } from "../../data/sample-names.ts";
+import { byVenue, pathByVenue } from "../shell/venue-values.ts";
+import { sharedOption } from "../shell/shared-options.ts";
+import { planOption } from "../shell/plan-options.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<
@@ -50,27 +44,19 @@ export function addBacktestFlags(command: Command): Command {
         ),
       ).argParser((file, files?: string[]) => collect(file, files ?? [])),
     )
-    .option("--from <date>", "first day or time, such as 2022-01-01")
-    .option("--to <date>", "end of the period, which is not included")
-    .option("--set <parameter=value>", "set a strategy parameter; may be repeated", collect, [])
-    .option("--cash <amount>", "starting balance; binance=6000 is one venue's part (default: 10000)", byVenue(positive))
-    .option(
-      "--fee <rate>",
-      "fee on each fill, such as 0.05% or 5bp; binance=5bp at one venue (default: 0.1%; with books at binance-usdm 5bp, and 2bp for makers)",
-      byVenue(rate(0, 10)),
-    )
-    .option(
-      "--maker-fee <rate>",
-      "fee for resting orders, negative for a rebate (default: --fee)",
-      byVenue(rate(-1, 10)),
-    )
+    .addOption(sharedOption("fromDate"))
+    .addOption(sharedOption("toDate"))
+    .addOption(planOption("set", "backtest").default([]))
+    .addOption(planOption("cash", "backtest"))
+    .addOption(planOption("fee", "backtest"))
+    .addOption(planOption("makerFee", "backtest"))
     .option("--slippage <rate>", "how much worse market and stop orders fill (default: 0)", byVenue(rate(0, 50)))
     .option(
       "--volume-share <rate>",
       "maximum share of a bar's volume to fill; 0 for no limit (default: 10%)",
       rate(0, 100),
     )
-    .option("--leverage <factor>", "largest position as a multiple of equity (default: 1)", byVenue(positive))
+    .addOption(planOption("leverage", "backtest"))
     .option("--maintenance <rate>", "margin at which the account is liquidated (default: 0.5%)", byVenue(rate(0, 50)))
     .addOption(
       usedAs(
@@ -81,30 +67,17 @@ export function addBacktestFlags(command: Command): Command {
         ),
       ).argParser(pathByVenue),
     )
-    .addOption(fundingUnitOption())
-    .addOption(fundingIntervalOption())
+    .addOption(sharedOption("fundingUnit"))
+    .addOption(sharedOption("fundingInterval"))
     .option("--funding-columns <names>", "map the columns of funding rates, such as time=Datum,rate=Satz")
     .option("--funding-time-zone <zone>", "time zone of the funding rates' timestamps (default: --time-zone)")
-    .addOption(extraDataOption())
-    .addOption(extraDelayOption())
+    .addOption(usedAs("input", sharedOption("extraData")))
+    .addOption(sharedOption("extraDelay"))
     .option("--borrow <rate>", "yearly interest on shorts and borrowed cash (default: 0)", rate(0, 1000))
     .option("--cash-rate <rate>", "yearly interest on idle cash, and the risk-free rate (default: 0)", rate(-10, 100))
-    .option("--limit <name=value>", "a risk limit, such as drawdownMax=2000; may be repeated", collect, [])
-    .addOption(
-      usedAs(
-        "input",
-        new Option(
-          "--instruments <file>",
-          "file of instrument kinds, currencies, multipliers, margins and fees (default: inferred)",
-        ),
-      ),
-    )
-    .option(
-      "--instrument <field=value>",
-      "set one instrument field, such as ES:multiplier=50; may be repeated",
-      collect,
-      [],
-    )
+    .addOption(planOption("limit", "backtest").default([]))
+    .addOption(usedAs("input", planOption("instruments", "backtest")))
+    .addOption(planOption("instrument", "backtest").default([]))
     .option("--currency <code>", "the account's currency (default: that of the instruments)", (code) =>
       code.toUpperCase(),
     )
@@ -115,18 +88,18 @@ export function addBacktestFlags(command: Command): Command {
     )
     .option("--rate <currency=number>", "a fixed rate into the account's currency, such as USDT=1", collect, [])
     .option("--benchmark <symbol>", "symbol or file to compare with (default: all instruments, equally weighted)")
-    .option("--tick <step>", "price step (default: from the data)", byVenue(String))
-    .option("--lot <step>", "quantity step (default: from the data)", byVenue(String))
+    .addOption(sharedOption("tick").argParser(byVenue(String)))
+    .addOption(sharedOption("lot").argParser(byVenue(String)))
     .option("--min-notional <amount>", "smallest value of an order that opens a position", byVenue(String))
-    .option("--interval <length>", "give the agent longer bars, such as 4h or 1mo; fills still use every row", interval)
+    .addOption(planOption("interval", "backtest"))
     .option("--delay <bars>", "let the agent act this many bars late (default: 0)", wholeNumber)
-    .option("--symbol <symbol>", "instrument to use, if the data has several")
-    .option("--columns <names>", "map unrecognised columns, such as time=Datum,close=Schluss")
-    .option("--time-zone <zone>", "time zone for trading days and for timestamps that have none (default: UTC)")
-    .addOption(new Option("--date-order <order>", "how to read 01/02/2024").choices(["dmy", "mdy"]))
-    .addOption(decimalMarkOption())
-    .addOption(stampsOption())
-    .addOption(priceScaleOption())
+    .addOption(sharedOption("symbolInData"))
+    .addOption(sharedOption("columns"))
+    .addOption(planOption("timeZone", "backtest"))
+    .addOption(planOption("dateOrder", "backtest"))
+    .addOption(sharedOption("decimalMark"))
+    .addOption(sharedOption("stamps"))
+    .addOption(sharedOption("priceScale"))
     .option(
       "--rules <release>",
       `use the rules of an earlier release (${RELEASES.slice(0, -1).join(", ")}), or turn some off, such as no-fair-start; docs/live/upgrades.md lists them`,
@@ -134,7 +107,7 @@ export function addBacktestFlags(command: Command): Command {
     )
     .addOption(new Option("--legacy-bars", "the same as --rules ccf46b9").hideHelp())
     .addOption(new Option("--legacy-instruments", "the same as --rules no-instrument-kinds").hideHelp())
-    .option("--seed <number>", "seed for agent.random and all other randomness (default: 1)", wholeNumber)
+    .addOption(sharedOption("seed", "seed for agent.random and all other randomness (default: 1)"))
     .option("--timeout <duration>", "time limit for each call of a strategy's handler (default: 5s)", milliseconds);
 }
 
@@ -145,11 +118,7 @@ export function addTraderFlags(command: Command): Command {
 
 export function addCapFlags(command: Command): Command {
   return command
-    .option(
-      "--max-cost <usd>",
-      "spending limit for language models, counting cached answers too (default: 10)",
-      positive,
-    )
+    .addOption(planOption("maxCost", "backtest"))
     .option(
       "--max-tokens <count>",
       "token limit for language models (default: 5000000 if a price is unknown)",
@@ -167,27 +136,6 @@ export async function payingMemberOf(file: string, flags: BacktestFlags): Promis
   if (!isSwarmFile(file)) return undefined;
   const swarm = withChanges(readSwarmFile(file), { weights: pairs("--weight", flags.weight ?? []) });
   return payingMembers(swarm).at(0)?.name;
-}
-
-export function weightOption(): Option {
-  const option = new Option(
-    "--weight <member=number>",
-    "a swarm member's share of the cash, relative to the others (default: 1); may be repeated",
-  );
-  return option.argParser((weight, weights?: string[]) => collect(weight, weights ?? []));
-}
-
-export function extraDataOption(): Option {
-  const option = new Option("--extra-data <file>", "a table of your own, for indicators.column; may be repeated");
-  return usedAs("input", option).argParser((file, files?: string[]) => collect(file, files ?? []));
-}
-
-export function extraDelayOption(): Option {
-  const option = new Option(
-    "--extra-delay <duration>",
-    "publication delay of --extra-data, such as 2h, or mood.csv=2h for one file",
-  );
-  return option.argParser((delay, delays?: string[]) => collect(delay, delays ?? []));
 }
 
 /** Without `--data`, a strategy is tested on a sample. */
@@ -234,31 +182,6 @@ export async function requestOfFlags(
       "--data: only a strategy's backtest, sweep and stress keep venues apart: give the data of one venue, without its name",
     );
   return { sources: { ...sources, agent }, settings, swarm: askedSwarm(agent, settings) };
-}
-
-/** A bare number is refused: 0.05 could be a fraction or per cent. */
-export function rate(percentMin: number, percentMax: number): (text: string) => number {
-  return (text) => {
-    const [, digits, unit] = /^(-?\d*\.?\d+) ?(%|bps?)$/.exec(/^0(?:\.0+)?$/.test(text) ? "0%" : text) ?? [];
-    const millionths = Number(`${digits}e${unit === "%" ? 4 : 2}`);
-    if (Number.isInteger(millionths) && millionths >= percentMin * 1e4 && millionths <= percentMax * 1e4)
-      return millionths / 1e6;
-    throw new InvalidArgumentError(
-      `Expected a rate with its unit, such as 0.05% or 5bp, from ${percentMin}% to ${percentMax}% in steps of 0.0001%.`,
-    );
-  };
-}
-
-export function interval(text: string): number {
-  const intervalMs = parseInterval(text);
-  if (intervalMs === undefined) throw new InvalidArgumentError(`Expected ${AN_INTERVAL}.`);
-  return intervalMs;
-}
-
-export function fixedInterval(text: string): number {
-  const lengthMs = parseFixedInterval(text);
-  if (lengthMs === undefined) throw new InvalidArgumentError("Expected a length such as 15m, 4h or 1d.");
-  return lengthMs;
 }
 
 function chosenRules(text: string): Rules {

@@ -1,20 +1,13 @@
 import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
-import { aboveZero, collect } from "../shell/option-values.ts";
+import { collect } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
-import {
-  addBacktestFlags,
-  addTraderFlags,
-  isYamlOrJson,
-  payingMemberOf,
-  weightOption,
-  withDefaultData,
-} from "./backtest-options.ts";
+import { addBacktestFlags, addTraderFlags, isYamlOrJson, payingMemberOf, withDefaultData } from "./backtest-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
-import { portOption } from "../start/dashboard-program.ts";
 import { addAdviceFlags } from "./advice-flags.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const BACKTEST_EXAMPLES = [
   ["tradeswarm backtest dip.ts", "tests a strategy on sample candles"],
@@ -49,30 +42,34 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
       "<agent...>",
       "a strategy's file, a scenario with an AI trader, or a swarm: several files, or a YAML file with members",
     )
-    .addOption(weightOption())
-    .option("--dashboard", "show the finished run and its trades in a browser, until Ctrl-C")
-    .addOption(portOption().implies({ dashboard: true }))
+    .addOption(sharedOption("weight"))
+    .addOption(sharedOption("dashboard"))
+    .addOption(sharedOption("dashboardPort").implies({ dashboard: true }))
     .option("--compare", "show how much profit is lost at each level of market realism")
     .option(
       "--check",
       "check in full also above 100,000 candles or in a large swarm, at other fees, and for look-ahead up to the last order",
     )
-    .option(
-      "--no-check",
-      "skip the reruns that check look-ahead, warm-up, delay, ambiguous bars, and a maker's latency and queue",
+    .addOption(
+      sharedOption(
+        "noCheck",
+        "skip the reruns that check look-ahead, warm-up, delay, ambiguous bars, and a maker's latency and queue",
+      ),
     )
-    .option("--workers <count>", "threads for --luck and long checks (default and maximum: one per core)", aboveZero)
-    .option(
-      "--no-cache",
-      "ask advisers again where a cached answer was unusable; with --queue, run again even if it has the result",
+    .addOption(sharedOption("workers", "threads for --luck and long checks (default and maximum: one per core)"))
+    .addOption(
+      sharedOption(
+        "noCache",
+        "ask advisers again where a cached answer was unusable; with --queue, run again even if it has the result",
+      ),
     )
     .option(
       "--against <other>",
       "compare advisers with a fixed answer, such as risk.share=1, or the AI trader with another scenario, group or setting; may be repeated",
       collect,
     )
-    .option("--anonymise", "compare the AI trader with a copy that sees disguised names, dates and prices")
-    .option("--dry-run", "print the AI trader's settings and expected cost, without calling the model")
+    .addOption(sharedOption("anonymise"))
+    .addOption(sharedOption("dryRun", "print the AI trader's settings and expected cost, without calling the model"))
     .action(async (files: string[], given: TraderCommandOptions) => {
       const options = withDefaultData(given);
       const args = command.parent?.args ?? [];

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { Argument } from "commander";
-import { aboveZero } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import type { WorkerCommandOptions } from "./worker-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const FLEET_EXAMPLES = {
   worker: [["tradeswarm worker --queue redis://10.0.0.5", "runs what sweep, study and backtest send to that queue"]],
@@ -15,9 +15,11 @@ export const FLEET_EXAMPLES = {
 export function addFleetCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
   command("worker")
     .description("run sweeps, studies and backtests from a queue")
-    .requiredOption("--queue <url>", "the Redis server, as redis://host:port/database or rediss://…")
-    .option("--workers <count>", "jobs to run at once (default: one per core)", aboveZero)
-    .option("-q, --quiet", "hide messages")
+    .addOption(
+      sharedOption("jobQueue", "the Redis server, as redis://host:port/database or rediss://…").makeOptionMandatory(),
+    )
+    .addOption(sharedOption("workers", "jobs to run at once (default: one per core)"))
+    .addOption(sharedOption("quiet"))
     .action(async (options: WorkerCommandOptions) => {
       const { workerCommand } = await import("./worker-command.ts");
       exitWith(await workerCommand(options));

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { HISTORIES_MAX } from "../../backtest/histories/history-counts.ts";
 import { aboveZero } from "../shell/option-values.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const CONFIRM_COST = "--confirm-cost";
 
@@ -12,7 +13,7 @@ export function addLuckFlags(command: Command, subject: string): Command {
     "internal: where the Python package expects each history of --luck",
   );
   return command
-    .option("--luck <count>", text, historyCount)
+    .addOption(sharedOption("luck", text).argParser(historyCount))
     .option("--all-histories", "run every history of --luck, also once the rest cannot change the verdict")
     .addOption(seriesFile.hideHelp())
     .addOption(confirmCostOption());

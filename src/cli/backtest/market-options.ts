@@ -5,12 +5,12 @@ import type { LayerData, MarketLayer, MarketModel } from "../../backtest/layers/
 import { DEFAULT_MODEL, MARKET_LAYERS, obstacleTo, planOf } from "../../backtest/layers/market-layers.ts";
 import type { QueueModelName } from "../../backtest/ticks/queue-models.ts";
 import { QUEUE_MODELS } from "../../backtest/ticks/queue-models.ts";
-import { rate } from "./backtest-options.ts";
-import { milliseconds, positive } from "../shell/option-values.ts";
+import { milliseconds, positive, rate } from "../shell/option-values.ts";
 import { AN_ORDER_RATE, parseOrderRate } from "../../backtest/ticks/order-rate.ts";
 import type { ByVenue } from "../../backtest/venues/venue-options.ts";
-import { type Holds, holdsOption } from "../shell/holds-option.ts";
-import { byVenue } from "./venue-flags.ts";
+import type { Holds } from "../shell/holds-option.ts";
+import { sharedOption } from "../shell/shared-options.ts";
+import { byVenue } from "../shell/venue-values.ts";
 
 const MODEL_NAMES = Object.keys(QUEUE_MODELS).join(", ");
 
@@ -49,7 +49,7 @@ export function addMarketFlags(command: Command): Command {
         "orders that a venue takes, such as 300/10s, binance=100/10s or none (default: what it has published)",
         byVenue(orderRate),
       )
-      .addOption(holdsOption("on order books, start with coins that --cash pays for, such as BTC=0.1; may be repeated"))
+      .addOption(sharedOption("holds"))
       .option(
         "--queue <model|url>",
         `redis://… to run on workers, or a queue model: ${MODEL_NAMES} (default: exact on single orders, else risk-averse); repeat it for both`,

@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { issuesText } from "../../agents/ai/closed-schema.ts";
 import { historyStamp } from "../../agents/ai/history.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
@@ -14,10 +12,10 @@ import { Search } from "../../lab/research/search.ts";
 import { standInProposal } from "../../lab/research/stand-in.ts";
 import { TrialRunner } from "../../lab/research/trial-runner.ts";
 import { outcomeText } from "../../lab/research/verdict.ts";
-import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
 import { CLIENT_CAUTIONS, RESEARCH_OFFER, ResearchTools } from "../../live/mcp/research-tools.ts";
 import { aiTraderParameters } from "../../world/scenario/ai-trader-schema.ts";
-import { stepAfterBacktest } from "../shell/next-step.ts";
+import { carriedPlan } from "./carried-plan.ts";
+import { stepToDesk } from "./desk-step.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { pairs, requestOfFlags } from "./backtest-options.ts";
@@ -138,24 +136,19 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
   const cost = state.spentMicroUsd > 0 ? [`The model cost ${usdText(state.spentMicroUsd)}.`] : [];
   terminal.out([printable(state.verdict?.sentence ?? ""), ...cautions, ...cost, `Report: ${files.report}`].join("\n"));
   if (files.strategy === undefined) return;
-  const symbols = training.map(({ symbol }) => symbol);
-  const next = stepAfterBacktest([files.strategy], symbols, {
-    ...options,
+  const { settings } = plan;
+  const isContract =
+    state.verdict?.holdOut?.hasShorts === true || settings.leverage > 1 || options.funding !== undefined;
+  const next = stepToDesk([files.strategy], {
+    markets: training.map(({ symbol }) => ({ symbol, isContract })),
+    settings,
     // The researcher's model is no adviser's.
-    model: undefined,
-    modelOption: [],
-    cash: options.cash === undefined ? undefined : plan.settings.cash,
-    instruments:
-      typeof options.instruments === "string"
-        ? options.instruments
-        : options.data.map((path) => join(path, "instruments.yaml")).find((path) => existsSync(path)),
-    suitsExchange: symbols.every(
-      (symbol) => foreignFields(descriptionOf(plan.settings.instruments ?? [], symbol)).length === 0,
-    ),
-    namesSymbols: false,
-    hasShorts: state.verdict?.holdOut?.hasShorts === true,
+    plan: { ...carriedPlan(options), model: undefined, modelOption: undefined },
+    areCoins: true,
+    barMs: search.barMs,
+    listsSymbols: "none",
   });
-  terminal.out(`${READ_IT}\n${next}`);
+  terminal.out(next === undefined ? READ_IT : `${READ_IT}\n${next}`);
 }
 
 /** Until the client hangs up. */

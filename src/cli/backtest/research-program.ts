@@ -2,9 +2,10 @@ import { InvalidArgumentError, Option } from "commander";
 import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { LUCK_HISTORIES } from "../../lab/research/luck-histories.ts";
-import { aboveZero, collect, milliseconds, positive } from "../shell/option-values.ts";
-import { addBacktestFlags, rate } from "./backtest-options.ts";
+import { milliseconds, positive, rate } from "../shell/option-values.ts";
+import { addBacktestFlags } from "./backtest-options.ts";
 import type { ResearchOptions } from "./research-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const RESEARCH_EXAMPLES = [
   ['tradeswarm research "buy dips in an uptrend" --data data/ --trials 30', "a scripted stand-in tries templates"],
@@ -19,25 +20,25 @@ export function addResearchCommand(command: Command, exitWith: (code: number) =>
   command
     .description("let a language model write and test strategies, and validate the best on held-out data")
     .argument("<idea>", "what to look for, in plain words")
-    .option("--trials <count>", "how many strategies to try", aboveZero, 30)
-    .option("--model <name>", "language model to use (default: a scripted stand-in)")
-    .option("--model-option <field=value>", "a model setting, as in a scenario, such as provider=openai", collect, [])
+    .addOption(sharedOption("trials").default(30))
+    .addOption(sharedOption("model", "language model to use (default: a scripted stand-in)"))
+    .addOption(sharedOption("modelOption", "a model setting, as in a scenario, such as provider=openai").default([]))
     .option("--budget <usd>", "spending limit for the whole search", positive, 5)
-    .option(
-      "--hold-out <share>",
-      "share of the data to hold out for the final test, taken from the end (default: a third)",
-      rate(10, 50),
+    .addOption(
+      sharedOption(
+        "holdOut",
+        "share of the data to hold out for the final test, taken from the end (default: a third)",
+      ).argParser(rate(10, 50)),
     )
-    .option(
-      "--luck <count>",
-      "number of randomised copies of the hold-out for the luck test",
-      luckCount,
-      LUCK_HISTORIES.usual,
+    .addOption(
+      sharedOption("luck", "number of randomised copies of the hold-out for the luck test")
+        .argParser(luckCount)
+        .default(LUCK_HISTORIES.usual),
     )
     .option("--open-hold-out", "let the scripted stand-in run the final test, which uses up the hold-out")
     .option("--trial-timeout <duration>", "time limit for each trial, including its checks (default: 5m)", milliseconds)
-    .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
-    .addOption(new Option("--dry-run", "check the data, print the expected cost, and stop").conflicts("json"))
+    .addOption(sharedOption("noCheck"))
+    .addOption(sharedOption("dryRun").conflicts("json"))
     .addOption(new Option("--mcp", "serve the steps as MCP tools on stdio").conflicts(["model", "json"]));
   const unused = addBacktestFlags(command).options.filter((option) => UNUSED.has(option.attributeName()));
   for (const option of unused) option.hideHelp();

@@ -1,18 +1,18 @@
-// The commands that are suggested after a run on candles.
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+// The step from a backtest to a desk.
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
-import { descriptionOf, foreignFields } from "../../model/instrument-description.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
-import { stepAfterBacktest } from "../shell/next-step.ts";
-import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
-import { paperVenueArgs } from "./paper-venues.ts";
+import type { TestedMarket } from "./paper-venues.ts";
+import { carriedPlan } from "./carried-plan.ts";
+import { stepToDesk } from "./desk-step.ts";
+import { namesExchanges } from "../../backtest/asked-swarm.ts";
+import { fundingOf } from "../../backtest/funding-by-symbol.ts";
+import { bareSymbolOf } from "../../backtest/venues/venue-names.ts";
+import { parseInterval } from "../../core/bar-interval.ts";
 import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
-import { type BacktestSettings, settingsAt } from "../../backtest/settings.ts";
+import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
-import { isKnownExchange } from "../../data/venue-files.ts";
-import { rateText } from "../../backtest/instruments/describe-instruments.ts";
+import { downloadOf, isKnownExchange } from "../../data/venue-files.ts";
 
 export interface Tested {
   readonly record: BacktestRecord;
@@ -20,52 +20,38 @@ export interface Tested {
   readonly settings: BacktestSettings;
 }
 
-/** Undefined if the data names venues that are no exchanges. */
-export function stepToPaper(
-  named: readonly string[],
-  { record, inputs, settings }: Tested,
-  options: BacktestFlags,
-): string | undefined {
-  const symbols = record.instruments.map(({ symbol }) => symbol);
+/** The step to `paper`, or else to `run`. Undefined if neither can trade what was tested. */
+export function stepToPaper(named: readonly string[], tested: Tested, options: BacktestFlags): string | undefined {
+  const { record, inputs, settings } = tested;
   const modules = swarmOf(inputs.agent)?.modules.values() ?? [{ create: inputs.agent }];
   const declared = Array.from(modules, ({ create }) => barSettingsOf(create));
+  const intervalsMs = declared.flatMap((bars) => parseInterval(bars?.interval ?? "") ?? []);
   // An --interval would replace those that other members declare.
-  const ofData = declared.every((bars) => bars?.interval === undefined)
-    ? inputs.bars.intervalMs || undefined
-    : undefined;
-  const described = respeltDescriptions(settings.instruments ?? [], symbols);
-  const traded = [inputs.bars, ...inputs.others].filter(
-    ({ symbol, role }) => role === undefined && symbols.includes(symbol),
-  );
-  const venueArgs = record.venues && paperVenueArgs(record.venues, traded, settings);
-  const carried = {
-    ...options,
-    cash: options.cash === undefined ? undefined : settings.cash,
-    venueArgs,
-    feeArgs:
-      inputs.book !== undefined && (options.fee ?? options.makerFee) !== undefined ? feeArgs(record, settings) : [],
-    exchange: inputs.book !== undefined && isKnownExchange(inputs.book.venue) ? inputs.book.venue : undefined,
-    interval: options.interval ?? ofData,
-    instruments:
-      typeof options.instruments === "string"
-        ? options.instruments
-        : options.data.map((path) => join(path, "instruments.yaml")).find((path) => existsSync(path)),
-    suitsExchange: record.instruments.every(
-      ({ kind, symbol }) => kind === "coin" && foreignFields(descriptionOf(described, symbol)).length === 0,
-    ),
-    namesSymbols: declared.every((bars) => bars?.symbols !== undefined),
-    hasShorts: record.trades.some(({ side }) => side === "short"),
-  };
-  const hasNextStep = record.venues === undefined || (venueArgs !== undefined && carried.suitsExchange);
-  return hasNextStep ? stepAfterBacktest(named, symbols, carried) : undefined;
+  const ofData = intervalsMs.length === 0 ? inputs.bars.intervalMs || undefined : undefined;
+  const interval = options.interval ?? ofData;
+  const listing = declared.filter((bars) => bars?.symbols !== undefined).length;
+  return stepToDesk(named, {
+    markets: testedMarkets(tested, options),
+    settings,
+    plan: { ...carriedPlan(options), interval },
+    areCoins: record.instruments.every(({ kind }) => kind === "coin" || kind === "future"),
+    barMs: interval ?? Math.max(0, ...intervalsMs),
+    listsSymbols: listing === declared.length ? "all" : listing > 0 ? "some" : "none",
+    namesExchanges: named.length === 1 && namesExchanges(named[0]),
+  });
 }
 
-/** A maker's result turns on its fees, and `paper` needs both. */
-function feeArgs({ venues = [] }: BacktestRecord, settings: BacktestSettings): string[] {
-  const names = venues.length === 0 ? [undefined] : venues.map(({ name }) => name);
-  return names.flatMap((name) => {
-    const { fee, makerFee = fee } = settingsAt(settings, name);
-    const prefix = names.length > 1 ? `${name}=` : "";
-    return ["--fee", prefix + rateText(fee), "--maker-fee", prefix + rateText(makerFee)];
+function testedMarkets({ record, inputs, settings }: Tested, options: BacktestFlags): TestedMarket[] {
+  const recordedAt = inputs.book !== undefined && isKnownExchange(inputs.book.venue) ? inputs.book.venue : undefined;
+  const source = recordedAt ?? downloadOf(options.data[0])?.venue;
+  // On a spot exchange's own book, a sale without coins calls for --holds rather than for another market.
+  const needsShorts = recordedAt === undefined && record.trades.some(({ side }) => side === "short");
+  return [inputs.bars, ...inputs.others].flatMap((bars) => {
+    const instrument = record.instruments.find(({ symbol }) => symbol === bars.symbol);
+    if (instrument === undefined || bars.role !== undefined) return [];
+    const account = record.venues?.find(({ name }) => name === bars.venue);
+    const isPerpetual = instrument.kind === "future" || fundingOf(inputs.funding, bars.symbol) !== undefined;
+    const isContract = account === undefined ? isPerpetual || needsShorts || settings.leverage > 1 : !account.isSpot;
+    return { symbol: bareSymbolOf(bars), venue: bars.venue, source, isContract };
   });
 }

@@ -1,14 +1,15 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Windows } from "../../backtest/sweep/walk-forward.ts";
-import { addBacktestFlags, addCapFlags, isYamlOrJson, weightOption, withDefaultData } from "./backtest-options.ts";
+import { addBacktestFlags, addCapFlags, isYamlOrJson, withDefaultData } from "./backtest-options.ts";
 import { UserError } from "../../core/errors.ts";
 import { isScenarioFile } from "../trade/strategy-options.ts";
 import { addLuckFlags } from "./luck-options.ts";
 import { addMarketFlags } from "./market-options.ts";
 import { addPythonFlags } from "./python-flags.ts";
-import { aboveZero, collect } from "../shell/option-values.ts";
+import { collect } from "../shell/option-values.ts";
 import type { SweepCommandOptions } from "./sweep-command.ts";
 import { addAdviceFlags } from "./advice-flags.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const SWEEP_EXAMPLES = [
   ["tradeswarm sweep my-agent.ts --data btc-1h.csv --vary fast=5..50:5 --vary slow=100,200", "tries every combination"],
@@ -49,7 +50,7 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
   command
     .description("backtest many parameters and report how much of the best is luck, or vary the fields of a scenario")
     .argument("<agent...>", "a strategy's file, a swarm (several files, or YAML with members), or a scenario (YAML)")
-    .addOption(weightOption())
+    .addOption(sharedOption("weight"))
     .option(
       "--vary <parameter=values>",
       "a parameter, or a scenario's field, with a range (5..50), a step (5..50:5) or a list (5,10,20); may be repeated",
@@ -67,9 +68,11 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
         .choices(["grid", "random", "direct"])
         .default("grid"),
     )
-    .option("--trials <count>", "number of combinations for a random or direct search (default: 100)", aboveZero)
-    .option("--seeds <count>", "run each combination on this many seeds (default: 1, or 10 for a scenario)", aboveZero)
-    .option("--measure <text>", "of a scenario, show the measures whose name contains this, instead of the profits")
+    .addOption(sharedOption("trials", "number of combinations for a random or direct search (default: 100)"))
+    .addOption(sharedOption("seeds", "run each combination on this many seeds (default: 1, or 10 for a scenario)"))
+    .addOption(
+      sharedOption("measure", "of a scenario, show the measures whose name contains this, instead of the profits"),
+    )
     .addOption(
       new Option("--objective <figure>", "what to maximise")
         .choices(["sharpe", "sortino", "calmar", "totalReturn"])
@@ -80,8 +83,8 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
       "in-sample and out-of-sample window in trading days, such as 365:90",
       windows,
     )
-    .option("--workers <count>", "number of threads (default and maximum: one per core)", aboveZero)
-    .option("--no-cache", "repeat runs that are already in the cache");
+    .addOption(sharedOption("workers"))
+    .addOption(sharedOption("noCache"));
   addCapFlags(addAdviceFlags(command));
   addMarketFlags(addBacktestFlags(addPythonFlags(addLuckFlags(command, "the whole search"))));
   command.action(async (files: string[]) => {

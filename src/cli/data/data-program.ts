@@ -7,13 +7,7 @@ import type { ImportCommandOptions } from "./import-command.ts";
 import { usedAs } from "../shell/path-use.ts";
 import { httpAddress } from "../shell/option-values.ts";
 import type { DownloadOptions } from "./download-command.ts";
-import {
-  decimalMarkOption,
-  fundingIntervalOption,
-  fundingUnitOption,
-  priceScaleOption,
-  stampsOption,
-} from "../shell/reading-options.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const DATA_EXAMPLES = {
   import: [
@@ -31,7 +25,6 @@ export const DATA_EXAMPLES = {
 } as const;
 
 const FILES = "files or folders of one instrument";
-const INTERVAL = ["--interval <length>", "candle interval to read, if the folder has several"] as const;
 const OUT = "file to write: .parquet, .csv, .json or .ndjson";
 
 /** Adds `data` with its subcommands, and `import` as the short form of `data import`. */
@@ -46,17 +39,17 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     sub("import", "store candles, trades and funding rates as Parquet, and recordings as .tsd"),
   ]) {
     withRateOptions(withReadingOptions(each))
-      .option(...INTERVAL)
+      .addOption(sharedOption("candleLength"))
       .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
       .addArgument(usedAs("input", new Argument("[more...]", "more files for the same instrument, merged by time")))
       .addOption(
         usedAs(
           "outputFile",
-          new Option("-o, --out <file>", "file to write; by default in the current folder, named after the input"),
+          sharedOption("outFile", "file to write; by default in the current folder, named after the input"),
         ),
       )
-      .option("--tick <step>", "smallest price step of a recording (default: inferred)")
-      .option("--lot <step>", "smallest quantity step of a recording (default: inferred)")
+      .addOption(sharedOption("tick"))
+      .addOption(sharedOption("lot"))
       .action(async (file: string, more: string[], options: ImportCommandOptions) => {
         const { importCommand } = await import("./import-command.ts");
         exitWith(await importCommand([file, ...more], options));
@@ -70,7 +63,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     );
 
   withRateOptions(slicing(sub("inspect", "summarise a data file and list its defects, without writing anything")))
-    .option(...INTERVAL)
+    .addOption(sharedOption("candleLength"))
     .addArgument(usedAs("input", new Argument("<files...>", "files or folders, of one instrument or many")))
     .action(async (files: string[], options: DataOptions) =>
       exitWith(await (await commands()).inspectCommand(files, options)),
@@ -78,26 +71,26 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
 
   slicing(sub("resample", "merge trades or candles into longer candles"))
     .addArgument(usedAs("input", new Argument("<files...>", FILES)))
-    .requiredOption("--interval <interval>", "new candle interval, such as 5m, 4h, 1d, 1w or 1mo")
+    .addOption(sharedOption("candleLength", "new candle interval, such as 5m, 4h, 1d, 1w or 1mo").makeOptionMandatory())
     .option(
       "--align-to <zone>",
       "time zone whose midnight starts a day (default: the market's sessions, --time-zone or UTC)",
     )
-    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT)))
+    .addOption(usedAs("outputFile", sharedOption("outFile", OUT)))
     .action(async (files: string[], options: ResampleOptions) =>
       exitWith(await (await commands()).resampleCommand(files, options)),
     );
 
   withRateOptions(slicing(sub("export", "write candles, trades or funding rates in another format")))
-    .option(...INTERVAL)
+    .addOption(sharedOption("candleLength"))
     .addArgument(usedAs("input", new Argument("<files...>", FILES)))
-    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT).makeOptionMandatory()))
+    .addOption(usedAs("outputFile", sharedOption("outFile", OUT).makeOptionMandatory()))
     .action(async (files: string[], options: DataOptions & { out: string }) =>
       exitWith(await (await commands()).exportCommand(files, options)),
     );
 
   addBacktestFlags(printing(data.command("frames", { hidden: true })))
-    .requiredOption("--out <folder>", "where the Python package expects the columns")
+    .addOption(sharedOption("outFolder", "where the Python package expects the columns").makeOptionMandatory())
     .action(async (options: BacktestFlags & { readonly out: string }) => {
       exitWith(await (await import("./frames-command.ts")).framesCommand(options));
     });
@@ -106,7 +99,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     .addArgument(usedAs("text", new Argument("<query>", "SQL; data list shows the tables' names")))
     .addArgument(usedAs("input", new Argument("[files...]", "market data in any format, as the table named data")))
     .addOption(usedAs("input", new Option("--folder <folder>", "where the Parquet files are").default(".")))
-    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT)))
+    .addOption(usedAs("outputFile", sharedOption("outFile", OUT)))
     .action(async (query: string, files: string[], options: SqlOptions) => {
       const { sqlCommand } = await import("./data-sql-command.ts");
       exitWith(await sqlCommand(query, files, options));
@@ -119,14 +112,15 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
       "binance, okx, bybit-perp, coinbase, kraken, …; local generates synthetic candles offline",
       "binance",
     )
-    .option(
-      "--address <url>",
-      "download the candles from this URL instead, such as a local tradeswarm exchange",
-      httpAddress,
+    .addOption(
+      sharedOption(
+        "address",
+        "download the candles from this URL instead, such as a local tradeswarm exchange",
+      ).argParser(httpAddress),
     )
-    .requiredOption("--from <date>", "first day, in UTC")
-    .option("--to <date>", "stop before this day (default: today)")
-    .option("--interval <interval>", "length of the candles", "1h")
+    .addOption(sharedOption("fromDate", "first day, in UTC").makeOptionMandatory())
+    .addOption(sharedOption("toDate", "stop before this day (default: today)"))
+    .addOption(sharedOption("candleLength", "length of the candles").default("1h"))
     .addOption(
       new Option("--market <market>", "spot, or futures: usdm or coinm")
         .choices(["spot", "usdm", "coinm"])
@@ -140,33 +134,31 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     .option("--with-perpetual", "also the perpetual's candles and funding rates, from binance or local")
     .option("--base-url <url>", "the archive or a mirror of it", "https://data.binance.vision")
     .option("--cache <folder>", "where the downloaded zips are kept", "runs/downloads")
-    .addOption(usedAs("outputFile", new Option("-o, --out <file>", `${OUT}; or a folder, such as data/`)))
+    .addOption(usedAs("outputFile", sharedOption("outFile", `${OUT}; or a folder, such as data/`)))
     .action(async (symbols: string[], options: DownloadOptions) =>
       exitWith(await (await import("./download-command.ts")).downloadCommand(symbols, options)),
     );
 }
 
 function printing(command: Command): Command {
-  return command.option("--json", "print the result as JSON").option("-q, --quiet", "hide progress and messages");
+  return command.addOption(sharedOption("json")).addOption(sharedOption("quiet"));
 }
 
 export function withReadingOptions(command: Command): Command {
   return command
-    .option("--symbol <symbol>", "instrument to read, if the file has several")
-    .option("--columns <pairs>", "map unrecognised columns by name or number, such as time=Datum,close=5")
-    .option("--time-zone <zone>", "time zone for timestamps that have none, such as America/New_York")
-    .addOption(new Option("--date-order <order>", "dmy or mdy: how to read 01/02/2024").choices(["dmy", "mdy"]))
-    .addOption(decimalMarkOption())
-    .addOption(stampsOption())
-    .addOption(priceScaleOption());
+    .addOption(sharedOption("symbolInData"))
+    .addOption(sharedOption("columns"))
+    .addOption(sharedOption("timeZone", "time zone for timestamps that have none, such as America/New_York"))
+    .addOption(sharedOption("dateOrder"))
+    .addOption(sharedOption("decimalMark"))
+    .addOption(sharedOption("stamps"))
+    .addOption(sharedOption("priceScale"));
 }
 
 function withRateOptions(command: Command): Command {
-  return command.addOption(fundingUnitOption()).addOption(fundingIntervalOption());
+  return command.addOption(sharedOption("fundingUnit")).addOption(sharedOption("fundingInterval"));
 }
 
 function slicing(command: Command): Command {
-  return withReadingOptions(command)
-    .option("--from <date>", "start at this date or time")
-    .option("--to <date>", "stop before this date or time");
+  return withReadingOptions(command).addOption(sharedOption("fromDate")).addOption(sharedOption("toDate"));
 }

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { ChainUpOptions } from "./chain-up-command.ts";
 import { wholeNumber } from "../shell/option-values.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const CHAIN_EXAMPLES = [
   ["tradeswarm chain up", "a local chain with tokens, Uniswap and the settlement contract"],
@@ -13,12 +14,12 @@ export function addChainCommand(command: Command, exitWith: (code: number) => vo
     .description("work with Ethereum chains")
     .command("up")
     .description("run a local chain with tokens, Uniswap V2 and V3 and the settlement contract, until Ctrl-C")
-    .option("--port <port>", "port to listen on, on loopback; 0 picks a free one", wholeNumber, 8545)
+    .addOption(sharedOption("serverPort", "port to listen on, on loopback; 0 picks a free one").default(8545))
     .option("--chain-id <number>", "the chain's id", wholeNumber, 31_337)
     .option("--block-time <seconds>", "time between two blocks", wholeNumber, 1)
     .option("--fund <address...>", "give ether and tokens to these accounts too", [])
     .option("--wallet <name...>", "write funded wallets for this chain: a trader's, a second trader's, the solver's")
-    .option("--json", "print the addresses as one line of JSON")
+    .addOption(sharedOption("json", "print the addresses as one line of JSON"))
     .action(async (options: ChainUpOptions) => {
       const { chainUpCommand } = await import("./chain-up-command.ts");
       exitWith(await chainUpCommand(options));
@@ -27,7 +28,7 @@ export function addChainCommand(command: Command, exitWith: (code: number) => vo
     .command("bridge")
     .description("run a scenario in which an agent arbitrages two local chains, and moves its inventory over a bridge")
     .argument("<scenario>", "a YAML file with chains, agent, bridge and events")
-    .option("--json", "print the result as JSON, with the books of each block")
+    .addOption(sharedOption("json", "print the result as JSON, with the books of each block"))
     .action(async (file: string, options: { json?: boolean }) => {
       const { bridgeCommand } = await import("./bridge-command.ts");
       exitWith(await bridgeCommand(file, options));

@@ -3,6 +3,7 @@ import { VIEM } from "../../chain/packages.ts";
 import { withOptionalPackages } from "../../store/optional-package.ts";
 import { milliseconds } from "../shell/option-values.ts";
 import type { DealOptions, OutputOptions } from "./swap-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const SWAP_EXAMPLES = [
   ["tradeswarm swap accept offer.json --from b --to a --pay 2500 USDC --get 1 WETH", "takes an offer"],
@@ -13,7 +14,7 @@ export function addSwapCommand(command: Command, exitWith: (code: number) => voi
   command.description("exchange tokens on two chains with another party, by an atomic swap");
   const commands = () => withOptionalPackages("a swap", [VIEM], () => import("./swap-command.ts"));
   const sub = (name: string, description: string): Command =>
-    command.command(name).description(description).option("--json", "print the result as JSON");
+    command.command(name).description(description).addOption(sharedOption("json"));
   const dealing = (name: string, description: string): Command =>
     sub(name, description)
       .argument("<file>", "the offer file, which contains no secret")

@@ -4,6 +4,7 @@ import { withOptionalPackages } from "../../store/optional-package.ts";
 import { milliseconds, wholeNumber } from "../shell/option-values.ts";
 import type { SignOptions } from "./settlement-command.ts";
 import type { WalletOptions } from "./wallet-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const WALLET_EXAMPLES = {
   wallet: [
@@ -22,7 +23,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
   const sub = (name: string, description: string, parent = wallet): Command =>
     parent.command(name).description(description).argument("<wallet>", "the wallet's name");
   const printing = (name: string, description: string, parent = wallet): Command =>
-    sub(name, description, parent).option("--json", "print the result as JSON");
+    sub(name, description, parent).addOption(sharedOption("json"));
   const sending = (name: string, description: string, parent = wallet): Command =>
     printing(name, description, parent).option("--final", "wait until the transaction is final, not just mined");
 
@@ -40,7 +41,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
       .argument("<amount>", "such as 12.5")
       .argument("<asset>", "a symbol from the wallet's settings")
       .argument(target, "an address, or a contract's name in the settings")
-      .option("--id <text>", "idempotency key: repeating the command with the same id never sends twice")
+      .addOption(sharedOption("transactionId"))
       .action(async (name: string, amount: string, symbol: string, to: string, options: WalletOptions) =>
         exitWith(await (await commands()).payCommand(name, { action, amount, symbol, to }, options)),
       );
@@ -57,7 +58,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
   ] as const)
     sending(action, description)
       .argument("<amount>", "such as 1.5")
-      .option("--id <text>", "idempotency key: repeating the command with the same id never sends twice")
+      .addOption(sharedOption("transactionId"))
       .action(async (name: string, amount: string, options: WalletOptions) =>
         exitWith(await (await commands()).wrapCommand(name, action, amount, options)),
       );
@@ -69,7 +70,7 @@ export function addWalletCommands(command: (name: string) => Command, exitWith: 
   for (const action of ["deposit", "withdraw"] as const)
     sending(action, `${action} a token`, settlement)
       .argument("<amount...>", "amount and token, such as 2500 USDC")
-      .option("--id <text>", "idempotency key: repeating the command with the same id never sends twice")
+      .addOption(sharedOption("transactionId"))
       .action(async (name: string, amount: string[], options: WalletOptions) =>
         exitWith(await (await orders()).fundsCommand(name, action, amount, options)),
       );

@@ -2,6 +2,7 @@ import { Option, type Command } from "commander";
 import type { ExportCommandOptions } from "./export-command.ts";
 import { collect } from "../shell/option-values.ts";
 import { usedAs, runArgument } from "../shell/path-use.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const EXPORT_EXAMPLES = [
   ["tradeswarm export runs/latest --series --out series.parquet", "best prices, volume and trades each second"],
@@ -30,8 +31,8 @@ export function addExportCommand(command: Command, exitWith: (code: number) => v
     .addOption(
       usedAs(
         "outputFile",
-        new Option(
-          "-o, --out <file>",
+        sharedOption(
+          "outFile",
           "file to write; if left out, the log goes to stdout as lines of JSON, the series as CSV",
         ),
       ),

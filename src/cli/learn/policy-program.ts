@@ -1,7 +1,8 @@
 import type { Command } from "commander";
-import { aboveZero, collect, wholeNumber } from "../shell/option-values.ts";
+import { aboveZero, collect } from "../shell/option-values.ts";
 import type { EvaluateOptions, TrainOptions } from "./policy-command.ts";
-import { extraDataOption, extraDelayOption } from "../backtest/backtest-options.ts";
+import { sharedOption } from "../shell/shared-options.ts";
+import { usedAs } from "../shell/path-use.ts";
 
 export const POLICY_EXAMPLES = [
   ["tradeswarm policy train execution --out buyer.json", "learns to buy in rmsc04, and compares with TWAP"],
@@ -17,8 +18,8 @@ export function addPolicyCommand(command: Command): void {
   inMarket(command.command("train"))
     .description("train a linear policy by the cross-entropy method, then evaluate it")
     .argument("<task>", "execution, market-making or portfolio")
-    .requiredOption("-o, --out <file>", "the policy's .json file")
-    .option("--seed <number>", "random seed; the same seed gives the same policy", wholeNumber, 1)
+    .addOption(sharedOption("outFile", "the policy's .json file").makeOptionMandatory())
+    .addOption(sharedOption("seed", "random seed; the same seed gives the same policy").default(1))
     .option("--rounds <count>", "number of training rounds", aboveZero, 12)
     .option("--candidates <count>", "number of candidate policies per round", aboveZero, 24)
     .option("--episodes <count>", "number of episodes per candidate", aboveZero, 4)
@@ -53,12 +54,12 @@ function inMarket(command: Command): Command {
       collect,
       [],
     )
-    .addOption(extraDataOption())
-    .addOption(extraDelayOption())
-    .option("--set <setting=value>", "a task setting, such as lots=500 or fee=0.05%; may be repeated", collect, [])
-    .option("--limit <name=value>", "a risk limit, such as orderLotsMax=100; may be repeated", collect, [])
+    .addOption(usedAs("input", sharedOption("extraData")))
+    .addOption(sharedOption("extraDelay"))
+    .addOption(sharedOption("set", "a task setting, such as lots=500 or fee=0.05%; may be repeated").default([]))
+    .addOption(sharedOption("limit", "a risk limit, such as orderLotsMax=100; may be repeated").default([]))
     .option("--tests <count>", "number of test episodes, if there is enough data", aboveZero, 100)
     .option("--record <folder>", "record the first test episode as a run in this folder")
-    .option("--json", "print the result as JSON")
-    .option("-q, --quiet", "hide progress and messages");
+    .addOption(sharedOption("json"))
+    .addOption(sharedOption("quiet"));
 }

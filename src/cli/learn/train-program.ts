@@ -1,8 +1,10 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { usedAs } from "../shell/path-use.ts";
-import { addBacktestFlags, fixedInterval, rate } from "../backtest/backtest-options.ts";
+import { addBacktestFlags } from "../backtest/backtest-options.ts";
 import { addPythonFlags } from "../backtest/python-flags.ts";
 import type { TrainOptions } from "./train-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
+import { rate, fixedInterval } from "../shell/option-values.ts";
 
 export const TRAIN_EXAMPLES = [
   ["tradeswarm train --data data/ --ahead 4h --out up.json", "a model and its report, from default features"],
@@ -28,7 +30,7 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
     .description("train a model to forecast prices, and test it out of sample")
     .argument("[strategy]", "a file that exports `features` (default: features that suit the data)")
     .requiredOption("--ahead <length>", "how far to forecast, such as 10s or 4h", fixedInterval)
-    .option("--out <file>", "the model, such as up.json; its report is written beside it")
+    .addOption(sharedOption("outFile", "the model, such as up.json; its report is written beside it"))
     .addOption(
       new Option("--model <kind>", "logistic forecasts the direction, ridge the return")
         .choices(["logistic", "ridge"])
@@ -47,10 +49,11 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
       ).conflicts(["model", "online"]),
     )
     .addOption(usedAs("outputFile", new Option("--table <file>", "write features, labels and split as Parquet")))
-    .option(
-      "--hold-out <share>",
-      "share of the rows to hold out for the test, taken from the end (default: 30%)",
-      rate(5, 90),
+    .addOption(
+      sharedOption(
+        "holdOut",
+        "share of the rows to hold out for the test, taken from the end (default: 30%)",
+      ).argParser(rate(5, 90)),
     )
     .option(
       "--interval <length>",

@@ -1,13 +1,7 @@
-import { InvalidArgumentError, Option } from "commander";
+import { InvalidArgumentError } from "commander";
 
 /** By asset in capitals, a quantity above 0 as decimal text. */
 export type Holds = Readonly<Record<string, string>>;
-
-export function holdsOption(
-  description = "start with these coins, which --cash pays for, such as BTC=0.1; may be repeated",
-): Option {
-  return new Option("--holds <asset=quantity>", description).argParser(parseHolds);
-}
 
 /** Adds `BTC=0.1` to what the option has given before. */
 export function parseHolds(text: string, earlier: Holds = {}): Holds {

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from "commander";
+import { AN_INTERVAL, parseFixedInterval, parseInterval } from "../../core/bar-interval.ts";
 import { parseDuration, parseTimeOfDay } from "../../core/duration.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
@@ -53,4 +54,35 @@ export function timeOfDay(text: string): Nanos {
   const ns = parseTimeOfDay(text);
   if (ns !== undefined) return ns;
   throw new InvalidArgumentError("Expected a time of day such as 09:30 or 16:00:00.");
+}
+
+/** A bare number is refused: 0.05 could be a fraction or per cent. */
+export function rate(percentMin: number, percentMax: number): (text: string) => number {
+  return (text) => {
+    const [, digits, unit] = /^(-?\d*\.?\d+) ?(%|bps?)$/.exec(/^0(?:\.0+)?$/.test(text) ? "0%" : text) ?? [];
+    const millionths = Number(`${digits}e${unit === "%" ? 4 : 2}`);
+    if (Number.isInteger(millionths) && millionths >= percentMin * 1e4 && millionths <= percentMax * 1e4)
+      return millionths / 1e6;
+    throw new InvalidArgumentError(
+      `Expected a rate with its unit, such as 0.05% or 5bp, from ${percentMin}% to ${percentMax}% in steps of 0.0001%.`,
+    );
+  };
+}
+
+export function interval(text: string): number {
+  const intervalMs = parseInterval(text);
+  if (intervalMs === undefined) throw new InvalidArgumentError(`Expected ${AN_INTERVAL}.`);
+  return intervalMs;
+}
+
+export function fixedInterval(text: string): number {
+  const lengthMs = parseFixedInterval(text);
+  if (lengthMs === undefined) throw new InvalidArgumentError("Expected a length such as 15m, 4h or 1d.");
+  return lengthMs;
+}
+
+/** In milliseconds, of a bar's notation (3d) or a scenario's (6h30m). */
+export function runLength(text: string): number {
+  const ms = (parseDuration(text) ?? 0) / NS_PER_MILLISECOND;
+  return ms > 0 && Number.isInteger(ms) ? ms : fixedInterval(text);
 }

@@ -1,8 +1,9 @@
 import { Argument, type Command } from "commander";
 import { withReadingOptions } from "../data/data-program.ts";
-import { rate } from "../backtest/backtest-options.ts";
 import { usedAs } from "../shell/path-use.ts";
 import type { CalibrateCommandOptions } from "./calibrate-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
+import { rate } from "../shell/option-values.ts";
 
 export const CALIBRATE_EXAMPLES = [
   ["tradeswarm calibrate amzn.tsd --out amzn.yaml", "fits a twin to a recorded order book, and scores it"],
@@ -13,10 +14,10 @@ export function addCalibrateCommand(command: Command, exitWith: (code: number) =
   withReadingOptions(command)
     .description("fit a simulated market (a twin) to a recording, and score it on the held-out half")
     .addArgument(usedAs("input", new Argument("<file>", "a .tsd file, a recording that import reads, or candles")))
-    .option("-o, --out <file>", "scenario to write, with its report beside it (default: named after the input)")
+    .addOption(sharedOption("outFile", "scenario to write, with its report beside it (default: named after the input)"))
     .option("--spread <rate>", "for candles: the spread to assume, such as 2bp", rate(0, 5))
-    .option("--tick <step>", "for candles: the price step (default: inferred)")
-    .option("--lot <step>", "for candles: the quantity step (default: inferred)")
+    .addOption(sharedOption("tick", "for candles: the price step (default: inferred)"))
+    .addOption(sharedOption("lot", "for candles: the quantity step (default: inferred)"))
     .option("--no-report", "only fit the twin, which is faster")
     .option("--force", "replace an existing scenario and report")
     .action(async (file: string, options: CalibrateCommandOptions) => {

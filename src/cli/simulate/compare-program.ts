@@ -3,7 +3,8 @@ import { relative } from "node:path";
 import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import type { CompareCommandOptions } from "./compare-command.ts";
-import { aboveZero, wholeNumber } from "../shell/option-values.ts";
+import { wholeNumber } from "../shell/option-values.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 /** The options that two runs take. */
 const OF_RUNS = new Set(["json", "quiet"]);
@@ -22,10 +23,10 @@ export function addCompareCommand(command: Command, exitWith: (code: number) => 
     )
     .argument("[a]", "the folder of a run, or a scenario file (YAML) (default: runs/latest)")
     .argument("[b]", "the run or scenario to compare with it (default: the latest other backtest on its data)")
-    .option("--seeds <count>", "how many pairs of runs of two scenarios", wholeNumber, 20)
-    .option("--seed <number>", "the first seed", wholeNumber, 1)
-    .option("--measure <text>", "only the measures whose name contains this")
-    .option("--workers <count>", "number of parallel runs (default: one per core)", aboveZero)
+    .addOption(sharedOption("seeds", "how many pairs of runs of two scenarios").argParser(wholeNumber).default(20))
+    .addOption(sharedOption("seed", "the first seed").default(1))
+    .addOption(sharedOption("measure"))
+    .addOption(sharedOption("workers"))
     .action(async (first: string | undefined, second: string | undefined, options: CompareCommandOptions) => {
       const [a, b] = first !== undefined && second !== undefined ? [first, second] : await withPreviousRun(first);
       if (isRun(a) || isRun(b)) {

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { Option } from "commander";
 import type { ExchangeCommandOptions } from "./exchange-command.ts";
 import { collect, positive, wholeNumber } from "../shell/option-values.ts";
-import { runLength } from "../trade/strategy-options.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const EXCHANGE_EXAMPLES = [
   ["tradeswarm exchange --port 8080", "prints a key, a secret and its address"],
@@ -16,7 +16,7 @@ export function addExchangeCommand(command: Command, exitWith: (code: number) =>
   command
     .description("serve a simulated market over Binance's spot and USD-M protocols, for bots in any language")
     .argument("[scenario]", "scenario file (default: the shipped scenarios/exchange.yaml)")
-    .option("--port <port>", "port to listen on; 0 picks a free one (default: 8080)", wholeNumber)
+    .addOption(sharedOption("serverPort", "port to listen on; 0 picks a free one (default: 8080)"))
     .option("--fix-port <port>", "also accept FIX sessions on this port; 0 picks a free one", wholeNumber)
     .addOption(new Option("--stand-in", "internal: set by rehearse").conflicts("host").hideHelp())
     .option(
@@ -48,11 +48,11 @@ export function addExchangeCommand(command: Command, exitWith: (code: number) =>
       ]),
     )
     .option("--inject <fault>", "send a fault to the running exchange: KIND [NAME=VALUE ...]", collect, [])
-    .option("--pace <factor>", "speed of the market's clock; 1440 makes a day pass in a minute", positive)
+    .addOption(sharedOption("pace", "speed of the market's clock; 1440 makes a day pass in a minute"))
     .option("--limits <factor>", "multiply Binance's rate limits, for load tests", positive)
-    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
-    .option("--duration <length>", "override the scenario's duration, such as 30d for a twin", runLength)
-    .option("--fresh", "start a new session instead of continuing the last one")
+    .addOption(sharedOption("seed"))
+    .addOption(sharedOption("duration", "override the scenario's duration, such as 30d for a twin"))
+    .addOption(sharedOption("fresh"))
     .action(async (file: string | undefined, options: ExchangeCommandOptions) => {
       const { exchangeCommand } = await import("./exchange-command.ts");
       exitWith(await exchangeCommand(file, options));

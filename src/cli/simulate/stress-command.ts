@@ -20,7 +20,9 @@ import { CONFIRM_COST } from "../backtest/luck-options.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { readMarket, scenarioInMarket } from "../trade/market-scenario.ts";
-import { openStrategy, simulatedArgs } from "../trade/strategy-commands.ts";
+import { planOf } from "../trade/exchange-options.ts";
+import { argsOf } from "../shell/plan-options.ts";
+import { openStrategy } from "../trade/strategy-commands.ts";
 import type { StrategyFlags } from "../trade/strategy-options.ts";
 import { costText } from "./contest-flight.ts";
 import { runSeparately, type SeparateRun } from "./separate-runs.ts";
@@ -82,7 +84,15 @@ export async function stressCommand(file: string, options: StressCommandOptions)
 
   const result: StressResult = {
     format: 1,
-    command: commandLine(["stress", file, ...simulatedArgs(options), "--days", `${wholeDays}`, "--seed", `${seed}`]),
+    command: commandLine([
+      "stress",
+      file,
+      ...argsOf(planOf(options), "stress"),
+      "--days",
+      `${wholeDays}`,
+      "--seed",
+      `${seed}`,
+    ]),
     strategy: strategy.name,
     market: market.scenario.name,
     asset: reportsOf(scenario, scenario.desks[0]),
@@ -110,18 +120,18 @@ async function flyDays(
 ): Promise<{ flown: Day[]; isComplete: boolean }> {
   const lot = Number(scenario.venues[0].instruments.find((each) => each.symbol === symbol)?.lot);
   const aimed = new Map<number, { readonly stress: string; readonly strike: Strike }>();
-  const argsOf = (run: number): string[] => {
+  const runArgsOf = (run: number): string[] => {
     const stress = [aimed.get(run)?.stress ?? []].flat();
     const seed = options.seed + Math.floor(run / names.length);
-    return ["run", file, ...simulatedArgs({ ...options, stress }), "--seed", String(seed)];
+    return ["run", file, ...argsOf(planOf({ ...options, stress }), "run"), "--seed", String(seed)];
   };
   const commands = Array.from({ length: options.days * names.length }, (_, run): SeparateRun => {
     const calm = run - (run % names.length);
-    return run === calm ? argsOf(run) : { after: calm, args: () => argsOf(run) };
+    return run === calm ? runArgsOf(run) : { after: calm, args: () => runArgsOf(run) };
   });
   const flown: Day[] = [];
   const isComplete = await runSeparately(commands, options, (summary, run, folder) => {
-    flown[run] = { ...dayOf(summary, commandLine(argsOf(run))), strike: aimed.get(run)?.strike };
+    flown[run] = { ...dayOf(summary, commandLine(runArgsOf(run))), strike: aimed.get(run)?.strike };
     if (aimed.has(run)) return;
     const fills = boundedFile(join(folder, "fills.csv"), BytesMax.state).toString();
     const holdings = holdingsOf(fills, { symbol, lot, originMs: originMsOf(scenario) });

@@ -6,11 +6,11 @@ import { addBacktestFlags, addTraderFlags, withDefaultData } from "../backtest/b
 import type { CandleStressOptions } from "../backtest/candle-stress-command.ts";
 import { confirmCostOption, historyCount } from "../backtest/luck-options.ts";
 import { addMarketFlags } from "../backtest/market-options.ts";
-import { aboveZero, wholeNumber } from "../shell/option-values.ts";
+import { aboveZero } from "../shell/option-values.ts";
 import { usedAs, useOf } from "../shell/path-use.ts";
 import { addStrategyFlags } from "../trade/strategy-options.ts";
 import type { StressCommandOptions } from "./stress-command.ts";
-import { byVenue } from "../backtest/venue-flags.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const STRESS_EXAMPLES = [
   ["tradeswarm stress dip.ts --data data/", "a gap, an outage, the worst real days, and redrawn histories"],
@@ -22,17 +22,6 @@ export const STRESS_EXAMPLES = [
 const TWIN_ONLY = ["days", "duration", "latency"];
 /** Options of a twin too, which with `--data` may name a venue. */
 const BY_VENUE = ["cash", "fee", "makerFee", "leverage"] as const;
-/** Options that mean more here than in `run`. */
-const DESCRIPTIONS: Partial<Record<string, string>> = {
-  "--market": "a twin from calibrate; with --data, how realistic the market is, as for a backtest",
-  "--stress":
-    "gap=10% (with --data), dry=10% (on a twin), crash=10%, rally=10% or outage=15m; sizes are optional, + combines them, and on a twin @2h sets the time; may be repeated (default: gap and outage; on a twin crash, dry and outage)",
-  "--fee": "fee on each fill, such as 0.05% or 5bp (default: 0.1% with --data, else the twin's)",
-  "--leverage": "largest position as a multiple of equity; above 1 it needs --data",
-  "--time-zone": "time zone for trading days and for timestamps that have none (default: UTC)",
-  "--date-order": "how to read 01/02/2024",
-  "--duration": "on a twin: how long a day lasts (default: that of --market)",
-};
 
 type StressFlags = Partial<StressCommandOptions> & { readonly data?: readonly string[]; readonly queue?: string };
 
@@ -44,10 +33,9 @@ export function addStressCommand(command: Command, exitWith: (code: number) => v
       "a strategy's file (.ts, .js or .py), or a swarm: several, or a YAML file with members; with --data, also a scenario with an AI trader",
     )
     .option("--days <count>", "on a twin: how many days under each condition", aboveZero, 10)
-    .option("--seed <number>", "random seed for the resampled histories, or for a twin's first day", wholeNumber, 1)
-    .option("--workers <count>", "number of parallel runs (default: one per core)", aboveZero)
+    .addOption(sharedOption("seed", "random seed for the resampled histories, or for a twin's first day").default(1))
+    .addOption(sharedOption("workers"))
     .addOption(confirmCostOption());
-  for (const option of command.options) option.description = DESCRIPTIONS[option.long ?? ""] ?? option.description;
   const dataOnly = addDataFlags(command);
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) === "cli";
 
@@ -84,7 +72,7 @@ function addDataFlags(command: Command): Option[] {
     new Option("--histories <count>", "number of resampled histories")
       .argParser(historyCount)
       .default(DEFAULT_HISTORIES),
-    new Option("--queue <url>", "redis://… to run on workers"),
+    sharedOption("jobQueue"),
   ];
   const added: Option[] = [];
   for (const option of [data, ...own, ...ofBacktest]) {
@@ -94,10 +82,6 @@ function addDataFlags(command: Command): Option[] {
       command.addOption(option.helpGroup("with --data"));
       added.push(option);
     } else if (use !== undefined) usedAs(use, present);
-    else if (BY_VENUE.some((name) => name === option.attributeName())) {
-      const parse = present.parseArg as (text: string) => number;
-      present.argParser(byVenue(parse));
-    }
   }
   return added;
 }

@@ -1,7 +1,8 @@
-import { Argument, type Command, Option } from "commander";
-import { collect, wholeNumber } from "../shell/option-values.ts";
+import { Argument, type Command } from "commander";
+import { wholeNumber } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import type { StudyCommandOptions } from "./study-command.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const STUDY_EXAMPLES = [
   ["tradeswarm study", "lists the studies"],
@@ -24,21 +25,19 @@ export function addStudyCommand(command: Command, exitWith: (code: number) => vo
         ),
       ),
     )
+    .addOption(sharedOption("recording", "the recording that drives the scenario, or is scored by itself"))
+    .addOption(sharedOption("seeds", "number of seeds (default: set by the study)").argParser(wholeNumber))
+    .addOption(sharedOption("seed", "the first seed").default(1))
+    .addOption(sharedOption("set", "set a study parameter; may be repeated").default([]))
     .addOption(
-      usedAs("input", new Option("--data <file>", "the recording that drives the scenario, or is scored by itself")),
+      sharedOption("workers", "number of threads, which does not affect the results (default: one per core)").argParser(
+        wholeNumber,
+      ),
     )
-    .option("--seeds <count>", "number of seeds (default: set by the study)", wholeNumber)
-    .option("--seed <number>", "the first seed", wholeNumber, 1)
-    .option("--set <parameter=value>", "set a study parameter; may be repeated", collect, [])
-    .option(
-      "--workers <count>",
-      "number of threads, which does not affect the results (default: one per core)",
-      wholeNumber,
-    )
-    .addOption(new Option("--queue <url>", "run on the workers of this Redis server").conflicts("workers"))
-    .option("--no-cache", "with --queue, run again even if the queue has the results")
+    .addOption(sharedOption("jobQueue").conflicts("workers"))
+    .addOption(sharedOption("noCache", "with --queue, run again even if the queue has the results"))
     .addOption(
-      usedAs("outputFolder", new Option("--out <folder>", "folder of the studies' results").default("runs/studies")),
+      usedAs("outputFolder", sharedOption("outFolder", "folder of the studies' results").default("runs/studies")),
     )
     .action(async (name: string | undefined, file: string | undefined, options: StudyCommandOptions) => {
       const { studyCommand } = await import("./study-command.ts");

@@ -1,12 +1,12 @@
 import type { Command } from "commander";
-import { Argument, InvalidArgumentError, Option } from "commander";
+import { Argument, InvalidArgumentError } from "commander";
 import { UserError } from "../../core/errors.ts";
 import type { CheckFlightOptions } from "./check-flight-command.ts";
 import { httpAddress, milliseconds } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import type { RecordCommandOptions } from "../data/record-command.ts";
 import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
-import { UNCHECKED_KEY } from "./strategy-options.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 export const CONNECTOR_EXAMPLES = {
   "check-flight": [
@@ -31,16 +31,21 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .option("--venue <name>", "which of the scenario's exchanges, if it has several")
     .option("--symbol <symbol>", "symbol to trade, such as BTCUSDT (default: the venue's first)")
     .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …", oneExchange)
-    .option("--testnet", "use the exchange's testnet")
-    .option("--address <url>", "connect to this URL instead of the real exchange, such as a local tradeswarm exchange")
+    .addOption(sharedOption("testnet"))
+    .addOption(
+      sharedOption(
+        "address",
+        "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
+      ).argParser(httpAddress),
+    )
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
-    .option("--unchecked-key", UNCHECKED_KEY)
+    .addOption(sharedOption("uncheckedKey"))
     .option(
       "--confirm",
       "allow real trades outside a testnet; otherwise only read the account and print the possible cost",
     )
-    .option("--out <file>", "report file (default: in runs/check-flight/)")
-    .option("--json", "print the report as JSON")
+    .addOption(sharedOption("outFile", "report file (default: in runs/check-flight/)"))
+    .addOption(sharedOption("json"))
     .action(async (file: string | undefined, options: CheckFlightOptions) => {
       const { checkFlightCommand } = await import("./check-flight-command.ts");
       exitWith(await checkFlightCommand(file, options));
@@ -50,17 +55,18 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .description("record an exchange's raw market data, for import, backtest and paper")
     .addArgument(new Argument("<exchange>", "exchange to record").choices(["binance", "binance-spot", "binance-usdm"]))
     .argument("<symbols...>", "such as BTCUSDT")
-    .addOption(usedAs("outputFolder", new Option("--out <folder>", "output folder").default("recordings")))
+    .addOption(usedAs("outputFolder", sharedOption("outFolder").default("recordings")))
     .option("--rotate <duration>", "start a new file this often (default: 1h)", milliseconds)
-    .option("--duration <duration>", "how long to record (default: until Ctrl-C)", milliseconds)
-    .option("--testnet", "record the exchange's testnet")
-    .option(
-      "--address <url>",
-      "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
-      httpAddress,
+    .addOption(sharedOption("duration", "how long to record (default: until Ctrl-C)"))
+    .addOption(sharedOption("testnet"))
+    .addOption(
+      sharedOption(
+        "address",
+        "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
+      ).argParser(httpAddress),
     )
-    .option("--json", "print the result as JSON")
-    .option("-q, --quiet", "hide messages")
+    .addOption(sharedOption("json"))
+    .addOption(sharedOption("quiet"))
     .action(async (exchange: string, symbols: string[], options: RecordCommandOptions) => {
       const { recordCommand } = await import("../data/record-command.ts");
       exitWith(await recordCommand(exchange, symbols, options));

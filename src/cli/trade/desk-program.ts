@@ -6,7 +6,6 @@ import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
 import type { Address } from "../../live/session/open-session.ts";
 import type { ClaimCommandOptions } from "../operate/claim-command.ts";
 import type { GiveUpCommandOptions } from "../operate/give-up-command.ts";
-import { portOption } from "../start/dashboard-program.ts";
 import type { KillCommandOptions } from "../operate/kill-command.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "../shell/option-values.ts";
 import type { TradeOptions } from "./trade-plan.ts";
@@ -19,11 +18,12 @@ import type { StatusCommandOptions } from "../operate/status-command.ts";
 import type { WatchCommandOptions } from "../operate/watch-command.ts";
 import { addStrategyFlags, MORE_MEMBERS, SCENARIO_OR_STRATEGY } from "./strategy-options.ts";
 import { withExchangeFlags } from "./exchange-options.ts";
+import { sharedOption } from "../shell/shared-options.ts";
 
 /** Commands around a desk that is a process of its own. */
 export function addDeskCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
-  const json = new Option("--json", "print the result as JSON");
-  const quiet = new Option("-q, --quiet", "hide progress and messages");
+  const json = sharedOption("json");
+  const quiet = sharedOption("quiet");
   const start = new Option("--start <time>", "time of day when the market begins (default: the scenario's)").argParser(
     timeOfDay,
   );
@@ -34,21 +34,17 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .description("trade a strategy or a scenario on paper, in real time")
     .argument("<scenario>", SCENARIO_OR_STRATEGY)
     .argument("[members...]", MORE_MEMBERS)
-    .option("--desk <folder>", "the folder of a single desk")
+    .addOption(sharedOption("desk", "the folder of a single desk"))
     .option("--desks <folder>", "parent folder for the desks' state (default: desks)")
-    .option("--fresh", "archive the current paper account and start a new one")
+    .addOption(sharedOption("fresh", "archive the current paper account and start a new one"))
     .option("--simulated", "mirror the exchange's order books in a simulated market; accounts reset at each start")
     .addOption(keepAll)
+    .addOption(sharedOption("recording"))
+    .addOption(sharedOption("dashboardPort"))
     .addOption(
-      usedAs("input", new Option("--data <file>", "imported recording to play in the scenario's recorded order book")),
+      sharedOption("metrics", "serve Prometheus metrics on a port per desk, starting at this port or host:port"),
     )
-    .addOption(portOption())
-    .option(
-      "--metrics <address>",
-      "serve Prometheus metrics on a port per desk, starting at this port or host:port",
-      address,
-    )
-    .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
+    .addOption(usedAs("outputFolder", sharedOption("runs")).default("runs"))
     .addOption(quiet)
     .action(async (file: string, more: string[], options: TradeOptions) => {
       const { tradeCommand } = await import("./trade-command.ts");
@@ -58,8 +54,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   command("rehearse")
     .description("rehearse a live scenario against local mock exchanges, with a standby and no API keys")
     .argument("<scenario>", "a scenario (YAML) with one desk")
-    .option("--desk <folder>", "state folder for the desk and the mock exchanges (default: desks/NAME-rehearsal)")
-    .addOption(portOption())
+    .addOption(sharedOption("desk", "state folder for the desk and the mock exchanges (default: desks/NAME-rehearsal)"))
+    .addOption(sharedOption("dashboardPort"))
     .addOption(quiet)
     .action(async (file: string, options: RehearseOptions) => {
       const { rehearseCommand } = await import("./rehearse-command.ts");
@@ -78,12 +74,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   command("parity")
     .description("backtest on a paper or live session's data, and explain any decisions that differ")
     .addArgument(runArgument("folder of a paper run, or of a desk's results"))
-    .addOption(
-      usedAs(
-        "tree",
-        new Option("--agents <folder>", "folder with the agent files, if they have moved or to try other versions"),
-      ),
-    )
+    .addOption(sharedOption("agents", "folder with the agent files, if they have moved or to try other versions"))
     .addOption(json)
     .action(async (run: string, options: ParityCommandOptions) => {
       const { parityCommand } = await import("./parity-command.ts");
@@ -93,17 +84,15 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
   command("serve")
     .description("run a scenario's market in real time, for desks in other processes to trade in")
     .argument("<scenario>", "scenario file (YAML)")
-    .option("--listen <host:port>", "address to listen on for desks; port 0 picks a free one", address, LOOPBACK)
-    .option("--supervise", "if an agent hangs or crashes the process, resume without that agent (the default)")
-    .option("--no-supervise", "run in a single process, with no restart if an agent hangs or crashes it")
-    .option("--seed <number>", "override the scenario's random seed", wholeNumber)
+    .addOption(sharedOption("listen", "address to listen on for desks; port 0 picks a free one").default(LOOPBACK))
+    .addOption(sharedOption("supervise"))
+    .addOption(sharedOption("noSupervise"))
+    .addOption(sharedOption("seed"))
     .addOption(terms)
     .addOption(new Option("--code-of <folder>", "internal: set by paper").hideHelp())
     .addOption(start)
-    .addOption(
-      usedAs("input", new Option("--data <file>", "imported recording to play in the scenario's recorded order book")),
-    )
-    .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
+    .addOption(sharedOption("recording"))
+    .addOption(usedAs("outputFolder", sharedOption("runs")).default("runs"))
     .addOption(json)
     .addOption(quiet)
     .action(async (file: string, options: ServeCommandOptions) => {
@@ -127,26 +116,19 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--watched", "start no watcher, because one is already running")
     .addOption(terms)
     .addOption(new Option("--stand-ins <json>", "internal: set by rehearse").hideHelp())
-    .option(
-      "--venue <host:port>",
-      "address of a market started with serve (default: the scenario's exchanges)",
-      address,
+    .addOption(
+      sharedOption("servedMarket", "address of a market started with serve (default: the scenario's exchanges)"),
     )
     .option(
       "--confirm <account>",
       "required to start: the file's name without its extension, swarm for a list of files, or the desk's name in the scenario",
     )
-    .option("--desk <folder>", "folder for the desk's journal and state (default: desks/ACCOUNT)")
-    .addOption(portOption())
+    .addOption(sharedOption("desk", "folder for the desk's journal and state (default: desks/ACCOUNT)"))
+    .addOption(sharedOption("dashboardPort"))
     .option("--no-dashboard", "do not start the dashboard, which saves a process")
-    .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
+    .addOption(sharedOption("metrics"))
     .addOption(start)
-    .addOption(
-      usedAs(
-        "input",
-        new Option("--data <file>", "the recording that the market is playing; AI traders take the date from it"),
-      ),
-    )
+    .addOption(sharedOption("recording", "the recording that the market is playing; AI traders take the date from it"))
     .option("--paper", "trade on a paper account; with --venue, this only labels the report as paper")
     .addOption(keepAll)
     .option(
@@ -159,13 +141,13 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
         "start even if the journal is lost: cancel the account's orders, adopt its positions, and start halted",
       ).conflicts(["standby", "peer"]),
     )
-    .option("--supervise", "if an agent hangs or crashes the process, restart without that agent (the default)")
-    .option("--no-supervise", "trade in a single process, with no restart if an agent hangs or crashes it")
+    .addOption(sharedOption("supervise"))
+    .addOption(sharedOption("noSupervise"))
     .option("--standby", "run as a standby for the desk in the same folder, and take over if it dies")
     .option("--bus <url>", "share signals, notes and messages over NATS or Redis (default: TRADESWARM_BUS)")
     .option("--traces <url>", "send a trace of each order to an OpenTelemetry collector, such as http://collector:4318")
     .option("--peer <host:port>", "the desk's other host: one of the two trades, the other copies its journal", address)
-    .option("--listen <host:port>", "with --peer: address to listen on for the other host", address)
+    .addOption(sharedOption("listen", "with --peer: address to listen on for the other host"))
     .option("--lease <url>", "with --peer: the Redis server that keeps the lease (default: TRADESWARM_LEASE)")
     .option(
       "--lease-time <duration>",
@@ -194,8 +176,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
 
 /** Commands to a desk that runs, or that should. */
 function addControlCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
-  const json = new Option("--json", "print the result as JSON");
-  const desk = new Option("--desk <folder>", "the desk's name or folder (default: the only one below desks/)");
+  const json = sharedOption("json");
+  const desk = sharedOption("desk");
   const scope = new Option("--scope <kind>", "which part of the desk this applies to")
     .choices(SCOPE_KINDS)
     .default("portfolio");
@@ -227,7 +209,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
       "--scenario <file>",
       "halt the account without the desk's folder; a served market needs --venue and TRADESWARM_KEY",
     )
-    .option("--venue <host:port>", "address of a market started with serve", address)
+    .addOption(sharedOption("servedMarket"))
     .option(
       "--all-orders",
       "at an exchange, also cancel stops and other people's orders; this shuts down a running desk",
@@ -335,7 +317,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
       milliseconds,
     )
     .option("--ends-process", "end a hung process once its orders are canceled, so that a supervisor can restart it")
-    .addOption(new Option("-q, --quiet", "hide messages"))
+    .addOption(sharedOption("quiet"))
     .action(async (options: WatchCommandOptions) => {
       const { watchCommand } = await import("../operate/watch-command.ts");
       exitWith(await watchCommand(options));

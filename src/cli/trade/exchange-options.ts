@@ -1,9 +1,8 @@
 // A repeated --exchange, and the options that may name one of them, as in --fee binance=0.1%.
-import { InvalidArgumentError } from "commander";
 import { UserError } from "../../core/errors.ts";
+import { PLAN_OPTIONS, type RunPlan } from "../shell/plan-options.ts";
 
-const FLAGS = { cash: "--cash", fee: "--fee", makerFee: "--maker-fee", address: "--address" } as const;
-const KEYS = Object.keys(FLAGS) as (keyof typeof FLAGS)[];
+const KEYS = ["cash", "fee", "makerFee", "address", "leverage"] as const;
 
 interface OwnFlags {
   readonly cash?: number | undefined;
@@ -11,6 +10,7 @@ interface OwnFlags {
   readonly fee?: number | undefined;
   readonly makerFee?: number | undefined;
   readonly address?: string | undefined;
+  readonly leverage?: number | undefined;
 }
 
 export interface ExchangeFlags extends OwnFlags {
@@ -22,38 +22,18 @@ export interface ExchangeFlags extends OwnFlags {
   readonly byExchange?: ReadonlyMap<string, OwnFlags> | undefined;
 }
 
-interface Given {
-  readonly exchange: string | undefined;
-  readonly value: number | string;
-}
-
-export function exchangeNames(text: string, earlier: readonly string[] = []): string[] {
-  const name = text.toLowerCase();
-  if (earlier.includes(name)) return [...earlier];
-  if (name.includes(",")) throw new InvalidArgumentError("Expected one exchange: repeat the option for more.");
-  return [...earlier, name];
-}
-
-/** Parses `VALUE` and `EXCHANGE=VALUE`. The last value for an exchange counts. */
-export function byExchange(parse: (text: string) => number | string): (text: string, earlier?: Given[]) => Given[] {
-  return (text, earlier) => {
-    const named = /^([A-Za-z][\w.-]*)=(.*)$/.exec(text);
-    const exchange = named?.[1].toLowerCase();
-    const others = earlier?.filter((given) => given.exchange !== exchange) ?? [];
-    return [...others, { exchange, value: parse(named?.[2] ?? text) }];
-  };
-}
-
-/** Turns the lists that those parsers have collected into `ExchangeFlags`. @throws {UserError} */
+/** Parts the values for all exchanges from those for one. @throws {UserError} */
 export function withExchangeFlags<Options extends object>(parsed: Options): Options & ExchangeFlags {
-  const lists = parsed as Partial<Record<keyof OwnFlags, Given[]> & { exchange: string[] }>;
+  const plan: RunPlan = parsed;
   const own = new Map<string, OwnFlags>();
-  let common: OwnFlags = { cash: undefined, fee: undefined, makerFee: undefined, address: undefined };
-  for (const key of KEYS)
-    for (const { exchange, value } of lists[key] ?? []) {
-      if (exchange === undefined) common = { ...common, [key]: value };
-      else own.set(exchange, { ...own.get(exchange), [key]: value });
-    }
+  let common: OwnFlags = {};
+  for (const key of KEYS) {
+    const given = plan[key];
+    const { "*": ofAll, ...named } = typeof given === "object" ? given : { "*": given };
+    common = { ...common, [key]: ofAll };
+    for (const [exchange, value] of Object.entries<unknown>(named))
+      own.set(exchange, { ...own.get(exchange), [key]: value });
+  }
 
   const ofParts = [...own.values()].reduce((sum, part) => sum + (part.cash ?? 0), 0);
   if (ofParts > 0 && common.cash !== undefined)
@@ -62,10 +42,27 @@ export function withExchangeFlags<Options extends object>(parsed: Options): Opti
     ...parsed,
     ...common,
     ...(ofParts > 0 && { cash: Number(ofParts.toPrecision(14)) }),
-    exchange: lists.exchange?.[0],
-    exchanges: lists.exchange,
+    exchange: plan.exchange?.[0],
+    exchanges: plan.exchange,
     byExchange: own.size === 0 ? undefined : own,
   };
+}
+
+/** The reverse of `withExchangeFlags`, for flags whose leverage is settled. @param renamed gives each exchange's new name */
+export function planOf(
+  flags: Omit<RunPlan, keyof ExchangeFlags> & ExchangeFlags,
+  renamed = (exchange: string): string => exchange,
+): RunPlan {
+  let plan: RunPlan = { ...flags, exchange: flags.exchanges?.map((exchange) => renamed(exchange)) };
+  for (const key of KEYS.filter((each) => each !== "leverage")) {
+    const named = [...(flags.byExchange ?? [])].flatMap(([exchange, own]) =>
+      own[key] === undefined ? [] : [[renamed(exchange), own[key]] as const],
+    );
+    // Beside its parts, `cash` is only their sum.
+    const ofAll = key === "cash" || flags[key] === undefined ? {} : { "*": flags[key] };
+    if (named.length > 0) plan = { ...plan, [key]: { ...ofAll, ...Object.fromEntries(named) } };
+  }
+  return plan;
 }
 
 /** The options as they hold at one exchange. */
@@ -77,20 +74,12 @@ export function flagsAt<Flags extends ExchangeFlags>(flags: Flags, exchange: str
 export function checkNamedExchanges(flags: ExchangeFlags, exchanges: readonly string[]): void {
   for (const [name, own] of flags.byExchange ?? []) {
     const key = KEYS.find((each) => each in own);
-    if (key !== undefined && !exchanges.includes(name)) throw unknownExchange(FLAGS[key], name, exchanges);
+    if (key !== undefined && !exchanges.includes(name))
+      throw unknownExchange(PLAN_OPTIONS[key].flags.split(" ")[0], name, exchanges);
   }
 }
 
 export function unknownExchange(place: string, name: string, exchanges: readonly string[]): UserError {
   const others = exchanges.length === 0 ? "" : `, or name ${exchanges.join(" or ")}`;
   return new UserError(`${place}: ${name} is not among the exchanges: add --exchange ${name}${others}`);
-}
-
-/** The arguments that give an option's values for single exchanges again. */
-export function namedArgs(flags: ExchangeFlags, key: keyof OwnFlags): string[] {
-  return [...(flags.byExchange ?? [])].flatMap(([name, { [key]: value }]) => {
-    if (value === undefined) return [];
-    const text = key === "fee" || key === "makerFee" ? `${Math.round(Number(value) * 1e6) / 100}bp` : value;
-    return [FLAGS[key], `${name}=${text}`];
-  });
 }

@@ -1,15 +1,14 @@
 import { existsSync } from "node:fs";
 import { join, parse } from "node:path";
-import { intervalText, periodInUtc } from "../../core/bar-interval.ts";
-import { formatDuration } from "../../core/duration.ts";
-import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { periodInUtc } from "../../core/bar-interval.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { DeskFolder, readText } from "../../live/desk/desk-folder.ts";
 import { isLocal } from "../../connectors/local.ts";
 import { DESKS } from "../operate/find-desk.ts";
-import { arePairsOfCoins, carriedArgs, downloadArgs, nextStep, repeated } from "../shell/next-step.ts";
+import { arePairsOfCoins, carryDownloadArgs, downloadArgs, nextStep } from "../shell/next-step.ts";
+import { argsOf } from "../shell/plan-options.ts";
 import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import type { RunCommandOptions } from "../simulate/run-command.ts";
@@ -17,7 +16,7 @@ import type { NamedExchange } from "./named-exchange.ts";
 import { openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { readMarket, scenarioInMarket } from "./market-scenario.ts";
-import { CASH, feesOf, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
+import { CASH, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
 import { ownDaysOf } from "../../world/instrument-terms.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
@@ -28,9 +27,13 @@ import { namedSwarm, openSwarm } from "./open-swarm.ts";
 import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
 import { hasOwnExchanges } from "./cash-division.ts";
 import { checkRestart, earlierDeskWarnings } from "./changed-exchanges.ts";
-import { checkNamedExchanges, namedArgs, withExchangeFlags } from "./exchange-options.ts";
+import { checkNamedExchanges, planOf, withExchangeFlags } from "./exchange-options.ts";
+import { withOneLeverage } from "./desk-leverage.ts";
+import { kindOfName } from "../../model/venue-kind.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
+/** What the step to `live` risks, unless the paper desk had its own `--cash`. */
+const FIRST_LIVE_CASH = 500;
 /** Options of `live` that suit no desk that is started again by itself. */
 const SCENARIO_ONLY = [
   "venue",
@@ -48,7 +51,10 @@ const SCENARIO_ONLY = [
 
 /** `tradeswarm run <strategy>` @returns the exit code */
 export async function runStrategyCommand(files: readonly string[], parsed: RunCommandOptions): Promise<number> {
-  const options: StrategyFlags & RunCommandOptions = { ...withExchangeFlags(parsed), exchange: undefined };
+  const options: StrategyFlags & RunCommandOptions = withOneLeverage({
+    ...withExchangeFlags(parsed),
+    exchange: undefined,
+  });
   const terminal = createTerminal(options);
   const market = options.market === undefined ? undefined : readMarket(options.market);
   if (market === undefined && (options.stress ?? options.latency) !== undefined)
@@ -65,17 +71,22 @@ export async function runStrategyCommand(files: readonly string[], parsed: RunCo
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");
   const { runCommand } = await import("../simulate/run-command.ts");
   const { seed = scenario.seed } = options;
-  const args = [...files.slice(1), ...simulatedArgs(options)];
+  const args = [...files.slice(1), ...argsOf(planOf(options), "run")];
   const code = await runCommand(files[0], options, { scenario: { ...scenario, seed }, args });
   if (code === ExitCode.ok && options.json !== true && options.dryRun !== true)
-    terminal.log(
-      nextStep(
-        market === undefined && arePairsOfCoins(strategy.symbols) && strategy.books === undefined
-          ? downloadArgs(strategy.symbols, strategy.intervalMs)
-          : ["dashboard", join(options.runs, "latest")],
-      ),
-    );
+    terminal.log(nextStep(argsAfterRun(strategy, options) ?? ["dashboard", join(options.runs, "latest")]));
   return code;
+}
+
+/** After a made-up market, pairs of coins go on to their real candles. A described instrument may be no coin, whatever its name. */
+function argsAfterRun(
+  { symbols, intervalMs, books, layers }: StrategyFile,
+  flags: StrategyFlags,
+): string[] | undefined {
+  if ((flags.market ?? books ?? layers) !== undefined || !arePairsOfCoins(symbols)) return undefined;
+  const hasContracts = flags.exchanges?.some((name) => kindOfName(name) === "contract") === true;
+  const isPerpetual = hasContracts || (flags.leverage ?? 1) > 1;
+  return (isPerpetual ? carryDownloadArgs : downloadArgs)(symbols, intervalMs);
 }
 
 /** A path that was refused as a strategy's parameter may have been meant for the market. */
@@ -94,7 +105,7 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   const named = given.exchanges ?? exchangesOfMembers(files, given);
   checkOptions(mode, files, { ...given, exchanges: named });
   const exchanges = named ?? ["local"];
-  const options = { ...given, exchanges, exchange: exchanges[0] };
+  const options = withOneLeverage({ ...given, exchanges, exchange: exchanges[0] });
   const prefix = `${files.length > 1 ? LIST_NAME : strategyNameOf(file)}-${mode}-`;
   const folder = new DeskFolder(options.desk ?? join(options.desks ?? DESKS, prefix + placeOf(exchanges, options)));
   const code = codeOfStart(file, folder, options);
@@ -113,7 +124,7 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   if (strategy.swarm === undefined && existing?.scenario?.desks[0]?.swarm !== undefined)
     throw new UserError(`${folder.path} is the desk of a swarm: start it with its members, or use another --desk`);
   const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
-  const restart = { mode, path: folder.path, namesParts: namedArgs(options, "cash").length > 0 };
+  const restart = { mode, path: folder.path, namesParts: typeof planOf(options).cash === "object" };
   const warnings = existing?.scenario === undefined ? [] : checkRestart(existing.scenario, scenario, restart);
   if (existing === undefined && options.desk === undefined)
     warnings.push(...earlierDeskWarnings(folder, prefix, scenario));
@@ -234,97 +245,29 @@ function closeLines({ intervalMs = 0, books }: StrategyFile, scenario: Scenario,
   return [`  decides  at each close, from ${timeText(closeMs)} UTC on${hint}`];
 }
 
-/** A rehearsal leads to real market data, without its short bars. */
+/** A rehearsal leads to real market data, without its short bars, and that leads to a real account. */
 function argsAfterPaper(
   files: readonly string[],
   { symbols, swarm, namesSymbols }: StrategyFile,
   options: TradeOptions & NamedExchange,
 ): string[] {
-  const { exchange, exchanges = [exchange], interval = 0, cash = 500 } = options;
-  const notify = [...repeated("--notify", options.notify ?? []), ...optional("--telegram-user", options.telegramUser)];
-  const fullNames = options.symbol?.some((name) => name.includes("@")) === true ? options.symbol : undefined;
-  const ownSymbols = namesSymbols === true && exchanges.length > 1 ? [] : (fullNames ?? symbols);
+  const { exchange, exchanges = [exchange], interval = 0 } = options;
   // Only an edit takes members that name their exchanges elsewhere.
-  if (isLocal(options) && (swarm === undefined || !hasOwnExchanges(swarm)))
-    return [
-      "paper",
-      ...files,
-      ...repeated(
-        "--exchange",
-        exchanges.map((name) => name.replace("local", "binance")),
-      ),
-      ...tradedArgs({
-        ...options,
-        symbol: (swarm === undefined ? ownSymbols : (options.symbol ?? swarm.opened[0].symbols)).map((name) =>
-          name.replaceAll(/@local/gi, "@binance"),
-        ),
-        interval: interval < 60_000 ? undefined : interval,
-      }),
-      ...repeated("--limit", options.limit ?? []),
-      ...notify,
-    ];
-  const where = [
-    ...repeated("--exchange", exchanges),
-    ...(options.testnet === true ? ["--testnet"] : []),
-    ...optional("--address", options.address),
-    ...namedArgs(options, "address"),
-  ];
+  if (isLocal(options) && (swarm === undefined || !hasOwnExchanges(swarm))) {
+    const fullNames = options.symbol?.some((name) => name.includes("@")) === true ? options.symbol : undefined;
+    const ownSymbols = namesSymbols === true && exchanges.length > 1 ? [] : (fullNames ?? symbols);
+    const traded = swarm === undefined ? ownSymbols : (options.symbol ?? swarm.opened[0].symbols);
+    const plan = {
+      ...planOf(options, (name) => name.replace("local", "binance")),
+      symbol: traded.map((name) => name.replaceAll(/@local/gi, "@binance")),
+      interval: interval < 60_000 ? undefined : interval,
+      duration: undefined,
+    };
+    return ["paper", ...files, ...argsOf(plan, "paper")];
+  }
+
+  const plan = planOf({ ...options, cash: options.cash ?? FIRST_LIVE_CASH, duration: undefined });
   // Databento takes no orders, and a broker needs a scenario.
-  if (exchange.startsWith("databento"))
-    return ["paper", ...files, ...where, ...tradedArgs(options), ...cashArgs({ ...options, cash }), "--print-scenario"];
-  return [
-    "live",
-    ...files,
-    ...where,
-    ...tradedArgs(options),
-    ...repeated("--limit", options.limit ?? []),
-    ...notify,
-    ...cashArgs({ ...options, cash }),
-    `--confirm=${confirmationOf(files)}`,
-  ];
-}
-
-/** The options that give the same scenario again. */
-export function simulatedArgs(flags: StrategyFlags): string[] {
-  const { market, limit = [], stress = [], duration, latency } = flags;
-  const { makerBps, takerBps } = feesOf(flags);
-  return [
-    ...optional("--market", market),
-    ...tradedArgs(flags),
-    ...repeated("--limit", limit),
-    ...repeated("--exchange", flags.exchanges ?? []),
-    ...cashArgs(flags),
-    ...optional("--duration", duration && intervalText(duration)),
-    ...(takerBps === undefined ? [] : [`--fee=${takerBps}bp`]),
-    ...(makerBps === takerBps ? [] : [`--maker-fee=${makerBps}bp`]),
-    ...namedArgs(flags, "fee"),
-    ...namedArgs(flags, "makerFee"),
-    ...optional("--latency", latency && formatDuration(Math.round(latency * NS_PER_MILLISECOND))),
-    ...repeated("--stress", stress),
-  ];
-}
-
-function cashArgs(flags: StrategyFlags): string[] {
-  const parts = namedArgs(flags, "cash");
-  return parts.length > 0 ? parts : optional("--cash", flags.cash);
-}
-
-function tradedArgs(flags: StrategyFlags): string[] {
-  return [
-    ...repeated("--symbol", flags.symbol ?? []),
-    ...carriedArgs(flags),
-    ...Object.entries(flags.holds ?? {}).flatMap((holding) => ["--holds", holding.join("=")]),
-    ...repeated("--weight", flags.weight ?? []),
-    ...repeated("--extra-data", flags.extraData ?? []),
-    ...repeated("--extra-delay", flags.extraDelay ?? []),
-    ...optional("--time-zone", flags.timeZone),
-    ...optional("--date-order", flags.dateOrder),
-    ...optional("--decimal-mark", flags.decimalMark),
-    ...optional("--leverage", flags.leverage),
-    ...optional("--max-cost", flags.maxCost),
-  ];
-}
-
-function optional(flag: string, value: string | number | undefined): string[] {
-  return value === undefined ? [] : [flag, String(value)];
+  if (exchange.startsWith("databento")) return ["paper", ...files, ...argsOf(plan, "paper"), "--print-scenario"];
+  return ["live", ...files, ...argsOf(plan, "live"), `--confirm=${confirmationOf(files)}`];
 }

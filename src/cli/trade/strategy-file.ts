@@ -39,6 +39,7 @@ import {
   venueOf,
 } from "./exchange-listings.ts";
 import { readsFundingRate } from "../../backtest/strategy-sources.ts";
+import { kindOfName } from "../../model/venue-kind.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -164,7 +165,7 @@ export async function openStrategyFile(
     : [];
   warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
   const hasPerpetuals =
-    flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => /-(?:usdm|perp)$/.test(each));
+    flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => kindOfName(each) === "contract");
   const readsFunding = readsFundingRate(source);
   const hasShortCandles = [flags.exchange, ...exchanges].includes("local-usdm");
   if (readsFunding && hasPerpetuals && !hasShortCandles && (intervalMs ?? Infinity) < 60_000)

@@ -6,6 +6,7 @@ import type { ExchangeSpec, InstrumentFilters } from "../../connectors/connector
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { type ExchangeContact, findContact } from "../desk/venue-contact.ts";
 import { readJournal } from "./exchange-journal.ts";
+import { kindOfName } from "../../model/venue-kind.ts";
 
 /** Adds their last filters to those symbols that a folder's desk has had at the same exchange. */
 export function withLastListings<Spec extends ExchangeSpec>(spec: Spec, folder: DeskFolder | undefined): Spec {
@@ -30,7 +31,7 @@ function lastListingOf({ name, exchange, instruments }: ExchangeContact, folder:
     const market = markets.find((each) => each.symbol === symbol);
     if (market === undefined) return [];
     const { tick, lot, multiplier } = market;
-    const isContract = multiplier !== undefined || /-(?:usdm|perp)$/.test(exchange);
+    const isContract = multiplier !== undefined || kindOfName(exchange) === "contract";
     // Without `stops` the desk would cancel one that still rests.
     return [{ symbol, base, quote, tick, lot, multiplier, isContract, stops: "alone" }];
   });

@@ -11,10 +11,11 @@ const PYTHON_STRING_OR_COMMENT = /("""|''')(?:\\[^]|[^\\])*?\1|(["'])(?:\\[^]|[^
 /**
  * The text of one or more modules, in TypeScript, JavaScript or Python, without its comments.
  * Text that cannot be parsed stays whole.
+ * @param path tells the language, which is otherwise guessed
  */
-export function withoutComments(source: string): string {
-  if (PYTHON_FUNCTION.test(source) && !SCRIPT_EXPORT.test(source))
-    return source.replaceAll(PYTHON_STRING_OR_COMMENT, (token) => (token.startsWith("#") ? "" : token));
+export function withoutComments(source: string, path?: string): string {
+  const isPython = path?.endsWith(".py") ?? (PYTHON_FUNCTION.test(source) && !SCRIPT_EXPORT.test(source));
+  if (isPython) return source.replaceAll(PYTHON_STRING_OR_COMMENT, (token) => (token.startsWith("#") ? "" : token));
   if (!/\/[/*]/.test(source)) return source;
 
   let code = "";

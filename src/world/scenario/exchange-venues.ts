@@ -4,6 +4,7 @@ import type { Scenario } from "./schema.ts";
 import { DECIMAL, TICKER } from "./fields.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { SwapTerms } from "../../desk/model/swap-terms.ts";
+import { kindOfName } from "../../model/venue-kind.ts";
 
 const EXIT_SLIPPAGE_BPS = 300;
 /** The slowest among the chains that a wallet knows. */
@@ -39,7 +40,7 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
 
 /** Whether an exchange only swaps coins for money, and so lends neither. A broker's or a data vendor's markets may be either. */
 export function isSpotExchange(exchange: string): boolean {
-  return !/-(?:usdm|perp)$|^(?:fix$|databento)/.test(exchange);
+  return kindOfName(exchange) === "spot";
 }
 
 /** @returns undefined if the venue has an order book whose levels can be followed */
