@@ -38,7 +38,7 @@ export function withFittedSample(sources: DataSources<DataSource>, strategy: Sam
   const { data, reading } = sources;
   if (declaresBooks(agent))
     throw new UserError(
-      `${name} trades on an order book, and the samples have only candles. Record a book with tradeswarm record binance-usdm BTCUSDT --duration 10m (or record local-usdm, without a network) and give it to --data, or try the strategy with tradeswarm run`,
+      `${name} trades on an order book, and the samples have only candles. Record a book with tradeswarm record binance-usdm BTCUSDT --duration 10m and give it to --data, or try it in a simulated market with tradeswarm run ${file ?? "FILE"}`,
     );
   const wishes = wishesOf(agent, reading);
   const markets = wishes.flatMap(({ traded, watched }) => [...traded, ...watched]).map((each) => splitMarketName(each));

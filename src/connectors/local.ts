@@ -37,3 +37,9 @@ export function localPriceOf(symbol: string): number {
   if (price !== undefined) return price;
   throw new UserError(`${symbol}: the local exchange lists ${listed.join(", ")}${didYouMean(symbol, listed)}`);
 }
+
+/** The header by which its answers say that its prices are made up. */
+export const MADE_UP_HEADER = "x-made-up-prices";
+
+/** The event of the frame by which a raw recording says that it was made at our own exchange. */
+export const MADE_UP_EVENT = "madeUp";

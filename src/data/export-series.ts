@@ -3,6 +3,8 @@ import type { LogQuery } from "../runs/compliance-log/log-filter.ts";
 import { instrumentsOf } from "../world/markets.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
 import { copyTo, sqlPath, sqlText, withDatabase } from "./database.ts";
+import { MADE_UP_COLUMN, type MadeUp } from "./made-up.ts";
+import { liveBooksOf } from "../world/scenario/exchange-venues.ts";
 
 /**
  * Copies the rows of a run's series that match a query. Prices and volumes stay exact: DECIMAL in Parquet, else text.
@@ -26,6 +28,7 @@ export function exportSeries(
     ...among("venue", query.venues),
     ...among("symbol", query.instruments),
   ];
+  const isSimulated = scenario.recorded === undefined && liveBooksOf(scenario).length === 0;
   return withDatabase(async (connection) => {
     const created = await connection
       .runAndReadAll(
@@ -37,7 +40,9 @@ export function exportSeries(
         throw new UserError(`${source} is damaged (${problem}): delete it, and the series comes from the journal`);
       });
     await copyTo(connection, {
-      query: "FROM series",
+      query: isSimulated
+        ? `SELECT *, ${sqlText("simulation" satisfies MadeUp)} AS ${MADE_UP_COLUMN} FROM series`
+        : "FROM series",
       path: out,
       format: `FORMAT ${format === "ndjson" ? "json" : format}`,
     });

@@ -9,7 +9,7 @@ const MEANINGS = {
   "random walk": "a random walk, with nothing to find",
   "planted pattern": "a random walk with a planted pattern, by which each move is partly taken back",
   simulation: "they come from a simulated market",
-  partly: "some of the rows say nothing about a real market",
+  partly: "made-up rows are mixed with others, so keep the two kinds of files apart",
   yes: "they say nothing about a real market",
 } as const;
 

@@ -134,7 +134,8 @@ async function readTrades(job: Job): Promise<void> {
     const { instrument, startUnixNs } = dataset.header;
     const [startMs, startNs] = [Number(BigInt(startUnixNs) / 1_000_000n), Number(BigInt(startUnixNs) % 1_000_000n)];
     const [toPrice, toQty] = [multiplesOf(instrument.tick), multiplesOf(instrument.lot)];
-    const [reader] = await readersFor(job, { names: ["time", "price", "qty", "side", "symbol"], firstRow: [] });
+    const madeUp = dataset.header.source.isMadeUp === true ? "simulation" : undefined;
+    const [reader] = await readersFor(job, { names: ["time", "price", "qty", "side", "symbol"], firstRow: [], madeUp });
     for (let chunk = dataset.nextChunk(); chunk !== undefined; chunk = dataset.nextChunk()) {
       const { kind, side, flags, eventTime, price, qty } = chunk;
       for (let i = 0; i < chunk.rows; i++) {
@@ -167,6 +168,8 @@ interface BinaryTable {
   readonly names: readonly string[];
   readonly firstRow: readonly Field[];
   readonly stored?: BarFacts | undefined;
+  /** For a format that says so elsewhere than in a column. */
+  readonly madeUp?: BarFacts["madeUp"];
   /** All values of a column. */
   readonly texts?: (column: number) => unknown[] | Promise<unknown[]>;
   /** Whether a column has times without a zone. */
@@ -191,7 +194,12 @@ async function readersFor({ path: place, symbol, readings, options }: Job, table
     dateOrder = finder.finish();
   }
   const inFooter = stored?.actions === undefined ? {} : { split: -1, dividend: -1 };
-  const sets = found.map((columns) => ({ ...columns, ...finder.note, at: { ...columns.at, ...inFooter } }));
+  const sets = found.map((columns) => ({
+    ...columns,
+    ...finder.note,
+    madeUp: table.madeUp,
+    at: { ...columns.at, ...inFooter },
+  }));
   const hasWallDates = rulesOf(options)["share-files"] && table.isWall?.(time) === true;
   return readersOf(
     readings,

@@ -77,7 +77,7 @@ export function readersOf(
   };
   const further = furtherTableOf({ place, names, dialect, unit: "line" }, sets, options);
   if (further !== undefined) readings.further.push(further);
-  const madeUp = madeUpOfTable(names, firstRow);
+  const madeUp = sets[0].madeUp ?? madeUpOfTable(names, firstRow);
   return sets.map((columns) => {
     const name = columns.symbol === undefined ? {} : { symbol: columns.symbol, isNamed: true };
     const adjustments = adjustmentColumnsOf(columns.at, names);

@@ -9,6 +9,7 @@ import { REQUEST_BYTES_MAX } from "./gateway.ts";
 import { LimitError } from "./rate-limits.ts";
 import type { TimeUnit } from "./time-unit.ts";
 import { SBE_DISABLED, timeUnitOf } from "./time-unit.ts";
+import { MADE_UP_HEADER } from "../connectors/local.ts";
 
 export const TOO_LARGE = new ApiError(-1101, "Too many parameters sent for this endpoint.", 413);
 export const NOT_FOUND = new ApiError(-1020, "This operation is not supported.", 404);
@@ -60,7 +61,7 @@ export function writeReply(response: ServerResponse, { body, meters, headers: mo
   const [json, unit] = [body instanceof Download ? body.csv : jsonOf(body), wantedUnit(response.req)];
   const text = unit instanceof ApiError ? json : unit(json);
   const type = body instanceof Download ? "text/csv;charset=UTF-8" : "application/json;charset=UTF-8";
-  const headers = ["content-type", type, "content-length", String(Buffer.byteLength(text))];
+  const headers = ["content-type", type, "content-length", String(Buffer.byteLength(text)), MADE_UP_HEADER, "yes"];
   if (more) headers.push(...more);
   for (const { header, count } of meters) headers.push(header, String(count));
   if (meters.length > 0 && response.req.url?.startsWith("/api/"))

@@ -48,7 +48,8 @@ test(
     writeFileSync(file, stored.slice(0, -20));
     expect(tradeswarm(path, "export . --series").stderr).toContain("series.csv is damaged");
     rmSync(file);
-    expect(tradeswarm(path, "export . --series")).toMatchObject({ status: 0, stdout: stored });
+    const marked = stored.replaceAll("\n", ",simulation\n").replace("simulation", "made_up");
+    expect(tradeswarm(path, "export . --series")).toMatchObject({ status: 0, stdout: marked });
   },
   TIMEOUT_MS,
 );

@@ -32,6 +32,7 @@ export function candleStressPage(stress: CandleStress, command: string): string 
   ];
   return panelPage({
     kind: "stress",
+    madeUp: record.madeUp,
     heading: record.name,
     subtitleHtml: `${escapeHtml(record.market ?? record.instrument)} &middot; ${new ReportClock(record).period}`,
     parts: [

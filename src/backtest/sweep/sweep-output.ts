@@ -21,6 +21,8 @@ export interface SweepSummary extends Pick<
   JudgedSweep,
   "runs" | "cached" | "trials" | "deflatedSharpe" | "overfitting" | "failures" | "luck"
 > {
+  /** Set if the prices are made up: one sentence on how. */
+  readonly madeUp?: string;
   readonly best: Row;
   /** Where all variants start, if a warm-up has moved that. A backtest with this `from` repeats any of them. */
   readonly from?: string;
@@ -66,6 +68,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     performance,
   }));
   return {
+    ...(sweep.best.madeUp !== undefined && { madeUp: sweep.best.madeUp }),
     best: variants[0],
     ...(sweep.start && { from: sweep.start.from }),
     benchmarkPerformance: sweep.results.benchmarkPerformance,

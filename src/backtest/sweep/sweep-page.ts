@@ -37,6 +37,7 @@ export function sweepPage(sweep: JudgedSweep, command: string): string {
   ];
   return panelPage({
     kind: "sweep",
+    madeUp: best.madeUp,
     heading: best.name,
     subtitleHtml: `${escapeHtml(sweepSubtitle(sweep))} &middot; ${new ReportClock(best).period} &middot; <a class="gain" href="best/report.html">report of the best variant</a>`,
     style: HEAT_MAP_STYLE,

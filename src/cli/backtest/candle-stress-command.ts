@@ -70,6 +70,7 @@ export async function candleStressCommand(
   const findings = stressFindings(stress);
   const directory = RunDirectory.create(options.runs, `${record.name}-stress`, new Date());
   const summary = {
+    ...(record.madeUp !== undefined && { madeUp: record.madeUp }),
     format: 1,
     command,
     strategy: record.name,
@@ -150,6 +151,7 @@ function stressText(stress: CandleStress, findings: readonly Finding[]): string 
   const subject = `${record.name} on ${record.market ?? record.instrument}, ${new ReportClock(record).period}`;
   const drawings = worst === null ? [] : [`equity  ${drawn(worst.path.equity)}`, `market  ${drawn(worst.path.price)}`];
   const paragraphs = [
+    record.madeUp === undefined ? [] : wrap(record.madeUp, COLUMNS),
     [styled("bold", headline), ...[...details, ...drawings].flatMap((line) => indented(line))],
     findings.flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`)),
     ...stressTables(stress).map(({ title, remark = "", ...content }) => [

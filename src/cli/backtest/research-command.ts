@@ -22,6 +22,7 @@ import { pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
 import { makingText, ownNotes } from "../../backtest/extra-data.ts";
 import { isVendorColumn } from "../../data/own/further-table.ts";
+import { madeUpOf } from "../../data/made-up.ts";
 
 export interface ResearchOptions extends BacktestFlags {
   readonly trials: number;
@@ -132,7 +133,9 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
   const terminal = createTerminal(options);
   const { state, counted, plan, training } = search;
   const files = writeResearch(search, cautions);
-  if (options.json === true) return terminal.outJson({ ...state, counted, cautions, ...files });
+  const madeUp = madeUpOf(plan.data);
+  if (options.json === true) return terminal.outJson({ madeUp, ...state, counted, cautions, ...files });
+  if (madeUp !== undefined) terminal.out(madeUp);
   const cost = state.spentMicroUsd > 0 ? [`The model cost ${usdText(state.spentMicroUsd)}.`] : [];
   terminal.out([printable(state.verdict?.sentence ?? ""), ...cautions, ...cost, `Report: ${files.report}`].join("\n"));
   if (files.strategy === undefined) return;

@@ -128,6 +128,7 @@ function sweepText(sweep: JudgedSweep): string {
       .replaceAll(/(.{1,76})(?: |$)/g, "$1\n  ")
       .trimEnd();
   return [
+    ...(sweep.best.madeUp === undefined ? [] : [sweep.best.madeUp]),
     styled("bold", `${sweep.best.name} on ${sweepSubtitle(sweep)}`),
     table(rankingRows(sweep, 5), { indent: "  " }),
     table(sweepHeadline(sweep), { align: "left" }),

@@ -72,10 +72,10 @@ export function exportCommand(
 function entriesText(entries: readonly CatalogueEntry[]): string {
   const date = (ms: number | undefined): string => (ms === undefined ? "" : timeText(ms).slice(0, 10));
   const rows = entries.map(
-    ({ file, symbol = "", kind, intervalMs = 0, count, firstMs, lastMs, defects, view = "" }) => [
+    ({ file, symbol = "", kind, intervalMs = 0, count, firstMs, lastMs, defects, madeUp, view = "" }) => [
       printable(file),
       printable(symbol),
-      intervalMs > 0 ? `${intervalText(intervalMs)} ${kind}` : kind,
+      `${madeUp === undefined ? "" : "made-up "}${intervalMs > 0 ? `${intervalText(intervalMs)} ${kind}` : kind}`,
       count?.toLocaleString("en-US") ?? "",
       date(firstMs),
       date(lastMs),

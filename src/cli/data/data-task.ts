@@ -23,6 +23,7 @@ import { namesText } from "../../core/names-text.ts";
 import type { FurtherTables } from "../../data/own/table-types.ts";
 import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { chooseFiles } from "../../data/folder-choice.ts";
+import { madeUpText } from "../../data/made-up.ts";
 
 export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "fundingUnit">, Overrules {
   readonly fundingInterval?: string | undefined;
@@ -134,6 +135,9 @@ export function factsText(facts: BarFacts): string {
   const dividends = plural(actions.filter(({ dividend }) => dividend !== 0).length, "dividend");
   const noun = { candles: "candle", trades: "trade", funding: "funding rate" }[kind];
   const rows = [
+    ...(facts.madeUp === undefined
+      ? []
+      : [["origin", madeUpText(facts.madeUp, kind === "funding" ? "rates" : "prices")]]),
     ["period", `${timeText(facts.firstMs)} to ${timeText(facts.lastMs)} UTC`],
     ...(kind === "funding"
       ? []

@@ -24,6 +24,7 @@ import { quotesAt, specOf, symbolAt, withOfflineHint, type NamedExchange } from 
 import { isStrategyFile } from "../trade/strategy-options.ts";
 import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
 import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
+import { openAllSeries } from "../../data/universe.ts";
 
 const DEFINES_STRATEGY = /export const bars\b|export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
 const READS_BOOKS = /^export const books\b|^ +books = /m;
@@ -60,6 +61,7 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
     return symbols.map((symbol) => ({ ...part, symbol, out: isFolder ? join(out, `${symbol}-${ending}`) : out }));
   });
   if (!isArchive) await quotesAt(options, symbols);
+  if (isLocal(options)) for (const download of downloads) await checkNotReal(download.out);
   makeFolder(dirname(downloads[0].out));
   return dataTask(options, async (task) => {
     const answers: DataAnswer[] = [];
@@ -79,6 +81,15 @@ export async function downloadCommand(names: readonly string[], given: DownloadO
 }
 
 type Download = DownloadOptions & Record<"symbol" | "out", string>;
+
+/** Made-up prices must not take the place of real ones. @throws {UserError} */
+async function checkNotReal(path: string): Promise<void> {
+  const present = existsSync(path) ? await openAllSeries([path], {}, []).catch(() => []) : [];
+  if (present.some(({ madeUp }) => madeUp === undefined))
+    throw new UserError(
+      `${path} holds data that is not marked as made up, and --exchange local would replace it: choose another --out, or delete the file`,
+    );
+}
 
 /** The coin's candles, the perpetual's, and its funding rates. @throws {UserError} */
 function partsOfCarry(spot: DownloadOptions): DownloadOptions[] {
@@ -157,7 +168,7 @@ async function fromExchange(options: Download, task: DataTask): Promise<DataAnsw
     else await writeCandles(specOf(options, [symbol]), span, { ...task, file });
     const bars = await openSeries([file], { signal: task.signal, symbol });
     const { json, text } = await saveBars(bars, options.out, task);
-    if (options.kind === "fundingRate") return { json, text: `these rates are made up too\n${text}` };
+    if (options.kind === "fundingRate") return { json, text };
     const notes = [
       ...(isLocal(options) ? ["these prices are made up: a result on them says nothing about a real market"] : []),
       ...(bars.firstMs > span.fromMs ? [`${exchange} has no candles before ${timeText(bars.firstMs)}`] : []),

@@ -11,6 +11,7 @@ import { isLocal } from "../../connectors/local.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { DataTask } from "./data-task.ts";
 import { DAY_MS, HOUR_MS, startOfBar } from "../../core/bar-interval.ts";
+import { MADE_UP_COLUMN, type MadeUp } from "../../data/made-up.ts";
 
 /** Between two looks at Ctrl-C. */
 const CANDLES_AT_ONCE = 3_000;
@@ -41,7 +42,8 @@ export async function writeCandles(
       return read(part, failures + 1);
     }
   };
-  writeFileSync(file, "time,symbol,open,high,low,close,volume\n");
+  const origin: MadeUp[] = isLocal(spec) ? ["random walk"] : [];
+  writeFileSync(file, `time,symbol,open,high,low,close,volume${isLocal(spec) ? `,${MADE_UP_COLUMN}` : ""}\n`);
   let count = 0;
   const stepMs = CANDLES_AT_ONCE * span.intervalMs;
   for (let { fromMs } = span; fromMs < span.toMs; fromMs += stepMs) {
@@ -57,6 +59,7 @@ export async function writeCandles(
       low,
       close,
       Number(volume.toPrecision(14)),
+      ...origin,
     ]);
     appendFileSync(file, rows.map((row) => `${row.join(",")}\n`).join(""));
     count += rows.length;
@@ -66,10 +69,10 @@ export async function writeCandles(
 
 export function writeMadeUpFunding(file: string, { fromMs, toMs }: CandleSpan): void {
   const { everyMs, mean, swing, cycleMs } = FUNDING;
-  const rows = ["time,funding_rate"];
+  const rows = [`time,funding_rate,${MADE_UP_COLUMN}`];
   for (let timeMs = startOfBar(fromMs, everyMs); timeMs < toMs; timeMs += everyMs) {
     const rate = mean + swing * Math.sin((2 * Math.PI * (timeMs - ANCHOR_MS)) / cycleMs);
-    rows.push(`${new Date(timeMs).toISOString()},${rate.toFixed(8)}`);
+    rows.push(`${new Date(timeMs).toISOString()},${rate.toFixed(8)},yes`);
   }
   writeFileSync(file, `${rows.join("\n")}\n`);
 }

@@ -16,6 +16,7 @@ import { readBoundedBody } from "../../connectors/feeds/frame-limits.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { shellWord } from "../shell/shell-word.ts";
+import { MADE_UP_HEADER } from "../../connectors/local.ts";
 
 export interface RecordCommandOptions {
   readonly out: string;
@@ -42,7 +43,7 @@ export async function recordCommand(
   const source = openBinance({ name: exchange, exchange, testnet, address, instruments: [] }).feed;
   // A second provider would write every frame twice.
   const feed = { ...source, providers: source.providers.slice(0, 1) };
-  const instruments = await listed(feed.providers[0].snapshots, [
+  const { instruments, isMadeUp } = await listed(feed.providers[0].snapshots, [
     ...new Set(symbols.map((symbol) => symbol.toUpperCase())),
   ]);
   try {
@@ -61,6 +62,7 @@ export async function recordCommand(
     const files: FrameFiles = new FrameFiles({
       stem: join(out, `${exchange}-${encodeURIComponent(symbol)}`),
       rotateMs,
+      isMadeUp,
       nowMs,
       requestSnapshot: () => market.requestSnapshot(),
     });
@@ -104,23 +106,27 @@ export async function recordCommand(
 }
 
 /** @throws {UserError} unless the exchange lists all of the symbols */
-async function listed(api: string, symbols: readonly string[]): Promise<readonly InstrumentFilters[]> {
+async function listed(
+  api: string,
+  symbols: readonly string[],
+): Promise<{ instruments: readonly InstrumentFilters[]; isMadeUp: boolean }> {
   // Spot's whole list has many megabytes, and USD-M has no filter.
   const query = api.endsWith("/v3") ? `?symbols=${encodeURIComponent(JSON.stringify(symbols))}` : "";
+  let response: Response;
   let text: string;
   try {
-    text = await readBoundedBody(
-      await fetch(`${api}/exchangeInfo${query}`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) }),
-    );
+    response = await fetch(`${api}/exchangeInfo${query}`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) });
+    text = await readBoundedBody(response);
   } catch (error) {
     throw new UserError(`no answer from ${api}: ${(error as Error).message}`, { exitCode: ExitCode.failed });
   }
   const all = exchangeInfoAnswer.safeParse(parseAnswer(text)).data?.symbols;
   if (all === undefined)
     throw new UserError(`${api}: expected the rules of ${symbols.join(", ")}, found ${printable(text.slice(0, 200))}`);
-  return symbols.map((symbol) => {
+  const instruments = symbols.map((symbol) => {
     const found = all.find((each) => each.symbol === symbol);
     if (found === undefined) throw new UserError(`${api} does not list ${symbol}`);
     return listingOf(found, api.includes("/fapi/") ? "usdm" : "spot").filters;
   });
+  return { instruments, isMadeUp: response.headers.has(MADE_UP_HEADER) };
 }

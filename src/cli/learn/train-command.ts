@@ -23,6 +23,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { OWN_DATA, ownNotes, uncheckedColumns } from "../../backtest/extra-data.ts";
 import { withOutsideTests } from "../../backtest/checks/look-ahead.ts";
 import { outsideTestsOf, type PythonFlags } from "../backtest/python-flags.ts";
+import { madeUpOf } from "../../data/made-up.ts";
 
 /** Features that are functions are tried for so many of the symbols. */
 const TRIAL_SYMBOLS = 3;
@@ -93,6 +94,7 @@ export async function trainCommand(
     outside === undefined ? modelText({ ...file, trials }) : onnxWithCard(outside.bytes, { ...card, trials });
   const modelSha256 = hash("sha256", bytes);
   const title = namesText(symbols);
+  const madeUp = madeUpOf(data);
   if (options.notes !== false) for (const note of ownNotes(rows.findings)) terminal.log(note);
   const ofData = [...new Set([...data.dataFindings, ...(rows.findings ?? [])])];
   const ofLookAhead = await lookAheadFindings(rows, options);
@@ -114,10 +116,11 @@ export async function trainCommand(
     "SHA-256 of the data": dataSha256,
     "SHA-256 of the model": modelSha256,
   };
-  if (files.report !== undefined) writeOutput(files.report, trainingPage(report, { title, findings, origins }));
+  if (files.report !== undefined) writeOutput(files.report, trainingPage(report, { madeUp, title, findings, origins }));
 
   const unseenFrom = new Date(card.trained.toMs).toISOString();
   const paragraphs = [
+    ...(madeUp === undefined ? [] : [[madeUp]]),
     [`${title}: ${taskText(report)}`],
     ...Object.values(trainingTables(report)).map((cells) => [table(cells)]),
     [
@@ -133,7 +136,16 @@ export async function trainCommand(
     ],
   ];
   if (options.json === true)
-    terminal.outJson({ ...report, findings, ownColumns: rows.ownColumns, unseenFrom, dataSha256, modelSha256, files });
+    terminal.outJson({
+      madeUp,
+      ...report,
+      findings,
+      ownColumns: rows.ownColumns,
+      unseenFrom,
+      dataSha256,
+      modelSha256,
+      files,
+    });
   else terminal.out(paragraphs.map((lines) => lines.join("\n")).join("\n\n"));
   return ExitCode.ok;
 }

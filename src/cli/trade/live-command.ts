@@ -62,6 +62,8 @@ import { resultFigures } from "../../runs/performance/results.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { SharedCode, standbyWith } from "../../live/code/follow-code.ts";
 import { codePlaceOf, confirmCode, openCode } from "./start-code.ts";
+import { madeUpText } from "../../data/made-up.ts";
+import { hasPlayMoney } from "../../connectors/local.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -266,6 +268,7 @@ async function trade({
             market: desk.market,
             epoch: desk.life,
             mode: options.paper === true ? "paper" : "live",
+            madeUp: scenario.venues.some((venue) => hasPlayMoney(venue)) ? madeUpText("simulation") : undefined,
             capital: capitalOf(scenario, desk.standalone.desk),
             fundingWarnings: () => venues.fundingWarnings?.() ?? [],
             keepsAll: options.keepAll,

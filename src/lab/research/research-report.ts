@@ -14,6 +14,7 @@ import { usdText } from "./model-researcher.ts";
 import type { ResearchTrial } from "./search-files.ts";
 import type { Search } from "./search.ts";
 import { bestOf, deflated } from "./verdict.ts";
+import { madeUpOf } from "../../data/made-up.ts";
 
 export const READ_IT =
   "Read the strategy before you run it: outside of research it has no sandbox, and all your rights.";
@@ -84,6 +85,7 @@ function researchPage(search: Search, cautions: readonly string[]): string {
     : "";
   return panelPage({
     kind: "research",
+    madeUp: madeUpOf(plan.data),
     heading: plan.idea,
     subtitleHtml: `hold-out from ${dayOf(cutMs)} to ${dayOf(holdOut.endMs - 1)}${link}`,
     style: STYLE,

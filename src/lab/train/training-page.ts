@@ -12,13 +12,14 @@ const STYLE = `.verdict{grid-column:1/-1;margin:0;padding:12px 16px}.verdict b{d
 @media screen and (max-width:640px){.results svg.dots{box-sizing:border-box;padding-left:24px;overflow:visible;font-size:20px}}`;
 
 interface Context {
+  readonly madeUp?: string | undefined;
   readonly title: string;
   readonly findings: readonly Finding[];
   /** What it takes to repeat the training, by name. */
   readonly origins: Readonly<Record<string, string>>;
 }
 
-export function trainingPage(report: TrainingReport, { title, findings, origins }: Context): string {
+export function trainingPage(report: TrainingReport, { madeUp, title, findings, origins }: Context): string {
   const { verdict, scoreName, calibration, blocks } = report;
   const tables = trainingTables(report);
   const table = (name: keyof typeof tables): string => tableOf(tables[name][0], tables[name].slice(1));
@@ -56,6 +57,7 @@ export function trainingPage(report: TrainingReport, { title, findings, origins 
   ] as const;
   return panelPage({
     kind: "training",
+    madeUp,
     heading: title,
     subtitleHtml: taskText(report),
     style: STYLE,

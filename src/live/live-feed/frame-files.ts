@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { MADE_UP_EVENT } from "../../connectors/local.ts";
 
 /** How long frames are held back for the snapshot with which the next file begins. */
 const HOLD_MS = 10_000;
@@ -12,6 +13,8 @@ export interface FrameFilesOptions {
   /** Unix time, with fractions. */
   readonly nowMs: () => number;
   readonly requestSnapshot: () => void;
+  /** Each file then says so, in a frame of its own. */
+  readonly isMadeUp?: boolean;
 }
 
 /** Writes one instrument's raw frames. A later file begins only with a snapshot, so that each can be read alone. */
@@ -54,6 +57,8 @@ export class FrameFiles {
     if (this.#batch === "") return;
     const { stem, nowMs } = this.#options;
     const isNew = this.#path === undefined;
+    if (isNew && this.#options.isMadeUp === true)
+      this.#batch += `${Math.round(nowMs() * 1000)}000 ${JSON.stringify({ stream: MADE_UP_EVENT, data: { e: MADE_UP_EVENT } })}\n`;
     this.#path ??= `${stem}-${new Date(nowMs()).toISOString().replaceAll(/[-:.]/g, "")}.raw.gz`;
     try {
       writeFileSync(this.#path, gzipSync(this.#batch), { flag: isNew ? "wx" : "a" });

@@ -37,6 +37,7 @@ export interface DeskResultsOptions {
   readonly market: string;
   readonly epoch: number;
   readonly mode?: SessionSummary["mode"];
+  readonly madeUp?: SessionSummary["madeUp"];
   readonly capital?: SessionSummary["capital"];
   readonly fundingWarnings?: (() => readonly string[]) | undefined;
   /** Whether to keep every row of the equity curve. */
@@ -200,6 +201,7 @@ export class DeskResults implements DeskObserver {
       epochs: (this.#earlier?.epochs ?? 0) + 1,
       hasEnded: false,
       mode: this.#options.mode,
+      madeUp: this.#options.madeUp,
       capital: this.#options.capital,
       instrument: this.#desk.options.markets[0].symbol,
       marketDays: marketDaysOf(markets.map(({ listed, terms }) => [listed.instrument.symbol, terms?.localDays])),

@@ -18,6 +18,8 @@ export const RESULT_FILES = {
 
 /** A desk's summary over all its epochs in one market. */
 export interface SessionSummary extends DeskSummary {
+  /** Set if the desk trades on made-up prices: one sentence on how. */
+  readonly madeUp?: string | undefined;
   readonly market: string;
   readonly timeNs: number;
   /** Processes that have contributed. */

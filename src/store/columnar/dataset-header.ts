@@ -32,6 +32,8 @@ export const datasetHeaderSchema = z.object({
     files: z.array(sourceFile).min(1),
     /** A sentence for each file that was not read to its end. */
     damages: z.array(z.string()).optional(),
+    /** Set if it was recorded at tradeswarm's own exchange. */
+    isMadeUp: z.boolean().optional(),
   }),
   instrument,
   /** Time 0 of the dataset: nanoseconds since 1970-01-01 UTC, as text because it passes 2^53. */

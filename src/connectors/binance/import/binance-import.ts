@@ -44,7 +44,7 @@ export async function importBinance(sources: readonly TextSource[], job: ImportJ
   const { grids, described } = chooseGrids(job, instrument);
   const venue = `binance-${instrument.market}`;
   const writer = new RecordingWriter(job.outputPath, {
-    source: { kind: venue, files: job.files },
+    source: { kind: venue, files: job.files, ...(scan.isMadeUp && { isMadeUp: true }) },
     instrument: { symbol: instrument.symbol, venue, ...described },
     startUnixNs: `${scan.startSeconds}000000000`,
     timeNote: TIME_NOTE,

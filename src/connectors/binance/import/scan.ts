@@ -3,6 +3,7 @@ import { UserError } from "../../../core/errors.ts";
 import type { BinanceFrame, BinanceLevel, BinanceMarket, SnapshotFrame } from "../frame.ts";
 import { ObservedGrid } from "../../../store/import/observed-grid.ts";
 import { agrees, isNear, secondsBefore } from "../../../store/import/recording-time.ts";
+import { MADE_UP_EVENT } from "../../local.ts";
 
 /** What the first pass over a recording learns of one instrument. */
 export interface ScannedInstrument {
@@ -27,6 +28,12 @@ export class BinanceScan {
   #firstSeconds: number | undefined;
   #startSeconds = Infinity;
   #framesMost = 0;
+  #isMadeUp = false;
+
+  /** Whether a file says that it was recorded at our own exchange. */
+  get isMadeUp(): boolean {
+    return this.#isMadeUp;
+  }
 
   /** Receive time of the first plausible frame: times far from it are refused. */
   get firstSeconds(): number | undefined {
@@ -44,6 +51,7 @@ export class BinanceScan {
 
   /** Takes in a frame. One with a number that is none counts for nothing: the second pass quarantines it. */
   frame(frame: BinanceFrame): void {
+    this.#isMadeUp ||= frame.type === "other" && frame.stream === MADE_UP_EVENT;
     if (frame.type === "other") return;
     if (agrees(frame)) this.#firstSeconds ??= frame.receiveSeconds;
     if (this.#firstSeconds === undefined || !isNear(frame, this.#firstSeconds) || !hasOnlyNumbers(frame)) return;

@@ -96,6 +96,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   );
   const record = recorder.finish(
     {
+      ...(summary.madeUp !== undefined && { madeUp: summary.madeUp }),
       name: summary.name,
       mode,
       instrument,
