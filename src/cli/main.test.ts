@@ -76,7 +76,7 @@ test.each([
   [["watch", "--hangs-after", "soon"], /Expected a duration above 0, such as 2s or 500ms\.\n$/],
   [["study", "--queu=redis://me:p/w@d@host"], /^error: unknown option '--queu=redis:\/\/me:\[secret\]@host'/],
   [["run", "redis://:pw@host"], /^error: redis:\/\/:\[secret\]@host cannot be read(?!.*pw@)/],
-  [["compare", "nowhere"], /^error: there is no other backtest on the data of nowhere: /],
+  [["compare", "nowhere"], /^error: there is no other backtest to compare nowhere with: /],
   [["schema", "more"], /^error: too many arguments/],
 ])("%j is refused", async (args, message) => {
   expect(await main(args)).toBe(2);

@@ -59,6 +59,7 @@ export function recordingFacts(path: string): Omit<CatalogueEntry, "file"> & { c
     firstMs: msOf(times?.eventTimeMin),
     lastMs: msOf(times?.eventTimeMax),
     counts,
+    ...(header.source.isMadeUp === true && { madeUp: "simulation" }),
   };
 }
 

@@ -24,12 +24,14 @@ export async function compareRunsCommand(
 }
 
 function comparisonText(comparison: RunComparison): string {
-  const { runs, warnings, figures, options, code, trade, sames } = comparisonTables(comparison);
+  const { madeUp, warnings } = comparison;
+  const { runs, figures, options, code, trade, sames } = comparisonTables(comparison);
   const aligned = (rows: ComparisonTables["options"]): string[] => {
     const shown = rows.slice(0, 1 + ROWS_SHOWN).map((row) => row.map(printable));
     return [table(shown, { indent: "  ", align: "left" }), ...restLine(rows.length - shown.length, "option")];
   };
   const paragraphs = [
+    madeUp === undefined ? [] : wrap(printable(madeUp), 80),
     runs.map((row) => printable(row.join("  "))),
     warnings.flatMap((warning) => wrap(printable(`warning: ${warning}`), 80)).map((line) => styled("yellow", line)),
     [table(figures, { indent: "  " })],

@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";
-import { grouped } from "../../runs/summary/grouped.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { statusOf } from "../../live/desk/desk-status.ts";
@@ -35,7 +34,8 @@ test("a desk's status shows active strategies, the sources of its profit, and un
   }
   const text = statusText(statusOf(desk, { life: 1, nowNs: world.kernel.nowNs, sessions: [] }));
   expect(text).toMatch(/\n +making +shadow: requested +/);
-  expect(text).toMatch(/books +realized +unrealized +fees paid +funding\n +making +-?[\d.]+/);
+  expect(text).toMatch(/strategy +state +P&L +unrealized +fees +fills +denied\n +making /);
+  expect(text).toMatch(/making would have made -?[\d,]+\.\d\d USD in shadow/);
   expect(text).toContain("fill 1 waits for tradeswarm claim: sell 1,200 ACME at 1000.50, XSIM (unknownOrder)");
   expect(text).toContain("and 2 more");
   // What is wrong stands above everything else.
@@ -54,6 +54,45 @@ test("a desk's status shows each position's owner", () => {
   while (Object.keys(status().positions[0].holders).length < 2);
   const [{ lots, holders }] = status().positions;
   expect(Object.values(holders).reduce((sum, part) => sum + part, 0)).toBe(lots);
-  const whose = Object.entries(holders).map(([agent, part]) => `${agent} ${grouped(String(part))}`);
-  expect(statusText(status())).toMatch(new RegExp(`ACME at XSIM .* ${whose.join(", ")}\n`));
+  for (const [agent, part] of Object.entries(holders))
+    expect(statusText(status())).toContain(`${agent} holds ${part} ACME at XSIM`);
+});
+
+test("a swarm's status is one table in cents, and calls a member by its name, except in a command", () => {
+  const world = new World(parseScenario(deskScenarioText(""), "desk.yaml"), {
+    journal: discardingJournal,
+    factories: new Map(),
+  });
+  world.kernel.run(NS_PER_SECOND);
+  const agent = "fade.BTCUSDT-1";
+  const profit = "-1.4975761";
+  const market = { agent, venue: "LOCAL", symbol: "BTCUSDT", qty: "0.01664" };
+  const status: DeskStatus = {
+    ...statusOf(world.desks[0], { life: 1, nowNs: world.kernel.nowNs, sessions: [] }),
+    profit,
+    agents: [{ name: agent, strategy: "fade", profit, intents: 2, fills: 1, denied: { collar: 3 }, ended: {} }],
+    members: [
+      {
+        name: "fade",
+        weight: 1,
+        state: "trading",
+        equity: "4998.5024239",
+        profit,
+        cash: "5000",
+        transferred: "0",
+        due: "12.5",
+      },
+    ],
+    holdings: [{ ...market, entryPrice: "60020.66", stopPrices: [], targetPrices: [], restingQty: "0", problem: null }],
+    kills: [{ scope: "agent", name: agent, grade: "reduceOnly", by: "me", gone: 0, pending: 0, unknown: [], open: [] }],
+    chatProblems: [`tradeswarm resume --scope agent --of ${agent}`],
+  };
+  const text = statusText(status);
+  expect(text.match(/P&L/g)).toHaveLength(1);
+  expect(text).toMatch(
+    /\n-1\.50 USD\n[^]* due +fills +denied\n +fade +trading +100% +4,998\.50 +-1\.50 +12\.50 +1 +3\n/,
+  );
+  expect(text).toContain("fade holds 0.01664 BTCUSDT at LOCAL from 60020.66, with no stop");
+  expect(text).toContain("reduceOnly agent fade (me)");
+  expect(text.match(/\S+ fade\.BTCUSDT-1/g)).toEqual([`--of ${agent}`]);
 });

@@ -2,20 +2,18 @@ import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
 import { blockText } from "../../desk/model/block-kinds.ts";
-import { BOOK_HEAD, bookRows } from "../../runs/report/book-rows.ts";
 import { modelLines } from "../../runs/report/decision-rows.ts";
 import { feedRows } from "../../runs/report/feed-rows.ts";
-import { STRATEGY_HEAD, strategyRows } from "../../runs/report/strategy-rows.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { DeskStatus, KillProgress } from "../../live/desk/desk-status.ts";
 import { differenceText, holdingText } from "../../live/desk/holdings-status.ts";
 import { limitOrdersText } from "../../live/desk/limit-orders-status.ts";
-import { styled, table } from "../shell/terminal.ts";
+import { styled } from "../shell/terminal.ts";
 import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
-import { memberStateText, weightText } from "../../runs/summary/swarm-summary.ts";
 import { marketName } from "../../agents/market-name.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
+import { amountText, shownName, statusTable, withShownNames } from "./status-table.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -23,29 +21,16 @@ const BLOCKS_SHOWN = 10;
 
 /** How a running desk stands, for people. @param desk its folder, if commands must name it */
 export function statusText(status: DeskStatus, desk?: string): string {
-  const { name, profit, asset, pid, life, nowNs, sessions, positions, orders, kills, agents } = status;
+  const { name, profit, asset, pid, life, nowNs, sessions, positions, orders, kills } = status;
   // A desk of an older version may still be running.
-  const { holdings = [], waiting = [], differences = [], blocks = [] } = status as Partial<DeskStatus>;
+  const { differences = [], blocks = [] } = status as Partial<DeskStatus>;
   const time = formatDuration(Math.floor(nowNs / NS_PER_SECOND) * NS_PER_SECOND);
   const lines = sessions.map((session) => `${session.venue} ${sessionText(session, blocks)}`);
-  const held = positions.map(({ venue, symbol, lots, bid, ask, holders }) => [
-    `${symbol} at ${venue}`,
-    grouped(String(lots)),
-    bid,
-    ask,
-    Object.entries(holders)
-      .map(([agent, part]) => `${agent} ${grouped(String(part))}`)
-      .join(", "),
-  ]);
-  const byAgent = agents.map((agent) => [
-    agent.name,
-    agent.strategy,
-    grouped(agent.profit),
-    grouped(String(agent.intents)),
-    grouped(String(agent.fills)),
-    grouped(String(Object.values(agent.denied).reduce((sum, count) => sum + count, 0))),
-  ]);
   const facts = [
+    ...positions.map(({ venue, symbol, bid, ask }) => [
+      `${symbol} at ${venue}`,
+      `bid ${bid || "none"}, ask ${ask || "none"}`,
+    ]),
     ["orders working", `${orders.working}${unknownText(orders.unknown)}`],
     ["accounts compared", grouped(String(status.reconciliations))],
     ["mismatches", countsText(status.mismatches)],
@@ -56,9 +41,10 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...feedRows(status),
     ...refusedRows(status),
   ];
-  return [
+  const held = positionLines(status).map((line) => `  ${line}`);
+  const text = [
     `${styled("bold", `Desk ${status.title ?? name}`)}  ${tradingText(kills, blocks)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
-    `${styled("bold", grouped(profit))} ${asset}`,
+    `${styled("bold", amountText(profit, status))} ${asset}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...blockLines(blocks, desk),
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
@@ -68,39 +54,45 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see tradeswarm reconcile`)}`),
     ...modelLines(status).map((line) => `  ${line}`),
     "",
-    ...memberLines(status),
-    table([["", "strategy", "P&L", "intents", "fills", "denied"], ...byAgent], { indent: "  " }),
+    statusTable(status),
     "",
-    table([STRATEGY_HEAD, ...strategyRows(status)], { indent: "  " }),
-    "",
-    table([BOOK_HEAD, ...bookRows(status)], { indent: "  " }),
-    "",
-    table([["", "lots", "bid", "ask", "held by"], ...held], { indent: "  " }),
-    ...holdings
-      .filter((each) => each.stopPrices.length + each.targetPrices.length > 0)
-      .map((each) => `  ${holdingText(each)}`),
-    ...(status.hedges ?? []).map((each) => `  ${hedgeStatusText(each)}`),
-    ...(status.limitOrders ?? []).map(
-      (each) => `  ${limitOrdersText({ ...each, symbol: marketName(each, positions) })}`,
-    ),
-    ...waiting.map(
-      ({ agent, side, qty, symbol, venue, triggerPrice }) =>
-        `  ${agent} waits to ${side} ${qty} ${marketName({ symbol, venue }, positions)} at a stop of ${triggerPrice}`,
-    ),
-    "",
+    ...(held.length === 0 ? [] : [...held, ""]),
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),
   ].join("\n");
+  return withShownNames(text, status);
 }
 
-function memberLines({ members }: DeskStatus): string[] {
-  if (members === undefined) return [];
-  const rows = members.map(({ name, weight, equity, profit, transferred, due, state }) => [
-    name,
-    weightText(weight),
-    ...[equity, profit, transferred, due].map((amount) => grouped(amount)),
-    memberStateText(state),
-  ]);
-  return [table([["member", "weight", "equity", "P&L", "transferred", "due", "state"], ...rows], { indent: "  " }), ""];
+/** What each agent holds and has ordered, with its exits. */
+function positionLines(status: DeskStatus): string[] {
+  const { positions, strategies } = status;
+  // A desk of an older version may still be running.
+  const { holdings = [], waiting = [], hedges = [], limitOrders = [] } = status as Partial<DeskStatus>;
+  const named = <Item extends { readonly agent: string }>(item: Item): Item => ({
+    ...item,
+    agent: shownName(status, item.agent),
+  });
+  const otherLots = positions.flatMap(({ venue, symbol, holders }) =>
+    Object.entries(holders)
+      .filter(
+        ([agent]) => !holdings.some((each) => each.agent === agent && each.venue === venue && each.symbol === symbol),
+      )
+      .map(
+        ([agent, lots]) => `${shownName(status, agent)} holds ${grouped(String(lots))} lots of ${symbol} at ${venue}`,
+      ),
+  );
+  return [
+    ...holdings.map((each) => holdingText(named(each))),
+    ...otherLots,
+    ...hedges.map((each) => hedgeStatusText(named(each))),
+    ...limitOrders.map((each) => limitOrdersText({ ...named(each), symbol: marketName(each, positions) })),
+    ...waiting.map(
+      (each) =>
+        `${named(each).agent} waits to ${each.side} ${each.qty} ${marketName(each, positions)} at a stop of ${each.triggerPrice}`,
+    ),
+    ...strategies
+      .filter(({ state }) => state === "shadow")
+      .map(({ name, profit }) => `${name} would have made ${amountText(profit, status)} ${status.asset} in shadow`),
+  ];
 }
 
 export function blockLines(blocks: readonly Block[], desk: string | undefined): readonly string[] {

@@ -39,13 +39,14 @@ export function addCompareCommand(command: Command, exitWith: (code: number) => 
     });
 }
 
-/** @returns the latest other backtest on the data of a run, and that run @throws {UserError} if there is none */
+/** @returns the latest other backtest on the data of a run, or else on any, and that run @throws {UserError} if there is none */
 async function withPreviousRun(run = "runs/latest"): Promise<[string, string]> {
-  const { previousRunOf } = await import("../../runs/comparison/previous-run.ts");
-  const previous = existsSync(run) && isRun(run) ? previousRunOf(realpathSync(run)) : undefined;
-  if (previous !== undefined) return [relative(".", previous.folder), run];
+  const { latestBacktestBeside, previousRunOf } = await import("../../runs/comparison/previous-run.ts");
+  const folder = existsSync(run) && isRun(run) ? realpathSync(run) : undefined;
+  const previous = folder && (previousRunOf(folder)?.folder ?? latestBacktestBeside(folder));
+  if (previous !== undefined) return [relative(".", previous), run];
   throw new UserError(
-    `there is no other backtest on the data of ${run}: backtest a change first, or name two runs or two scenarios`,
+    `there is no other backtest to compare ${run} with: run tradeswarm backtest before and after a change, or name two runs or two scenarios`,
   );
 }
 

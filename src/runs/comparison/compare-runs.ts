@@ -1,14 +1,16 @@
 // What differs between two stored runs. It reads only their files.
 import { existsSync, globSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { z } from "zod";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { errorText, UserError } from "../../core/errors.ts";
 import type { RunDescription } from "../kinds/descriptions.ts";
 import { equityOf } from "../kinds/stored-equity.ts";
 import { kindOf, runMeantBy, type RunKind } from "../kinds/run-kinds.ts";
 import { type CodeChange, codeChanges } from "./code-changes.ts";
-import { firstDifference, type TradeDifference, tradesIn } from "./first-difference.ts";
+import { firstDifference, firstDifferenceByMember, type TradeDifference, tradesIn } from "./first-difference.ts";
 import { momentText, type RunSetup, setupOf } from "./run-setup.ts";
+import { hasFile, readRunJson } from "../kinds/run-files.ts";
 
 export const FIGURE_NAMES = [
   "totalReturn",
@@ -24,6 +26,14 @@ export const FIGURE_NAMES = [
 
 const CURVE_POINTS_MAX = 1_000;
 
+const MEMBER = z.object({ name: z.string(), profit: z.number(), trades: z.number() });
+/** What a backtest's or a desk's performance.json, or a sweep.json, says besides its figures. */
+const STORED_RESULT = z.object({
+  members: z.array(MEMBER).optional(),
+  madeUp: z.string().optional(),
+  summary: z.object({ madeUp: z.string().optional() }).optional(),
+});
+
 export interface ComparedRun {
   readonly run: string;
   readonly kind: RunKind["label"];
@@ -33,10 +43,14 @@ export interface ComparedRun {
   readonly figures: Readonly<Record<(typeof FIGURE_NAMES)[number], number | null>>;
   /** The return since its start, at about a thousand times at most. */
   readonly curve: readonly (readonly [timeMs: number, gain: number])[];
+  /** Only of a swarm. */
+  readonly members?: readonly z.infer<typeof MEMBER>[];
 }
 
 /** What `compare --json` prints for two runs. */
 export interface RunComparison {
+  /** Set if a run's prices are made up: a sentence on how, or one for each such run. */
+  readonly madeUp?: string;
   readonly a: ComparedRun;
   readonly b: ComparedRun;
   /** Why the figures may not be comparable, and what could not be compared. */
@@ -47,6 +61,8 @@ export interface RunComparison {
   readonly code?: readonly CodeChange[];
   /** Null if all trades are the same, and left out if they cannot be read. */
   readonly firstDifferentTrade?: TradeDifference | null;
+  /** Of two swarms: the members that made the same trades in both. */
+  readonly sameMembers?: readonly string[];
 }
 
 export interface OptionChange {
@@ -60,6 +76,7 @@ interface Side {
   readonly kind: RunKind;
   readonly setup: RunSetup;
   readonly problem: string | undefined;
+  readonly madeUp: string | undefined;
   /** The folder of its equity and trades. */
   readonly tables: string;
 }
@@ -73,7 +90,9 @@ export async function compareRuns(paths: Readonly<Record<"a" | "b", string>>): P
   // A sweep records only its best parameters.
   const hasOptions = areAlike(a, b) && (a.setup.data !== undefined || options.length > 0);
   const hasCode = a.setup.code.length > 0 && b.setup.code.length > 0;
+  const madeUp = madeUpOf(a, b);
   const comparison = {
+    ...(madeUp !== undefined && { madeUp }),
     a: a.shown,
     b: b.shown,
     warnings,
@@ -82,12 +101,30 @@ export async function compareRuns(paths: Readonly<Record<"a" | "b", string>>): P
   };
   try {
     const [inA, inB] = [a, b].map(({ tables, shown }) => tradesIn(tables, shown.figures.trades ?? undefined));
-    return { ...comparison, firstDifferentTrade: firstDifference({ a: inA, b: inB }) };
+    const trades = { a: inA, b: inB };
+    if (a.shown.members === undefined || b.shown.members === undefined)
+      return { ...comparison, firstDifferentTrade: firstDifference(trades) };
+    const members = memberNames(comparison);
+    const differences = firstDifferenceByMember(trades, members);
+    const sameMembers = members.filter((name) => !differences.some(({ member }) => member === name));
+    return { ...comparison, firstDifferentTrade: differences.at(0) ?? null, sameMembers };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     warnings.push(`The trades were not compared: ${error.message}.`);
     return comparison;
   }
+}
+
+/** The members of either run. */
+export function memberNames({ a, b }: Pick<RunComparison, "a" | "b">): string[] {
+  return [...new Set([...(a.members ?? []), ...(b.members ?? [])].map(({ name }) => name))];
+}
+
+function madeUpOf(a: Side, b: Side): string | undefined {
+  if (a.madeUp === b.madeUp) return a.madeUp;
+  return Object.entries({ A: a, B: b })
+    .flatMap(([letter, { madeUp }]) => (madeUp === undefined ? [] : `${letter}: ${madeUp}`))
+    .join(" ");
 }
 
 export function optionChanges(a: RunSetup, b: RunSetup): OptionChange[] {
@@ -109,8 +146,18 @@ async function readSide(path: string): Promise<Side> {
   }
   try {
     const description = kind.describe?.(run);
-    const shown = await describe(run, kind, description);
-    return { shown, kind, problem: description?.problem, setup: setupOf(run), tables: join(run, dirname(curve[0])) };
+    const tables = join(run, dirname(curve[0]));
+    const file = [join(dirname(curve[0]), "performance.json"), "sweep.json"].find((name) => hasFile(run, name));
+    const { members, madeUp, summary } = file === undefined ? {} : readRunJson(run, file, STORED_RESULT);
+    const shown = { ...(await describe(run, kind, description)), ...(members && { members }) };
+    return {
+      shown,
+      kind,
+      problem: description?.problem,
+      madeUp: madeUp ?? summary?.madeUp,
+      setup: setupOf(run),
+      tables,
+    };
   } catch (error) {
     throw error instanceof UserError ? new UserError(`${path}: ${errorText(error)}`) : error;
   }

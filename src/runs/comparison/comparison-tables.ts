@@ -1,7 +1,7 @@
 // A comparison of two runs in words, for the terminal and the dashboard alike.
 import { amountText, moneyText, numberText, percentText, signed } from "../performance/figure-text.ts";
 import type { CodeChange } from "./code-changes.ts";
-import { FIGURE_NAMES, periodText, type RunComparison } from "./compare-runs.ts";
+import { FIGURE_NAMES, memberNames, periodText, type RunComparison } from "./compare-runs.ts";
 import type { ComparedTrade } from "./first-difference.ts";
 import { momentText } from "./run-setup.ts";
 
@@ -21,12 +21,12 @@ const gainText = (value: number | null): string => signed(percentText(value));
 
 const FIGURES: Record<(typeof FIGURE_NAMES)[number], readonly [string, (value: number | null) => string]> = {
   totalReturn: ["Net return", gainText],
-  cagr: ["Return a year", gainText],
+  cagr: ["CAGR", gainText],
   maxDrawdown: ["Max drawdown", percentText],
   sharpe: ["Sharpe ratio", numberText],
   sortino: ["Sortino ratio", numberText],
   trades: ["Closed trades", (value) => numberText(value, 0)],
-  winRate: ["Won", percentText],
+  winRate: ["Win rate", percentText],
   profitFactor: ["Profit factor", numberText],
   fees: ["Fees", moneyText],
 };
@@ -40,7 +40,7 @@ const TRADE_ROWS: Record<string, (trade: ComparedTrade) => string> = {
 };
 
 export function comparisonTables(comparison: RunComparison): ComparisonTables {
-  const { a, b, warnings, options = [], code = [], firstDifferentTrade: trade } = comparison;
+  const { madeUp, a, b, warnings, sameMembers = [], options = [], code = [], firstDifferentTrade: trade } = comparison;
   const optionRows = options.map((option) => [option.name, option.a ?? "not given", option.b ?? "not given"]);
   const tradeRows = Object.entries(TRADE_ROWS).map(([name, text], at) => [
     name,
@@ -48,15 +48,21 @@ export function comparisonTables(comparison: RunComparison): ComparisonTables {
   ]);
   return {
     runs: Object.entries({ A: a, B: b }).map(([letter, run]) => [letter, run.run, periodText(run)]),
-    warnings,
-    figures: [["", "A", "B", "B less A"], ...figureRows(comparison)],
+    warnings: madeUp === undefined ? warnings : [madeUp, ...warnings],
+    figures: [["", "A", "B", "Difference"], ...figureRows(comparison), ...memberRows(comparison)],
     options: options.length === 0 ? [] : [["Option", "A", "B"], ...optionRows],
     code: code.map(({ a: inA, b: inB, ...rest }) => ({ title: titleOf(inA, inB), ...rest })),
-    trade: trade ? [[`Trade ${numberText(trade.number, 0)}`, "A", "B"], ...tradeRows] : [],
+    trade: trade
+      ? [
+          [`Trade ${numberText(trade.number, 0)}${trade.member === undefined ? "" : `, by ${trade.member}`}`, "A", "B"],
+          ...tradeRows,
+        ]
+      : [],
     sames: [
       ...(comparison.options?.length === 0 ? ["No option differs."] : []),
       ...(comparison.code?.length === 0 ? ["The code is the same."] : []),
       ...(trade === null ? ["All trades are the same."] : []),
+      ...(trade && sameMembers.length > 0 ? [`The trades of ${sameMembers.join(", ")} are the same.`] : []),
     ],
   };
 }
@@ -68,6 +74,18 @@ function figureRows({ a, b }: RunComparison): string[][] {
     if (inA === null && inB === null) return [];
     const difference = inA === null || inB === null || inA === inB ? "" : signed(text(inB - inA));
     return [[title, text(inA), text(inB), difference]];
+  });
+}
+
+function memberRows(comparison: RunComparison): string[][] {
+  const profitText = (profit: number | undefined): string =>
+    profit === undefined ? "no member" : signed(moneyText(profit));
+  return memberNames(comparison).map((name) => {
+    const [inA, inB] = [comparison.a, comparison.b].map(
+      ({ members }) => members?.find((each) => each.name === name)?.profit,
+    );
+    const difference = inA === undefined || inB === undefined || inA === inB ? "" : profitText(inB - inA);
+    return [`Profit of ${name}`, profitText(inA), profitText(inB), difference];
   });
 }
 

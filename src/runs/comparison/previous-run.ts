@@ -22,11 +22,7 @@ export interface PreviousRun {
 export function previousRunOf(folder: string): PreviousRun | undefined {
   const runs = dirname(dirname(folder));
   const own = relative(runs, folder);
-  const latestFirst = globSync(`*/*/${BACKTEST_FILE}`, { cwd: runs })
-    .map((file) => dirname(file))
-    .filter((run) => run !== own)
-    .sort((a, b) => basename(b).localeCompare(basename(a), "en", { numeric: true }));
-  const { same = [], others = [] } = Object.groupBy(latestFirst, (run) =>
+  const { same = [], others = [] } = Object.groupBy(otherBacktests(runs, own), (run) =>
     dirname(run) === dirname(own) ? "same" : "others",
   );
   const setup = setupOf(folder);
@@ -35,6 +31,21 @@ export function previousRunOf(folder: string): PreviousRun | undefined {
     if (previous !== undefined) return previous;
   }
   return undefined;
+}
+
+/** The latest other backtest, whatever its data. @param folder `RUNS/NAME/TIME` */
+export function latestBacktestBeside(folder: string): string | undefined {
+  const runs = dirname(dirname(folder));
+  const latest = otherBacktests(runs, relative(runs, folder)).at(0);
+  return latest && join(runs, latest);
+}
+
+/** The latest first, as paths from `runs`. */
+function otherBacktests(runs: string, own: string): string[] {
+  return globSync(`*/*/${BACKTEST_FILE}`, { cwd: runs })
+    .map((file) => dirname(file))
+    .filter((run) => run !== own)
+    .sort((a, b) => basename(b).localeCompare(basename(a), "en", { numeric: true }));
 }
 
 function ifOnSameData(folder: string, now: RunSetup): PreviousRun | undefined {
