@@ -1,4 +1,5 @@
-import { extname, parse, resolve } from "node:path";
+import { globSync } from "node:fs";
+import { extname, join, parse, resolve } from "node:path";
 import type { AgentFactory } from "../agents/port.ts";
 import { UserError } from "../core/errors.ts";
 import { rulesOf } from "../core/rules.ts";
@@ -15,6 +16,8 @@ import { type LoadedSwarm, swarmOf } from "../runs/inputs/swarm-module.ts";
 import { checkBooksServed, declaresBooks } from "./books/staged-books.ts";
 import { isSample } from "../data/sample-names.ts";
 import { withFittedSample } from "./sample-sources.ts";
+import { nearest } from "../core/suggestion.ts";
+import { isFile } from "../runs/code/source-files.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources extends DataSources {
@@ -104,13 +107,22 @@ function commonRowMs(oneMs: number, otherMs: number): number {
 /** Each call loads the agent anew, so that no state of its module passes from one run to the next. */
 export async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {
   if (!/^\.(?:[cm]?[jt]s|py)$/.test(extname(file)) && !isSwarmFile(file))
-    throw new UserError(`expected an agent's .ts, .js or .py file, found ${file}`);
+    throw new UserError(`expected an agent's .ts, .js or .py file, found ${file}${strategyHint(file)}`);
+  if (!isFile(resolve(file))) throw new UserError(`there is no file ${resolve(file)}${strategyHint(file)}`);
   const timers = timersPending();
   const { create: agent, services } = await loadFreshModule(resolve(file));
   const warning = `${file} starts a timer at its top level. A backtest does not wait for it, and takes no orders from it: use agent.setTimer`;
   const code = { name: parse(file).name, agent, services, warnings: timersPending() > timers ? [warning] : [] };
   if (swarmOf(agent)?.swarm.members.some((member) => isTrader(member)) !== true) return code;
   return { ...code, castingOf: (await import("./trader/trader-casting.ts")).castingOf };
+}
+
+/** Names the strategy's file that may have been meant, or else the command that writes one. */
+function strategyHint(file: string): string {
+  const { dir, name } = parse(file);
+  const present = globSync("*.{ts,js,py,yaml}", { cwd: dir || "." }).map((each) => join(dir, each));
+  const meant = present.find((each) => parse(each).name === name) ?? nearest(file, present);
+  return meant === undefined ? ": tradeswarm new strategy NAME writes one" : `; did you mean ${meant}?`;
 }
 
 function timersPending(): number {

@@ -31,7 +31,7 @@ test.each([
   [["backtest", "a.ts", "--data", "a.csv", "--almgre", "1"], /Did you mean --almgren\?/],
   [["backtest", "a.ts", "--data", "a.csv", "--help-al"], /Did you mean --help-all\?/],
   [[], /^Examples:\n/],
-  [["run"], /^error: missing required argument 'scenario'\n$/],
+  [["run"], /^error: missing required argument 'scenario'\nFor example: tradeswarm run dip\.ts\n$/],
   [["run", "s.yaml", "--sede", "3"], /^error: unknown option '--sede'\n\(Did you mean --seed\?\)\n$/],
   [
     ["run", "s.yaml", "--seed", "1.5"],
@@ -65,7 +65,10 @@ test.each([
   [["study", "latency-arbitrage", "--seed", "9007199254740990"], /^error: --seed: 9007199254740990 leaves no room/],
   [["study", "latency-arbitrage", "--workers", "0"], /^error: --workers: expected 1 to 64, found 0\n$/],
   [["study", "latency-arbitrage", "--set", "jump=1"], /^error: --set does not fit.*\n {2}jump: there is no such/],
-  [["status", "--desk", "nowhere"], /^error: nowhere is no desk's folder: there is no venues\.json\n$/],
+  [
+    ["status", "--desk", "nowhere"],
+    /^error: nowhere is no desk's folder: there is no venues\.json; tradeswarm paper or live makes one/,
+  ],
   [["kill", "--grade", "stop"], /Allowed choices are reduceOnly, halt, flatten/],
   [["live", "s.yaml", "--venue", "here"], /argument 'here' is invalid\. Expected a port such as/],
   [["live", "scenarios/default.yaml", "--venue", "4700"], /^error: scenarios\/default\.yaml has no desk, so nobody /],

@@ -21,7 +21,7 @@ export async function main(args: readonly string[]): Promise<number> {
     ? new (await import("./shell/staging.ts")).Staging()
     : undefined;
   const root = new Command()
-    .configureOutput({ outputError: (text, write) => write(withoutPasswords(text, args)) })
+    .configureOutput({ outputError: (text, write) => write(withoutPasswords(withExample(text, args), args)) })
     .hook("preAction", (_program, action) => staging?.prepare(action));
   const program = createProgram((code) => {
     exitCode = code;
@@ -61,6 +61,17 @@ function report(error: unknown, args: readonly string[]): number {
   const text = withoutPasswords(withStoreUrls(error.describe()), args);
   process.stderr.write(`${styled("red", "error", process.stderr)}: ${text}\n`);
   return error.exitCode;
+}
+
+/** Where an argument or an option's value is lacking or too much, adds the command's first example that has it right. */
+function withExample(error: string, args: readonly string[]): string {
+  if (!/missing required argument|argument missing|required option|too many arguments/.test(error)) return error;
+  const option = /'(--[\w-]+)/.exec(error)?.[1] ?? "";
+  const lines = Object.values(EXAMPLES).flatMap((examples) => examples.map(([line]) => `${line} `));
+  const example = [args.slice(0, 2), args.slice(0, 1)]
+    .flatMap((words) => lines.filter((line) => line.startsWith(`tradeswarm ${words.join(" ")} `)))
+    .find((line) => line.includes(`${option} `));
+  return example === undefined ? error : `${error}For example: ${example.trimEnd()}\n`;
 }
 
 /** An error may repeat an argument, such as a URL behind a misspelt option. */

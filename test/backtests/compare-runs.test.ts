@@ -124,3 +124,17 @@ test("two simulations differ by their scenarios' fields, and a backtest's option
   expect([mixed.options, mixed.code]).toEqual([undefined, []]);
   expect(mixed.warnings[0]).toBe("A is a simulation, and B is a backtest on bars, so their options were not compared.");
 });
+
+test("two swarms have a row for each member, and the first different trade is named by its member", async () => {
+  const { at, backtest } = project();
+  writeFileSync(at("late.mjs"), STRATEGY);
+  const first = await backtest([at("late.mjs"), "--fee", "0"]);
+  const second = await backtest([at("late.mjs"), "--fee", "0", "--set", "own.last=6"]);
+  expect(await compared(first, second)).toMatchObject({
+    firstDifferentTrade: { member: "own", a: { exitPrice: 120 }, b: { exitPrice: 90 } },
+    sameMembers: ["late"],
+  });
+  expect((await cli("compare", first.run, second.run)).stdout).toMatch(
+    /Difference[^]*Win rate[^]*Profit of late +\+300\.00 +\+300\.00\n +Profit of own +\+300\.00 +0\.00 +-300\.00[^]*, by own/,
+  );
+});

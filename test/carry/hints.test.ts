@@ -1,15 +1,22 @@
+import { globSync } from "node:fs";
 import { expect, test } from "vitest";
+import { openSeries } from "../../src/data/bars.ts";
+import { writeBars } from "../../src/data/write-bars.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
 
-test("the hints lead the carry template from its download through stress to paper", async () => {
+test("the hints lead the carry template from the sample and its download through stress to paper", async () => {
   let { stdout } = await place.run("new", "strategy", "carry", "--from", "carry");
   const next = (): string => /^Next: (?:npx )?tradeswarm (.+)$/m.exec(stdout)?.[1] ?? stdout;
   const follow = async (more: string): Promise<void> => {
     ({ stdout } = await place.run(...`${next().replace(" --dashboard", "")} ${more}`.split(" ")));
   };
+  await follow("--no-check --to 2021-03-01");
   await follow("--exchange local --to 2022-05-01");
+  // Only real prices lead on to paper, so these must pass for them.
+  for (const path of globSync(place.file("data-carry/*")))
+    await writeBars({ ...(await openSeries([path], {})), madeUp: undefined }, path);
   await follow("--no-check --set weight=0.3");
   for (const row of [/^ +Funding +\+\d/m, /^ +funding turned +1 /m, /^ +rally +1 /m]) expect(stdout).toMatch(row);
   await follow("--workers 1");

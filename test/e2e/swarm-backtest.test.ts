@@ -238,7 +238,8 @@ test("new swarm leads to a backtest, also without Python", async () => {
   const { stdout } = await place.run("new", "swarm", "book");
   expect(stdout).toContain("connors is in TypeScript too");
   expect(existsSync(place.file("connors.py"))).toBe(false);
-  const [, download] = /Next: tradeswarm (.*)/.exec(stdout) ?? [];
+  expect(stdout).toContain("Next: tradeswarm backtest book.yaml\n");
+  const download = "data download BTCUSDT --from 2022-01-01 --interval 1h --out data/BTCUSDT.parquet";
   // These are newer, but candles of one market would not do for them.
   for (const template of ["ladder", "carry"]) await place.run("new", "strategy", template, "--from", template);
   const next = await place.run(...download.split(" "), "--exchange", "local", "--to", "2023-03-01");

@@ -23,9 +23,23 @@ async function interrupt({ child, ended }: Started): Promise<string> {
 test("the tutorial's commands work, with a server on loopback in the place of Binance", async () => {
   expect(PAGE.split(/\s+/).length).toBeLessThanOrEqual(2_000);
   const commands = Array.from(PAGE.matchAll(/^npx tradeswarm (.+)$/gm), ([, line]) => line.split(" "));
-  expect(commands.map(([name]) => name).join(" ")).toBe("new data backtest backtest paper paper live status kill");
-  const [create, download, backtest, stricter, rehearse, paper, live, status, kill] = commands;
-  expect((await place.run(...create)).stdout).toContain(`tradeswarm ${download.join(" ")}\n`);
+  expect(commands.map(([name]) => name).join(" ")).toBe(
+    "new backtest backtest backtest backtest compare data backtest paper paper live status kill",
+  );
+  const [create, first, planted, random, stricter, compare, download, backtest, rehearse, paper, live, status, kill] =
+    commands;
+  const [ofFirst, ofPlanted, ofRandom, terms] = Array.from(PAGE.matchAll(/```text\n([^`]+)/g), ([, text]) => text);
+  expect((await place.run(...create)).stdout).toContain(`tradeswarm ${first.join(" ")}\n`);
+  const onSample = (await place.run(...first)).stdout;
+  expect(onSample).toContain(ofFirst);
+  expect(onSample).toContain(`tradeswarm ${download.join(" ")}\n`);
+  // Fewer histories give the same verdict sooner.
+  expect((await place.run(...planted.slice(0, -1), "19", "--no-check")).stdout).toContain(
+    ofPlanted.replace("99", "19"),
+  );
+  expect((await place.run(...random)).stdout).toContain(ofRandom);
+  await place.run(...stricter, "--no-check");
+  expect((await place.run(...compare)).stdout).toMatch(/Closed trades +\d+ +\d+ +-\d+[^]*--set oversold/);
 
   const printed = await place.run(...rehearse, "--print-scenario");
   using binance = await openLocalExchange(
@@ -48,13 +62,8 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
 
   const downloaded = await place.run(...download, ...loopback, "--to", "2022-06-01");
   expect(downloaded.stdout).toMatch(/3,624 candles of 1h.*defects +none.*tradeswarm backtest dip\.ts/s);
-  const trades: number[] = [];
-  for (const args of [backtest, stricter]) {
-    const { stdout } = await place.run(...args);
-    expect(stdout).toContain("tradeswarm paper dip.ts --exchange binance --symbol BTCUSDT");
-    trades.push(Number(/Closed trades +(\d+)/.exec(stdout)?.[1]));
-  }
-  expect(trades[0]).toBeGreaterThan(trades[1]);
+  const onReal = await place.run(...backtest.filter((word) => word !== "--dashboard"), "--no-check");
+  expect(onReal.stdout).toMatch(/^dip on BTCUSDT[^]*Closed trades +[1-9]/);
 
   expect((await place.run(...live, ...loopback)).stderr).toContain("BINANCE_API_KEY is not set");
   expect((await place.run(...paper, ...loopback, "--symbol", "ETHUSTD")).stderr).toContain("did you mean ETHUSDT?");
@@ -79,7 +88,7 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
   await trading.waitForLog("0 orders working, STOPPED");
   await expect.poll(() => place.json(...status)).toMatchObject({ life: 2, holdings: [] });
   const output = await interrupt(trading);
-  expect(output).toContain(/```text\n([^`]+)/.exec(PAGE)?.[1]);
+  expect(output).toContain(terms);
   expect(output).not.toContain("Too little history");
   const purchases = readFileSync(folder.file("results/fills.csv"), "utf8").matchAll(/,buy,([\d.]+),([\d.]+)/g);
   const most = Math.max(...Array.from(purchases, ([, qty, price]) => Number(qty) * Number(price)));
@@ -101,14 +110,12 @@ test.each(["pairs", "rotation", "grid", "ai"])(
   async (template) => {
     const next = async (...args: string[]): Promise<string[]> =>
       /^Next: .*?tradeswarm (.*)/m.exec((await place.run(...args)).stdout)?.[1].split(" ") ?? [];
-    const download = await next("new", "strategy", `my-${template}`, "--from", template);
+    const onSample = await next("new", "strategy", `my-${template}`, "--from", template);
+    const download = await next(...onSample, "--no-check", "--from", "2023-06-01");
     const period = ["--from", "2024-01-01", "--to", template === "grid" ? "2024-01-15" : "2024-09-01"];
     const backtest = await next(...download, "--exchange", "local", ...period);
     const { stdout } = await place.run(...backtest, "--no-check");
-    expect(stdout).toMatch(/Closed trades +[1-9]/);
-    expect(stdout).toContain(
-      `paper my-${template}.ts --exchange ${template === "pairs" ? "binance-usdm" : "binance"} `,
-    );
+    expect(stdout).toMatch(/^Made-up prices[^]*Closed trades +[1-9]/);
   },
 );
 

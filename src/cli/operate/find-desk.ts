@@ -33,7 +33,10 @@ function pathOf(named: string): string {
 
 function onlyOf(found: readonly string[]): string {
   if (found.length === 1) return join(DESKS, found[0]);
-  if (found.length === 0) throw new UserError(`there is no desk below ${DESKS}/: name its folder with --desk`);
+  if (found.length === 0)
+    throw new UserError(
+      `there is no desk below ${DESKS}/: start one with tradeswarm paper FILE --exchange local, or name its folder with --desk`,
+    );
   throw new UserError(
     `there are ${found.length} desks: say which with ${found.map((name) => `--desk ${join(DESKS, name)}`).join(" or ")}`,
   );

@@ -29,6 +29,10 @@ export function addCompareCommand(command: Command, exitWith: (code: number) => 
     .addOption(sharedOption("workers"))
     .action(async (first: string | undefined, second: string | undefined, options: CompareCommandOptions) => {
       const [a, b] = first !== undefined && second !== undefined ? [first, second] : await withPreviousRun(first);
+      if ([a, b].every((path) => /\.(?:[cm]?[jt]s|py)$/.test(path)))
+        throw new UserError(
+          `expected two runs, found strategies: run tradeswarm backtest on ${a} and on ${b}, and then tradeswarm compare`,
+        );
       if (isRun(a) || isRun(b)) {
         checkTwoRuns(command, [a, b]);
         const { compareRunsCommand } = await import("../inspect/compare-runs-command.ts");

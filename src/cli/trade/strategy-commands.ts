@@ -195,7 +195,7 @@ function checkOptions(mode: Mode, files: readonly string[], options: TradeOption
   const odd = SCENARIO_ONLY.find((key) => options[key] !== undefined);
   if (odd !== undefined)
     throw new UserError(
-      `--${odd.replace(/[A-Z]/, "-$&").toLowerCase()} needs a scenario: put --print-scenario in its place, save the output, and start that as its first line says`,
+      `--${odd.replace(/[A-Z]/, "-$&").toLowerCase()} needs a scenario: put --print-scenario in its place, save the output, and start that as its first line says${odd === "data" ? ". Candles are for tradeswarm backtest: leave out --data to trade at an --exchange" : ""}`,
     );
   if (options.wholeAccount === true)
     throw new UserError(`--whole-account needs a scenario: ${file} trades with its --cash`);

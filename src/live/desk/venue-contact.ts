@@ -78,7 +78,10 @@ export function writeContact(folder: DeskFolder, venues: DeskContact): void {
 /** @throws {UserError} where no desk ever left one, or another version did */
 export function readContact(folder: DeskFolder): DeskContact {
   const text = readText(folder.file(FILE));
-  if (text === undefined) throw new UserError(`${folder.path} is no desk's folder: there is no ${FILE}`);
+  if (text === undefined)
+    throw new UserError(
+      `${folder.path} is no desk's folder: there is no ${FILE}; tradeswarm paper or live makes one below desks/`,
+    );
   try {
     const found = contact.or(exchangesContact).parse(JSON.parse(text));
     // The folder may have moved.

@@ -16,7 +16,7 @@ export function fileOfList(files: readonly string[], runs: string): string {
   for (const file of files) {
     if (!MEMBER_FILE.test(file))
       throw new UserError(
-        `expected a strategy's .ts, .js or .py file as a member, found ${file}. An option takes one value: repeat it for more, as in --data a.csv --data b.csv`,
+        `expected a strategy's .ts, .js or .py file as a member, found ${file}. An option takes one value: repeat it for more, as in --data a.csv --data b.csv. Candles follow --data, and a parameter is set as in --set oversold=25`,
       );
     if (!isFile(file)) throw new UserError(`there is no file ${resolve(file)}`);
   }
