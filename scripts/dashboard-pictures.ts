@@ -1,7 +1,7 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 import { Harness, settled } from "../test/browser/harness.ts";
+import { recordingPath } from "../test/recordings.ts";
 import type { TradeList } from "../src/runs/dashboard/trades/trade-views.ts";
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 
@@ -22,16 +22,13 @@ const STRATEGY_PICTURES = {
   "dashboard-phone": { width: 390, height: 844 },
 };
 
-const CANDLES = join(import.meta.dirname, "../../shared/data/market/candles");
-
 const pathOf = (name: string): string => join(import.meta.dirname, "..", "docs", "pictures", `${name}.png`);
 const harness = new Harness();
 try {
   // The README's swarm, on real candles.
-  const [candles, funding] = ["1h_2020-01-01", "funding_8h_2021-05-01"].map((part) =>
-    join(CANDLES, `BTCUSDT_perp_${part}_2026-04-30.csv.gz`),
-  );
-  if (existsSync(candles)) {
+  const candles = recordingPath("market/candles/BTCUSDT_perp_1h_2020-01-01_2026-04-30.csv.gz");
+  const funding = recordingPath("market/candles/BTCUSDT_perp_funding_8h_2021-05-01_2026-04-30.csv.gz");
+  if (candles !== undefined && funding !== undefined) {
     const real = ["backtest", "--data", candles, "--funding", funding, "--from", "2021-05-01", "--cash", "100000"];
     const swarm = await harness.serve(["dashboard", harness.record("examples/swarm/book.yaml", real)]);
     const page = await harness.open(swarm.url, { colorScheme: "light", viewport: { width: 1400, height: 760 } });
@@ -39,7 +36,7 @@ try {
     await settled(page);
     await page.screenshot({ path: pathOf("result") });
     await swarm.stop();
-  } else console.warn(`result.png is kept as it is, because ${candles} is missing`);
+  } else console.warn('result.png is kept as it is: its candles are among the "Outside data" in CONTRIBUTING.md');
   for (const { name, scenario, address, colorScheme } of PICTURES) {
     const { url } = await harness.serve(["dashboard", harness.record(scenario)]);
     const page = await harness.open(`${url}&${address}`, { colorScheme });

@@ -182,7 +182,7 @@ test("a torn or corrupt run opens as far as it goes, and says what is missing", 
   const { entries } = readAll(readFileSync(journal));
   rmSync(journal);
   expect((await open(path)).status).toMatchObject({
-    can: ["report"],
+    can: ["report", "summary"],
     problems: [expect.stringContaining("no journal.tsj")],
   });
   const writer = JournalWriter.create(journal);

@@ -1,11 +1,18 @@
-import { globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import { join } from "node:path";
+import { z } from "zod";
 import type { RunResult } from "../runs/dashboard/protocol.ts";
+import { readRunJson } from "../runs/kinds/run-files.ts";
 import { summaryOf } from "../runs/performance/result-summary.ts";
 import { resultsOf } from "../runs/performance/results.ts";
 import type { Finding, TrackRecord } from "../runs/performance/track-record.ts";
 
 const FILE = "performance.json";
+/** The page shows the rest as it is stored, and says so if a panel fails on it. */
+const STORED = z.object({
+  summary: z.custom<RunResult["summary"]>((summary) => z.object({ verdict: z.object({}) }).safeParse(summary).success),
+  members: z.custom<RunResult["members"]>(Array.isArray).optional(),
+});
 /** Named after the check that can void all figures, so that it is among the heaviest doubts. */
 const NOT_REPEATED: Finding = {
   check: "look-ahead",
@@ -22,8 +29,7 @@ export function storedResult(folder: string, desk: string | null = null): RunRes
   const ofDesks = globSync(`desks/*/${FILE}`, { cwd: folder }).sort();
   const file = desk === null ? ofDesks.at(0) : ofDesks.find((each) => each === join("desks", desk, FILE));
   try {
-    const { summary, members } = JSON.parse(readFileSync(join(folder, file ?? FILE), "utf8")) as Partial<RunResult>;
-    return summary && { summary, members };
+    return readRunJson(folder, file ?? FILE, STORED);
   } catch {
     return undefined;
   }

@@ -200,7 +200,7 @@ test("the dashboard shows the members, and each trade on its own member's chart"
     return playback;
   };
   const swarm = await played(...PAIR);
-  expect(swarm.problems).toEqual([expect.stringContaining("working orders, denials and limits are not shown")]);
+  expect(swarm.problems).toEqual([]);
   const { now, history } = reduce(undefined, swarm.feed.update({} as never));
   const { trades = [] } = (await swarm.feed.trades?.list(null)) ?? {};
   expect(now.agents.map(({ name }) => name)).toEqual(["down", "up"]);
