@@ -374,7 +374,9 @@ function barMsOf(series: readonly Bars[], settings: BacktestSettings, declared: 
   const odd = series.find(({ intervalMs }) => intervalMs > 0 && !makesBars(intervalMs, barMs));
   if (odd === undefined) return barMs;
   const whose = series.length > 1 ? `${odd.symbol}'s` : "the data's";
-  const remedy = `give --interval ${intervalText(longestMs)} for bars of that length, or get shorter candles with tradeswarm data download`;
+  const areLongestBars = series.every(({ intervalMs }) => intervalMs === 0 || makesBars(intervalMs, longestMs));
+  const option = areLongestBars ? `give --interval ${intervalText(longestMs)} for bars of that length, or ` : "";
+  const remedy = `${option}get shorter candles with tradeswarm data download`;
   throw new UserError(
     `${settings.intervalMs === undefined && wanted !== undefined ? "bars.interval" : "--interval"}: expected a multiple of ${whose} ${intervalText(odd.intervalMs)}, found ${intervalText(barMs)}: ${remedy}`,
   );

@@ -1,6 +1,5 @@
 // How a table says that it is made up: by a column, which other tools keep when they cut, join or convert it.
 import { namesText } from "../core/names-text.ts";
-import type { BarFacts, Funding } from "./bar-types.ts";
 
 export const MADE_UP_COLUMN = "made_up";
 
@@ -41,10 +40,15 @@ export function madeUpText(madeUp: MadeUp, subject = "prices"): string {
   return `Made-up ${subject}: ${MEANINGS[madeUp]}.`;
 }
 
+interface Series {
+  readonly symbol: string;
+  readonly madeUp?: MadeUp | undefined;
+}
+
 interface TestedData {
-  readonly bars: BarFacts;
-  readonly others?: readonly BarFacts[] | undefined;
-  readonly funding?: Funding | undefined;
+  readonly bars: Series;
+  readonly others?: readonly Series[] | undefined;
+  readonly funding?: Pick<Series, "madeUp"> | undefined;
 }
 
 /** The sentence for a result on this data. @returns undefined if all of it is real */

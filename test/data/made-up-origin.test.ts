@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -85,7 +84,7 @@ test("a recording of the local exchange keeps its origin through the import", as
 test("a run on the example's candles from before they were marked still replays", async () => {
   const marked = readFileSync(join(EXAMPLES, "synthetic-1d.csv"), "utf8");
   const former = marked.replaceAll(/,(?:made_up|yes)$/gm, "");
-  expect(hash("sha256", former)).not.toBe(hash("sha256", marked));
+  expect(former).not.toBe(marked);
   const { at, madeUpOf } = place({ "days.csv": former });
   await madeUpOf("--data", at("days.csv"));
   writeFileSync(at("days.csv"), marked);

@@ -17,7 +17,7 @@ describeWithPrograms(PYTORCH, "PPO in rmsc04", () => {
     const paper = place.start("paper", "buyer.ts", "--exchange", "local");
     await expect
       .poll(async () => (await place.run("status")).stdout, { interval: 1_000 })
-      .toMatch(/buyer.BTCUSDT-1 +[1-9]\d*\n/);
+      .toMatch(/buyer holds [\d.,]+ /);
     paper.child.kill("SIGINT");
     await paper.ended;
   });

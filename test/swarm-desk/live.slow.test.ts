@@ -86,7 +86,7 @@ test("its books are right after the restart, it keeps its code, and parity repea
     expect(Number(members.find(({ name }) => name === "long")?.transferred)).toBeLessThan(-100);
   });
   expect(await command.run("status")).toBe(0);
-  expect(log).toMatch(/member +weight +equity +P&L +transferred +due +state\n +clock +0% .* watching\n/);
+  expect(log).toMatch(/member +state +weight +equity +P&L .*\n +clock +watching +0% /);
 
   await command.stop();
   expect(log).toMatch(/Member +Weight +Profit/);

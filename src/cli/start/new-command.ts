@@ -62,12 +62,14 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
 /** No command downloads news, so this template comes with made-up data. @returns the exit code */
 function writeWithNews(path: string, extension: string, strategy: string): number {
   const exampleOf = (file: string): string => boundedFile(join(EXAMPLES, file), BytesMax.text).toString();
-  const [file, news] = writeFiles(path.replace(/\.py$/, ""), (name) => ({
+  const [file, news, candles] = writeFiles(path.replace(/\.py$/, ""), (name) => ({
     [`${name}.${extension}`]: strategy,
     [`${name}-news.csv`]: exampleOf("made-up-news.csv"),
+    [`${name}-1d.csv`]: exampleOf("synthetic-1d.csv"),
   }));
   const lines = [
-    `Wrote ${shellWord(file)}, with made-up headlines to try it on. They predict nothing. ${ON_A_SAMPLE}`,
+    `Wrote ${shellWord(file)}, with made-up headlines to try it on, which predict nothing.`,
+    `${ON_A_SAMPLE} ${shellWord(candles)} shows what a file of your own looks like.`,
     NAME_A_MODEL,
     nextStep(["backtest", file, "--extra-data", news]),
   ];
