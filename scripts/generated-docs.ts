@@ -29,6 +29,7 @@ import { renderPythonIndicators } from "./python-indicators.ts";
 export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "ARCHITECTURE.md", region: "layers", render: renderLayerTable },
   { path: "README.md", region: "agent", render: () => renderExample("strategies/dip.ts") },
+  { path: "README.md", region: "python", render: () => renderExample("strategies/dip.py") },
   { path: "docs/reference/agent-events.md", region: "events", render: renderAgentEvents },
   { path: "docs/backtesting/backtests.md", region: "strategy", render: () => renderExample("strategies/trend.ts") },
   { path: "docs/strategies/bars.md", region: "example", render: () => renderExample("strategies/rsi-bollinger.ts") },

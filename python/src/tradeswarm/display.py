@@ -55,7 +55,7 @@ def overview_page(overview: Mapping[str, Any], tables: Iterable[str], report: Pa
     shown, folded = _shown_and_folded(overview)
     parts = [
         *(f"<div><b>{escape(label)}</b></div>" for label in _labels(overview)),
-        f'<div><b style="font-size:1.35em;color:{colour}">{escape(verdict["text"])}</b> {escape(verdict["remark"])}</div>',
+        f'<b style="font-size:1.35em;color:{colour}">{escape(verdict["text"])}</b> {escape(verdict["remark"])}',
         _tiles(tiles),
         curve(pd.Series(points["equity"], times, float), "Equity", pd.Series(points["held"], times, float)),
         _findings(shown),

@@ -96,7 +96,9 @@ class BacktestResult:
         return frame.set_axis(_snake(frame.columns), axis="columns")
 
     def __repr__(self) -> str:
-        tables = [table.to_string() for table in (self.maker, *self._tables()) if not table.empty]
+        tables = [table.to_string() for table in self._tables() if not table.empty]
+        if not self.maker.empty:
+            tables.insert(0, self.maker.to_string())
         if self.overview is None:
             body = "\n\n".join([*tables, self.performance.to_string()])
             return display.text(body, self.findings, self.run / "report.html")

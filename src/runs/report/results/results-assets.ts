@@ -23,7 +23,7 @@ body { max-width: 80rem; margin: 1rem auto; }
 .findings li b { font-weight: 600; } .findings li b::first-letter { text-transform: uppercase; } .findings summary { padding: 3px 0; }
 .tiles { display: grid; grid-template-columns: repeat(6, 1fr); font-size: 12px; }
 .tiles b { color: var(--ink); font-weight: 600; } .results > p.stamp { border: 0; margin: 0; }
-@media (min-width: 1001px), print { .tiles.headline { grid-template-columns: none; grid-auto-flow: column; } }
+.tiles.headline { display: flex; flex-wrap: wrap; } .tiles.headline div { flex: 1 1 auto; min-width: 9em; }
 .tiles div { padding: 12px 16px; margin: -1px 0 0 -1px; border: solid var(--line); border-width: 1px 0 0 1px; overflow-wrap: anywhere; }
 .panel > summary { position: relative; display: flex; flex-wrap: wrap; gap: 0 10px; padding: 9px 32px 9px 16px; background: var(--card); }
 .panel[open] > summary { padding-right: 16px; } .panel:not([open]) > summary::after { content: "+"; position: absolute; right: 16px; }
@@ -60,7 +60,7 @@ figure:hover .plot::after { content: ""; position: absolute; left: var(--pointer
   .results > .findings:has(+ .tiles) { display: contents; }
   .findings:has(+ .tiles) > div { grid-column: span 6; padding: 10px 12px; border: 1px solid var(--line); border-left: 4px solid; border-radius: 6px; }
   .findings:has(+ .tiles) > :last-child, .findings + .tiles ~ * { order: 1; }
-  .results > header > b { padding: 2px 8px; font-size: 11px; } .results > header > div { width: 100%; } .results .tiles strong { font-size: 20px; } .tiles div { padding: 10px 12px; }
+  .results > header > b { padding: 2px 8px; font-size: 11px; } .results > header > div { width: 100%; } .results .tiles strong { font-size: 20px; } .tiles div { padding: 10px 12px; } .tiles.headline div { flex-basis: 35%; }
   .panel > summary, .panel > div, .panel[open] > summary { padding-inline: 12px; } .panel > summary h2 { width: calc(100% - 20px); } .beside { grid-template-columns: minmax(0, 1fr); }
   .panel table { font-size: 12px; } .panel :is(td, th) { padding-inline: 5px; } .panel thead th { white-space: normal; vertical-align: bottom; } .panel .scrolls td:first-child { white-space: pre-wrap; }
   .plot { height: 180px; } figure:not(.histogram) .axis span:nth-child(even) { display: none; } .results output { width: 100%; height: 1.5em; }
