@@ -51,12 +51,21 @@ test("a profit leads to the luck test, and a passed one to paper", async () => {
   expect(lucky.next).toMatch(/^paper winner\.ts --exchange binance --symbol BTCUSDT\b/);
 });
 
+test("a luck test that cannot tell is repeated only if it had too few histories", async () => {
+  const few = await run(`backtest winner.ts ${DATA} --set start=1 --luck 3 --workers 1`);
+  expect(few.next).toMatch(/^backtest .* --luck 99$/);
+  const { stdout, next } = await run(`backtest winner.ts ${DATA} --luck 19 --workers 1`);
+  expect(stdout).toContain("Luck: cannot tell");
+  expect(next).toMatch(/^paper /);
+});
+
 test("a loss leads to a sweep, and nothing proposes a looser limit", async () => {
   const { stdout, next } = await run(`backtest loser.ts ${DATA}`);
   expect(stdout).toContain("Verdict: Do not rely on it");
   const report = readFileSync(place.file("runs/latest/report.html"), "utf8");
   expect(report).toContain("default limits would have stopped");
   expect(report).not.toContain("--limit");
+  expect((await run("report runs/latest")).stdout).toMatch(/^loser on .*Verdict: .*Live's default limits.*passed /s);
   expect(next).toBe("sweep loser.ts --data BTCUSDT.csv --vary start=7,10,12,14,17");
   expect((await run(`${next} --workers 1`)).stdout).toMatch(/5 variants/);
 });
@@ -65,6 +74,8 @@ test("a swarm that loses leads to a sweep of a member, and its members' costs ad
   const swarm = `loser.ts winner.ts --weight loser=9 --slippage 2bp`;
   const { next } = await run(`backtest ${swarm} ${DATA}`);
   expect(next).toBe(`sweep ${swarm} --data BTCUSDT.csv --vary loser.start=7,10,12,14,17`);
+  const ofWinners = await run(`backtest winner.ts loser.ts --weight winner=9 ${DATA} --to 2024-01-20`);
+  expect(ofWinners.next).toMatch(/^paper winner\.ts loser\.ts .*--weight winner=9/);
   const { members, costs } = JSON.parse((await run(`backtest ${swarm} ${DATA} --json`)).stdout);
   expect(members[0].costs + members[1].costs).toBeCloseTo(costs.fees + costs.slippage, 6);
 });

@@ -11,10 +11,10 @@ const data = (name: string, rows: readonly string[]): string[] => [
   place.write(name, `${[HEAD, ...rows].join("\n")}\n`),
 ];
 
-test("a comparison of the layers fits 80x24", async () => {
-  expect((await place.run("backtest", EXAMPLE, "--data", CANDLES, "--compare")).stdout).toMatch(
-    /^(?:.{0,80}\n){16,23}$/,
-  );
+test("a comparison of the layers follows the summary, in 80 columns", async () => {
+  const { stdout } = await place.run("backtest", EXAMPLE, "--data", CANDLES, "--compare");
+  expect(stdout).toMatch(/^(?:.{0,80}\n){16,36}Report: /);
+  expect(stdout).toMatch(/Verdict: .*\nbars .*\nreactive /s);
 });
 
 test("files are periods of one instrument, unless they have different rows for the same period", async () => {

@@ -45,7 +45,7 @@ test("the example fits a terminal, leaves a report, and replays as equal after a
     "here/runs",
   );
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^(?:.{0,80}\n){10,23}$/);
+  expect(stdout).toMatch(/^(?:.{0,80}\n){10,23}Next: .*\n$/);
   expect(readdirSync(place.file("here/runs/latest"))).toEqual(
     expect.arrayContaining(["report.html", "trades.csv", "equity.csv"]),
   );

@@ -66,12 +66,11 @@ test("a list is a swarm, whose members do as they would alone, and are each left
   expect(findRuns([place.file("runs")])).toHaveLength(3);
 });
 
-test("a swarm is one trial, and its next step names it", async () => {
+test("a swarm is one trial", async () => {
   const place = newPlace();
   const { stdout } = await place.run("backtest", ...PAIR, "--weight", "up=2", ...DATA, "--no-check", "--luck", "3");
   expect(stdout).toMatch(/\n {2}up +66\.7% /);
   expect(stdout).not.toContain("without it");
-  expect(stdout).toContain("Next: tradeswarm paper up.ts down.ts --weight up=2 --exchange binance-usdm");
   expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toContain("Without an edge");
   const [log] = readdirSync(place.file("runs/.trials"));
   expect(

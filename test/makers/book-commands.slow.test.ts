@@ -20,7 +20,7 @@ test("a hedged maker on two venues and days is backtested, replayed, shown, and 
 
   const { stdout, stderr } = await place.run("backtest", HEDGED, ...TERMS);
   expect(stderr).toContain("The book of BTCUSDT@binance has 1 gap");
-  expect(stdout).toMatch(/twice the latency.*Next: .*paper .*--exchange binance-usdm .*--holds BTC=1/s);
+  expect(stdout).toMatch(/twice the latency.*Next: .*sweep .*--holds BTC=1 .*--vary edgeBp=/s);
   expect((await place.run("replay", "runs/latest")).stdout).toMatch(/^equal: .* 5 fills/);
   const playback = await backtestPlayback({ folder: place.file("runs/latest") });
   await playback.advance({ timeNs: Infinity, event: Infinity });

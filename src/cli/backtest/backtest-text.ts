@@ -7,6 +7,7 @@ import { summaryOf } from "../../runs/performance/result-summary.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import { resultsText, screenText, wrap } from "../../runs/report/results/results-text.ts";
 import { reportTableText } from "../shell/table-text.ts";
+import { styled } from "../shell/terminal.ts";
 import type { DataNotices } from "./data-notices.ts";
 import { luckLines } from "./luck-text.ts";
 
@@ -26,7 +27,7 @@ export function backtestText(checked: CheckedBacktest, results: Results, notices
     doubts.every((doubt) => doubt.sentence !== sentence);
   const ofHarderMarkets = harderMarkets.map((row) => harderMarketLine(row));
   const paragraphs = [
-    resultsText(results, { ...summary, doubts }),
+    resultsText(results, { ...summary, doubts }).replace(/^Verdict: .*/m, (line) => styled("bold", line)),
     ofHarderMarkets.length === 0 ? "" : screenText([HARDER_MARKETS_HEAD, ...ofHarderMarkets]),
     layers === undefined ? "" : screenText(layersText(layers).split("\n")),
     ...(record.advisers === undefined ? [] : (record.tables ?? [])).map((table) => reportTableText(table)),

@@ -20,6 +20,8 @@ import { stepToPaper, type Tested } from "./steps-after.ts";
 /** The options of `backtest` that the next command has no use for. */
 const BACKTEST_ONLY = /^--(?:dashboard|port|compare|against|luck|all-histories|check|no-check|no-cache)(?:=|$)/;
 const LUCK_HISTORIES = "99";
+/** Fewer give no verdict. */
+const LUCK_HISTORIES_MIN = 19;
 /** A sweep's choice is tested on a quarter of a year, after a year of training. */
 const WALK_FORWARD = { windows: "365:90", daysMin: 730 };
 const USUAL_SYMBOL = "BTCUSDT";
@@ -45,12 +47,15 @@ export function stepByVerdict(judged: Judged): string | undefined {
   if (record.madeUp !== undefined) return stepToRealData(judged);
   const critical = results.findings.filter(({ severity }) => severity === "critical");
   if (record.fills.length === 0 || critical.some(({ check }) => check !== "profit")) return undefined;
-  if (critical.length > 0 || luck?.verdict === "may be luck") return stepToSweep(judged);
+  const isLuckTested = luck !== undefined && (luck.stoppedShortOf ?? luck.histories) >= LUCK_HISTORIES_MIN;
+  // Where a premise of the test fails, its count still decides: paper is a test on unseen data.
+  const mayBeLuck = isLuckTested && luck.verdict !== "beats luck" && (luck.pValue ?? 1) > 1 / (LUCK_HISTORIES_MIN + 1);
+  if (critical.length > 0 || mayBeLuck) return stepToSweep(judged);
   // What endangers a hedged pair is a rally that liquidates its short leg.
   if (results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks)
     return nextStep(["stress", ...sharedArgs(judged)]);
-  const needsLuck = luck === undefined || (luck.verdict === "cannot tell" && luck.failed === 0);
-  if (needsLuck && canTestLuck(judged)) return nextStep(["backtest", ...sharedArgs(judged), "--luck", LUCK_HISTORIES]);
+  if (!isLuckTested && canTestLuck(judged))
+    return nextStep(["backtest", ...sharedArgs(judged), "--luck", LUCK_HISTORIES]);
   return stepToPaper(named, judged, options);
 }
 

@@ -3,6 +3,8 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
+import { storedResult } from "../../dashboard/run-result.ts";
+import { unfoldedText } from "../../runs/report/results/results-text.ts";
 import { hasFile, readRunJson } from "../../runs/kinds/run-files.ts";
 import { kindOf, runMeantBy, reportPathOf, type RunKind } from "../../runs/kinds/run-kinds.ts";
 import { numberText, percentText, signed } from "../../runs/performance/figure-text.ts";
@@ -55,9 +57,11 @@ function showStoredReport(run: string, kind: RunKind, { json }: ReportOptions): 
     const value = performance[field];
     return typeof value === "number" ? [[label, text(value)]] : [];
   });
+  const summary = kind.name === "backtest" ? storedResult(run)?.summary : undefined;
+  if (summary !== undefined) terminal.out(unfoldedText(summary, kind.name));
   terminal.out(`${run} is ${kind.noun}`);
   if (detail !== "") terminal.out(printable(detail));
-  terminal.out(table([...figures, ["full report", report]], { align: "left" }));
+  terminal.out(table([...(summary === undefined ? figures : []), ["full report", report]], { align: "left" }));
   return ExitCode.ok;
 }
 

@@ -27,7 +27,7 @@ export function resultsText(results: Results, summary: ResultSummary = summaryOf
 }
 
 /** @param kind such as "backtest" */
-export function summaryLines(summary: ResultSummary, kind: string): string[] {
+function summaryLines(summary: ResultSummary, kind: string): string[] {
   const { madeUp = "", title, period, stamps, verdict, figures, curve, doubts } = summary;
   const hasHeld = figures.some(({ held }) => held !== undefined);
   const head = { name: "", value: "Strategy", held: "Buy and hold", remark: `of ${summary.benchmark}, without costs` };
@@ -42,10 +42,16 @@ export function summaryLines(summary: ResultSummary, kind: string): string[] {
     `Verdict: ${verdict.text} (${verdict.remark})`,
     "",
     ...(hasHeld ? [head, ...figures] : figures).flatMap((figure) => figureLines(figure, hasHeld)),
-    "",
     ...curveLines(curve),
     ...(ofDoubts.length > 0 ? ["", ...ofDoubts] : []),
   ];
+}
+
+/** The summary with every finding. It ends with a line break. */
+export function unfoldedText(summary: ResultSummary, kind: string): string {
+  const findings = [...summary.doubts, ...summary.otherDoubts, ...summary.notes, ...summary.passed];
+  const opening = summaryLines({ ...summary, doubts: [], otherDoubts: [], notes: [] }, kind);
+  return screenText([...opening, "", ...findings.flatMap((finding) => findingLines(finding, indentFor(findings)))]);
 }
 
 /** Names the subjects of all that is left to the report. */
@@ -68,7 +74,7 @@ function curveLines({ timeMs, equity, held }: SummaryCurve): string[] {
     while (timeMs[point + 1] <= timeMs[0] + (spanMs * column) / (CURVE_COLUMNS - 1)) point++;
     return point;
   });
-  const curves = Object.entries({ Strategy: equity, "Buy and hold": held })
+  const curves = Object.entries({ Equity: equity, "Buy and hold": held })
     .map(([name, values]) => ({ name, values: points.map((at) => values[at]) }))
     .filter(({ values }) => values.some((value) => value !== null));
   const known = curves.flatMap(({ values }) => values.filter((value) => value !== null));
@@ -100,11 +106,11 @@ function tableLines(byLeg: Results): string[] {
 }
 
 /** The column in which the sentences of these findings begin. */
-export function indentFor(findings: readonly Finding[]): number {
+function indentFor(findings: readonly Finding[]): number {
   return (findings.some(({ severity }) => severity === "not checked") ? "  not checked  " : "  critical  ").length;
 }
 
-export function findingLines({ severity, sentence }: Finding, indent: number): string[] {
+function findingLines({ severity, sentence }: Finding, indent: number): string[] {
   return wrap(sentence, COLUMNS - indent).map((line, at) => (at === 0 ? `  ${severity}` : "").padEnd(indent) + line);
 }
 
