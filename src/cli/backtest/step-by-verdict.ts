@@ -48,9 +48,7 @@ export function stepByVerdict(judged: Judged): string | undefined {
   const critical = results.findings.filter(({ severity }) => severity === "critical");
   if (record.fills.length === 0 || critical.some(({ check }) => check !== "profit")) return undefined;
   const isLuckTested = luck !== undefined && (luck.stoppedShortOf ?? luck.histories) >= LUCK_HISTORIES_MIN;
-  // Where a premise of the test fails, its count still decides: paper is a test on unseen data.
-  const mayBeLuck = isLuckTested && luck.verdict !== "beats luck" && (luck.pValue ?? 1) > 1 / (LUCK_HISTORIES_MIN + 1);
-  if (critical.length > 0 || mayBeLuck) return stepToSweep(judged);
+  if (critical.length > 0 || (isLuckTested && mayBeLuck(luck))) return stepToSweep(judged);
   // What endangers a hedged pair is a rally that liquidates its short leg.
   if (results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks)
     return nextStep(["stress", ...sharedArgs(judged)]);
@@ -87,6 +85,11 @@ function stepToRealData({ inputs: { bars, others, book, funding } }: Tested): st
   if (book !== undefined) return nextStep(["record", "binance-usdm", ...coins, "--duration", "10m"]);
   const intervalMs = Math.min(bars.intervalMs, DAY_MS) || undefined;
   return nextStep((funding === undefined ? downloadArgs : carryDownloadArgs)(coins, intervalMs));
+}
+
+/** Where a premise of the test fails, its count still decides: paper is a test on unseen data. */
+function mayBeLuck({ verdict, asGood, histories }: Luck): boolean {
+  return verdict === "cannot tell" ? asGood * LUCK_HISTORIES_MIN > histories : verdict !== "beats luck";
 }
 
 function canTestLuck({ file, inputs, record }: Judged): boolean {
