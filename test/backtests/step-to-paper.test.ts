@@ -1,10 +1,13 @@
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
 import { runChecked } from "../../src/backtest/checked-backtest.ts";
 import { type BacktestFlags, requestOfFlags } from "../../src/cli/backtest/backtest-options.ts";
 import { stepToPaper } from "../../src/cli/backtest/steps-after.ts";
 import { createProgram } from "../../src/cli/program.ts";
+import { withExchangeFlags } from "../../src/cli/trade/exchange-options.ts";
+import { planOfStrategy } from "../../src/cli/trade/strategy-commands.ts";
+import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { cli, daysCsv, hoursCsv, START_MS } from "../data/files.ts";
 
@@ -26,7 +29,7 @@ place.write(
   ["time,fundingRate", ...[0, 8, 16].map((hour) => `${START_MS + hour * 3.6e6},0.0001`)].join("\n"),
 );
 
-/** @returns the words of the suggested command, without its strategy's folder */
+/** @returns the suggested command, without the program's name */
 async function stepAfter(line: string): Promise<string | undefined> {
   const [name, ...args] = line.replaceAll(/\w+\.csv/g, (csv) => place.file(csv)).split(" ");
   const command = createProgram(() => undefined).commands.find((each) => each.name() === "backtest");
@@ -89,6 +92,17 @@ test.each([
     expect(stdout + stderr).toContain(`tradeswarm ${step}\n`);
   },
 );
+
+test("the step from paper to live keeps the perpetual and its leverage", async () => {
+  const exchange = await TestExchange.start();
+  onTestFinished(() => exchange.close());
+  const where = `--exchange binance-usdm --address ${exchange.url} --symbol ETHUSDT`;
+  const command = createProgram(() => undefined).commands.find((each) => each.name() === "paper");
+  command?.parseOptions(`${where} --leverage binance-usdm=3 --fee 1bp --duration 1h`.split(" "));
+  const options = withExchangeFlags({ ...command?.opts(), desks: place.file("desks") });
+  const { made } = await planOfStrategy("paper", [place.file("buys.mjs")], options);
+  expect(made?.next.join(" ")).toBe(`live ${place.file("buys.mjs")} ${where} --cash 500 --leverage 3 --confirm=buys`);
+});
 
 test.each([
   ["run --exchange binance-usdm --leverage binance-usdm=3", "leverage: 3"],

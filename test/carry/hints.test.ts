@@ -21,9 +21,7 @@ test("the hints lead the carry template from the sample and its download through
   for (const row of [/^ +Funding +\+\d/m, /^ +funding turned +1 /m, /^ +rally +1 /m]) expect(stdout).toMatch(row);
   await follow("--workers 1");
   expect(stdout).toContain("Margin at local-usdm in a rally");
-  expect(next()).toBe(
-    "paper carry.ts --exchange local --exchange local-usdm --symbol BTCUSDT --cash 10000 --set weight=0.3",
-  );
+  expect(next()).toBe("paper carry.ts --exchange local --exchange local-usdm --symbol BTCUSDT --set weight=0.3");
 });
 
 test.each([

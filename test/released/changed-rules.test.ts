@@ -74,7 +74,7 @@ async function expectRefusal(folder: string, command: string, message = REFUSAL)
 
 test.each(["backtest", "sweep", "stress"])("the help of %s has one option for earlier rules", async (command) => {
   const { stdout } = await place.run(command, "--help-all");
-  expect(stdout.match(/--(?:rules|legacy)[\w-]*/g)).toEqual(["--rules"]);
+  expect(stdout.match(/(?<=^ {2})--(?:rules|legacy)[\w-]*/gm)).toEqual(["--rules"]);
   expect(stdout).toMatch(/ccf46b9,\s+2c63eb4/);
 });
 

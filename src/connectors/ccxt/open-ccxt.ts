@@ -16,6 +16,7 @@ import { OKX, OkxAccount } from "./dialects/okx.ts";
 import { ccxtFeed } from "./feed.ts";
 import { filtersOf, TICK_SIZE } from "./listing.ts";
 import { paperOnlyError, UNSUPPORTED } from "./support.ts";
+import { kindOfName } from "../../model/venue-kind.ts";
 
 /** Regional entities, such as `okxus` and `bybiteu`, share their parent's protocol. */
 const dialects = (): readonly (readonly [ids: RegExp, Dialect, typeof Account])[] => [
@@ -35,7 +36,7 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
   const obstacle = UNSUPPORTED.get(exchange);
   if (obstacle !== undefined) throw new UserError(`${name}: ${exchange} is not supported: ${obstacle}`);
   const id = exchange === "binance-ccxt" ? "binance" : exchange.replace(/(?<!^binance)-perp$/, "");
-  const kind = exchange.endsWith("-perp") ? "swap" : "spot";
+  const kind = kindOfName(exchange) === "contract" ? "swap" : "spot";
   const loaded = await loadClientClass(id, exchange);
   if ("knownIds" in loaded) {
     const ids = loaded.knownIds;

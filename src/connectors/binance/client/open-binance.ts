@@ -8,6 +8,7 @@ import { BinanceRest } from "./rest.ts";
 import { SpotConnector } from "./spot-connector.ts";
 import { UsdmConnector } from "./usdm-connector.ts";
 import { isLocal } from "../../local.ts";
+import { kindOfName } from "../../../model/venue-kind.ts";
 
 type Hosts = readonly [rest: string, streams: string, user: string];
 
@@ -28,7 +29,7 @@ const HOSTS = {
 
 /** Binance spot or USD-M. Snapshots of books and the account's requests share one budget, as they do at Binance. */
 export function openBinance({ exchange, testnet = false, address, instruments, maySend }: ExchangeSpec): Exchange {
-  const market = exchange.endsWith("-usdm") ? "usdm" : "spot";
+  const market = kindOfName(exchange) === "contract" ? "usdm" : "spot";
   const origin = address === undefined ? undefined : new URL(address).origin;
   const [rest, stream, user] =
     origin === undefined
