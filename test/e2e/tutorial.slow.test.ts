@@ -76,7 +76,7 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
 
   await onPaper.waitForLog("holds");
   await expect.poll(() => chat.texts.telegram.join("\n")).toContain("BTCUSDT");
-  expect(await interrupt(onPaper)).toMatch(/tradeswarm live dip\.ts --exchange binance .* --cash 500 --confirm=dip\n/);
+  expect(await interrupt(onPaper)).toMatch(/tradeswarm live dip\.ts --exchange binance .* --cash 500 .*--confirm=dip\n/);
 
   await trading.waitForLog("holds");
   await trading.waitForLog("watching desks/dip-live-binance");
@@ -96,7 +96,8 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
   expect(most).toBeLessThan(500);
 
   await rehearsal.waitForLog("holds");
-  await interrupt(rehearsal);
+  expect(await interrupt(rehearsal)).toContain("Made-up prices");
+  expect(output).not.toContain("Made-up prices");
   const again = /tradeswarm (.*)/
     .exec(printed.stdout)?.[1]
     .replace("FILE", place.write("elsewhere/dip.yaml", printed.stdout));

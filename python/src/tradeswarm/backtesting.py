@@ -43,7 +43,8 @@ def backtest(
         strategy: a class, which may be defined in a notebook's cell, or a .py or .ts file. A swarm is a list of
             them, whose members are named after the classes and files, or a YAML file with `members`.
         data: a frame of candles, a dict of frames by symbol, or paths. A frame has its opening times in its index or
-            in a column, and its columns are recognised like those of a file.
+            in a column, and its columns are recognised like those of a file. "sample:pattern" and "sample:random"
+            name the made-up samples.
         parameters: the arguments of the strategy's `__init__`. In a swarm, each has its member's name before it,
             as in `{"Dip.oversold": 30}`.
         weights: each member's share of the cash, relative to the others. It is 1 by default.
