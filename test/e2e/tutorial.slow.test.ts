@@ -76,7 +76,9 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
 
   await onPaper.waitForLog("holds");
   await expect.poll(() => chat.texts.telegram.join("\n")).toContain("BTCUSDT");
-  expect(await interrupt(onPaper)).toMatch(/tradeswarm live dip\.ts --exchange binance .* --cash 500 .*--confirm=dip\n/);
+  expect(await interrupt(onPaper)).toMatch(
+    /tradeswarm live dip\.ts --exchange binance .* --cash 500 .*--confirm=dip\n/,
+  );
 
   await trading.waitForLog("holds");
   await trading.waitForLog("watching desks/dip-live-binance");
