@@ -10,11 +10,6 @@ import { rulesOfMarketModel } from "../core/stored-rules.ts";
 import { datasetsAt } from "../data/recording-files.ts";
 
 const CHANGED = "the backtest cannot be repeated: files that entered it have changed";
-/** The hashes of examples/synthetic-1d.csv, before and since it has the column `made_up`. Its candles are the same. */
-const EXAMPLE_HASHES = {
-  former: "d5e4be623bec57088987c584def0b06d75e455723ccd16e26ff2d11c6658c3dc",
-  present: "f68bf2e80619612c3448bca61858226878ca6df6e1e4f04976962c338179dedf",
-};
 
 /** Loads the files of a recorded backtest. @throws {UserError} if one is missing or has changed */
 export async function reloadInputs(
@@ -62,8 +57,7 @@ export async function reloadInputs(
     [manifest.funding.at(0) ?? foundRates, fundingHash(inputs.funding)],
     ...extraFiles.map((extra, at) => [extra, inputs.extraSha256s?.[at]] as const),
   ] as const) {
-    const isExample = file?.sha256 === EXAMPLE_HASHES.former && found === EXAMPLE_HASHES.present;
-    if (file !== undefined && file.sha256 !== found && !isExample)
+    if (file !== undefined && file.sha256 !== found)
       problems.push({ path: file.name, message: `expected SHA-256 ${file.sha256}, found ${found}` });
   }
   if (problems.length > 0) throw new UserError(CHANGED, { problems });

@@ -3,6 +3,9 @@ import { namesText } from "../core/names-text.ts";
 
 export const MADE_UP_COLUMN = "made_up";
 
+/** The hash of examples/synthetic-1d.csv. It has no such column, because stored runs need the file to stay as it is. */
+const EXAMPLE_SHA256 = "d5e4be623bec57088987c584def0b06d75e455723ccd16e26ff2d11c6658c3dc";
+
 /** What the column may hold, and what each value means. */
 const MEANINGS = {
   "random walk": "a random walk, with nothing to find",
@@ -23,6 +26,11 @@ export function madeUpOfTable(names: readonly string[], firstRow: readonly strin
   if (at < 0) return undefined;
   const cell = (firstRow.at(at) ?? "").trim();
   return cell === "" ? "partly" : (MADE_UP_KINDS.find((kind) => kind === cell) ?? "yes");
+}
+
+/** Judges the files of a series by their hashes. */
+export function madeUpOfFiles(files: readonly { readonly sha256: string }[]): MadeUp | undefined {
+  return joinedMadeUp(files.map(({ sha256 }) => (sha256 === EXAMPLE_SHA256 ? "yes" : undefined)));
 }
 
 export function isMadeUpColumn(name: string): boolean {

@@ -29,6 +29,7 @@ import type { SpooledBars } from "./spooled-bars.ts";
 import { calendarOf, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
 import { candleOpener, ofImport } from "./source-conventions.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
+import { madeUpOfFiles } from "./made-up.ts";
 
 /** Files of one series may differ where they meet, in a candle that was unfinished. */
 export const SEAM_ROWS_PER_FILE = 2;
@@ -114,6 +115,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     );
   if (places.length > 1)
     assumptions.add(`Files were joined by time: ${symbol} is ${plural(places.length, "file")}, ${namesText(places)}.`);
+  const madeUp = reading.madeUp ?? madeUpOfFiles(options.files);
   const series = {
     kind,
     symbol,
@@ -128,7 +130,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
         : hash("sha256", options.files.map(({ sha256 }) => sha256).join("")),
     ...(rules["instrument-kinds"] && { ...shares, timeZone, ...originOf(reading), ...contractIn(reading) }),
     ...(session !== undefined && { session }),
-    ...(reading.madeUp !== undefined && { madeUp: reading.madeUp }),
+    ...(madeUp !== undefined && { madeUp }),
   };
   const holidays =
     spacing && findGaps((needs) => byDate(blocks(needs), eveMs), { ...spacing, symbol, timeZone }, log, assumptions);

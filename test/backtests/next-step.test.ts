@@ -1,6 +1,7 @@
 // Each `Next:` line follows from the verdict, and is run as it stands.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import type { BacktestSummary } from "../../src/backtest/backtest-output.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
@@ -55,7 +56,7 @@ test("a luck test that cannot tell is repeated only if it had too few histories"
   const few = await run(`backtest winner.ts ${DATA} --set start=1 --luck 3 --workers 1`);
   expect(few.next).toMatch(/^backtest .* --luck 99$/);
   const { stdout, next } = await run(`backtest winner.ts ${DATA} --luck 19 --workers 1`);
-  expect(stdout).toContain("Luck: cannot tell");
+  expect(stdout).toContain("Luck: its finding is among the doubts above");
   expect(next).toMatch(/^paper /);
 });
 
@@ -76,16 +77,16 @@ test("a swarm that loses leads to a sweep of a member, and its members' costs ad
   expect(next).toBe(`sweep ${swarm} --data BTCUSDT.csv --vary loser.start=7,10,12,14,17`);
   const ofWinners = await run(`backtest winner.ts loser.ts --weight winner=9 ${DATA} --to 2024-01-20`);
   expect(ofWinners.next).toMatch(/^paper winner\.ts loser\.ts .*--weight winner=9/);
-  const { members, costs } = JSON.parse((await run(`backtest ${swarm} ${DATA} --json`)).stdout);
+  const summary = await place.json(...`backtest ${swarm} ${DATA}`.split(" "));
+  const { members = [], costs } = summary as unknown as BacktestSummary;
   expect(members[0].costs + members[1].costs).toBeCloseTo(costs.fees + costs.slippage, 6);
 });
 
 test("no command is proposed after a liquidation, or where there is nothing to vary", async () => {
   place.write("bold.ts", timed(12).replace("90%", "9000%"));
-  expect(await run(`backtest bold.ts ${DATA} --leverage 100 --fee 0`)).toEqual({
-    stdout: expect.stringContaining("liquidated"),
-    next: undefined,
-  });
+  const { stdout, next } = await run(`backtest bold.ts ${DATA} --leverage 100 --fee 0`);
+  expect(stdout).toContain("liquidated");
+  expect(next).toBeUndefined();
   expect((await run(`backtest loser.ts ${DATA} --set start=11`)).next).toBeUndefined();
 });
 

@@ -81,12 +81,7 @@ test("a recording of the local exchange keeps its origin through the import", as
   expect(await json("data", "inspect", at("book.tsd"), "--from", "2020-01-01")).toMatchObject({ madeUp: "simulation" });
 });
 
-test("a run on the example's candles from before they were marked still replays", async () => {
-  const marked = readFileSync(join(EXAMPLES, "synthetic-1d.csv"), "utf8");
-  const former = marked.replaceAll(/,(?:made_up|yes)$/gm, "");
-  expect(former).not.toBe(marked);
-  const { at, madeUpOf } = place({ "days.csv": former });
-  await madeUpOf("--data", at("days.csv"));
-  writeFileSync(at("days.csv"), marked);
-  expect((await cli("replay", at("runs/latest"))).stdout).toContain("equal");
+test("a copy of the example's candles is known under any name", async () => {
+  const { at, madeUpOf } = place({ "days.csv": readFileSync(join(EXAMPLES, "synthetic-1d.csv"), "utf8") });
+  expect(await madeUpOf("--data", at("days.csv"))).toMatch(/^Made-up prices/);
 });

@@ -28,7 +28,7 @@ test("stress leads with the worst loss and draws it, in the terminal and on its 
 
 test("a backtest and a sweep print their luck, and the backtest replays", async () => {
   expect((await run(`backtest dip.ts ${ONE} --luck 19`)).stdout).toMatch(
-    /Luck: The same strategy did as well on \d+ of 8 [^]*stopped\safter\s8\sof\s19[^]*median\sof\sthose\s8/,
+    /The same strategy did as well on \d+ of 8 [^]*stopped\s+after\s+8\s+of\s+19[^]*Luck: [^]*median\sof\sthose\s8/,
   );
   expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toMatch(
     /Without an edge.*stopped after 8 of 19/s,

@@ -98,7 +98,7 @@ test.each([
   [["holder.ts", "--market", "day.tsd"], "calibrate makes one"],
   [["holder.ts", "--market", join(ROOT, "scenarios/default.yaml")], "crash needs a twin"],
   [["holder.ts", "--market", join(ROOT, "scenarios/stress/slow-acks.yaml")], "expected a market alone"],
-  [["holder.ts"], "--market"],
+  [["holder.ts", "--days", "3"], "--market"],
 ])("stress %j is refused", PATIENCE, async (args, message) => {
   const { code, stderr } = await place.run("stress", ...args);
   expect(stderr).toContain(message);

@@ -76,9 +76,10 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
 
   await onPaper.waitForLog("holds");
   await expect.poll(() => chat.texts.telegram.join("\n")).toContain("BTCUSDT");
-  expect(await interrupt(onPaper)).toMatch(
-    /tradeswarm live dip\.ts --exchange binance .* --cash 500 .*--confirm=dip\n/,
-  );
+  // Its fee nearly always outweighs the move of those few seconds.
+  const ofPaper = await interrupt(onPaper);
+  const leadsToLive = /tradeswarm live dip\.ts --exchange binance .* --cash 500 .*--confirm=dip\n/.test(ofPaper);
+  expect(ofPaper).toContain(leadsToLive ? "Verdict: Not proven" : "Verdict: Do not rely on it");
 
   await trading.waitForLog("holds");
   await trading.waitForLog("watching desks/dip-live-binance");

@@ -61,7 +61,7 @@ export class SteeredExchange {
   move(symbol: string, price: number): Promise<void> {
     return this.#inTurn(async () => {
       if (!this.isOpen(symbol)) return;
-      if (this.#product === "usdm") await this.#markComesNear(symbol, price);
+      await this.#markComesNear(symbol, price);
       const sides = price > this.prices[symbol] ? ["SELL", "BUY"] : ["BUY", "SELL"];
       this.prices[symbol] = price;
       for (const { api } of new Set([PRODUCTS.spot, PRODUCTS[this.#product]])) {
@@ -166,6 +166,7 @@ export class SteeredExchange {
   /** The mark price follows a move only at the next full second, and contracts refuse a quote that is far from it. */
   async #markComesNear(symbol: string, price: number): Promise<void> {
     const { usdm } = this.exchange.server.session.exchange;
+    if (this.#product !== "usdm" || usdm === undefined) return;
     const contract = usdm.contracts[Number(usdm.findMarket(symbol)?.listed.index)];
     const isFarFrom = (other: number): boolean => Math.abs(price / other - 1) > MARK_BAND;
     while (isFarFrom(TICK * contract.markTicks) && !isFarFrom(this.prices[symbol])) await setTimeout(100);

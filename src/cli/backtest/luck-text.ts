@@ -11,15 +11,15 @@ import { wrap } from "../../runs/report/results/results-text.ts";
  */
 export function luckLines(luck: Luck | undefined, { findings }: Results, told: readonly Finding[] = []): string {
   if (luck === undefined) return "";
-  const { sentence, scoreName, real, outcomes, stoppedShortOf } = luck;
+  const { sentence, scoreName, real, outcomes } = luck;
   const scores = outcomes.flatMap((outcome) => ("score" in outcome ? (outcome.score ?? []) : []));
   const text = real.score === real.totalReturn ? percentText : numberText;
-  const median = stoppedShortOf === undefined ? "their median" : `the median of those ${outcomes.length}`;
+  const median = `the median of those ${outcomes.length} histories`;
   const figures = `Its ${scoreName} is ${text(real.score)}, and ${median} is ${text(quantile(scores, 0.5))}.`;
   const caveats = findings.filter((each) => each.check === LUCK && each.sentence !== sentence);
   const isTold = (said: string): boolean => told.some((doubt) => doubt.sentence === said);
   const sentences = [
-    `Luck: ${isTold(sentence) ? `${luck.verdict}, as said above.` : sentence}`,
+    `Luck: ${isTold(sentence) ? "its finding is among the doubts above." : sentence}`,
     ...(scores.length > 0 ? [figures] : []),
     ...caveats.map((each) => each.sentence).filter((each) => !isTold(each)),
   ];

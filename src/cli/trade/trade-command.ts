@@ -16,6 +16,7 @@ import { refusePairedFolder } from "../../live/standby/pair/pair-file.ts";
 import { exchangesOf, liveBooksOf } from "../../world/scenario/exchange-venues.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import { haltText } from "../operate/halt-text.ts";
+import { storedResult } from "../../dashboard/run-result.ts";
 import { nextStep } from "../shell/next-step.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
@@ -136,8 +137,11 @@ async function tradeInOwnProcesses(start: Start): Promise<number> {
   });
   if (desks.some((desk) => hasLostFolder(desk.folder))) return ExitCode.failed;
   if (account === "live" && !exchangesOf(scenario).every(isLocal)) await haltIfDead(folder);
-  if (made !== undefined && (code === ExitCode.ok || code === ExitCode.interrupted))
-    terminal.log(`The same command continues this desk.\n${nextStep(made.next)}`);
+  if (made === undefined || (code !== ExitCode.ok && code !== ExitCode.interrupted)) return code;
+  terminal.log("The same command continues this desk.");
+  // Real money is no next step for a strategy that has lost on paper, or has not traded yet.
+  const isTooEarly = made.next[0] === "live" && storedResult(made.results)?.summary.verdict.level === "critical";
+  if (!isTooEarly) terminal.log(nextStep(made.next));
   return code;
 }
 
