@@ -62,6 +62,7 @@ import { resultFigures } from "../../runs/performance/results.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { SharedCode, standbyWith } from "../../live/code/follow-code.ts";
 import { codePlaceOf, confirmCode, openCode } from "./start-code.ts";
+import { deskEndingText } from "./desk-ending.ts";
 import { madeUpText } from "../../data/made-up.ts";
 import { hasPlayMoney } from "../../connectors/local.ts";
 
@@ -315,11 +316,14 @@ async function trade({
       session &&
       (await writeLastReport(options.results ?? "", session, (text) => process.stderr.write(`warning: ${text}\n`)));
     if (options.json === true) terminal.outJson({ ...summary, ...(report && resultFigures(report)) });
-    else
-      terminal.out(
-        [deskSection({ ...summary, name: title ?? name }), ...peersSections(peers)].map(sectionText).join("\n\n") +
-          (report === undefined ? "" : `\n\n${withTitle(report.text, scenario)}`),
-      );
+    else {
+      const ofDesk =
+        title === undefined
+          ? sectionText(deskSection({ ...summary, name }))
+          : deskEndingText({ ...summary, name: title });
+      const ofResults = report === undefined ? [] : [withTitle(report.text, scenario)];
+      terminal.out([ofDesk, ...peersSections(peers).map(sectionText), ...ofResults].join("\n\n"));
+    }
     // After `failed` a supervisor would start the desk again.
     if (desk.standalone.desk.decisions.totals.some(neverAnswered)) return ExitCode.inconclusive;
     return end === "stopped" && interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;

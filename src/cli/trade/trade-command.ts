@@ -10,7 +10,7 @@ import { accessExchange } from "../../live/exchange-link/exchange-access.ts";
 import { refuseLiveJournal } from "../../live/exchange-link/exchange-journal.ts";
 import { exchangeText } from "../../live/exchange-link/exchange-text.ts";
 import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
-import { paperRun, retirePaperAccount } from "../../live/paper/paper-folders.ts";
+import { paperRun, paperRunOf, retirePaperAccount } from "../../live/paper/paper-folders.ts";
 import type { DeskAccounts } from "../../live/paper/paper-trading.ts";
 import { refusePairedFolder } from "../../live/standby/pair/pair-file.ts";
 import { exchangesOf, liveBooksOf } from "../../world/scenario/exchange-venues.ts";
@@ -140,7 +140,8 @@ async function tradeInOwnProcesses(start: Start): Promise<number> {
   if (made === undefined || (code !== ExitCode.ok && code !== ExitCode.interrupted)) return code;
   terminal.log("The same command continues this desk.");
   // Real money is no next step for a strategy that has lost on paper, or has not traded yet.
-  const isTooEarly = made.next[0] === "live" && storedResult(made.results)?.summary.verdict.level === "critical";
+  const run = made.next[0] === "live" ? paperRunOf(folder) : undefined;
+  const isTooEarly = run !== undefined && storedResult(run)?.summary.verdict.level === "critical";
   if (!isTooEarly) terminal.log(nextStep(made.next));
   return code;
 }

@@ -107,7 +107,8 @@ export class PaperTrading {
   /** Final reports of the market and the desks. */
   get outputs(): readonly string[] {
     return [
-      ...this.#desks.map((desk) => desk.output),
+      // The last lines name each desk's report.
+      ...this.#desks.map(({ output }) => (this.#reports.length > 0 ? output.replace(/^report {8}.*\n/m, "") : output)),
       this.#market.output,
       ...this.#reports.map((path) => `results       ${relative(".", path)}`),
     ];

@@ -23,6 +23,21 @@ export function deskSection(desk: DeskSummary): SummarySection {
     countText(fills),
     countsText(denied),
   ]);
+  const tables: readonly TextTable[] = [
+    { head: ["", "strategy", "P&L", "intents", "fills", "denied"], rows: agents },
+    { head: STRATEGY_HEAD, rows: strategyRows(desk) },
+    { head: BOOK_HEAD, rows: bookRows(desk) },
+    ...ensembleTables(desk),
+  ];
+  return {
+    title: `Desk ${desk.name}: ${grouped(desk.profit)} ${desk.asset}`,
+    subject: `desk ${desk.name}`,
+    tables: [...tables.filter(({ rows }) => rows.length > 0), ...deskDetails(desk)],
+  };
+}
+
+/** The tables that do not divide its profit: models, large orders, checks and alerts. */
+export function deskDetails(desk: DeskSummary): TextTable[] {
   const executions = desk.executions.map((each) => [
     each.agent,
     each.algorithm,
@@ -34,21 +49,13 @@ export function deskSection(desk: DeskSummary): SummarySection {
   const traders = (desk.aiTraders ?? []).filter(({ adviser }) => adviser === undefined);
   const advisers = advisersTable(deskAdvisers([desk]));
   const tables: readonly TextTable[] = [
-    { head: ["", "strategy", "P&L", "intents", "fills", "denied"], rows: agents },
     { head: [], rows: traders.flatMap(decisionRows), align: "left" },
     { head: advisers.head.with(0, "adviser"), rows: advisers.rows },
-    { head: STRATEGY_HEAD, rows: strategyRows(desk) },
-    { head: BOOK_HEAD, rows: bookRows(desk) },
-    ...ensembleTables(desk),
     { head: ["", "algorithm", "filled", "of", "slippage", "shortfall"], rows: executions },
     { head: [], rows: factsOf(desk), align: "left" },
     { head: ["alert", "from", "about", "what to do"], rows: desk.alerts.map(alertRow), align: "left" },
   ];
-  return {
-    title: `Desk ${desk.name}: ${grouped(desk.profit)} ${desk.asset}`,
-    subject: `desk ${desk.name}`,
-    tables: tables.filter(({ rows }) => rows.length > 0),
-  };
+  return tables.filter(({ rows }) => rows.length > 0);
 }
 
 function factsOf(desk: DeskSummary): readonly (readonly string[])[] {

@@ -40,6 +40,7 @@ const BY_WEIGHT = [
   "warning look-ahead",
   "not checked look-ahead",
   "warning stand-in",
+  "warning advisers",
   "warning contamination",
   // The profit may be chance.
   "warning luck",

@@ -1,0 +1,20 @@
+import { deskDetails } from "../../runs/report/desk-section.ts";
+import { countsText } from "../../runs/report/summary-section.ts";
+import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
+import { amountText, statusTable, withShownNames } from "../operate/status-table.ts";
+import { tableText } from "../shell/table-text.ts";
+import { styled } from "../shell/terminal.ts";
+
+/** What the desk of a strategy's or a swarm's file came to: the table of `status`, and whatever a person should look at. */
+export function deskEndingText(desk: DeskSummary): string {
+  const denials = desk.agents
+    .filter(({ denied }) => Object.keys(denied).length > 0)
+    .map(({ name, denied }) => `  ${name} was denied: ${countsText(denied)}`);
+  const lines = [
+    styled("bold", `Desk ${desk.name}: ${amountText(desk.profit, desk)} ${desk.asset}`),
+    statusTable(desk),
+    ...denials,
+    ...deskDetails(desk).map((table) => tableText(table)),
+  ];
+  return withShownNames(lines.join("\n"), desk);
+}
