@@ -85,7 +85,9 @@ export class Reading {
   addTable(table: number, columns: BarColumns): void {
     const place = this.log.files[table];
     if (this.columns.kind !== columns.kind) {
-      throw new UserError(`${place}: holds ${columns.kind}, expected ${this.columns.kind} as in ${this.places[0]}`);
+      throw new UserError(
+        `${place}: holds ${columns.kind}, expected ${this.columns.kind} as in ${this.places[0]}: name only files of one kind`,
+      );
     }
     if (this.columns.isStampedAtClose !== columns.isStampedAtClose) {
       throw new UserError(

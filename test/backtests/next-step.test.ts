@@ -52,12 +52,18 @@ test("a profit leads to the luck test, and a passed one to paper", async () => {
   expect(lucky.next).toMatch(/^paper winner\.ts --exchange binance --symbol BTCUSDT\b/);
 });
 
-test("a luck test that cannot tell is repeated only if it had too few histories", async () => {
-  const few = await run(`backtest winner.ts ${DATA} --set start=1 --luck 3 --workers 1`);
-  expect(few.next).toMatch(/^backtest .* --luck 99$/);
-  const { stdout, next } = await run(`backtest winner.ts ${DATA} --luck 19 --workers 1`);
-  expect(stdout).toContain("Luck: its finding is among the doubts above");
-  expect(next).toMatch(/^paper /);
+test("after other variants, the luck test is repeated with all histories, and their count decides", async () => {
+  const stopped = await run(`backtest winner.ts ${DATA} --set start=1 --luck 19 --workers 1`);
+  expect(stopped.stdout).toContain("Luck: its finding is among the doubts above");
+  expect(stopped.next).toMatch(/^backtest .* --luck 99 --all-histories$/);
+  expect((await run(`${stopped.next?.replace("99", "19")} --workers 1`)).next).toMatch(/^paper /);
+});
+
+test("a --symbol that is not the one in the file's name gets a warning", async () => {
+  const warningsFor = async (symbol: string) =>
+    (await place.run(...`backtest winner.ts ${DATA} --runs named --symbol ${symbol}`.split(" "))).stderr;
+  expect(await warningsFor("ETHUSDT")).toContain("BTCUSDT.csv is named after BTCUSDT: check that it holds ETHUSDT");
+  expect(await warningsFor("BTC/USDT")).not.toContain("warning");
 });
 
 test("a loss leads to a sweep, and nothing proposes a looser limit", async () => {

@@ -13,7 +13,7 @@ export const FIGURES = {
   totalReturn: { title: "return", text: (value: number | null): string => signed(percentText(value)) },
   maxDrawdown: { title: "drawdown", text: percentText },
   trades: { title: "trades", text: (value: number | null): string => numberText(value, 0) },
-  winRate: { title: "won", text: percentText },
+  winRate: { title: "win rate", text: percentText },
 } as const;
 
 export function sweepSubtitle({ plan, runs, cached, repeated, best }: Sweep): string {

@@ -1,4 +1,7 @@
 import { availableParallelism } from "node:os";
+import { basename } from "node:path";
+import { joinedPair } from "../../core/symbol-spelling.ts";
+import { arePairsOfCoins } from "../shell/next-step.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import { loadInputs, type BacktestInputs, type BacktestSources } from "../../backtest/backtest-inputs.ts";
@@ -95,7 +98,11 @@ export async function backtestCommand(
     // V8 may otherwise double it during a long recording, although no more is in use.
     if (inputs.book !== undefined) keepYoungGenerationSmall();
     const notices = new DataNotices(terminal, options);
-    notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings, swarm)]);
+    notices.beforeRun(inputs, [
+      ...symbolWarnings(sources),
+      ...periodWarnings(inputs, sources),
+      ...warningsOf(inputs, code, settings, swarm),
+    ]);
     const paysForLayers = options.compare === true && unrecordedModelOf(file) !== undefined;
     checkRequest(options, { file, inputs, runs: paysForLayers ? 1 + MARKET_LAYERS.length : 1, option: CONFIRM_COST });
     const checks = {
@@ -261,6 +268,14 @@ async function runQueued(
   } finally {
     release();
   }
+}
+
+/** `--symbol` also names the rows of a file that has no symbols, so it would pass one coin's prices off as another's. */
+function symbolWarnings({ data, reading: { symbol } }: BacktestSources): string[] {
+  const [pair] = /^[A-Z\d]+USD[TC]/.exec(basename(data[0])) ?? [];
+  if (symbol === undefined || pair === undefined || data.length > 1) return [];
+  const isOther = arePairsOfCoins([symbol]) && joinedPair(symbol) !== pair;
+  return isOther ? [`--symbol: ${data[0]} is named after ${pair}: check that it holds ${symbol}`] : [];
 }
 
 /** A period that reaches beyond the data by more than a long weekend. */

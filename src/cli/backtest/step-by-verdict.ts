@@ -47,13 +47,22 @@ export function stepByVerdict(judged: Judged): string | undefined {
   if (record.madeUp !== undefined) return stepToRealData(judged);
   const critical = results.findings.filter(({ severity }) => severity === "critical");
   if (record.fills.length === 0 || critical.some(({ check }) => check !== "profit")) return undefined;
-  const isLuckTested = luck !== undefined && (luck.stoppedShortOf ?? luck.histories) >= LUCK_HISTORIES_MIN;
+  const isLuckTested = luck !== undefined && hasTellingCount(luck);
   if (critical.length > 0 || (isLuckTested && mayBeLuck(luck))) return stepToSweep(judged);
   // What endangers a hedged pair is a rally that liquidates its short leg.
   if (results.carry !== undefined && record.shortMargins !== undefined && !record.hasTicks)
     return nextStep(["stress", ...sharedArgs(judged)]);
-  if (!isLuckTested && canTestLuck(judged))
-    return nextStep(["backtest", ...sharedArgs(judged), "--luck", LUCK_HISTORIES]);
+  if (!isLuckTested && canTestLuck(judged)) {
+    // After other variants the test gives no verdict, and would stop before its count says anything.
+    const needsCount = luck?.doubts !== undefined || (results.record.trials?.sharpes.length ?? 1) > 1;
+    return nextStep([
+      "backtest",
+      ...sharedArgs(judged),
+      "--luck",
+      LUCK_HISTORIES,
+      ...(needsCount ? ["--all-histories"] : []),
+    ]);
+  }
   return stepToPaper(named, judged, options);
 }
 
@@ -85,6 +94,10 @@ function stepToRealData({ inputs: { bars, others, book, funding } }: Tested): st
   if (book !== undefined) return nextStep(["record", "binance-usdm", ...coins, "--duration", "10m"]);
   const intervalMs = Math.min(bars.intervalMs, DAY_MS) || undefined;
   return nextStep((funding === undefined ? downloadArgs : carryDownloadArgs)(coins, intervalMs));
+}
+
+function hasTellingCount({ verdict, histories }: Luck): boolean {
+  return verdict !== "cannot tell" || histories >= LUCK_HISTORIES_MIN;
 }
 
 /** Where a premise of the test fails, its count still decides: paper is a test on unseen data. */

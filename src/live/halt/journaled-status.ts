@@ -13,6 +13,7 @@ import { exchangeModeOf, findContact } from "../desk/venue-contact.ts";
 import type { NotedPosition } from "./flatten-note.ts";
 import { flattenedSince } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
+import { moneyText } from "../../runs/performance/figure-text.ts";
 
 /** The last state of a desk at exchanges that does not run. */
 export type JournaledStatus =
@@ -52,13 +53,18 @@ export function journaledStatus(folder: DeskFolder): JournaledStatus | undefined
 export function journaledLines(status: JournaledStatus | undefined): string[] {
   if (status === undefined) return [];
   if ("problem" in status) return [status.problem];
-  const realized = Object.entries(status.realized).map(([asset, amount]) => `${amount} ${asset}`);
-  const holdings = status.holdings.map((each) => `  ${holdingLine(each, status.flattened)}`);
+  const realized = Object.entries(status.realized).map(([asset, amount]) => `${moneyText(Number(amount))} ${asset}`);
+  // Each line names the symbol, so `fade` is enough for the agent `fade.BTCUSDT-1`.
+  const named = <Item extends { readonly agent: string; readonly symbol: string }>(item: Item): Item => ({
+    ...item,
+    agent: item.agent.replace(`.${item.symbol}-1`, ""),
+  });
+  const holdings = status.holdings.map((each) => `  ${holdingLine(named(each), status.flattened)}`);
   return [
     `by its journal, at ${status.at}:`,
     ...(holdings.length === 0 ? ["  no agent holds anything"] : holdings),
-    ...status.limitOrders.map((each) => `  ${limitOrdersText(each)}, unless filled or canceled since`),
-    `  realized profit${status.flattened.length === 0 ? "" : " before the flatten"}: ${realized.join(", ")}`,
+    ...status.limitOrders.map((each) => `  ${limitOrdersText(named(each))}, unless filled or canceled since`),
+    `  realized profit${status.flattened.length === 0 ? "" : " before the flatten"}: ${realized.join(", plus ")}`,
   ];
 }
 

@@ -17,6 +17,7 @@ test("doubts about the profit outweigh those about mechanics, and rounding is a 
   const heaviestFirst = [
     "critical/liquidation",
     "warning/funding",
+    "warning/series",
     "warning/luck",
     "warning/best trades",
     "warning/timing",

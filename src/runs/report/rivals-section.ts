@@ -3,7 +3,7 @@ import { grouped } from "../summary/grouped.ts";
 import type { RivalsSummary, RivalTrading } from "../summary/rivals.ts";
 import { countText, type SummarySection } from "./summary-section.ts";
 
-const TRADING_HEAD = ["fees", "fills", "closed trades", "won", "profit factor"];
+const TRADING_HEAD = ["fees", "fills", "closed trades", "win rate", "profit factor"];
 
 export function rivalsSection({ parties, notes }: RivalsSummary): SummarySection {
   const rows = parties.map(({ name, isDesk, asset, profit, trading }) => [

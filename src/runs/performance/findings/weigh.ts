@@ -34,18 +34,21 @@ const NO_WARNINGS = { level: "passed", text: "No warnings" } as const;
  * A star stands for all checks that have no row of that severity. A note without a row is no doubt.
  */
 const BY_WEIGHT = [
-  // The figures may not be those of the strategy at all.
+  // The figures may not be those of the strategy that its author has in mind.
   "warning rules",
   "warning funding",
   "warning look-ahead",
   "not checked look-ahead",
+  "warning series",
+  "warning signals",
+  "warning exits",
+  "warning universe",
   "warning stand-in",
   "warning advisers",
   "warning contamination",
   // The profit may be chance.
   "warning luck",
   "warning against",
-  "warning overfitting",
   "warning length",
   "warning sample size",
   "warning trials",
@@ -53,6 +56,7 @@ const BY_WEIGHT = [
   "warning best days",
   "warning timing",
   "warning significance",
+  "warning overfitting",
   // It may not survive a real market.
   "warning fees",
   "warning delay",
