@@ -6,7 +6,7 @@ export const MAIN_OPTIONS: Readonly<Partial<Record<string, string>>> = {
   sweep: "vary where search trials objective walk-forward luck data from to set cash fee leverage json",
   research: "data from to trials model model-option budget hold-out luck dry-run mcp cash fee interval json",
   stress: "data market stress histories days symbol from to set interval cash fee leverage limit json",
-  train: "data symbol from to ahead interval out model penalty hold-out onnx table fee json",
+  train: "data symbol from to ahead interval out model hold-out onnx table date-order decimal-mark stamps json",
   run: "symbol set interval cash fee leverage limit duration market seed pace dashboard data print-scenario json",
   paper: "exchange symbol set interval cash fee leverage limit duration notify desk fresh port print-scenario",
   live: "exchange symbol cash confirm testnet set interval leverage limit duration notify desk port print-scenario",

@@ -202,7 +202,7 @@ test("a strategy can name months, and months make quarters", async () => {
   await cli("data", "resample", days, "--interval", "1mo", "--out", out);
   const { bars, text } = await backtest(out, "--interval 3mo");
   expect(bars[1]).toBe("04-01T00:00 07-01T00:00 65");
-  expect(text).toContain("--interval 3mo");
+  expect(text).toContain("3mo bars");
 });
 
 test("a desk's own bars keep their closes when they are run again", async () => {
