@@ -162,6 +162,8 @@ test("the first minute of npm start has messages on the map, an order that answe
   const { url, stop } = await harness.serve(["run", "scenarios/start.yaml", "--demo", "--pace", "10"]);
   const page = await harness.open(url, { viewport: PHONE });
   await shows(panel(page, "Tour"), /simulated market.*The swarm.*The cut link.*The kill switch/s);
+  // Without the head start that a terminal gets, the map comes only with the first message.
+  await panel(page, "Map").waitFor();
   await button(page, "The cut link.").press("Enter");
   expect(await panel(page, "Map").locator(":focus").count()).toBe(1);
   expect([...(await violations(page)), ...(await overflowing(page))]).toEqual([]);

@@ -28,7 +28,7 @@ beforeAll(async () => {
 // Each command ends with the option that takes its folder.
 const KINDS = [
   { kind: "simulation", command: "run small.yaml --runs", shows: /seed 1/ },
-  { kind: "backtest", command: `backtest ${TREND} --no-check --runs`, shows: /net return +-\d/ },
+  { kind: "backtest", command: `backtest ${TREND} --no-check --runs`, shows: /Verdict: .*Net return +-\d.*passed /s },
   { kind: "contest", command: "run arena.yaml --seeds 1 --runs", shows: /by mean profit: .*opus/ },
   { kind: "sweep", command: `${SWEEP} --runs`, shows: /^best of 2/m, refusal: /is a sweep.*backtest --set/ },
   {
