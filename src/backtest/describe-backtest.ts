@@ -95,7 +95,7 @@ export function describeBacktest(
       ...backtest.stage.columns.findings(),
       ...findingsOfData(backtest, holes),
       ...holes,
-      // The terminal shows the first warnings only, and these explain denied orders.
+      // These explain denied orders, and so come before the finding that counts them.
       ...notices.filter(({ check }) => check === "exits"),
       ...breachFindings(backtest),
       ...liquidations,
@@ -287,7 +287,7 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
     return { symbol: bars.symbol, text };
   });
   if (lacks.length === 0) return;
-  // The terminal leaves out a finding that is too long for it.
+  // The terminal cuts off a finding that is too long for it.
   const others = lacks.slice(FUNDING_EXAMPLES).map(({ symbol }) => symbol);
   const shown = lacks.slice(0, FUNDING_EXAMPLES).map(({ text }) => text);
   if (others.length > 0) shown.push(`Rates are also lacking for ${namesText(others)}.`);

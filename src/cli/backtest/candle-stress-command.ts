@@ -12,6 +12,7 @@ import { doubtOf, stressFindings, stressTables, worstLossLines } from "../../bac
 import { stateKind } from "../../runs/kinds/run-files.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
+import { heightMark } from "../../runs/report/sparkline.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
@@ -34,7 +35,6 @@ import { openAdvisers } from "./open-advisers.ts";
 
 const COLUMNS = 80;
 const DRAWN_COLUMNS = 60;
-const LEVELS = "▁▂▃▄▅▆▇█";
 
 export interface CandleStressOptions extends TraderCommandOptions {
   readonly histories: number;
@@ -173,7 +173,6 @@ function drawn(values: readonly number[]): string {
   const lows = Array.from({ length: Math.ceil(values.length / step) }, (_, at) =>
     Math.min(...values.slice(at * step, (at + 1) * step)),
   );
-  const lowest = Math.min(...lows);
-  const range = Math.max(...lows) - lowest;
-  return lows.map((low) => LEVELS[Math.round(((LEVELS.length - 1) * (low - lowest)) / range) || 0]).join("");
+  const scale = { low: Math.min(...lows), high: Math.max(...lows) };
+  return lows.map((low) => heightMark(low, scale)).join("");
 }

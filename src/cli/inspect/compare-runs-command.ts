@@ -3,11 +3,11 @@ import { printable } from "../../core/printable.ts";
 import { type ComparedRun, compareRuns, type RunComparison } from "../../runs/comparison/compare-runs.ts";
 import { type ComparisonTables, comparisonTables } from "../../runs/comparison/comparison-tables.ts";
 import { percentText, plural, signed } from "../../runs/performance/figure-text.ts";
+import { heightMark } from "../../runs/report/sparkline.ts";
 import { wrap } from "../../runs/report/results/results-text.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 
 const CURVE_COLUMNS = 64;
-const LEVELS = "▁▂▃▄▅▆▇█";
 /** Of each file's lines, and of the options. The JSON has the rest. */
 const ROWS_SHOWN = 40;
 
@@ -76,7 +76,7 @@ function curveLines({ a, b }: RunComparison): string[] {
       const timeMs = originOf(run) + (spanMs * column) / (CURVE_COLUMNS - 1);
       const point = run.curve.findLast(([atMs]) => atMs <= timeMs);
       if (point === undefined || timeMs > Date.parse(run.to)) return " ";
-      return LEVELS[Math.round(((LEVELS.length - 1) * (point[1] - lowest)) / (highest - lowest || 1))];
+      return heightMark(point[1], { low: lowest, high: highest });
     }).join("");
   const scale = `from ${signed(percentText(lowest))} to ${signed(percentText(highest))}`;
   const title = `Return ${isByDate ? "by date" : "since each run's start"}, on a scale ${scale}`;

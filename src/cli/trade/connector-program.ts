@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
 import { Argument, InvalidArgumentError } from "commander";
 import { UserError } from "../../core/errors.ts";
 import type { CheckFlightOptions } from "./check-flight-command.ts";
@@ -32,12 +32,7 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .option("--symbol <symbol>", "symbol to trade, such as BTCUSDT (default: the venue's first)")
     .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …", oneExchange)
     .addOption(sharedOption("testnet"))
-    .addOption(
-      sharedOption(
-        "address",
-        "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
-      ).argParser(httpAddress),
-    )
+    .addOption(addressOption())
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
     .addOption(sharedOption("uncheckedKey"))
     .option(
@@ -59,12 +54,7 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .option("--rotate <duration>", "start a new file this often (default: 1h)", milliseconds)
     .addOption(sharedOption("duration", "how long to record (default: until Ctrl-C)"))
     .addOption(sharedOption("testnet"))
-    .addOption(
-      sharedOption(
-        "address",
-        "connect to this URL instead of the real exchange, such as a local tradeswarm exchange",
-      ).argParser(httpAddress),
-    )
+    .addOption(addressOption())
     .addOption(sharedOption("json"))
     .addOption(sharedOption("quiet"))
     .action(async (exchange: string, symbols: string[], options: RecordCommandOptions) => {
@@ -108,4 +98,10 @@ export async function acceptRawData(command: Command): Promise<void> {
 function oneExchange(text: string, earlier: string | undefined): string {
   if (earlier === undefined || earlier.toLowerCase() === text.toLowerCase()) return text;
   throw new InvalidArgumentError("A flight tests one exchange: run it once for each.");
+}
+
+/** These commands talk to one exchange, so the address names none. */
+function addressOption(): Option {
+  const help = "connect to this URL instead of the real exchange, such as a local tradeswarm exchange";
+  return sharedOption("address", help).argParser(httpAddress);
 }

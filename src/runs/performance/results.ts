@@ -132,10 +132,11 @@ function findingsOf(evidence: Evidence): Finding[] {
   return [...given, ...own].toSorted((a, b) => rankOf(a, evidence) - rankOf(b, evidence));
 }
 
+/** The order of all findings, as `--json` lists them. A summary chooses its doubts by `weighFindings`. */
 function rankOf({ check, severity }: Finding, { record: { warmUp }, carry }: Evidence): number {
-  // The heading tells of that warm-up, so its note must not push a warning off the screen.
+  // The heading tells of that warm-up, so its note need not come before the warnings.
   if (check === "history" && warmUp !== undefined) return SEVERITIES.indexOf(severity);
-  // The terminal has room for few findings, and a look ahead would void all the others.
+  // A look ahead would void all the other findings.
   if (check === "look-ahead" && severity === "not checked") return 0.75;
   // A hedged pair's smooth curve meets every target, and needs its caveat beside them.
   if (check === "significance" && severity === "warning" && carry !== undefined) return 0.9;

@@ -5,6 +5,7 @@ import type { Figure } from "../../performance/headline-figures.ts";
 import { type ResultSummary, type SummaryCurve, summaryOf } from "../../performance/result-summary.ts";
 import type { Results } from "../../performance/results.ts";
 import type { Finding } from "../../performance/track-record.ts";
+import { heightMark } from "../sparkline.ts";
 import { carryRows } from "./carry-rows.ts";
 import { groupLines } from "./group-tables.ts";
 import { makerLines } from "./maker-rows.ts";
@@ -16,7 +17,6 @@ const COLUMNS = 80;
 const NAME_COLUMNS = 14;
 const VALUE_COLUMNS = 13;
 const CURVE_COLUMNS = 60;
-const CURVE_LEVELS = "▁▂▃▄▅▆▇█";
 /** A doubt on many symbols can be longer than the screen. */
 const DOUBT_LINES_MAX = 8;
 
@@ -80,10 +80,8 @@ function curveLines({ timeMs, equity, held }: SummaryCurve): string[] {
   const known = curves.flatMap(({ values }) => values.filter((value) => value !== null));
   // On a plain scale, a market that has multiplied would flatten the other curve.
   const warp = known.every((value) => value > 0) ? Math.log : Number;
-  const low = warp(Math.min(...known));
-  const range = warp(Math.max(...known)) - low || 1;
-  const markOf = (value: number | null): string =>
-    value === null ? " " : CURVE_LEVELS[Math.round(((warp(value) - low) / range) * (CURVE_LEVELS.length - 1))];
+  const scale = { low: warp(Math.min(...known)), high: warp(Math.max(...known)) };
+  const markOf = (value: number | null): string => (value === null ? " " : heightMark(warp(value), scale));
   return curves.map(({ name, values }) => `  ${name.padEnd(NAME_COLUMNS)}${values.map(markOf).join("")}`);
 }
 
