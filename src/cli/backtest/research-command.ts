@@ -15,6 +15,7 @@ import { outcomeText } from "../../lab/research/verdict.ts";
 import { CLIENT_CAUTIONS, RESEARCH_OFFER, ResearchTools } from "../../live/mcp/research-tools.ts";
 import { aiTraderParameters } from "../../world/scenario/ai-trader-schema.ts";
 import { carriedPlan } from "./carried-plan.ts";
+import { stepToRealData } from "./step-by-verdict.ts";
 import { stepToDesk } from "./desk-step.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";
@@ -139,6 +140,7 @@ function printResult(search: Search, cautions: readonly string[], options: Resea
   const cost = state.spentMicroUsd > 0 ? [`The model cost ${usdText(state.spentMicroUsd)}.`] : [];
   terminal.out([printable(state.verdict?.sentence ?? ""), ...cautions, ...cost, `Report: ${files.report}`].join("\n"));
   if (files.strategy === undefined) return;
+  if (madeUp !== undefined) return terminal.out(`${READ_IT}\n${stepToRealData(plan.data)}`);
   const { settings } = plan;
   const isContract =
     state.verdict?.holdOut?.hasShorts === true || settings.leverage > 1 || options.funding !== undefined;

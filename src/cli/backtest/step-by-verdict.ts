@@ -1,4 +1,5 @@
 // Chooses the `Next:` line of a backtest and of a stress test.
+import type { BacktestData } from "../../backtest/backtest-data.ts";
 import { checkRequest } from "../../backtest/luck/luck-request.ts";
 import { type Luck, lackOfHistory, LUCK_DAYS_MIN } from "../../backtest/luck/luck.ts";
 import { bareSymbolOf } from "../../backtest/venues/venue-names.ts";
@@ -44,7 +45,7 @@ export interface Judged extends Tested {
  */
 export function stepByVerdict(judged: Judged): string | undefined {
   const { record, results, luck, named, options } = judged;
-  if (record.madeUp !== undefined) return stepToRealData(judged);
+  if (record.madeUp !== undefined) return stepToRealData(judged.inputs);
   const critical = results.findings.filter(({ severity }) => severity === "critical");
   if (record.fills.length === 0 || critical.some(({ check }) => check !== "profit")) return undefined;
   const isLuckTested = luck !== undefined && hasTellingCount(luck);
@@ -71,7 +72,7 @@ export function stepAfterStress(
   tested: Tested & Pick<Judged, "named" | "options">,
   findings: readonly Finding[],
 ): string | undefined {
-  if (tested.record.madeUp !== undefined) return stepToRealData(tested);
+  if (tested.record.madeUp !== undefined) return stepToRealData(tested.inputs);
   const holds = netProfit(tested.record) > 0 && findings.every(({ severity }) => severity !== "critical");
   return holds ? stepToPaper(tested.named, tested, tested.options) : undefined;
 }
@@ -84,7 +85,7 @@ function sharedArgs({ args, named }: Judged): string[] {
   });
 }
 
-function stepToRealData({ inputs: { bars, others, book, funding } }: Tested): string {
+export function stepToRealData({ bars, others, book, funding }: BacktestData): string {
   const series = [bars, ...others];
   const symbols = [...new Set(series.map((each) => joinedPair(bareSymbolOf(each))))];
   const areCoins = arePairsOfCoins(symbols);

@@ -43,6 +43,12 @@ test.each([
   expect(weighFindings(names.map((name) => finding(name))).verdict).toMatchObject({ text, remark });
 });
 
+test("the caveat on a hedged pair's Sharpe ratio is its heaviest warning", () => {
+  const findings = ["warning/length", "warning/best trades", "warning/significance"].map((name) => finding(name));
+  const heaviest = (hasHedgedPairs: boolean) => weighFindings(findings, { hasHedgedPairs }).doubts[0].check;
+  expect([heaviest(true), heaviest(false)]).toEqual(["significance", "length"]);
+});
+
 test("the findings of members are merged where their cause is the same", () => {
   const findings = [
     finding("warning/lots", "ann: 225 orders were rounded (first at 00:00): use more --cash."),
@@ -52,7 +58,7 @@ test("the findings of members are merged where their cause is the same", () => {
     finding("note/data", "AAA: 1 gap."),
     finding("note/data", "BBB: 2 gap."),
   ];
-  const { doubts, notes } = weighFindings(findings, ["ann", "bob", "cy"]);
+  const { doubts, notes } = weighFindings(findings, { members: ["ann", "bob", "cy"] });
   expect(doubts).toEqual(findings.slice(2, 4));
   expect(notes.map(({ sentence }) => sentence)).toEqual([
     `${findings[0].sentence} Likewise bob, cy.`,

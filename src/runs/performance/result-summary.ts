@@ -43,7 +43,10 @@ export interface SummaryCurve {
 export function summaryOf(results: Results): ResultSummary {
   const record = withPairsJoined(results.record);
   const members = record.members?.map(({ name }) => name);
-  const { verdict, doubts, notes, passed } = weighFindings(results.findings, members);
+  const { verdict, doubts, notes, passed } = weighFindings(results.findings, {
+    members,
+    hasHedgedPairs: results.carry !== undefined,
+  });
   return {
     ...(record.madeUp !== undefined && { madeUp: record.madeUp }),
     title: `${record.name} on ${record.market ?? record.instrument}`,

@@ -78,8 +78,19 @@ const BY_WEIGHT = [
 /** Rounding to whole lots is a note here, although its finding is a warning. */
 const ROUNDING = "lots";
 
-/** @param members the names with which the findings of a swarm's members begin */
-export function weighFindings(findings: readonly Finding[], members: readonly string[] = []): WeighedFindings {
+interface Subject {
+  /** The names with which the findings of a swarm's members begin. */
+  readonly members?: readonly string[] | undefined;
+  readonly hasHedgedPairs?: boolean;
+}
+
+export function weighFindings(
+  findings: readonly Finding[],
+  { members = [], hasHedgedPairs = false }: Subject = {},
+): WeighedFindings {
+  // A hedged pair's smooth curve gives a fine Sharpe ratio, which must not be shown without its caveat.
+  const order = hasHedgedPairs ? ["warning significance", ...BY_WEIGHT] : BY_WEIGHT;
+  const placeOf = (finding: Finding): number | undefined => placeIn(order, finding);
   const problems = mergedByCause(
     findings.filter(({ severity }) => severity !== "passed"),
     new Set(members),
@@ -96,10 +107,10 @@ export function weighFindings(findings: readonly Finding[], members: readonly st
 }
 
 /** @returns a doubt's place in the order of weight, or undefined for a note */
-function placeOf({ severity, check }: Finding): number | undefined {
+function placeIn(order: readonly string[], { severity, check }: Finding): number | undefined {
   if (severity === "critical") return -1;
   if (check === ROUNDING) return undefined;
-  const places = [`${severity} ${check}`, `${severity} *`].map((row) => BY_WEIGHT.indexOf(row));
+  const places = [`${severity} ${check}`, `${severity} *`].map((row) => order.indexOf(row));
   return places.find((place) => place >= 0);
 }
 
