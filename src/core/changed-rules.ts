@@ -316,6 +316,10 @@ export const CHANGED_RULES = {
     4,
     "a desk books each funding payment to those who held the position then and to their trades, and opposite members pay each other",
   ),
+  "moved-money": kept(
+    4,
+    "a strategy's equity follows deposits and withdrawals, and money that is taken out leaves losses the same in per cent",
+  ),
   "net-trades": kept(
     4,
     "`agent.trades` has each trade's `net`, lists one that a split ends, and dates an exit after a weekend by its own bar",

@@ -140,7 +140,8 @@ export class Desk {
 
     const expenses = new Expenses(listing.assets.assets[reportingAsset].decimals, write);
     this.expenses = expenses;
-    this.equity = new DeskEquity({ desk: risk, expenses, portfolio });
+    const followsMovedMoney = options.rules?.["moved-money"];
+    this.equity = new DeskEquity({ desk: risk, expenses, portfolio, followsMovedMoney });
     this.kill = new KillSwitch(path, write);
     this.windowEnd = new WindowEnd(path, raise);
     this.restingRisk = new RestingRisk(path, this.limits, () => this.equity.isOpen);
@@ -151,7 +152,7 @@ export class Desk {
     const watched = { path, kill, equity, journal: this.memory.lag, nowNs, soon, write, valuedEveryNs: VALUE_NS };
     this.monitor = new DeskMonitor(watched, options.monitor(risk.scopes));
     this.history = new DeskHistory(risk.scopes, this.monitor.standings);
-    const equityMemory = new EquityMemory(risk, write);
+    const equityMemory = new EquityMemory(risk, write, { keepsShares: followsMovedMoney });
 
     for (const observer of [this.signals, this.record, equity, new VolatilityWatch(risk.references)])
       observers.add(observer);
@@ -193,7 +194,7 @@ export class Desk {
     });
     observers.add(new PositionAlerts(path, this.agents.contingent, raise));
     observers.add(new SplitWatch(path.risk.desk, this.agents.contingent, raise));
-    if (risk.sharesAccount) observers.add(new SharedAccountAlerts(risk, raise));
+    if (risk.sharesAccount) observers.add(new SharedAccountAlerts(path, raise));
     for (const observer of [this.restingRisk, this.passingHalts, this.monitor, this.history, equityMemory])
       observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);

@@ -32,8 +32,8 @@ export interface DeskObserver {
   onFunding?(share: FundingShare): void;
   /** A payment fits no position that the desk remembers. It goes by the earliest that is known, or to the house. */
   onFundingInDoubt?(market: number): void;
-  /** A deposit or the like has been booked, which is no profit or loss. */
-  onMoved?(venue: number, asset: number, units: bigint): void;
+  /** A deposit or the like has been booked, which is no profit or loss. @param isRecorded whether the exchange's ledger lists it */
+  onMoved?(venue: number, asset: number, units: bigint, isRecorded?: boolean): void;
   /** It is known what came of a replace; `reason` is why the order was kept as it was. */
   onReplaced?(order: OrderRecord, outcome: ReplaceOutcome, reason: string): void;
   /** It is known that an order works, and nothing is under way that would change it. */
@@ -122,8 +122,8 @@ export class DeskObservers implements Required<DeskObserver> {
     for (const observer of this.#observers) observer.onFundingInDoubt?.(market);
   }
 
-  onMoved(venue: number, asset: number, units: bigint): void {
-    for (const observer of this.#observers) observer.onMoved?.(venue, asset, units);
+  onMoved(venue: number, asset: number, units: bigint, isRecorded?: boolean): void {
+    for (const observer of this.#observers) observer.onMoved?.(venue, asset, units, isRecorded);
   }
 
   onFillReverted(fill: VenueFill, agent: number): void {

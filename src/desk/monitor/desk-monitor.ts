@@ -35,7 +35,7 @@ import { scopeText } from "./scope-text.ts";
 import { Standings } from "./standings.ts";
 import type { VolatilityHaltSpec } from "./volatility-halts.ts";
 import { VolatilityHalts } from "./volatility-halts.ts";
-import { lossLimit } from "../risk/loss-limit.ts";
+import { lossUse } from "../risk/loss-limit.ts";
 import { LOSS_KINDS, LOSS_LIMITS } from "../model/limits.ts";
 import { subjectOf } from "./market-text.ts";
 
@@ -223,8 +223,8 @@ export class DeskMonitor implements DeskObserver {
   #lookAtLosses(scope: Scope): void {
     const { desk } = this.#dependencies.path.risk;
     for (const kind of LOSS_KINDS) {
-      const lossUnits = (): number => desk.equity[kind](scope.number);
-      const most = lossLimit(desk, scope, kind);
+      const lossUnits = (): number => lossUse(desk, scope, kind)?.found ?? 0;
+      const most = lossUse(desk, scope, kind)?.limit;
       if (most === undefined || lossUnits() < most * NEAR) continue;
       const isReached = lossUnits() >= most;
       const from = isReached ? most : most * NEAR;

@@ -1,6 +1,7 @@
 import { unitsText } from "../../core/units-text.ts";
 import type { Units } from "../../core/units.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
+import type { OrderPath } from "../order-path/order-path.ts";
 import { budgetLeft, worthAt } from "../risk/budget.ts";
 import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
@@ -11,12 +12,14 @@ const SLACK = 0.02;
 /** Tells people what others have done to an account of which the desk has only a budget. */
 export class SharedAccountAlerts implements DeskObserver {
   readonly #desk: RiskDesk;
+  readonly #accounts: OrderPath["accounts"];
   readonly #raise: (cause: AlertCause) => void;
   /** The subjects of the alerts that last. */
   readonly #uncovered = new Set<string>();
 
-  constructor(desk: RiskDesk, raise: (cause: AlertCause) => void) {
-    this.#desk = desk;
+  constructor({ risk, accounts }: OrderPath, raise: (cause: AlertCause) => void) {
+    this.#desk = risk.desk;
+    this.#accounts = accounts;
     this.#raise = raise;
   }
 
@@ -30,7 +33,7 @@ export class SharedAccountAlerts implements DeskObserver {
 
   onReconciled(): void {
     const { budget, listing, rules } = this.#desk;
-    if (budget === undefined || rules.includes(undefined)) return;
+    if (budget === undefined || rules.includes(undefined) || this.#accounts.awaitsDeposit) return;
     if (budget.shares === undefined) return this.#judge("portfolio", uncoveredUnits(this.#desk, budget), budget.units);
     for (const [venue, share] of budget.shares.entries())
       if (share > 0)

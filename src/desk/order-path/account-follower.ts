@@ -77,6 +77,14 @@ export class AccountFollower {
     return this.#suspected.length > 0 && this.unexplained.length === 0;
   }
 
+  /** Whether cash has come in that the next comparison must confirm. */
+  get awaitsDeposit(): boolean {
+    const { reportingAsset } = this.#options.risk.desk.valuation;
+    const isDeposit = (each: Difference): boolean =>
+      each.kind === "balanceDiffers" && each.asset === reportingAsset && surplusOf(each) > 0n;
+    return this.isUndecided && this.#suspected.some(isDeposit);
+  }
+
   /** Whether the desk has just started or stalled, and loses nothing by waiting for the account's fills. */
   get awaitsAccount(): boolean {
     return !this.#options.risk.desk.arePositionsKnown[this.#venue] && !this.#isAccountLate;
@@ -197,7 +205,11 @@ export class AccountFollower {
     const all = accountDifferences(portfolio, account);
     for (const each of all) if (isRounding(each)) this.#take(each);
     const isOpening = !this.#seen.isOpen;
-    if (isOpening) this.#book(all.filter((each) => !isRounding(each)));
+    if (isOpening)
+      this.#book(
+        all.filter((each) => !isRounding(each)),
+        account,
+      );
     const found = this.#seen.isOpen ? all.filter((each) => !isRounding(each)) : [];
     if (!this.#seen.isOpen) host.write({ kind: "accountOpened", venue: this.#venue });
     this.#seen.isOpen = true;
@@ -205,7 +217,7 @@ export class AccountFollower {
     if (found.length === 0 || !found.every(isKnown)) this.#suspectedNs = account.asOfNs;
     const isConfirmed = account.asOfNs - this.#suspectedNs >= CONFIRM_NS;
     const isBooked = isConfirmed && found.every((each) => this.#mayBook(each, account));
-    if (isBooked) this.#book(found);
+    if (isBooked) this.#book(found, account);
     this.#suspected = isBooked ? [] : found;
     if (this.#suspected.length === 0) this.#acceptsUntilNs = -Infinity;
     if (isConfirmed || found.length === 0) this.unexplained = this.#suspected;
@@ -250,11 +262,7 @@ export class AccountFollower {
       isAlike(account, asset, -deposit.units, units)
     )
       return true;
-    let moved = 0n;
-    for (const movement of (account.movements ?? []).toReversed()) {
-      if (movement.asset === asset) moved += movement.units;
-      if (isAlike(account, asset, moved, units)) return true;
-    }
+    if (isRecorded(account, asset, units)) return true;
     // The owner has converted dust.
     return this.#markets.some(({ number, listed }) => {
       const [rules, priceTicks] = [risk.desk.rules[number], risk.desk.references[number].bidTicks];
@@ -263,7 +271,7 @@ export class AccountFollower {
     });
   }
 
-  #book(found: readonly Difference[]): void {
+  #book(found: readonly Difference[], account: VenueAccount): void {
     const { inner, observers, host } = this.#options;
     for (const each of found) {
       this.#take(each);
@@ -271,7 +279,7 @@ export class AccountFollower {
       if (each.kind === "positionDiffers") inner.onPositionTaken(each.market, Number(units), this.#priceOf(each));
       else if (this.#seen.isOpen) {
         this.#deposits.set(each.asset, { units, atNs: host.nowNs });
-        observers.onMoved(this.#venue, each.asset, units);
+        observers.onMoved(this.#venue, each.asset, units, isRecorded(account, each.asset, units));
       }
     }
   }
@@ -325,6 +333,16 @@ export class AccountFollower {
     portfolio.orders[venue].forgetOutsideBefore(beforeNs);
     host.write({ kind: "outsideForgotten", venue, beforeNs });
   }
+}
+
+/** Whether the latest rows of the exchange's ledger add up to this change of a balance. */
+function isRecorded(account: VenueAccount, asset: number, units: bigint): boolean {
+  let moved = 0n;
+  for (const movement of (account.movements ?? []).toReversed()) {
+    if (movement.asset === asset) moved += movement.units;
+    if (isAlike(account, asset, moved, units)) return true;
+  }
+  return false;
 }
 
 function subjectOf(difference: Difference): string {

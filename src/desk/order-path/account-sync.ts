@@ -71,6 +71,11 @@ export class AccountSync {
     return Math.max(earliestNs, sinceNs - executionPolicy.arrivalNs);
   }
 
+  /** Whether an account shows cash that is about to be booked. Until then it is too early to call the budget uncovered. */
+  get awaitsDeposit(): boolean {
+    return [...this.followers.values()].some(({ awaitsDeposit }) => awaitsDeposit);
+  }
+
   onRules(venue: number, rules: readonly MarketRules[]): void {
     const { risk, host, execution } = this.#options;
     const isFirst = this.followers.size === 0;

@@ -3,7 +3,9 @@ import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { EquityPoint, EquityWatch } from "./equity-watch.ts";
-import type { EquityMark, LastPrice, RiskEntry } from "../model/entries/risk-entry.ts";
+import type { EquityMark, LastPrice, RiskEntry, ShareMark } from "../model/entries/risk-entry.ts";
+import { resizeLosses } from "./capital-changes.ts";
+import { capitalOffsets } from "./loss-limit.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { Scopes } from "./scope.ts";
 
@@ -15,17 +17,29 @@ export class EquityMemory implements DeskObserver, DurableStage {
   readonly #write: (entry: RiskEntry) => number;
   /** By scope: the last point written. */
   readonly #written: EquityPoint[];
+  /** By scope. Undefined under the rules of earlier releases, which knew only amounts. */
+  readonly #writtenShares: Map<number, ShareMark> | undefined;
   #writtenPrices: readonly LastPrice[] = [];
   #isOfOtherAssets = false;
 
   /** @param write appends to the journal */
-  constructor(desk: RiskDesk, write: (entry: RiskEntry) => number) {
+  constructor(desk: RiskDesk, write: (entry: RiskEntry) => number, { keepsShares = true } = {}) {
     const { equity, scopes } = desk;
     this.#desk = desk;
     this.#equity = equity;
     this.#scopes = scopes;
     this.#write = write;
     this.#written = equity.points().map(() => NOTHING);
+    this.#writtenShares = keepsShares ? new Map() : undefined;
+  }
+
+  /** A start with another budget is like a withdrawal or a deposit. A swarm has divided it by now. */
+  takeOver(): void {
+    const before = this.#scopes.all.map(({ number }) => {
+      const [, , offset = NaN] = this.#writtenShares?.get(number) ?? [];
+      return this.#equity.equity(number) + offset;
+    });
+    resizeLosses(this.#desk, before);
   }
 
   /** In one commit with the new balance, or a crash would turn a withdrawal into a loss. */
@@ -42,10 +56,27 @@ export class EquityMemory implements DeskObserver, DurableStage {
       this.#written[scope] = point;
       marks.push(this.#markOf(scope, point));
     }
-    if (marks.length === 0 && !this.#isOfOtherAssets) return;
+    const shares = marks.length > 0 || this.#equity.isKept ? this.#takeChangedShares() : [];
+    if (marks.length + shares.length === 0 && !this.#isOfOtherAssets) return;
     this.#writtenPrices = pricesOfHoldings(this.#desk);
-    this.#write(this.#entryOf(marks));
+    this.#write(this.#entryOf(marks, shares));
     this.#isOfOtherAssets = false;
+  }
+
+  #takeChangedShares(): ShareMark[] {
+    const written = this.#writtenShares;
+    if (written === undefined) return [];
+    const changed: ShareMark[] = [];
+    for (const [number, offset] of capitalOffsets(this.#desk).entries()) {
+      const { kind, name } = this.#scopes.all[number];
+      const ofDay = this.#equity.takenOut(number, "dailyLoss");
+      const ofPeak = this.#equity.takenOut(number, "drawdown");
+      const mark: ShareMark = [kind, name, offset, ofDay, ofPeak];
+      if (written.get(number)?.every((value, at) => value === mark[at]) === true) continue;
+      written.set(number, mark);
+      changed.push(mark);
+    }
+    return changed;
   }
 
   follow(entry: DeskEntry, atNs: Nanos): void {
@@ -60,17 +91,34 @@ export class EquityMemory implements DeskObserver, DurableStage {
       this.#written[scope.number] = { equity, dayStart, peak };
       this.#equity.restore(scope.number, this.#written[scope.number]);
     }
+    for (const mark of entry.shares ?? []) {
+      const [kind, name, , ofDay, ofPeak] = mark;
+      const scope = this.#scopes.find(kind, name);
+      if (scope === undefined) continue;
+      this.#writtenShares?.set(scope.number, mark);
+      this.#equity.restoreTakenOut(scope.number, "dailyLoss", ofDay);
+      this.#equity.restoreTakenOut(scope.number, "drawdown", ofPeak);
+    }
   }
 
   remembered(): readonly RiskEntry[] {
     const marks = this.#written.map((point, scope) => this.#markOf(scope, point));
+    const shares = this.#scopes.all.flatMap(({ number }) => {
+      const mark = this.#writtenShares?.get(number);
+      return mark === undefined ? [] : [mark];
+    });
     return this.#written.every((point) => point === NOTHING)
       ? []
-      : [{ ...this.#entryOf(marks), ...(this.#isOfOtherAssets && { isOfOtherAssets: true }) }];
+      : [{ ...this.#entryOf(marks, shares), ...(this.#isOfOtherAssets && { isOfOtherAssets: true }) }];
   }
 
-  #entryOf(marks: readonly EquityMark[]): Extract<RiskEntry, { kind: "equityMarked" }> {
-    return { kind: "equityMarked", marks, ...(this.#writtenPrices.length > 0 && { lastPrices: this.#writtenPrices }) };
+  #entryOf(marks: readonly EquityMark[], shares: readonly ShareMark[]): Extract<RiskEntry, { kind: "equityMarked" }> {
+    return {
+      kind: "equityMarked",
+      marks,
+      ...(shares.length > 0 && { shares }),
+      ...(this.#writtenPrices.length > 0 && { lastPrices: this.#writtenPrices }),
+    };
   }
 
   #markOf(scope: number, { equity, dayStart, peak }: EquityPoint): EquityMark {

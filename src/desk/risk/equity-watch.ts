@@ -1,4 +1,5 @@
 import type { Nanos, Units } from "../../core/units.ts";
+import { LOSS_KINDS, type LossKind } from "../model/limits.ts";
 
 /** The equity of a scope, in the reporting asset. */
 export interface EquityPoint {
@@ -17,6 +18,8 @@ export class EquityWatch {
   readonly #equity: Float64Array;
   readonly #dayStart: Float64Array;
   readonly #peak: Float64Array;
+  /** The part of each loss that belongs to money which has been taken out since. Only limits in per cent leave it out. */
+  readonly #takenOut: Readonly<Record<LossKind, Float64Array>>;
   /** Whether it was restored from an earlier epoch, in which case opening values are not reset. */
   isKept = false;
   /** The kept equity of the accounts counted other assets than the desk lists now. */
@@ -30,6 +33,7 @@ export class EquityWatch {
     this.#equity = new Float64Array(scopes);
     this.#dayStart = new Float64Array(scopes);
     this.#peak = new Float64Array(scopes);
+    this.#takenOut = { dailyLoss: new Float64Array(scopes), drawdown: new Float64Array(scopes) };
   }
 
   /** The equity with which a scope begins, before anything was traded. */
@@ -42,6 +46,9 @@ export class EquityWatch {
   update(scope: number, equity: Units): void {
     this.#equity[scope] = equity;
     this.#peak[scope] = Math.max(this.#peak[scope], equity);
+    // The money that is left has reached a new peak of its own.
+    const { drawdown: takenOut } = this.#takenOut;
+    if (takenOut[scope] > this.drawdown(scope)) takenOut[scope] = this.drawdown(scope);
   }
 
   /** Books an inflow or outflow that is not profit or loss. */
@@ -57,13 +64,29 @@ export class EquityWatch {
     this.#peak[scope] += units;
   }
 
+  /**
+   * Keeps a scope's losses the same in per cent, after its capital has changed by a factor. Money that comes in brings
+   * back what has been taken out of them, and no more.
+   */
+  resize(scope: number, factor: number): void {
+    for (const kind of LOSS_KINDS) {
+      const takenOut = this.#takenOut[kind][scope];
+      const lostUnits = this.shareStart(scope, kind) - this.#equity[scope];
+      const next = Math.round(takenOut + lostUnits * (1 - factor));
+      this.#takenOut[kind][scope] =
+        factor < 1 ? next : Math.min(Math.max(next, Math.min(0, takenOut)), Math.max(0, takenOut));
+    }
+  }
+
   startDay(): void {
     this.#dayStart.set(this.#equity);
+    this.#takenOut.dailyLoss.fill(0);
   }
 
   /** Drawdowns are measured from the present equity on. */
   resetPeaks(): void {
     this.#peak.set(this.#equity);
+    this.#takenOut.drawdown.fill(0);
   }
 
   /** Restores the state of an earlier epoch. */
@@ -72,6 +95,24 @@ export class EquityWatch {
     this.#equity[scope] = equity;
     this.#dayStart[scope] = dayStart;
     this.#peak[scope] = peak;
+  }
+
+  restoreTakenOut(scope: number, kind: LossKind, units: Units): void {
+    this.#takenOut[kind][scope] = units;
+  }
+
+  takenOut(scope: number, kind: LossKind): Units {
+    return this.#takenOut[kind][scope];
+  }
+
+  /** The equity from which a limit in per cent measures a loss. */
+  shareStart(scope: number, kind: LossKind): Units {
+    return (kind === "dailyLoss" ? this.#dayStart : this.#peak)[scope] - this.#takenOut[kind][scope];
+  }
+
+  /** The loss as a limit in per cent counts it. */
+  shareLoss(scope: number, kind: LossKind): Units {
+    return Math.max(0, this.shareStart(scope, kind) - this.#equity[scope]);
   }
 
   equity(scope: number): Units {

@@ -12,7 +12,8 @@ export function limitUse(desk: RiskDesk, scope: Scope, limit: LimitName, market:
   const net = (side: Side): number =>
     markets.reduce((sum, each) => sum + valueOf(exposure.worst(row, each, side), lotValue(desk, each)), 0);
   const gross = (each: number): number => valueOf(exposure.worstOfBoth(row, each), lotValue(desk, each));
-  const lostShare = (kind: LossKind): number => (1e6 * equity[kind](number)) / Math.max(1, lossBase(desk, scope, kind));
+  const lostShare = (kind: LossKind): number =>
+    (1e6 * equity.shareLoss(number, kind)) / Math.max(1, lossBase(desk, scope, kind));
   switch (limit) {
     case "positionLotsMax":
       return exposure.worstOfBoth(row, market);

@@ -1,5 +1,5 @@
 import { LOSS_LIMITS, type LossKind } from "../model/limits.ts";
-import { lossLimit } from "./loss-limit.ts";
+import { lossUse } from "./loss-limit.ts";
 import { allowReducing } from "./reducible.ts";
 import type { RiskCheck } from "./request.ts";
 
@@ -11,12 +11,12 @@ export function lossCheck(reason: LossKind): RiskCheck {
     sparesHedges: true,
     lotsAllowed(request, desk) {
       for (const scope of request.scopes) {
-        if (lossLimit(desk, scope, reason) === undefined) continue;
+        if (lossUse(desk, scope, reason) === undefined) continue;
         desk.equity.revalue?.(scope.number, request.nowNs);
         // A new peak or a new day moves a limit that is a share.
-        const limit = lossLimit(desk, scope, reason) ?? 0;
+        const { found: lostUnits = 0, limit = 0 } = lossUse(desk, scope, reason) ?? {};
         // A loss cannot be detected on a position that cannot be valued.
-        const found = request.unitsOfLot < Infinity ? desk.equity[reason](scope.number) : Infinity;
+        const found = request.unitsOfLot < Infinity ? lostUnits : Infinity;
         // Written so that a NaN equity also blocks new risk.
         if (!(found < limit)) return allowReducing(request, desk, { scope, limit, found });
       }

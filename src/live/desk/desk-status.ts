@@ -178,7 +178,7 @@ function peaksOf({ path }: Desk): readonly PeakStatus[] {
       scope: scope.kind,
       name: scope.name,
       peak: text(peakUnits),
-      equity: text(peakUnits - desk.equity.drawdown(scope.number)),
+      equity: text(peakUnits - desk.equity.shareLoss(scope.number, "drawdown")),
     };
   });
 }

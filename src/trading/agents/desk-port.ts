@@ -96,6 +96,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
   #startingUnits = 0;
   /** How many assets of `holds` those include. */
   #holdsCount = 0;
+  /** How many deposits and withdrawals they include. */
+  #movesCount = 0;
   /** Of a member: its part of what the account lacks of the desk's budget. */
   #lackingUnits: number | undefined;
 
@@ -127,6 +129,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const { desk, account, copies, holds } = this.#parts;
     if (holds.count !== this.#holdsCount) this.#startingUnits = 0;
     this.#holdsCount = holds.count;
+    if (desk.equity.movesCount !== this.#movesCount) {
+      this.#movesCount = desk.equity.movesCount;
+      this.#startingUnits = 0;
+      this.#lackingUnits = undefined;
+    }
     const scale = powerOfTen(account.currency.decimals);
     if (this.#seat !== undefined && account.isOpen) {
       // A member's budget changes with each transfer.

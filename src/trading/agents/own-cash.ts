@@ -82,7 +82,7 @@ export function lackingCashFor(books: Books & { readonly options: DeskOptions },
 /** Tells an agent of each of its accounts that holds less than the budget counts on. */
 export function shortfallTexts(books: Books & { readonly options: DeskOptions }, agent: number): string[] {
   const { budgetUnits, division, listing, reportingAsset } = books.options;
-  if (budgetUnits === undefined) return [];
+  if (budgetUnits === undefined || books.path.accounts.awaitsDeposit) return [];
   const { code, decimals } = listing.assets.assets[reportingAsset];
   const scale = powerOfTen(decimals);
   if (division === undefined) {

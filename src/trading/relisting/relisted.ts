@@ -99,8 +99,19 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
       const marks = entry.marks.map(
         ([scope, name, equity, dayStart, peak]) => [scope, name, money(equity), money(dayStart), money(peak)] as const,
       );
+      const shares = entry.shares?.map(
+        ([scope, name, offset, ofDay, ofPeak]) => [scope, name, money(offset), money(ofDay), money(ofPeak)] as const,
+      );
       const lastPrices = entry.lastPrices?.flatMap((price) => change.within(price.market, price));
-      return [{ ...entry, marks, ...(lastPrices && { lastPrices }), ...(reopens && { isOfOtherAssets: true }) }];
+      return [
+        {
+          ...entry,
+          marks,
+          ...(shares && { shares }),
+          ...(lastPrices && { lastPrices }),
+          ...(reopens && { isOfOtherAssets: true }),
+        },
+      ];
     }
     case "accountOpened":
       return reopens ? [] : [entry];

@@ -4,6 +4,12 @@ import type { ScopeKind } from "../scope-kind.ts";
 
 export type EquityMark = readonly [scope: ScopeKind, name: string, equity: Units, dayStart: Units, peak: Units];
 
+/**
+ * What a scope's limits in per cent go by: what turns its equity into its capital, by which the next start sees that the
+ * budget has changed, and the parts of its losses that belong to money which has been taken out.
+ */
+export type ShareMark = readonly [scope: ScopeKind, name: string, offset: Units, ofDay: Units, ofPeak: Units];
+
 /** The price at which a holding at a real exchange was last valued. Its market may have none after a restart. */
 export interface LastPrice {
   readonly market: number;
@@ -18,6 +24,7 @@ export type RiskEntry =
   | {
       readonly kind: "equityMarked";
       readonly marks: readonly EquityMark[];
+      readonly shares?: readonly ShareMark[];
       readonly isOfOtherAssets?: true;
       readonly lastPrices?: readonly LastPrice[];
     }
