@@ -39,8 +39,6 @@ export interface OrderRequest extends IntentTerms {
 
 export interface Attempt {
   readonly isRepeat: boolean;
-  /** It must not trade beyond this price. */
-  readonly worstTicks?: Ticks | undefined;
 }
 
 /** @param name the agent's, for errors */

@@ -333,6 +333,10 @@ export const CHANGED_RULES = {
       needs: "instrument-kinds",
     },
   ),
+  "bounded-entries": explained(
+    4,
+    "a repeated entry and a hedge keep within the exchange's price band, and a neighbour's quotes stay away until the entry is done",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

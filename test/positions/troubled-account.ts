@@ -7,6 +7,8 @@ import type { ModelOrder } from "../../src/testing/desk/model-account.ts";
 import { ModelAccount } from "../../src/testing/desk/model-account.ts";
 
 const RELEASE_LAG_NS = 800 * NS_PER_MILLISECOND;
+/** As at Binance's perpetuals, from the mark price. */
+const BAND = 0.05;
 const TRADE_LAG_NS = 1_000 * NS_PER_MILLISECOND;
 
 type Terms = Parameters<ModelAccount["place"]>[0];
@@ -30,6 +32,8 @@ export class TroubledAccount extends ModelAccount {
   selfTrades: "canceled" | "expired" | undefined;
   /** What orders at the market can still take. */
   bookLots: Lots = Infinity;
+  /** If set, a limit beyond the price band around it is refused. */
+  markTicks: Ticks | undefined;
   readonly arrivals: Arrival[] = [];
   /** By id: when an order was canceled. */
   readonly canceledNs = new Map<string, Nanos>();
@@ -50,7 +54,7 @@ export class TroubledAccount extends ModelAccount {
   }
 
   override serve(request: Request, answer: Answer): void {
-    if (request.kind === "submit") return this.#submit(request, answer);
+    if (request.kind === "submit") return this.#submit({ ...request, order: this.#asLineSends(request.order) }, answer);
     const freeBefore = this.freeLots;
     super.serve(request, answer);
     if (request.kind === "cancel" && this.releasesLate)
@@ -121,9 +125,19 @@ export class TroubledAccount extends ModelAccount {
     this.arrivals.push({ order, atNs: this.nowNs(), crosses, refusal });
   }
 
+  /** A line to an exchange keeps an order at the market within half of the band, counted from the best price. */
+  #asLineSends(order: OutgoingOrder): OutgoingOrder {
+    if (this.markTicks === undefined || order.isAtMarket !== true || order.stop !== undefined) return order;
+    const sign = order.side === Side.buy ? 1 : -1;
+    const edgeTicks = Math.floor(this.#touchTicks(order.side) * (sign + BAND / 2));
+    return { ...order, limitTicks: sign * Math.min(sign * order.limitTicks, edgeTicks) };
+  }
+
   #refusalAtDoor(order: OutgoingOrder): string | undefined {
     if (order.stop === undefined && !this.supports(order)) return "invalidFlags";
     if (this.isRateLimited) return "rateLimited";
+    const beyondMark = (order.side === Side.buy ? 1 : -1) * (order.limitTicks / (this.markTicks ?? NaN) - 1);
+    if (order.stop === undefined && beyondMark > BAND) return "priceBand";
     return order.timeInForce === TimeInForce.FOK && order.qtyLots > this.bookLots ? "fokNotFillable" : undefined;
   }
 

@@ -5,9 +5,9 @@ import { type Attempt, type OrderRequest, requestOf } from "../order-request.ts"
 import { rulesOfSource } from "./order-source.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
-interface Sending {
+export interface Sending {
   readonly exits: OrderRequest["exits"];
-  readonly attempt: Attempt;
+  readonly attempt: Attempt & Pick<OrderRequest, "boundTicks">;
   readonly isAtClose: boolean;
   /** For the rest of a limit order. The order keeps its own terms until these are accepted. */
   readonly rest: OrderTerms | undefined;
@@ -24,6 +24,7 @@ export function requestToSend(agent: HostedAgent, own: OwnOrder, sending: Sendin
   request.isTarget = isFitted === true || rulesOfSource(source).isCutToCash === "always";
   request.attempt = store === undefined || goal === undefined ? undefined : attempt;
   request.expiresNs = expiresMs === undefined ? undefined : (expiresMs - originMs) * NS_PER_MILLISECOND;
+  if (attempt.boundTicks !== undefined) request.boundTicks = attempt.boundTicks;
   if (isAtClose) request.isAtClose = true;
   if (rest === undefined) return request;
   return {

@@ -3,6 +3,7 @@ import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { isImmediate, TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { OutgoingOrder } from "../model/venue-port.ts";
+import { isOfHedgeRule } from "../model/order-label.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import type { SwapTerms } from "../model/swap-terms.ts";
 
@@ -17,8 +18,9 @@ export function queryAt(nowNs: Nanos): number {
  */
 export function outgoingOf({ plan, clientOrderId, earlierLots }: OrderRecord, carried?: OrderRecord): OutgoingOrder {
   const { market, side, qtyLots, postOnly, handling, cancelsOwn, reducesAccount, stop, supersedes } = plan;
-  const isAtMarket =
-    plan.limitTicks === undefined || (cancelsOwn === true && isImmediate(plan.timeInForce)) || undefined;
+  // The desk gives its exits and hedges their worst price as a limit.
+  const isPricedByDesk = (cancelsOwn === true || isOfHedgeRule(plan)) && isImmediate(plan.timeInForce);
+  const isAtMarket = plan.limitTicks === undefined || isPricedByDesk || undefined;
   const limitTicks = plan.limitTicks ?? plan.worstTicks;
   const timeInForce = isAtMarket && plan.timeInForce !== TimeInForce.FOK ? TimeInForce.IOC : plan.timeInForce;
   const order = {

@@ -25,6 +25,8 @@ export interface Intent {
   readonly qtyLots: Lots;
   /** Worst price at which it may trade; undefined for a market order. */
   readonly limitTicks: Ticks | undefined;
+  /** For a market order: a price beyond which it must not trade, however far one may reach otherwise. */
+  readonly boundTicks?: Ticks | undefined;
   /** How long it may rest; until canceled if left out. */
   readonly timeInForce?: TimeInForce | undefined;
   readonly postOnly?: boolean | undefined;

@@ -28,6 +28,7 @@ export function closesAtMarket(
 /** Whether the remainder of a market order may be sent. It must not get around a limit on the whole order. */
 export function maySendRemainder(desk: RiskDesk, { plan, reason, filledLots }: OrderRecord): boolean {
   const { market, agent, side, worstTicks } = plan;
+  if (plan.isBounded === true) return false;
   const lacks = (names: readonly (keyof Limits)[]): boolean =>
     desk.scopes.of(market, agent).every(({ limits }) => names.every((name) => limits[name] === undefined));
   // An opening order does not chase a quote that is gone.
@@ -39,8 +40,8 @@ export function maySendRemainder(desk: RiskDesk, { plan, reason, filledLots }: O
 }
 
 /**
- * The worst price at which an agent may trade at the market: within the collars of all its scopes, and within what the
- * venue takes. @returns undefined if the opposite side is empty
+ * The worst price at which an agent may trade at the market: within the order's bound, the collars of all its scopes, and
+ * what the venue takes. @returns undefined if the opposite side is empty
  */
 export function exitTicks(
   desk: RiskDesk,
@@ -49,8 +50,9 @@ export function exitTicks(
     agent,
     side,
     isRemainder,
+    boundTicks,
     qtyLots = Infinity,
-  }: Pick<Intent, "market" | "agent" | "side" | "isRemainder"> & Partial<Pick<Intent, "qtyLots">>,
+  }: Pick<Intent, "market" | "agent" | "side" | "isRemainder" | "boundTicks"> & Partial<Pick<Intent, "qtyLots">>,
 ): Ticks | undefined {
   const reference = desk.references[market];
   const touch = touchTicks(desk, { market, agent, side });
@@ -70,6 +72,7 @@ export function exitTicks(
   for (const { limits } of desk.scopes.of(market, agent)) {
     if (limits.collarMax !== undefined) worst = Math.min(worst, worseBy(sign * mid, limits.collarMax));
   }
+  if (boundTicks !== undefined) worst = Math.min(worst, sign * boundTicks);
   if (side === Side.sell) worst = Math.min(worst, 0 - leastTicksToSell(desk, { agent, market, qtyLots }));
   return Math.min(priceTicksMax, Math.max(1, sign * worst));
 }

@@ -128,6 +128,7 @@ export class BarAgents {
       copies: this.#copies,
       hedges: this.#host.hedges.portOf(agent),
       books: this.#host.books.portOf(agent, inLife),
+      way: this.#host.books.way,
       holds: this.holds,
       openAdvice: () => this.#advice.portOf({ agent, made, account, inLife: inLife() }),
       ownData: this.ownData,
@@ -177,6 +178,11 @@ export class BarAgents {
     return this.#ports.get(agent)?.isStarting === true;
   }
 
+  /** Whether the desk has taken a strategy's order, and has not reported its end. */
+  isWorking(agent: number, orderId: number): boolean {
+    return this.#ports.get(agent)?.ids.has(orderId) === true;
+  }
+
   purchasesOf(agent: number): HeldPurchases {
     const purse = this.#purses.get(agent) ?? COMMON;
     const purchases = this.#purchases.get(purse) ?? this.#openPurchases();
@@ -190,7 +196,7 @@ export class BarAgents {
       copies: this.#copies,
       meansOf: (agent) => this.#meansOf(agent),
       isOfTarget: (agent, orderId) => this.#host.members[agent]?.isOfTarget(orderId) === true,
-      isWorking: (agent, orderId) => this.#ports.get(agent)?.ids.has(orderId) === true,
+      isWorking: (agent, orderId) => this.isWorking(agent, orderId),
     });
   }
 

@@ -83,7 +83,11 @@ export class DeskAgents {
     this.#waiting = new WaitingOrders(dependencies, reports);
     this.contingent = this.#waiting.contingent;
     this.hedges = new AgentHedges(dependencies, reports);
-    this.#books = new DeskBooks(dependencies, this.contingent.stops);
+    this.#books = new DeskBooks(dependencies, this.contingent.stops, {
+      ordersOf: (agent) => this.onBars.memory.ordersOf(dependencies.options.roster.agents[agent]),
+      isAtDesk: (agent, orderId) => this.onBars.isWorking(agent, orderId),
+      nowMs: () => this.onBars.bars.nowMs(),
+    });
     const takers = new OwnTakers(dependencies, (agent) => this.onBars.isStarting(agent));
     this.#direct = new DirectOrders(dependencies, reports, this.#waiting, takers);
     this.#large = new LargeOrders(dependencies, reports, this.#waiting);
@@ -146,6 +150,7 @@ export class DeskAgents {
 
   start(): void {
     this.#takeEarlierOrders();
+    this.#books.way.start();
     this.hedges.start();
     this.onBars.start();
     for (const agent of this.members) agent?.handlers.onStart?.(agent);

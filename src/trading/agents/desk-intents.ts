@@ -79,6 +79,7 @@ export class DeskIntents {
       side: terms.side,
       qtyLots: terms.qtyLots,
       limitTicks: terms.limitTicks,
+      boundTicks: terms.boundTicks,
       timeInForce: terms.timeInForce,
       postOnly: terms.postOnly,
       reduceOnly: terms.reduceOnly,

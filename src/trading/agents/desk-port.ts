@@ -39,6 +39,7 @@ import type { DeskSwarm } from "../swarm/desk-swarm.ts";
 import type { MemberSeat } from "../swarm/member-seat.ts";
 import type { HedgePort } from "../../agents/strategy/hedge-rules.ts";
 import type { BookPort } from "../../agents/strategy/books/book-port.ts";
+import type { WayForTakers } from "../books/way-for-takers.ts";
 import type { DeskHolds } from "./desk-holds.ts";
 import { isQuote } from "../../desk/model/order-label.ts";
 
@@ -65,6 +66,7 @@ export interface PortParts {
   readonly copies: DeskCopies;
   readonly hedges: HedgePort;
   readonly books: BookPort;
+  readonly way: WayForTakers;
   readonly holds: DeskHolds;
   readonly openAdvice: StrategyPort["openAdvice"];
   readonly restate: StrategyStore["restate"];
@@ -341,12 +343,16 @@ export class DeskPort implements StrategyPort, StrategyStore {
   facesTaker(market: Market, side: SideName): boolean {
     const { execution, risk } = this.#parts.desk.strategies.pathOf(this.#agent);
     const number = this.markets.indexOf(market);
-    return execution.orders.working.some(({ plan, isUnwanted }) => {
+    const isFacing = execution.orders.working.some(({ plan, isUnwanted }) => {
       const isAgainst = plan.market === number && plan.side !== Side[side];
       if (isQuote(plan)) return isAgainst && isUnwanted;
       const isOwnOrder = plan.agent === this.#agent && plan.part === undefined;
       return isAgainst && !isOwnOrder && (!mayRest(plan) || isTaking(plan, risk.desk));
     });
+    if (isFacing) return true;
+    const wasCleared = this.#parts.way.wasClearedFor({ agent: this.#agent, market: number, side: Side[side] });
+    if (wasCleared) this.met("bounded-entries");
+    return wasCleared;
   }
 
   endsPurchase(market: Market, orderId: number): boolean {

@@ -4,10 +4,7 @@ import { SALE_UNFINISHED } from "../../agents/strategy/goals.ts";
 import { type Lots, type Nanos, NS_PER_SECOND } from "../../core/units.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
 import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
-import { exitTicks } from "../../desk/risk/exit-price.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskCopies } from "./desk-copies.ts";
@@ -94,17 +91,9 @@ export class HeldPurchases {
       this.#host.reports.denied({ ...request, agent, market }, request.orderId, SALE_UNFINISHED);
   }
 
-  /** A purchase that is repeated leaves with a limit, which keeps it near the price of its decision. */
   #send({ agent, market, request }: Held): void {
-    const { side, attempt } = request;
-    const boundTicks = attempt && (attempt.worstTicks ?? request.limitTicks);
-    if (boundTicks === undefined) return this.#host.send(agent, market, request);
-    const risk = this.#riskOf(agent);
-    const ownTicks = request.limitTicks ?? exitTicks(risk, { agent, market, side }) ?? boundTicks;
-    const worstTicks = side === Side.buy ? Math.min(ownTicks, boundTicks) : Math.max(ownTicks, boundTicks);
-    // Like a market order, it stops short of the desk's own orders.
-    const limitTicks = risk.ownPrices[market].clearOf(side, worstTicks);
-    this.#host.send(agent, market, { ...request, limitTicks, timeInForce: TimeInForce.IOC });
+    if (request.boundTicks !== undefined) this.#desk.record.met("bounded-entries");
+    this.#host.send(agent, market, request);
   }
 
   onEnded(agent: number, orderId: number): void {
@@ -263,8 +252,7 @@ export class HeldPurchases {
     if (isCut) this.#desk.record.onCut(agent, "freeBalance");
     if ((isCut || isFitted(order)) && qtyLots <= 0)
       return this.#host.reports.denied({ ...request, qtyLots, agent, market }, request.orderId, "freeBalance");
-    const near = nearTicks !== undefined && { limitTicks: nearTicks, timeInForce: TimeInForce.IOC };
-    this.#send({ agent, market, request: { ...request, qtyLots, ...near } });
+    this.#send({ agent, market, request: { ...request, qtyLots, boundTicks: nearTicks ?? request.boundTicks } });
   }
 
   /** An order against a market order ahead of it would cross that, or lack its lots, and so waits for its end. Stops do not. */

@@ -72,7 +72,10 @@ export class NettedOrders {
     const [buy, sell] = earlier.request.side === Side.buy ? [earlier, later] : [later, earlier];
     // Half a tick goes to the order that has waited longer.
     const priceTicks = (buy === earlier ? Math.floor : Math.ceil)(midHalfTicks(reference) / 2);
-    if (priceTicks > (buy.request.limitTicks ?? Infinity) || priceTicks < (sell.request.limitTicks ?? 0)) return;
+    const [highestTicks = Infinity, lowestTicks = 0] = [buy, sell].map(
+      ({ request }) => request.limitTicks ?? request.boundTicks,
+    );
+    if (priceTicks > highestTicks || priceTicks < lowestTicks) return;
     const qtyLots = Math.min(this.#allowed(market, buy, priceTicks), this.#allowed(market, sell, priceTicks));
     if (qtyLots === 0) return;
     const fills = path.transfer({

@@ -141,11 +141,16 @@ export class PurchaseFunds {
   }
 
   #reserveOf(orders: readonly Funded[]): Units {
-    return orders.reduce((sum, { agent, market, request, lots }) => {
-      const risk = this.#riskOf(agent);
-      const priceTicks = request.limitTicks ?? exitTicks(risk, { agent, market, side: Side.buy }) ?? 0;
-      return sum + lots * unitsTiedForLot(risk.listing.markets[market], priceTicks);
+    return orders.reduce((sum, order) => {
+      const priceTicks = order.request.limitTicks ?? this.#highestTicks(order);
+      return sum + order.lots * unitsTiedForLot(this.#riskOf(order.agent).listing.markets[order.market], priceTicks);
     }, 0);
+  }
+
+  /** The price for which an order at the market reserves; 0 without an ask. */
+  #highestTicks({ agent, market, request }: Held): Ticks {
+    const boundTicks = request.side === Side.buy ? request.boundTicks : undefined;
+    return exitTicks(this.#riskOf(agent), { agent, market, side: Side.buy, boundTicks }) ?? 0;
   }
 
   /** Cuts orders that leave together. Those that the risk stage is to cut stay as they are. */
@@ -257,10 +262,8 @@ export class PurchaseFunds {
     const { listing, references } = risk;
     let free = Math.min(this.#freeFunds(first), this.#freeBudget(first));
     for (const { market } of orders) free -= unitsForOrder(listing.markets[market]);
-    const limitOf = ({ agent, market }: Held, reach: number): Ticks => {
-      const worstTicks = exitTicks(risk, { agent, market, side: Side.buy }) ?? 0;
-      return Math.min(worstTicks, Math.floor(references[market].askTicks * reach));
-    };
+    const limitOf = (held: Held, reach: number): Ticks =>
+      Math.min(this.#highestTicks(held), Math.floor(references[held.market].askTicks * reach));
     const costOf = (held: Held, reach: number): Units =>
       unitsTiedForLot(listing.markets[held.market], limitOf(held, reach));
     const totalAt = (reach: number): Units => orders.reduce((sum, order) => sum + order.lots * costOf(order, reach), 0);

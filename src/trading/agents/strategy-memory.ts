@@ -60,6 +60,10 @@ export class StrategyMemory implements DurableStage {
     return this.#kept.get(agent)?.orders.get(orderId);
   }
 
+  ordersOf(agent: string): Iterable<SavedOrder> {
+    return this.#kept.get(agent)?.orders.values() ?? [];
+  }
+
   /** All that an order has filled, with the fills that its strategy has yet to hear of. */
   filledLotsOf(agent: string, order: SavedOrder): Lots {
     const market = marketSavedAs(order, this.#options.markets);

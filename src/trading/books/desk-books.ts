@@ -1,7 +1,7 @@
 import { fullName } from "../../agents/market-name.ts";
 import type { Market } from "../../agents/market.ts";
 import type { BookPort, BookRequest } from "../../agents/strategy/books/book-port.ts";
-import { type Lots, NS_PER_SECOND, type Nanos, type Ticks } from "../../core/units.ts";
+import { type Lots, type Ticks } from "../../core/units.ts";
 import type { RestingStops } from "../../desk/contingent/resting-stops.ts";
 import { QuotePace } from "../../desk/execution/quote-pace.ts";
 import type { RateLimit } from "../../desk/execution/send-budget.ts";
@@ -19,10 +19,7 @@ import { Side } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
 import { OthersBook } from "./others-book.ts";
 import { obstacleToQuotes } from "./quote-obstacles.ts";
-import { mayRest } from "../../desk/model/right-of-way.ts";
-
-/** Long enough for a cancel, and for the next attempt of the order that it has made way for. */
-const AWAY_NS = 2 * NS_PER_SECOND;
+import { type Takers, WayForTakers } from "./way-for-takers.ts";
 
 /** Runs code in one life of an agent, after all earlier reports. */
 type InLife = (run: () => void) => void;
@@ -37,18 +34,18 @@ interface Reader extends Omit<BookRequest, "markets"> {
 
 /** What a desk does for its strategies on order books. It costs nothing until one of them starts. */
 export class DeskBooks implements DeskObserver {
+  readonly way: WayForTakers;
   readonly #desk: DeskAgentsDependencies;
   readonly #stops: RestingStops;
   /** By market. */
   readonly #books = new Map<number, OthersBook>();
   /** By agent. */
   readonly #readers = new Map<number, Reader>();
-  /** By side and market: until when quotes leave the way to another strategy. */
-  readonly #awayUntilNs = [new Map<number, Nanos>(), new Map<number, Nanos>()];
   /** By venue, with the limits that each was made for. */
   readonly #paces = new Map<number, { readonly limits: readonly RateLimit[]; readonly pace: QuotePace }>();
 
-  constructor(desk: DeskAgentsDependencies, stops: RestingStops) {
+  constructor(desk: DeskAgentsDependencies, stops: RestingStops, takers: Takers) {
+    this.way = new WayForTakers(desk, takers);
     this.#desk = desk;
     this.#stops = stops;
     // Once the quotes are gone for good, the stop can have its lots.
@@ -92,7 +89,7 @@ export class DeskBooks implements DeskObserver {
 
   onDecided(intent: Intent, outcome: IntentOutcome): void {
     if (outcome.kind === "denied") {
-      if (outcome.reason === "selfCross" && !mayRest(intent)) this.#makeWayFor(intent);
+      if (outcome.reason === "selfCross") this.way.onDenied(intent);
       return;
     }
     this.#paceAt(intent.market).onOrder(this.#ladderOf(intent), this.#desk.nowNs());
@@ -123,20 +120,8 @@ export class DeskBooks implements DeskObserver {
     for (const reader of this.#readers.values()) if (!reader.wantsEachChange) this.#tellSoon(reader);
   }
 
-  /** A maker is at the best price most of the time, so its neighbours could never trade at the market. They try again. */
-  #makeWayFor({ agent, market, side }: Intent): void {
-    const { strategies, nowNs } = this.#desk;
-    const { execution } = strategies.pathOf(agent);
-    for (const { plan } of execution.orders.working) {
-      if (!isQuote(plan) || plan.agent === agent || plan.market !== market || plan.side === side) continue;
-      this.#awayUntilNs[plan.side].set(market, nowNs() + AWAY_NS);
-      execution.cancel(plan.number);
-    }
-  }
-
   #obstacle(quote: Pick<Intent, "agent" | "market" | "side">): string | undefined {
-    const isAway = this.#desk.nowNs() < (this.#awayUntilNs[quote.side].get(quote.market) ?? -Infinity);
-    return isAway
+    return this.way.keepsAway(quote)
       ? "another strategy of the desk trades at the market"
       : obstacleToQuotes(this.#desk, this.#stops, quote);
   }
