@@ -337,6 +337,7 @@ export const CHANGED_RULES = {
     4,
     "a repeated entry and a hedge keep within the exchange's price band, and a neighbour's quotes stay away until the entry is done",
   ),
+  "final-cancels": explained(4, "an order that a kill, a limit or a stop has canceled stays canceled through a crash"),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

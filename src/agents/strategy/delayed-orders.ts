@@ -83,7 +83,7 @@ export interface DelayEnd {
   readonly why?: string;
 }
 
-/** @param isRestored whether it has waited since a restart, which outlasts a halt */
+/** @param isRestored whether it has waited since a restart. If it only closes, it then outlasts a halt. */
 export function endOfDelay(scene: DeskScene, own: OwnOrder, delay: Delay, isRestored: boolean): DelayEnd | undefined {
   const { host, store } = scene;
   const { market, order } = own;

@@ -74,10 +74,21 @@ function verdictOn(scene: Scene, own: OwnOrder, staleMs: number): Verdict {
     return ending(own, status, isLostEntry ? why : undefined);
   }
   if (!isOnDesk(scene)) return { kind: "send" };
+  if (isRestored(own) && hasEndedUnheard(scene, own)) {
+    scene.host.port.met("final-cancels");
+    return ending(own, "canceled", undefined);
+  }
   const end = own.delay && endOfDelay(scene, own, own.delay, isRestored(own));
   if (end === undefined) return sendOrWait(scene, own);
   scene.host.port.met("resting-orders");
   return ending(own, end.status, end.why);
+}
+
+/** Whether an order that a restart finds missing was ended by the desk, or is an entry that a kill or a loss limit has met. */
+function hasEndedUnheard(scene: DeskScene, own: OwnOrder): boolean {
+  const { id, market, order, delay } = own;
+  const isEntry = order.reduceOnly !== true && delay?.closesOnly !== true && !reduces(scene, own);
+  return scene.store.wasCanceled(id) || (isEntry && scene.store.endsPurchase(market, id));
 }
 
 /** A later attempt at a purchase stays within the collar around the price of its decision. */

@@ -8,7 +8,8 @@ import type { OutgoingOrder, VenueOrderEvent, VenuePort } from "../model/venue-p
 import { Dispatcher } from "./dispatcher.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { ExecutionPolicy } from "./execution-policy.ts";
-import type { OrderPlan, OrderRecord, PlannedReplace } from "../model/order-record.ts";
+import { isQuote } from "../model/order-label.ts";
+import { type OrderPlan, type OrderRecord, type PlannedReplace, isRestingOfStrategy } from "../model/order-record.ts";
 import { asSwap, isOvertaken, outgoingOf, queryAt } from "./outgoing-order.ts";
 import { isSettled } from "../model/order-status.ts";
 import { OrderTracker } from "./order-tracker.ts";
@@ -130,15 +131,19 @@ export class Execution {
     return order;
   }
 
-  /** Wants an order gone: at once where it has not left, otherwise as soon as it is known where it stands. */
-  cancel(number: number): void {
+  /**
+   * Wants an order gone: at once where it has not left, otherwise as soon as it is known where it stands.
+   * @param by `owner` where its strategy's saved state tells whether it is to come back
+   */
+  cancel(number: number, by: "desk" | "owner" = "desk"): void {
     const order = this.orders.find(number);
     if (order === undefined || order.isUnwanted) return;
     order.isUnwanted = true;
     const carrier = this.orders.carrierOf(order);
     if (carrier?.sentNs !== undefined) carrier.isLosingStop = true;
     const venue = this.#tracker.venueOf(order);
-    const entry = this.#host.write({ kind: "cancelWanted", order: number });
+    const isFinal = by === "desk" && !order.isDisplaced && isRestingOfStrategy(order.plan) && !isQuote(order.plan);
+    const entry = this.#host.write({ kind: "cancelWanted", order: number, ...(isFinal && { isFinal }) });
     // A second attempt that waits for its pause is in no outbox, and has not left either.
     if (order.status === "initialized") {
       this.#dispatcher.withdraw(venue, number);

@@ -359,6 +359,10 @@ export class DeskPort implements StrategyPort, StrategyStore {
     return this.isHalted(market, "entry") || this.#parts.memory.orderOf(this.#made.name, orderId)?.isKilled === true;
   }
 
+  wasCanceled(orderId: number): boolean {
+    return this.#parts.memory.orderOf(this.#made.name, orderId)?.isCanceled === true;
+  }
+
   isHalted(market: Market, purpose: "entry" | "exit"): boolean {
     const { kill, path } = this.#parts.desk;
     const scopes = path.risk.desk.scopes.of(this.markets.indexOf(market), this.#agent);

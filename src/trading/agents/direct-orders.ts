@@ -100,7 +100,7 @@ export class DirectOrders implements DeskObserver {
     const agentOrder = this.#agentOrders.agentOrderOf(order);
     if (agentOrder !== undefined)
       Object.assign(agentOrder, { change: undefined, isMakingRoom: false, isYieldingToStop: false });
-    this.#dependencies.strategies.pathWith(order).execution.cancel(order);
+    this.#dependencies.strategies.pathWith(order).execution.cancel(order, "owner");
     return true;
   }
 
@@ -120,7 +120,7 @@ export class DirectOrders implements DeskObserver {
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined || agentOrder.change !== undefined) return;
     agentOrder.isYieldingToStop = true;
-    this.#dependencies.path.execution.cancel(plan.number);
+    this.#dependencies.path.execution.cancel(plan.number, "owner");
   }
 
   /** Gives an order another price and another quantity in all. Of several changes that wait the last one counts. */
@@ -365,7 +365,7 @@ export class DirectOrders implements DeskObserver {
     const leavesLots = change.qtyLots - filledBeforeLots - order.filledLots;
     if (leavesLots <= 0 || !path.execution.canReplaceAt(market) || strategies.pathOf(agent) !== path) {
       agentOrder.isMakingRoom = true;
-      path.execution.cancel(number);
+      path.execution.cancel(number, "owner");
       return;
     }
     if (!isSettled(order) || order.isUnwanted) return;

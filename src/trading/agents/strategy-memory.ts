@@ -88,6 +88,7 @@ export class StrategyMemory implements DurableStage {
       this.#onLotsGone(entry.seller, entry.market);
     else if (entry.kind === "positionTransferred" && entry.byExchange !== undefined) this.#onClosedByExchange(entry);
     else if (entry.kind === "killReleased" || entry.kind === "killEngaged") this.#onKill(entry);
+    else if (entry.kind === "cancelWanted" && entry.isFinal === true) this.#onFinalCancel(entry.order);
   }
 
   *remembered(): IterableIterator<SavedStrategyEntry> {
@@ -97,8 +98,10 @@ export class StrategyMemory implements DurableStage {
   #apply(entry: SavedStrategyEntry): void {
     const { agent, closeMs, lastOrderId, exits, seen } = entry;
     const { orders = new Map<number, SavedOrder>(), fills = [], state } = this.#kept.get(agent) ?? {};
-    for (const order of entry.orders)
-      orders.set(order.id, orders.get(order.id)?.isKilled === true ? { ...order, isKilled: true } : order);
+    for (const order of entry.orders) {
+      const { isKilled, isCanceled } = orders.get(order.id) ?? {};
+      orders.set(order.id, { ...order, ...(isKilled && { isKilled }), ...(isCanceled && { isCanceled }) });
+    }
     for (const id of entry.endedOrders) orders.delete(id);
     fills.push(...(entry.fills ?? []));
     // Fills are handled in order, so an earlier one is of a kind that agents are not told of.
@@ -127,6 +130,13 @@ export class StrategyMemory implements DurableStage {
 
   #heldQty(agent: number, market: number): number {
     return qtyOf(this.#options.markets[market], this.#path.portfolio.subAccounts[agent].positions[market].lots);
+  }
+
+  #onFinalCancel(number: number): void {
+    const plan = this.#path.execution.orders.find(number)?.plan;
+    const orders = plan && this.#kept.get(this.#options.roster.agents[plan.agent])?.orders;
+    const order = plan?.label && orders?.get(plan.label.orderId);
+    if (order !== undefined) orders?.set(order.id, { ...order, isCanceled: true });
   }
 
   /** While a kill is engaged it ends purchases by itself. Its release marks the orders, so that it revives none. */

@@ -10,7 +10,8 @@ import type { OrderStatus } from "../order-status.ts";
 export type ExecutionEntry =
   | { readonly kind: "orderPlaced"; readonly plan: OrderPlan }
   | { readonly kind: "orderRetried"; readonly order: number; readonly attempt: number }
-  | { readonly kind: "cancelWanted"; readonly order: number }
+  /** `isFinal` is set if the desk ends a strategy's limit order that is not to be placed again. */
+  | { readonly kind: "cancelWanted"; readonly order: number; readonly isFinal?: true }
   | { readonly kind: "replaceWanted"; readonly order: number; readonly replacement: PlannedReplace }
   | { readonly kind: "replaceEnded"; readonly order: number; readonly outcome: ReplaceOutcome }
   | { readonly kind: "fillBooked"; readonly order: number; readonly fill: VenueFill }

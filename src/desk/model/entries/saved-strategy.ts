@@ -15,6 +15,8 @@ export interface SavedOrder extends MarketName {
   readonly terms: PlainTerms;
   /** Set by the desk once a kill has stopped its trading. If it is a purchase, it is not tried again. */
   readonly isKilled?: true;
+  /** Set by the desk once it has canceled this limit order for good. A restart does not place it again. */
+  readonly isCanceled?: true;
 }
 
 export interface SavedFill extends MarketName {
