@@ -34,11 +34,13 @@ groups:
           summary: "No host could take over the desk {{ $labels.desk }}: its {{ $labels.part }} has failed"
           runbook: docs/runbooks/redundancy-lost.md
       - alert: DeskSlow
-        expr: tradeswarm:stage_seconds:p99{stage=~"ingest|signal|risk"} > 0.001
+        expr: >-
+          tradeswarm:stage_seconds:p99{stage=~"ingest|risk"} > 0.001
+          or tradeswarm:stage_seconds:p99{stage="signal"} > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "One order in a hundred takes the desk {{ $labels.desk }} more than 1 ms in the stage {{ $labels.stage }}"
+          summary: "One order in a hundred takes the desk {{ $labels.desk }} too long in the stage {{ $labels.stage }}"
           runbook: docs/runbooks/desk-slow.md
       - alert: DeskDeniesMost
         expr: tradeswarm:denied_share:rate5m > 0.5

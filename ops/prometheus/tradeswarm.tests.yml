@@ -90,7 +90,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, desk: alpha, stage: risk }
             exp_annotations:
-              summary: One order in a hundred takes the desk alpha more than 1 ms in the stage risk
+              summary: One order in a hundred takes the desk alpha too long in the stage risk
               runbook: docs/runbooks/desk-slow.md
 
   - name: a webhook that does not answer

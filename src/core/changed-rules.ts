@@ -338,6 +338,10 @@ export const CHANGED_RULES = {
     "a repeated entry and a hedge keep within the exchange's price band, and a neighbour's quotes stay away until the entry is done",
   ),
   "final-cancels": explained(4, "an order that a kill, a limit or a stop has canceled stays canceled through a crash"),
+  "own-orders": kept(
+    4,
+    "a strategy's fill rate, error rate and `afterOrders` count its own orders, not the stops, targets, hedges and flattens that the desk places",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

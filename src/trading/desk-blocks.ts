@@ -43,7 +43,7 @@ export function killBlock(kill: NamedKill, { endsByItself }: { readonly endsByIt
   const name = nameOfKill(kill, endsByItself);
   const args = scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name];
   const detail = name === "guardTripped" ? `${grade} by ${by}` : name === "killed" ? grade : undefined;
-  return blockOf(name, subjectOf(scope), { detail, args });
+  return blockOf(name, blockSubjectOf(scope), { detail, args });
 }
 
 function nameOfKill(kill: NamedKill, endsByItself: boolean): BlockName {
@@ -55,7 +55,7 @@ function nameOfKill(kill: NamedKill, endsByItself: boolean): BlockName {
   return isAutomatic(by) || by === HALTING_VENUE ? "guardTripped" : "killed";
 }
 
-function subjectOf(scope: NamedKill["scope"]): string {
+export function blockSubjectOf(scope: NamedKill["scope"]): string {
   return scope.kind === "portfolio" ? WHOLE_DESK : scopeText(scope);
 }
 
@@ -63,13 +63,13 @@ function* limitBlocks({ path, options }: Desk, nowNs: Nanos): Iterable<Block> {
   const { desk } = path.risk;
   for (const scope of desk.scopes.all) {
     for (const kind of LOSS_KINDS)
-      if (isLossReached(desk, scope, kind)) yield blockOf(kind, subjectOf(scope), { args: [] });
+      if (isLossReached(desk, scope, kind)) yield blockOf(kind, blockSubjectOf(scope), { args: [] });
     // A member without weight is meant to open nothing.
     const member =
       scope.kind === "strategy" ? options.swarm?.members.find(({ name }) => name === scope.name) : undefined;
-    if (scope.limits.isRestricted === 1 && member?.weight !== 0) yield blockOf("restricted", subjectOf(scope));
+    if (scope.limits.isRestricted === 1 && member?.weight !== 0) yield blockOf("restricted", blockSubjectOf(scope));
     if (openForNs(scope, desk, nowNs) === 0 || isClosing([scope], desk, nowNs))
-      yield blockOf("closed", subjectOf(scope));
+      yield blockOf("closed", blockSubjectOf(scope));
   }
 }
 

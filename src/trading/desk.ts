@@ -31,6 +31,7 @@ import { openRiskDesk } from "../desk/risk/risk-desk.ts";
 import { VolatilityWatch } from "../desk/risk/volatility-watch.ts";
 import { ALLOCATED, Allocation } from "../desk/strategies/allocation.ts";
 import type { AllocationPolicy } from "../desk/strategies/allocation.ts";
+import { SwitchAlerts } from "../desk/strategies/switch-alerts.ts";
 import type { Strategies } from "../desk/strategies/strategies.ts";
 import type { ActorContext } from "../kernel/actor.ts";
 import { DeskAgents } from "./agents/desk-agents.ts";
@@ -195,6 +196,7 @@ export class Desk {
     observers.add(new PositionAlerts(path, this.agents.contingent, raise));
     observers.add(new SplitWatch(path.risk.desk, this.agents.contingent, raise));
     if (risk.sharesAccount) observers.add(new SharedAccountAlerts(path, raise));
+    observers.add(new SwitchAlerts(risk, strategies.switches, raise));
     for (const observer of [this.restingRisk, this.passingHalts, this.monitor, this.history, equityMemory])
       observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);

@@ -286,3 +286,14 @@ test("it is for strategies", () => {
   const agent = defineAgent(({ market }) => ({ onBar: (self) => void self.buy(market, { qty: 1, at }) }));
   expect(() => inBacktest(agent, RISING)).toThrow("buy: order.at is for strategies");
 });
+
+test("so is agent.state, and only the error of an agent that fails on it says so", () => {
+  const failureOf = (step: (self: { state: { n?: { m: number } } }) => unknown) => () =>
+    inBacktest(
+      defineAgent(() => ({ onBar: (self) => void step(self) })),
+      RISING,
+    );
+  expect(failureOf((self) => self.state.n)).toThrow("agent.state is for strategies: add `export const bars");
+  expect(failureOf((self) => ((self.state as unknown) ??= {}))).not.toThrow();
+  expect(failureOf((self) => (((self.state as unknown) ??= {}), self.state.n!.m))).toThrow(/\(reading 'm'\)$/);
+});

@@ -27,7 +27,10 @@ export function StrategiesPanel({ desk }: { desk: DeskView }): ReactNode {
           ["Equity", 2, ({ name }) => moneyText(members.get(name)?.equity)],
           ["P&L", 2, ({ name }) => <Profit value={members.get(name)?.profit ?? null} />],
         ];
-  const stateOf = ({ name, state }: Strategy): string => members?.get(name)?.state ?? state;
+  const stateOf = ({ name, state, hold }: Strategy): string => {
+    const own = members?.get(name)?.state ?? state;
+    return own === "trading" || own === "enabled" ? (hold ?? own) : own;
+  };
   return (
     <Panel
       title={members ? "Members" : "Strategies"}

@@ -121,5 +121,7 @@ function parseTolerance(text: unknown): number {
 function booksOf(call: string, agent: Agent): BooksLayer {
   const books = agent instanceof HostedAgent ? agent.strategy?.books : undefined;
   if (books !== undefined) return books;
-  throw new TypeError(`${call} is for strategies on order books: add \`export const books = {}\` to the file`);
+  throw new TypeError(
+    `${call} is for strategies on order books: add \`export const books = { every: "100ms" }\` to the file. Without \`every\`, that export needs a handler onBook, which may be empty`,
+  );
 }

@@ -58,8 +58,23 @@ export const GETTERS: PropertyDescriptorMap = {
   ...field("late", (agent) => onBars("late", agent).late),
   ...field("symbols", (agent) => onBars("symbols", agent).symbols),
   ...field("isWarmingUp", isWarmingUp),
-  ...field("state", (agent) => strategyOf(agent)?.state.value),
+  ...field("state", stateOf),
 };
+
+/** It cannot throw for an agent that is no strategy, because `agent.state ??= {}` has always worked there. */
+function stateOf(agent: Agent): unknown {
+  const strategy = strategyOf(agent);
+  if (strategy === undefined && agent instanceof HostedAgent) agent.hasMissedState = true;
+  return strategy?.state.value;
+}
+
+/** Names the missing line in the error of an agent that has failed on the state that it lacks. */
+export function explainMissingState(error: unknown, agent: Agent): void {
+  if (!(agent instanceof HostedAgent && agent.hasMissedState)) return;
+  agent.hasMissedState = false;
+  if (error instanceof TypeError && error.message.includes("undefined"))
+    error.message += `. ${notAStrategy("agent.state").message}`;
+}
 
 export function isWarmingUp(agent: Agent): boolean {
   return agent instanceof HostedAgent && agent.layer?.isWarmingUp === true;
@@ -166,7 +181,9 @@ function field(name: keyof Calls, read: (agent: Agent) => unknown): PropertyDesc
       return read(this[INNER]());
     },
     set(this: Checked, value: unknown): void {
-      const strategy = strategyOf(this[INNER]());
+      const agent = this[INNER]();
+      const strategy = strategyOf(agent);
+      if (name === "state" && agent instanceof HostedAgent) agent.hasMissedState = false;
       // Other agents have always been free to keep fields of their own here, and older strategies under the newer names.
       if (strategy === undefined || name === "symbols") Object.defineProperty(this, name, { value, writable: true });
       else if (name === "state") strategy.state.value = value;

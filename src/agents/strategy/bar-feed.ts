@@ -40,6 +40,8 @@ export interface BarFeedHost {
   isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean;
   /** Whether the exchange has suspended or delisted it. The other markets then do not wait for its candles. */
   isSuspended?(market: Market): boolean;
+  /** A bar has come from the exchange, or has been gathered. Its followers may get it later. */
+  onBarCame?(market: Market, intervalMs: number): void;
   notice(text: string): void;
 }
 
@@ -229,7 +231,10 @@ export class BarFeed {
 
   #useTrades(source: Source): void {
     const { market } = source;
-    const onBar = (bar: Bar): void => void this.#bars.push({ ...bar, volume: qtyOf(market, bar.volume) });
+    const onBar = (bar: Bar): void => {
+      this.#bars.push({ ...bar, volume: qtyOf(market, bar.volume) });
+      this.#host.onBarCame?.(market, this.#intervalMs);
+    };
     source.trades ??= new BarGatherer(
       this.#intervalMs,
       onBar,
@@ -360,6 +365,7 @@ export class BarFeed {
       if (answer.cut !== undefined)
         this.#host.notice(`older bars of ${this.#nameOf(market)} are missing: ${answer.cut}`);
       const bars = barsOfAnswer(answer, market, intervalMs);
+      if (bars.length > 0) this.#host.onBarCame?.(market, this.#intervalMs);
       if (!isGathered) return onPage(bars, toMs);
       const gathered: Bar[] = [];
       const gatherer = new BarGatherer(this.#intervalMs, (bar) => gathered.push(bar), fromMs, periodOf);

@@ -22,7 +22,7 @@ import { fundingOfBars } from "../funding-by-symbol.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
 import { marketName } from "../../agents/market-name.ts";
-import { isOfHedgeRule } from "../../desk/model/order-label.ts";
+import { isByDesk, isOfHedgeRule } from "../../desk/model/order-label.ts";
 import { lastCloseOf } from "../advice/bar-advice.ts";
 import { SessionAdvice } from "./session-advice.ts";
 
@@ -197,7 +197,7 @@ export class BarSession {
           });
       },
       onFinal: ({ plan, status, reason }) => {
-        const watched = isOfHedgeRule(plan) ? undefined : watchedOf(plan.agent);
+        const watched = isByDesk(plan) ? undefined : watchedOf(plan.agent);
         if (status === "rejected" && plan.label !== undefined)
           watched?.refusals.push({
             ...about(watched, plan.market),

@@ -23,9 +23,7 @@ export function chatStatus(status: DeskStatus, desk: string): string[] {
     `${stateText(status)}; P&L ${moneyText(Number(profit))} ${asset}; ${counts}`,
     ...positionLines(positions, status),
     ...firstOf(positions.length === 0 ? [] : hedges.map((hedge) => hedgeStatusText(hedge))),
-    ...firstOf(
-      members.map((each) => `${each.name}: P&L ${moneyText(Number(each.profit))}; ${memberStateText(each.state)}`),
-    ),
+    ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(Number(each.profit))}; ${memberStateText(each)}`)),
     ...firstOf(blocks.map((block) => blockText(block, desk))),
     ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
   ];

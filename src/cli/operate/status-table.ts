@@ -97,7 +97,10 @@ function strategyRows(desk: DeskSummary, name: string): Row[] {
 function stateText({ members, strategies }: DeskSummary, name: string): string | undefined {
   const member = members?.find((each) => each.name === name);
   const strategy = strategies.find((each) => each.name === name);
-  const state = member === undefined ? strategy?.state : memberStateText(member.state);
+  const shown = member ?? (strategy?.state === "enabled" ? strategy : undefined);
+  const state = shown === undefined ? strategy?.state : memberStateText(shown);
+  // The reason is that of its last switch, and not of what holds it back.
+  if (shown?.hold !== undefined && strategy?.state === "enabled") return state;
   return strategy?.reason === undefined ? state : `${state}: ${strategy.reason}`;
 }
 

@@ -49,9 +49,10 @@ function differenceText(code: DeskCode, folder: DeskFolder): string | undefined 
   if (names.length === 0) return undefined;
   const adopt = commandLine(["adopt", code.file, "--desk", resolve(folder.path)]);
   const verb = names.length === 1 ? "differs" : "differ";
-  return printable(
-    `it trades the kept code, from which ${names.join(", ")} now ${verb}. To trade the edit, start the command again; a service with --kept-code first needs ${adopt}`,
-  );
+  const advice = code.areEditsAdopted(folder)
+    ? "The edit is adopted, and waits for a restart of the command or the service"
+    : `To trade the edit, start the command again; a service with --kept-code first needs ${adopt}`;
+  return printable(`it trades the kept code, from which ${names.join(", ")} now ${verb}. ${advice}`);
 }
 
 interface Leader {

@@ -78,7 +78,7 @@ export class DeskObservers implements Required<DeskObserver> {
   }
 
   onMarketEvent(event: MarketEvent): void {
-    this.stopwatch?.ingested();
+    this.stopwatch?.ingested(event);
     for (const observer of this.#with.onMarketEvent) observer.onMarketEvent?.(event);
   }
 

@@ -40,7 +40,17 @@ export type ExitReason =
   | "hedge"
   | "unwind";
 
-/** Of the orders by which a person closes a position. No order of an agent has the id 0. */
+/** The label of an order by which the desk closes a position. Chats and reports show the cause as the exit's reason. */
+export function closingLabel(cause: string): OrderLabel {
+  return { orderId: 0, tag: cause };
+}
+
+/** Whether the desk has labeled an order, and not its agent. No order of an agent has the id 0. */
+export function isByDesk({ label }: { readonly label?: OrderLabel | undefined }): boolean {
+  return label?.orderId === 0;
+}
+
+/** Of the orders by which a person closes a position. */
 export const BY_OPERATOR: OrderLabel = { orderId: 0, tag: "operator" };
 
 export function isByOperator({ label }: { readonly label?: OrderLabel | undefined }): boolean {

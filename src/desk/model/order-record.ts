@@ -4,7 +4,7 @@ import type { OrderReplacement, OutgoingOrder } from "./venue-port.ts";
 import type { PartOf } from "./contingent-order.ts";
 import type { Exits } from "./exits.ts";
 import type { OrderStatus } from "./order-status.ts";
-import type { OrderLabel } from "./order-label.ts";
+import { type OrderLabel, isByDesk } from "./order-label.ts";
 import { mayRest } from "./right-of-way.ts";
 
 /** The order to send, as approved by the risk stage. */
@@ -93,6 +93,15 @@ export function isRestingOfStrategy(
   plan: Parameters<typeof mayRest>[0] & Pick<OrderPlan, "label" | "part" | "parent">,
 ): boolean {
   return plan.label?.joins !== undefined && mayRest(plan) && (plan.part ?? plan.parent) === undefined;
+}
+
+/**
+ * Whether a strategy has asked for this order itself. The desk places, replaces and withdraws the others on its behalf:
+ * stops, targets, hedges, sales for rebalancing and flattens. Only a strategy's own orders count for its fill rate.
+ */
+export function isStrategysOwn(plan: Pick<OrderPlan, "label" | "part" | "stop" | "cancelsOwn">): boolean {
+  const isOfExit = plan.stop !== undefined || (plan.part !== undefined && plan.cancelsOwn === true);
+  return !isOfExit && !isByDesk(plan);
 }
 
 /** An order that has gone nowhere yet. */

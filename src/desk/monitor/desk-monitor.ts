@@ -15,7 +15,6 @@ import { midHalfTicks } from "../model/reference.ts";
 import type { Scope } from "../model/scope.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
 import { Side } from "../../model/side.ts";
-import type { StrategyEntry } from "../model/entries/strategy-entry.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { AlertCause } from "./alert-book.ts";
 import { AlertBook } from "./alert-book.ts";
@@ -199,12 +198,6 @@ export class DeskMonitor implements DeskObserver {
         this.#raise({ name: alarm.kind, subject, detail: `${message}; ${next}` });
       }
     }
-  }
-
-  onSwitched({ strategy, to, reason, limit, found }: StrategyEntry): void {
-    if (reason === "requested") return;
-    const detail = `${to}: ${reason} ${Math.round(found)}, limit ${Math.round(limit)}`;
-    this.#raise({ name: "strategySwitched", subject: strategy, detail });
   }
 
   onValued(nowNs: Nanos): void {

@@ -25,7 +25,7 @@ test.each<{ name: string; begins: IngestAlarm; ends: IngestAlarm }>([
   const causes: AlertCause[] = [];
   const alerts = new FeedAlerts(twoVenueListing(), (cause) => causes.push(cause));
   alerts.onAlarm(begins, 0);
-  expect(causes).toMatchObject([{ name, subject: "provider 1" }]);
+  expect(causes).toMatchObject([{ name, subject: "BETA" }]);
   expect(causes[0].isOver?.()).toBe(false);
   alerts.onAlarm(ends, 0);
   expect(causes[0].isOver?.()).toBe(true);

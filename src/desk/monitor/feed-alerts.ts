@@ -35,7 +35,7 @@ export class FeedAlerts {
         break;
       case "failedOver":
         if (alarm.isBack) this.#replaced.delete(alarm.to);
-        else this.#begin("feedFailedOver", this.#replaced, alarm.from, `to provider ${alarm.to}`);
+        else this.#begin("feedFailedOver", this.#replaced, alarm.from, `to ${this.#nameOf(alarm.to)}`);
         break;
       case "bookLost":
         this.#raise({ name: "bookLost", subject: this.#marketOf(alarm.market), detail: alarm.reason });
@@ -59,7 +59,11 @@ export class FeedAlerts {
 
   #begin(name: AlertCause["name"], providers: Set<number>, provider: number, detail: string): void {
     providers.add(provider);
-    this.#raise({ name, subject: `provider ${provider}`, detail, isOver: () => !providers.has(provider) });
+    this.#raise({ name, subject: this.#nameOf(provider), detail, isOver: () => !providers.has(provider) });
+  }
+
+  #nameOf(provider: number): string {
+    return this.#listing.venues.at(provider) ?? `provider ${provider}`;
   }
 
   #marketOf(market: number): string {

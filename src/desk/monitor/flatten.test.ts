@@ -104,7 +104,7 @@ test.each<Case>([
   for (const [side, priceTicks] of own) desk.ownPrices[0].add(side, priceTicks);
   const scope = desk.scopes.find("agent", "ann");
   const path = { risk: engine, portfolio, exits: new ExitWatch(desk, {} as PoolSwaps, () => undefined) } as OrderPath;
-  const intents = scope === undefined ? [] : [...flattenIntents(scope, path, 0)];
+  const intents = scope === undefined ? [] : [...flattenIntents(scope, path, 0, "flatten")];
   expect(intents.map(({ side, qtyLots, limitTicks }) => ({ side, qtyLots, limitTicks }))).toEqual(wanted);
   expect(intents.filter((intent) => intent.agent !== ANN || intent.market !== 0)).toEqual([]);
   // Its intents pass the risk stage unchanged.
@@ -122,7 +122,7 @@ function deskOfThreePositions(limits: Parameters<typeof riskStage>[0] = []) {
   portfolio.subAccounts[ANN].positions[0].trade(30, 100);
   portfolio.subAccounts[ANN].positions[1].trade(-20, 100);
   const path = { risk: engine, portfolio, exits: new ExitWatch(desk, {} as PoolSwaps, () => undefined) } as OrderPath;
-  const intents = () => [...flattenIntents(desk.scopes.portfolio, path, 0)];
+  const intents = () => [...flattenIntents(desk.scopes.portfolio, path, 0, "flatten")];
   return { desk, intents, closedLots: () => intents().map(({ qtyLots }) => qtyLots) };
 }
 

@@ -2,6 +2,7 @@ import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
+import { closingLabel } from "../model/order-label.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { Scope } from "../model/scope.ts";
@@ -12,15 +13,16 @@ import { legsOf } from "../risk/pair-risk.ts";
 /**
  * Intents that close a scope's positions at the market: one for each agent and market without working orders, since only
  * there is it certain how much is left. Send each before taking the next, which is numbered after it.
+ * @param cause why they are closed, for people
  */
-export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): Generator<Intent> {
+export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos, cause: string): Generator<Intent> {
   const { roster, listing, scopes } = path.risk.desk;
   for (const agent of roster.agents.keys()) {
     for (const market of listing.markets.keys()) {
       if (!scopes.of(market, agent).includes(scope)) continue;
       if (awaitsOrders(path.risk.desk, { agent, market })) continue;
       if (followsLead(path.risk.desk, scope, { agent, market })) continue;
-      const intent = closingIntent(path, agent, market, nowNs);
+      const intent = closingIntent(path, { agent, market }, nowNs, cause);
       if (intent !== undefined) yield intent;
     }
   }
@@ -50,9 +52,9 @@ function followsLead(desk: RiskDesk, scope: Scope, { agent, market }: Pick<Inten
  */
 export function closingIntent(
   { risk, portfolio, exits }: OrderPath,
-  agent: number,
-  market: number,
+  { agent, market }: Pick<Intent, "agent" | "market">,
   nowNs: Nanos,
+  cause: string,
 ): Intent | undefined {
   // On a real spot account the house has the owner's coins, and dust.
   if (agent === HOUSE && risk.desk.rules[market]?.kind === "spot") return undefined;
@@ -71,6 +73,7 @@ export function closingIntent(
     limitTicks: sparingOwn(risk.desk, market, side, next.limitTicks),
     timeInForce: TimeInForce.IOC,
     isExit: true,
+    label: closingLabel(cause),
     madeNs: nowNs,
     expiresNs: nowNs,
     basis: { sequence: 0, midHalfTicks: midHalfTicks(risk.desk.references[market]) },

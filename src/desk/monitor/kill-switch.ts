@@ -177,9 +177,9 @@ export class KillSwitch implements DurableStage {
 
   /** Advances kills that take several steps. Called periodically. */
   tick(nowNs: Nanos): void {
-    for (const { scope, grade } of this.#kills) {
+    for (const { scope, grade, by } of this.#kills) {
       if (grade !== "flatten") continue;
-      for (const intent of flattenIntents(scope, this.#path, nowNs)) this.#path.onIntent(intent);
+      for (const intent of flattenIntents(scope, this.#path, nowNs, `flatten by ${by}`)) this.#path.onIntent(intent);
     }
   }
 

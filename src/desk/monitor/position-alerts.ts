@@ -13,7 +13,7 @@ import { HOUSE } from "../model/roster.ts";
 import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
-import type { AlertCause } from "./alert-book.ts";
+import { type AlertCause, SETTLE_NS } from "./alert-book.ts";
 import { subjectOf } from "./market-text.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
@@ -37,6 +37,8 @@ export class PositionAlerts implements DeskObserver {
   #sinceNs = new Map<string, Nanos>();
   /** The agents and markets of which `stopWaits` has told. */
   readonly #toldWaiting = new Set<string>();
+  /** By alert and what has happened: the lots so far, and when the last of them went. */
+  readonly #sums = new Map<string, { readonly lots: Lots; readonly atNs: Nanos }>();
 
   constructor(path: OrderPath, contingent: ContingentOrders, raise: (cause: AlertCause) => void) {
     this.#path = path;
@@ -111,15 +113,27 @@ export class PositionAlerts implements DeskObserver {
     return isDue && overdue.length > 0 ? "another order holds its lots until its end is final" : undefined;
   }
 
-  onInternalFill({ market, side, qtyLots, byExchange }: VenueFill, agent: number, cause: string): void {
+  onInternalFill(fill: VenueFill, agent: number, cause: string): void {
     if (agent === HOUSE) return;
-    const [subject, qty] = [subjectOf(this.#path.risk.desk, agent, market), this.#qtyText(market, qtyLots)];
+    const { market, side, byExchange } = fill;
+    const subject = subjectOf(this.#path.risk.desk, agent, market);
     const verb = this.#path.risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0 ? "reopened" : "closed";
     const what = byExchange === undefined ? `${verb} without the desk` : CLOSINGS[byExchange];
     // Under one subject, an alert about a trade by hand would swallow a liquidation that follows it.
     const changed = byExchange === undefined ? subject : `${subject} (${byExchange})`;
-    if (cause === "outside") this.#raise({ name: "accountChanged", subject: changed, detail: `${qty} ${what}` });
-    if (cause === "dust") this.#raise({ name: "dustLeft", subject, detail: `${qty} stay in the account` });
+    if (cause === "outside") this.#tellSum({ name: "accountChanged", subject: changed }, fill, what);
+    if (cause === "dust") this.#tellSum({ name: "dustLeft", subject }, fill, "stay in the account");
+  }
+
+  /** A position may go in several parts, which are one alert. It has their sum. */
+  #tellSum({ name, subject }: Pick<AlertCause, "name" | "subject">, fill: VenueFill, what: string): void {
+    const key = `${name} ${subject} ${what}`;
+    const before = this.#sums.get(key);
+    // A trade inside the desk is stamped with the desk's time.
+    const nowNs = fill.venueTimeNs;
+    const lots = fill.qtyLots + (before !== undefined && nowNs - before.atNs < SETTLE_NS ? before.lots : 0);
+    this.#sums.set(key, { lots, atNs: nowNs });
+    this.#raise({ name, subject, detail: `${this.#qtyText(fill.market, lots)} ${what}` });
   }
 
   #qtyText(market: number, lots: Lots): string {

@@ -2,7 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
-import { isClosing } from "../risk/trading-window.ts";
+import { forcedOutBy, isClosing } from "../risk/trading-window.ts";
 import { awaitsOrders, closingIntent } from "./flatten.ts";
 import { TermsWatch } from "./terms-watch.ts";
 import type { AlertCause } from "./alert-book.ts";
@@ -42,7 +42,9 @@ export class WindowEnd {
     for (const { plan } of working) if (plan.timeInForce !== TimeInForce.IOC) execution.cancel(plan.number);
     const isPool = risk.desk.listing.markets[market].swaps !== undefined;
     const mustWait = isPool ? awaitsOrders(risk.desk, { agent, market }) : working.length > 0;
-    const intent = mustWait ? undefined : closingIntent(this.#path, agent, market, nowNs);
+    if (mustWait) return;
+    const cause = forcedOutBy(risk.desk, market, nowNs) ?? "end of the trading window";
+    const intent = closingIntent(this.#path, { agent, market }, nowNs, cause);
     if (intent !== undefined) this.#path.onIntent(intent);
   }
 }

@@ -1,6 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_DAY, NS_PER_MINUTE } from "../../core/units.ts";
 import type { RiskDesk } from "./risk-desk.ts";
+import type { ExitReason } from "../model/order-label.ts";
 import type { Scope } from "../model/scope.ts";
 
 /** How long before the end of a window positions are closed, by default. */
@@ -36,11 +37,21 @@ export function isClosing(scopes: readonly Scope[], desk: RiskDesk, nowNs: Nanos
 }
 
 /** Whether a market's positions are closed for a margin call, before a split, or because its last day ends. */
-export function isForcedOut({ listing, marginCalls }: RiskDesk, market: number, nowNs: Nanos): boolean {
+export function isForcedOut(desk: RiskDesk, market: number, nowNs: Nanos): boolean {
+  return forcedOutBy(desk, market, nowNs) !== undefined;
+}
+
+/** What has all positions in a market closed now, in a backtest's words. */
+export function forcedOutBy(
+  { listing, marginCalls }: RiskDesk,
+  market: number,
+  nowNs: Nanos,
+): Extract<ExitReason, "marginCall" | "expiry" | "split"> | undefined {
   const { terms } = listing.markets[market];
-  if (terms === undefined) return false;
-  const endsNs = Math.min(terms.endsNs(), terms.nextSplit?.(nowNs)?.eveEndsNs ?? Infinity);
-  return marginCalls.has(market) || endsNs - nowNs <= CLOSE_AHEAD_NS;
+  if (terms === undefined) return undefined;
+  if (marginCalls.has(market)) return "marginCall";
+  if (terms.endsNs() - nowNs <= CLOSE_AHEAD_NS) return "expiry";
+  return (terms.nextSplit?.(nowNs)?.eveEndsNs ?? Infinity) - nowNs <= CLOSE_AHEAD_NS ? "split" : undefined;
 }
 
 function withinDay(ns: Nanos): Nanos {

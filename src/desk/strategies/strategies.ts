@@ -1,4 +1,5 @@
 import { assert } from "../../core/assert.ts";
+import type { Rules } from "../../core/rules.ts";
 import type { Nanos, Units } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import type { DeskObservers } from "../model/desk-observer.ts";
@@ -30,6 +31,8 @@ export interface StrategiesDependencies {
   readonly roster: Roster;
   /** By strategy. */
   readonly settings: readonly StrategySetting[];
+  /** Today's if left out. */
+  readonly rules?: Rules | undefined;
   /** The path of real orders, and their observers. */
   readonly real: OrderPath;
   readonly observers: DeskObservers;
@@ -81,16 +84,16 @@ export class Strategies {
   #shadowDesk: ShadowDesk | undefined;
 
   constructor(dependencies: StrategiesDependencies) {
-    const { roster, settings, write, observers } = dependencies;
+    const { roster, settings, write, observers, rules } = dependencies;
     this.#dependencies = dependencies;
     this.switches = new StrategySwitches(
       roster,
       settings.map(({ state }) => state),
       write,
     );
-    this.#real = new StrategyScores(roster);
+    this.#real = new StrategyScores(roster, rules);
     this.scoreMemory = new ScoreMemory({ scores: this.#real, roster, orders: dependencies.real.execution.orders });
-    this.#shadow = new StrategyScores(roster);
+    this.#shadow = new StrategyScores(roster, rules);
     this.#shadowStartUnits = roster.strategies.map(() => 0);
     observers.add(this.#real);
   }
@@ -201,7 +204,8 @@ export class Strategies {
     if (working.length > 0) return;
     const scope = path.risk.desk.scopes.find("strategy", roster.strategies[strategy]);
     assert(scope !== undefined, "each strategy is a scope");
-    for (const intent of flattenIntents(scope, path, nowNs())) path.onIntent(intent);
+    const cause = this.switches.lastOf(strategy)?.by === "criteria" ? "switched off by its criteria" : "switched off";
+    for (const intent of flattenIntents(scope, path, nowNs(), cause)) path.onIntent(intent);
   }
 
   /** A strategy's profit from real orders since the desk began. */

@@ -1,6 +1,7 @@
+import type { Rules } from "../../core/rules.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import { type OrderPlan, type OrderRecord, isStrategysOwn } from "../model/order-record.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { Roster } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
@@ -34,8 +35,10 @@ export class StrategyScores implements DeskObserver {
   readonly #roster: Roster;
   /** By strategy. */
   readonly #scores: StrategyScore[];
+  readonly #countsDesksOrders: boolean;
 
-  constructor(roster: Roster) {
+  constructor(roster: Roster, rules?: Pick<Rules, "own-orders">) {
+    this.#countsDesksOrders = rules?.["own-orders"] === false;
     this.#roster = roster;
     this.#scores = roster.strategies.map(() => NOTHING);
   }
@@ -69,6 +72,7 @@ export class StrategyScores implements DeskObserver {
   }
 
   countEnd({ filledLots, status, plan }: Pick<OrderRecord, "filledLots" | "status" | "plan">): void {
+    if (!this.#countsDesksOrders && !isStrategysOwn(plan)) return;
     this.#change(plan, (score) => ({
       ...score,
       orders: score.orders + 1,

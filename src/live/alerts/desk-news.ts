@@ -6,6 +6,7 @@ import type { ChatService, Notification } from "../../desk/monitor/escalation.ts
 import { isChat } from "../../desk/monitor/escalation.ts";
 import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
+import { withHolds } from "../../trading/strategy-holds.ts";
 import { originUnixMsOf } from "../exchange-link/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { HoldingStatus } from "../desk/holdings-status.ts";
@@ -140,11 +141,11 @@ export class DeskNews implements DeskObserver {
     const counts = `exits: ${day.exits}, with a profit: ${day.wins}; open positions: ${holdingsOf(this.#desk).length}`;
     const summary = `DAILY RESULT ${result}; ${counts}; ${signed(profit)} ${code} in all`;
     const before = new Map(Object.entries(day.membersBefore ?? {}));
-    const ofMembers = (members ?? [])
+    const ofMembers = withHolds(members ?? [], this.#desk, blocksOf(this.#desk, this.#desk.acting.nowNs))
       .filter(({ state }) => state !== "removed")
       .map(
         (member) =>
-          `${member.name} (${weightText(member.weight)}): ${signed(member.profit - (before.get(member.name) ?? 0))}, ${signed(member.profit)} in all; equity ${member.equity.toFixed(decimalsToShow(member.equity))}; ${memberStateText(member.state)}`,
+          `${member.name} (${weightText(member.weight)}): ${signed(member.profit - (before.get(member.name) ?? 0))}, ${signed(member.profit)} in all; equity ${member.equity.toFixed(decimalsToShow(member.equity))}; ${memberStateText(member)}`,
       );
     this.#tell("report", [summary, ...ofMembers, ...this.#blocks.reminder].join("\n"));
   }

@@ -97,8 +97,11 @@ test("a service takes the files if it has no copy, and then only what is adopted
   host.edit(2);
   const running = host.restart();
   expect(await host.sizeOf(running)).toBe(1);
+  expect(running.areEditsAdopted(host.place.folder)).toBe(false);
   host.adopt();
+  expect(running.areEditsAdopted(host.place.folder)).toBe(true);
   host.edit(3);
+  expect(running.areEditsAdopted(host.place.folder)).toBe(false);
   // A restart of the running desk leaves the adopted code for the next start.
   running.confirm(host.place, "alpha");
   const next = host.restart();

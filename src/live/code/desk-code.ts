@@ -183,6 +183,14 @@ export class DeskCode {
     );
   }
 
+  /** Whether the user's files, as they are now, have been adopted and wait for the command's next start. */
+  areEditsAdopted(folder: DeskFolder): boolean {
+    const record = findCode(folder, "adopted");
+    if (record === undefined) return false;
+    const isTextAdopted = record.texts.every(({ name, text }) => this.#presentText(name) === text);
+    return isTextAdopted && sourcesOfAgents(record.agents, this.#base).every((file) => isAsOnDisk(file));
+  }
+
   #presentText(name: string): string | undefined {
     try {
       return readScenarioText(this.#scenarioFile, name);

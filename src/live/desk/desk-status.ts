@@ -10,6 +10,7 @@ import type { DeskAlertSummary, DeskSummary } from "../../runs/summary/desk-summ
 import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
 import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
+import { withHolds } from "../../trading/strategy-holds.ts";
 import type { BusStatus } from "../bus/desk-bus.ts";
 import type { PairStatus } from "../standby/pair/pair-lease.ts";
 import { type LimitOrdersStatus, limitOrdersOf } from "./limit-orders-status.ts";
@@ -111,8 +112,11 @@ export function statusOf(
     ticks > 0 ? formatOnGrid(ticks, listing.markets[market].listed.instrument.tick) : "";
   const { ownData, bars } = desk.agents.onBars;
   const summary = summarizeDesk(desk);
+  const blocks = blocksOf(desk, about.nowNs);
   return {
     ...summary,
+    strategies: withHolds(summary.strategies, desk, blocks),
+    ...(summary.members && { members: withHolds(summary.members, desk, blocks) }),
     alerts: summary.alerts.map((each) => ({
       ...each,
       isFading: desk.monitor.alerts.isFading(each.alert, each.subject),
@@ -130,7 +134,7 @@ export function statusOf(
     orders: { working: working.length, unknown: idsOf(working.filter(({ status }) => status === "unknown")) },
     ownData: ownData.standings(bars.originMs + Math.floor(about.nowNs / NS_PER_MILLISECOND)),
     holdings: holdingsOf(desk),
-    blocks: blocksOf(desk, about.nowNs),
+    blocks,
     waiting: waitingOf(desk),
     ...(desk.path.risk.desk.hedges.all.size > 0 && { hedges: hedgesOf(desk.path.risk.desk) }),
     limitOrders: limitOrdersOf(desk.path.execution.orders, desk.path.portfolio, desk.agents.contingent.all),

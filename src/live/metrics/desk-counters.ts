@@ -1,7 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { ExecutionAlarm } from "../../desk/model/alarm.ts";
-import type { OrderRecord } from "../../desk/model/order-record.ts";
+import { type OrderRecord, isStrategysOwn } from "../../desk/model/order-record.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import type { DeskListing } from "../../desk/model/listing.ts";
@@ -66,6 +66,7 @@ export class DeskCounters implements DeskObserver {
     const strategy = this.#strategyOf(plan.agent);
     this.#decidedAt.delete(plan.number);
     this.#metrics.orders.inc({ desk, venue: this.#venueOf(plan.market), strategy, status });
+    if (!isStrategysOwn(plan)) return;
     this.#metrics.orderedLots.inc({ desk, strategy }, plan.qtyLots);
     this.#metrics.filledLots.inc({ desk, strategy }, filledLots);
   }

@@ -24,7 +24,7 @@ export const METRICS = {
     name: "tradeswarm_stage_seconds",
     type: "histogram",
     labels: ["desk", "stage"],
-    help: "Time from a market event to an order's leaving, by stage; `total` is the whole way",
+    help: "Time from a market event, a candle or a book to an order's leaving, by stage; `total` is the whole way",
     buckets: STAGE_SECONDS,
   },
   answer: {
@@ -81,7 +81,7 @@ export const METRICS = {
     name: "tradeswarm_ordered_lots_total",
     type: "counter",
     labels: ["desk", "strategy"],
-    help: "Lots of orders that are done",
+    help: "Lots of strategies' own orders that are done, without the exits and hedges that the desk places",
   },
   filledLots: {
     name: "tradeswarm_filled_lots_total",

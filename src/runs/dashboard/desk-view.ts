@@ -1,4 +1,5 @@
 import { unitsText } from "../../core/units-text.ts";
+import type { Block } from "../../desk/model/block-kinds.ts";
 import { nearestOf } from "../../desk/model/exit-prices.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
@@ -7,6 +8,7 @@ import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
+import { holdOf, withHolds } from "../../trading/strategy-holds.ts";
 import { limitValueText } from "../summary/limit-changes.ts";
 import type { AgentView, DeskView, HoldingView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
@@ -23,9 +25,13 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
   const { grossUnits, netUnits } = monitor.standings.exposureOf(scopes.portfolio);
   const valued = (units: number): Money => (desk.equity.isOpen ? moneyOf(desk, units) : null);
   const forecasts = desk.models.forecasts.standings;
-  // Before its first event a desk has neither prices nor accounts, which is no fault.
-  const blocks = desk.context === undefined ? [] : blocksOf(desk, nowNs);
+  const blocks = blocksToShow(desk, nowNs);
   const members = summarizeMembers(desk, valued);
+  const strategies = roster.strategies.map((name, strategy) => {
+    const standing = desk.equity.isOpen ? desk.strategies.standingOf(strategy) : undefined;
+    const state = desk.strategies.switches.stateOf(strategy);
+    return { name, state, profit: valued(standing?.profitUnits ?? 0), fills: standing?.score.fills ?? 0 };
+  });
   const denials: Record<string, number> = {};
   for (const counts of desk.record.denials)
     for (const [reason, count] of counts) denials[reason] = (denials[reason] ?? 0) + count;
@@ -62,12 +68,8 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
     ),
     limits: limitViews(path.risk.desk),
     denials,
-    strategies: roster.strategies.map((name, strategy) => {
-      const standing = desk.equity.isOpen ? desk.strategies.standingOf(strategy) : undefined;
-      const state = desk.strategies.switches.stateOf(strategy);
-      return { name, state, profit: valued(standing?.profitUnits ?? 0), fills: standing?.score.fills ?? 0 };
-    }),
-    ...(members && { members }),
+    strategies: withHolds(strategies, desk, blocks),
+    ...(members && { members: withHolds(members, desk, blocks) }),
     ...(forecasts.length > 0 && { forecasts }),
     scopes: scopes.all.map(({ kind, name }) => ({ scope: kind, name })),
     kills: desk.kill.engaged.map((kill) => {
@@ -95,8 +97,9 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
 }
 
 /** The house, which has no strategy, is left out. */
-export function deskAgents(desk: Desk, failed: ReadonlySet<string>): AgentView[] {
+export function deskAgents(desk: Desk, failed: ReadonlySet<string>, nowNs: number): AgentView[] {
   const { roster, record, path } = desk;
+  const blocks = blocksToShow(desk, nowNs);
   const deciders = new Set(desk.decisions.totals.map(({ agent }) => agent));
   return roster.agents.flatMap((name, agent) => {
     const strategy = roster.strategies[roster.strategyOf[agent]];
@@ -111,7 +114,7 @@ export function deskAgents(desk: Desk, failed: ReadonlySet<string>): AgentView[]
       positionLots: path.portfolio.subAccounts[agent].positions.map(({ lots }) => lots),
       fills: record.fills[agent],
       denied: [...record.denials[agent].values()].reduce((sum, count) => sum + count, 0),
-      state: failed.has(name) ? "failed" : agentState(desk, agent),
+      state: failed.has(name) ? "failed" : agentState(desk, agent, blocks),
     };
   });
 }
@@ -148,14 +151,20 @@ export function equityOf(desk: Desk): number | null {
   return desk.equity.isOpen ? chartValueOf(desk, equity.equity(scopes.portfolio.number)) : null;
 }
 
-function agentState({ kill, path, strategies, roster }: Desk, agent: number): string {
+/** Before its first event a desk has neither prices nor accounts, which is no fault. */
+function blocksToShow(desk: Desk, nowNs: number): Block[] {
+  return desk.context === undefined ? [] : blocksOf(desk, nowNs);
+}
+
+function agentState(desk: Desk, agent: number, blocks: readonly Block[]): string {
+  const { kill, path, strategies, roster } = desk;
   const { scopes, listing } = path.risk.desk;
   const held = kill.engaged.filter(({ scope }) =>
     listing.markets.every(({ number }) => scopes.of(number, agent).includes(scope)),
   );
   const grade = KILL_GRADES.findLast((each) => held.some((one) => one.grade === each));
   const state = strategies.switches.stateOf(roster.strategyOf[agent]);
-  return grade ?? (state === "enabled" ? "trading" : state);
+  return grade ?? (state === "enabled" ? (holdOf([agent], desk, blocks) ?? "trading") : state);
 }
 
 function positionView(desk: Desk, { market, nowNs }: { market: number; nowNs: number }): PositionView {

@@ -137,7 +137,7 @@ export class DashboardFeed {
   }
 
   #agentsOf(desk: Desk, failed: ReadonlySet<string>): AgentView[] {
-    return deskAgents(desk, failed).map((agent) => {
+    return deskAgents(desk, failed, this.#subject.kernel.nowNs).map((agent) => {
       const charts = this.charts.of(agent.name);
       const fills = (agent.fills ?? 0) + (this.#earlierFills.get(agent.name) ?? 0);
       return Object.assign(agent, { fills }, charts && { charts });

@@ -8,6 +8,7 @@ import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import type { DecisionRecord } from "../decisions/decision-record.ts";
 import type { SwarmView } from "./swarm-state.ts";
 import type { ForecastStanding } from "../../trading/forecast-watch.ts";
+import type { Held } from "../../trading/strategy-holds.ts";
 import type { MemberSummary } from "../summary/swarm-summary.ts";
 
 /** Exact decimal text, such as "-109.82". */
@@ -175,7 +176,7 @@ export interface AgentView {
   readonly positionLots: readonly number[];
   readonly fills: number | null;
   readonly denied: number | null;
-  /** `trading`, `disabled`, `shadow`, `failed`, `crashed`, or the grade of the kill that stops it. */
+  /** `trading`, `disabled`, `shadow`, `failed`, `crashed`, the grade of the kill that stops it, or what else holds it back. */
   readonly state: string;
   /** Only of an agent that decides on bars. */
   readonly charts?: AgentCharts | undefined;
@@ -214,7 +215,7 @@ export interface DeskView {
   /** Counts by reason. */
   readonly denials: Readonly<Record<string, number>>;
   /** Results since each was last switched; in shadow, what it would have made. */
-  readonly strategies: readonly { name: string; state: StrategyState; profit: Money; fills: number }[];
+  readonly strategies: readonly ({ name: string; state: StrategyState; profit: Money; fills: number } & Held)[];
   /** Only on the desk of a swarm. */
   readonly members?: readonly MemberSummary<Money>[];
   readonly forecasts?: readonly ForecastStanding[];

@@ -4,6 +4,7 @@ import { errorRateMillionths, fillRateMillionths, slippageMillionths } from "../
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
 import type { SwitchReason } from "../../desk/model/switch-reason.ts";
 import type { Desk } from "../../trading/desk.ts";
+import type { Held } from "../../trading/strategy-holds.ts";
 import type { AuditSummary } from "./audit-summary.ts";
 import type { DeskBookSummary } from "./desk-books.ts";
 import { booksOf } from "./desk-books.ts";
@@ -50,7 +51,7 @@ export interface DeskSummary extends FeedsSummary, EnsembleSummary {
 }
 
 /** What a strategy has come to since it was last enabled; in shadow: what it would have. Shares are in percent. */
-export interface DeskStrategySummary {
+export interface DeskStrategySummary extends Held {
   readonly name: string;
   readonly state: StrategyState;
   /** Why it was last switched; undefined where it is as the scenario has it. */

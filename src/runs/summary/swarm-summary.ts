@@ -1,13 +1,15 @@
 import type { Units } from "../../core/units.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
 import type { Desk } from "../../trading/desk.ts";
+import type { Held, Hold } from "../../trading/strategy-holds.ts";
 import type { MemberState } from "../../trading/swarm/member-state.ts";
 
 /** One member of a swarm. Its equity is its cash, plus what was transferred, plus its profit. */
-export interface MemberSummary<Money = string> {
+export interface MemberSummary<Money = string> extends Held {
   readonly name: string;
   /** Its share of all weights, from 0 to 1. */
   readonly weight: number;
+  /** Its own, whatever holds for the whole desk. A running desk adds `hold`. */
   readonly state: MemberState;
   readonly equity: Money;
   readonly profit: Money;
@@ -19,9 +21,10 @@ export interface MemberSummary<Money = string> {
   readonly due: Money;
 }
 
-const STATE_TEXTS: Partial<Record<MemberState, string>> = {
+const STATE_TEXTS: Partial<Record<MemberState | Hold, string>> = {
   windingDown: "winding down",
   atLossLimit: "at its loss limit",
+  heldBack: "held back",
   shadow: "in shadow",
 };
 
@@ -50,8 +53,11 @@ export function summarizeMembers<Money>(
   return members.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function memberStateText(state: MemberState): string {
-  return STATE_TEXTS[state] ?? state;
+/** One that would trade is called by what holds it back. */
+export function memberStateText({ state, hold }: { readonly state: MemberState | "enabled" } & Held): string {
+  if (state !== "trading" && state !== "enabled") return STATE_TEXTS[state] ?? state;
+  if (hold === "atLossLimit") return "at a loss limit";
+  return hold === undefined ? state : (STATE_TEXTS[hold] ?? hold);
 }
 
 export function weightText(weight: number): string {

@@ -174,6 +174,13 @@ export class BarAgents {
     );
   }
 
+  /** The numbers of the markets in which an agent trades. One that is not on bars may trade in any. */
+  marketsOf(agent: number): number[] {
+    const { markets } = this.#desk.options;
+    const own = this.#ports.has(agent) ? this.#copies.marketsOf(agent) : undefined;
+    return (own ?? markets).map((market) => markets.indexOf(market));
+  }
+
   isStarting(agent: number): boolean {
     return this.#ports.get(agent)?.isStarting === true;
   }
@@ -203,6 +210,7 @@ export class BarAgents {
   /** Takes the orders of all agents. */
   submit(agent: number, market: number, request: OrderRequest): void {
     const port = this.#ports.get(agent);
+    this.#desk.observers.stopwatch?.requested?.(agent, request.orderId);
     // A quote must not wait in any queue.
     if (port === undefined || isQuote(request)) return this.#host.send(agent, market, request);
     const { orderId, label = { orderId } } = request;

@@ -124,6 +124,11 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     for (const feed of this.#feeds.values()) feed.onTrade(market, priceTicks, isTrade ? event.qtyLots : 0);
   }
 
+  onBarCame(market: Market, intervalMs: number): void {
+    const { observers, options } = this.#desk;
+    observers.stopwatch?.barCame?.(options.markets.indexOf(market), intervalMs);
+  }
+
   poolTicks(market: Market): number {
     return this.#hasPools ? this.#poolTicksAt(this.#desk.options.markets.indexOf(market)) : 0;
   }

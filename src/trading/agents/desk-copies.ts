@@ -37,6 +37,11 @@ export class DeskCopies {
     this.#places.set(agent, place);
   }
 
+  /** Undefined until the agent has said where it trades. */
+  marketsOf(agent: number): readonly Market[] | undefined {
+    return this.#places.get(agent)?.markets;
+  }
+
   hasOwnBudget(agent: number): boolean {
     const { ownBudgets, roster } = this.#desk.options;
     return ownBudgets?.units[roster.strategyOf[agent]] !== undefined;

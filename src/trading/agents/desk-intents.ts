@@ -26,7 +26,7 @@ export class DeskIntents {
 
   intend(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): IntentOutcome {
     const { strategies, observers } = this.#dependencies;
-    observers.stopwatch?.intended();
+    observers.stopwatch?.intended(agent, terms.part === undefined ? terms.label?.orderId : undefined);
     const outcome = strategies.onIntent(this.#intentOf(agent, market, terms, signal));
     if (this.#judged !== undefined)
       this.#judged.verdict ??= verdictOf(outcome, strategies.pathOf(agent).risk.lastFinding);

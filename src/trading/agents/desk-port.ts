@@ -6,6 +6,7 @@ import type {
   BarListener,
   BarRequest,
   Copies,
+  HandlerStopwatch,
   ModelInUse,
   StrategyPort,
   StrategyStore,
@@ -30,6 +31,7 @@ import { type DeskCopies, tradeResultsOf } from "./desk-copies.ts";
 import type { DeskBars } from "./desk-bars.ts";
 import { ownBudgetOf } from "../../desk/risk/budget.ts";
 import { cashFlowOf, lackingCashFor, startingCashFor, shortfallTexts } from "./own-cash.ts";
+import { handlerStopwatch } from "./handler-stopwatch.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
@@ -91,6 +93,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   readonly ids = new Set<number>();
   /** Whether the strategy has yet to take up its saved orders. It places those again that the desk no longer has by then. */
   isStarting = true;
+  stopwatch: HandlerStopwatch | undefined;
   readonly #agent: number;
   readonly #made: MadeAgent;
   readonly #parts: PortParts;
@@ -233,6 +236,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     // On a desk, `onBar` has always implied this subscription.
     if (this.#made.onBars === "plain" && this.#made.handlers.onTrade !== undefined)
       desk.feed.subscribe(this.#agent, request.markets[0], { depth: "trades" });
+    this.#openStopwatch(request);
     const withRates = bars.fundingFor(request);
     const own: BarListener = {
       onPast: (given) =>
@@ -244,14 +248,26 @@ export class DeskPort implements StrategyPort, StrategyStore {
       onBars: (given, closeMs) =>
         run(() => {
           const closed = withRates(given);
+          // The host may begin to measure after the agents have started.
+          this.#openStopwatch(request);
           witness()?.onBars(this.#agent, { bars: closed, closeMs }, account.isOpen && !this.isEnding);
           // Without the account, no bar is fit for a decision.
-          listener.onBars(closed, account.isOpen && !this.isEnding ? closeMs : Infinity);
+          const give = (): void => listener.onBars(closed, account.isOpen && !this.isEnding ? closeMs : Infinity);
+          if (this.#made.onBars === "plain" && this.stopwatch !== undefined) {
+            // Its orders leave while its handler runs.
+            this.stopwatch.began("onBar");
+            this.stopwatch.ended(give);
+          } else give();
           this.#commitIfPlain(true);
         }),
     };
     bars.feedOf(request).follow(this.#agent, request, this.#seat?.follow(request, own, run) ?? own);
     swarm?.tellIfTooSmall(this.#agent, account, request.markets);
+  }
+
+  #openStopwatch(request: BarRequest): void {
+    const { stopwatch } = this.#parts.desk.observers;
+    this.stopwatch ??= stopwatch && handlerStopwatch(stopwatch, this.#agent, request, this.markets);
   }
 
   plot(name: string, timeMs: number, value: number): void {

@@ -5,7 +5,7 @@ export interface ScoreEntry {
   readonly score: StrategyScore;
 }
 
-/** How a strategy's orders have fared. Orders count when they are done. */
+/** How a strategy's orders have fared. Its own orders count when they are done, and all its fills at once. */
 export interface StrategyScore {
   readonly orders: number;
   readonly rejected: number;
