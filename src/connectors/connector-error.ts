@@ -8,6 +8,7 @@ interface FailureDetails {
   readonly reason?: string | undefined;
   readonly retryAfterMs?: number;
   readonly isOfKey?: boolean;
+  readonly isOverload?: boolean;
 }
 
 export class ConnectorError extends Error {
@@ -17,17 +18,20 @@ export class ConnectorError extends Error {
   readonly retryAfterMs: number;
   /** The exchange does not take the key: it has expired, was revoked, lacks a right, or is bound to another address. */
   readonly isOfKey: boolean;
+  /** The request was `limited` because the exchange is overloaded, and not because the account has sent too much. */
+  readonly isOverload: boolean;
 
   constructor(
     outcome: RequestOutcome,
     message: string,
-    { reason, retryAfterMs = 0, isOfKey = false }: FailureDetails = {},
+    { reason, retryAfterMs = 0, isOfKey = false, isOverload = false }: FailureDetails = {},
   ) {
     super(message);
     this.outcome = outcome;
     this.reason = reason;
     this.retryAfterMs = retryAfterMs;
     this.isOfKey = isOfKey;
+    this.isOverload = isOverload;
   }
 }
 

@@ -3,6 +3,7 @@ import { UserError } from "../core/errors.ts";
 import { ApiError } from "../venues/broker/api-error.ts";
 import type { Incident } from "../venues/broker/incidents.ts";
 import type { Values } from "../venues/broker/params.ts";
+import { isRefusalKind, REFUSAL_KINDS } from "./usdm-refusals.ts";
 
 export const FAULT_KINDS = [
   "skip-ids",
@@ -19,6 +20,7 @@ export const FAULT_KINDS = [
   "late-lists",
   "delay",
   "maintenance",
+  ...REFUSAL_KINDS,
 ] as const;
 type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -29,6 +31,8 @@ export interface Fault {
   /** It hits only streams, sockets or requests whose name contains this. */
   on: string;
   ms: number;
+  /** For a refusal that lasts a while: when it ends, by the steady clock. */
+  endsMs?: number;
 }
 
 /** A fault that changes an account or a symbol at once. */
@@ -69,7 +73,7 @@ export function parseFault(text: string): Fault | IncidentFault {
     throw new UserError(
       `expected one of the faults ${[...FAULT_KINDS, ...Object.keys(INCIDENT_USAGE)].join(", ")}; found ${JSON.stringify(word)}`,
     );
-  const fault = {
+  const fault: Fault = {
     kind,
     count: 1,
     on: kind === "skip-ids" || kind === "duplicates" ? "@depth" : "",
@@ -90,7 +94,9 @@ export function parseFault(text: string): Fault | IncidentFault {
         `${kind}: expected count=N, on=TEXT or for=DURATION of at most 72h, found ${JSON.stringify(setting)}`,
       );
   }
-  return fault;
+  const has = (name: string): boolean => settings.some((setting) => setting.startsWith(`${name}=`));
+  if (!isRefusalKind(kind) || !has("for")) return fault;
+  return { ...fault, count: has("count") ? fault.count : Infinity, endsMs: performance.now() + fault.ms };
 }
 
 function parseIncident(incident: Incident, settings: readonly string[]): IncidentFault {
@@ -123,15 +129,22 @@ export class Faults {
     this.#maintenanceEndsMs = performance.now() + forMs;
   }
 
+  /** A refusal that lasts a while replaces the earlier ones of its kind, so `for=0s` ends them. */
   add(fault: Fault): void {
+    if (fault.endsMs !== undefined) this.#remove(({ kind }) => kind === fault.kind);
     if (this.pending.length >= FAULTS_MAX) throw new UserError(`${FAULTS_MAX} faults are already waiting`);
     this.pending.push(fault);
   }
 
   take(kind: FaultKind, name: string): Fault | undefined {
     if (this.pending.length === 0) return undefined;
+    this.#remove(({ endsMs = Infinity }) => endsMs <= performance.now());
     const fault = this.pending.find((each) => each.kind === kind && name.includes(each.on));
     if (fault !== undefined && --fault.count === 0) this.pending.splice(this.pending.indexOf(fault), 1);
     return fault;
+  }
+
+  #remove(isOver: (fault: Fault) => boolean): void {
+    for (const fault of this.pending.filter(isOver)) this.pending.splice(this.pending.indexOf(fault), 1);
   }
 }

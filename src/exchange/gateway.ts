@@ -26,6 +26,7 @@ import { USDM_STATISTICS } from "./routes/usdm-statistics.ts";
 import { WALLET } from "./routes/wallet.ts";
 import type { Session } from "./session.ts";
 import { TIMEOUT } from "./session.ts";
+import { REFUSAL_KINDS, USDM_REFUSALS } from "./usdm-refusals.ts";
 import type { UserStreams } from "./streams/user-streams.ts";
 
 /** Of a request's head, its body, or a WebSocket message. */
@@ -102,6 +103,9 @@ export class Gateway {
   answer(request: ApiRequest): Reply {
     const { route, peer } = request;
     if (this.#parts.faults.isInMaintenance) return maintenanceReply(route);
+    // Binance counts an overload's refusals against no limit.
+    const injected = route instanceof ApiError ? undefined : this.#injectRefusal(route, request.values);
+    if (injected) return { body: injected, meters: [], delayMs: 0 };
     const nowMs = Date.now();
     const key = this.#parts.keys.find(request.apiKey);
     const sent = new Params(request.values);
@@ -206,6 +210,13 @@ export class Gateway {
         for (const known of accepts) if (known.toLowerCase() === name.toLowerCase()) accepted[known] = values[name];
     }
     return accepted;
+  }
+
+  #injectRefusal({ names }: Route, values: Values): ApiError | undefined {
+    const { faults } = this.#parts;
+    if (this.product !== "usdm" || faults.pending.length === 0) return undefined;
+    const kind = REFUSAL_KINDS.find((each) => USDM_REFUSALS[each].hits(names, values) && faults.take(each, names));
+    return kind && USDM_REFUSALS[kind].error;
   }
 
   #injectLimit({ names }: Route, allowance: Allowance, nowMs: number): void {

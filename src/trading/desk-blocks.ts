@@ -19,6 +19,7 @@ import { isClosing, isForcedOut, openForNs } from "../desk/risk/trading-window.t
 import type { Desk } from "./desk.ts";
 
 export const WHOLE_DESK = "the whole desk";
+const REFUSES_ORDERS = "The venue has refused many orders in a row";
 
 /** Why a desk is not trading, the gravest cause first. It only reads, so it may be called between events. */
 export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
@@ -106,6 +107,8 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
   // A venue that is down has no prices either, and one whose markets are all closed need not answer.
   if (blocks.filter(({ name }) => name === "closed").length === markets.length) return blocks;
   if (health[venue].keyRefusal !== undefined) return blocks;
+  const detail = health[venue].exclusionWords(nowNs);
+  if (detail !== undefined) return [{ ...blockOf("venueDown", subject, { detail }), cause: REFUSES_ORDERS }, ...blocks];
   if (!health[venue].isAnswering(nowNs))
     return [blockOf("venueDown", subject), ...blocks.filter(({ name }) => name !== "noPrices")];
   return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;

@@ -1,7 +1,7 @@
 import type { DeskObserver } from "../desk/model/desk-observer.ts";
 import type { ExecutionReport } from "../desk/execution/algorithms/shortfall.ts";
 import type { ExecutionAlarm } from "../desk/model/alarm.ts";
-import type { OrderRecord } from "../desk/model/order-record.ts";
+import { type OrderPlan, type OrderRecord, quoting } from "../desk/model/order-record.ts";
 import type { OrderStatus } from "../desk/model/order-status.ts";
 import type { Intent } from "../desk/model/intent.ts";
 import type { IntentOutcome } from "../desk/model/intent-outcome.ts";
@@ -17,6 +17,8 @@ import { Listeners } from "../core/listeners.ts";
 import type { ExplainedRule } from "../core/changed-rules.ts";
 
 const NOTICES_MAX = 100;
+
+type Holder = Pick<OrderPlan, "agent" | "market">;
 
 export type OrderFeature =
   | "fillOrKill"
@@ -37,6 +39,9 @@ export class DeskRecord implements DeskObserver {
   /** Why the agent's last order was denied by the desk, or refused by its venue, if it was. */
   readonly lastDenials: (DeniedReason | undefined)[] = [];
   readonly lastRefusals: (string | undefined)[] = [];
+  /** By agent and market: the exchange's words for refusing the last order there. */
+  readonly #refusalWords = new Map<string, string>();
+  readonly #subjectOf: (holder: Holder) => string;
   /** Orders that were made smaller, by reason. */
   readonly cuts: Map<string, number>[];
   readonly ends: Map<OrderStatus, number>[];
@@ -62,7 +67,9 @@ export class DeskRecord implements DeskObserver {
   closes = 0;
   quarantined = 0;
 
-  constructor(agents: number) {
+  /** @param subjectOf names an agent in a market */
+  constructor(agents: number, subjectOf: (holder: Holder) => string) {
+    this.#subjectOf = subjectOf;
     this.intents = Array.from({ length: agents }, () => 0);
     this.denials = Array.from({ length: agents }, () => new Map<DeniedReason, number>());
     this.cuts = Array.from({ length: agents }, () => new Map<string, number>());
@@ -93,7 +100,16 @@ export class DeskRecord implements DeskObserver {
     if (size !== undefined || algorithm?.kind === "pov") this.features.add("share");
   }
 
-  onDecided({ agent }: Intent, outcome: IntentOutcome): void {
+  /** The exchange's words, if it has refused the agent's last order in the market. */
+  refusalWords(holder: Holder): string | undefined {
+    return this.#refusalWords.get(keyOf(holder));
+  }
+
+  onDecided(intent: Intent, outcome: IntentOutcome): void {
+    const { agent } = intent;
+    // Refusals take a venue off the route, so they also explain that denial.
+    const isVenueOut = outcome.kind === "denied" && outcome.reason === "venueOut";
+    if (this.#refusalWords.size > 0 && !isVenueOut) this.#refusalWords.delete(keyOf(intent));
     this.intents[agent]++;
     this.lastDenials[agent] = outcome.kind === "denied" ? outcome.reason : undefined;
     this.lastRefusals[agent] = undefined;
@@ -127,9 +143,13 @@ export class DeskRecord implements DeskObserver {
     for (const listener of this.plotListeners.all) listener(point);
   }
 
-  onFinal({ plan, status, reason }: OrderRecord): void {
-    if (status === "rejected" && plan.stop === undefined) this.lastRefusals[plan.agent] = reason;
+  onFinal({ plan, status, reason, words }: OrderRecord): void {
+    if (status === "rejected" && plan.stop === undefined) this.lastRefusals[plan.agent] = quoting(reason, words);
     countUp(this.ends[plan.agent], status);
+    if (words === undefined) return;
+    if (plan.stop === undefined) this.#refusalWords.set(keyOf(plan), words);
+    const what = plan.stop === undefined ? "an order" : "a stop";
+    this.notice(quoting(`${this.#subjectOf(plan)}: ${what} was refused as ${reason}`, words));
   }
 
   /** Keeps only the latest alarms and executions. The alarms' counts stay. */
@@ -167,6 +187,10 @@ export class DeskRecord implements DeskObserver {
     } else this.haltedVenues.delete(venue);
     for (const { mismatch } of mismatches) countUp(this.mismatches, mismatch.kind);
   }
+}
+
+function keyOf({ agent, market }: Holder): string {
+  return `${agent} ${market}`;
 }
 
 function countUp<Key>(counts: Map<Key, number>, key: Key): void {

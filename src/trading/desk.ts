@@ -42,6 +42,7 @@ import type { DeskDependencies } from "./desk-dependencies.ts";
 import { DeskFeed } from "./desk-feed.ts";
 import { DeskHistory } from "./desk-history.ts";
 import type { DeskOptions } from "./desk-options.ts";
+import { subjectOf } from "../desk/monitor/market-text.ts";
 import { DeskRecord } from "./desk-record.ts";
 import { DeskSignals } from "./desk-signals.ts";
 import { DeskTimers } from "./desk-timers.ts";
@@ -110,7 +111,7 @@ export class Desk {
     this.venues = openVenues(options, context);
     const dependencies: DeskDependencies = { options, venues: this.venues, context, nowNs, timers, observers, write };
     this.memory = new DeskMemory(journal, nowNs);
-    this.record = new DeskRecord(roster.agents.length);
+    this.record = new DeskRecord(roster.agents.length, ({ agent, market }) => subjectOf(risk, agent, market));
     const risk = openRiskDesk({
       dayEndNs,
       listing,

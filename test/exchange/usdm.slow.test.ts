@@ -92,6 +92,29 @@ test("the countdown cancels open orders", async () => {
   await expect.poll(() => statusesOf(alice, "/fapi/v1"), PATIENCE).toEqual(["CANCELED"]);
 });
 
+test.each([
+  { fault: "overload", entry: -1008, exit: undefined, stop: undefined, cancel: undefined },
+  { fault: "unavailable", entry: -1000, exit: -1000, stop: -1000, cancel: -1000 },
+  { fault: "restricted", entry: -4400, exit: undefined, stop: undefined, cancel: undefined },
+  { fault: "unsigned-agreement", entry: -4411, exit: -4411, stop: -4411, cancel: undefined },
+])("$fault refuses what Binance does, until it is ended", async ({ fault, ...codes }) => {
+  const { exchange, alice, bob } = await scene(FAST);
+  await bob.call(USDM, order("SELL", 1, 60_000));
+  await alice.call(USDM, order("BUY", 1));
+  const { orderId } = await alice.call(USDM, order("BUY", 1, 59_000));
+  const stop = { algoType: "CONDITIONAL", type: "STOP_MARKET", triggerPrice: 58_000, reduceOnly: true };
+  exchange.inject(`${fault} for=1h`);
+  expect({
+    entry: (await alice.call(USDM, order("BUY", 1, 59_000)))["code"],
+    exit: (await alice.call(USDM, order("SELL", 1, 62_000, { reduceOnly: true })))["code"],
+    stop: (await alice.call("POST /fapi/v1/algoOrder", order("SELL", 1, undefined, stop)))["code"],
+    cancel: (await alice.call("DELETE /fapi/v1/order", { symbol, orderId }))["code"],
+  }).toEqual(codes);
+  expect(await alice.call(USDM, order("BUY", 1, 59_000))).toMatchObject({ code: codes.entry });
+  exchange.inject(`${fault} for=0s`);
+  expect(await alice.call(USDM, order("BUY", 1, 59_000))).toMatchObject({ status: "NEW" });
+});
+
 test("only a key that may withdraw moves funds between wallets", async () => {
   const { exchange, alice } = await scene();
   const transfer = ["POST /sapi/v1/asset/transfer", { type: "MAIN_UMFUTURE", asset: "USDT", amount: 5 }] as const;

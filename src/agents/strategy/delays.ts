@@ -30,7 +30,7 @@ export interface Delay {
 /** Refusals that would have met any order in the market. */
 const OF_THE_MOMENT: ReadonlySet<string> = new Set(
   `notConnected rateLimited throttled tooLate orderRate tooManyWorking venueOut reconciling feedDegraded staleReference
-  tooVolatile marketMoved tradingHalted halted flattening hedgeWaits gasTooDear awaitsFinality`.split(/\s+/),
+  overloaded tooVolatile marketMoved tradingHalted halted flattening hedgeWaits gasTooDear awaitsFinality`.split(/\s+/),
 );
 
 /** Refusals that may or may not be the order's own fault, each with the pauses of its few further attempts. */

@@ -33,7 +33,7 @@ export interface Goal {
 /** Refusals and denials that say nothing against the order itself. */
 const PASSING: ReadonlySet<string> = new Set(
   `none notConnected rateLimited tooLate refusedByExchange priceBand reconciling feedDegraded staleReference venueOut
-  orderRate tooManyWorking slippage tooVolatile marketMoved priceCollar flattening tradingHalted reducingOnly hedgeWaits
+  overloaded orderRate tooManyWorking slippage tooVolatile marketMoved priceCollar flattening tradingHalted reducingOnly hedgeWaits
   gasTooDear awaitsFinality`.split(/\s+/),
 );
 

@@ -5,7 +5,7 @@ import { doubled } from "../execution/order-timers.ts";
 import { claimOf, isStopped, isTriggered, isWaitingLimit, partOf, restingStopOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { closableUnder, hasReduceOnly } from "../model/market-rules.ts";
-import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
+import { type OrderRecord, isRestingOfStrategy, quoting } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
 import { RESTING_STOP, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
 import { leastLotsOf } from "../order-path/carried-stops.ts";
@@ -196,7 +196,7 @@ export class RestingStops {
   }
 
   onFinal(order: OrderRecord): void {
-    const { plan, status, reason, isUnwanted, filledLots } = order;
+    const { plan, status, reason, words, isUnwanted, filledLots } = order;
     if (plan.stop === undefined) return this.#standBackFor(order);
     const { execution } = this.#host.path;
     const others = execution.orders.stopsOf(plan.agent, plan.market);
@@ -211,7 +211,7 @@ export class RestingStops {
       this.#host.after(PAUSE_NS, () => this.reviewSoon(plan));
       return;
     }
-    guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
+    guarded.refusal = quoting(`it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`, words);
     if (reason === "tooManyOrders" && others.length > 0) {
       // The exchange has not told its cap, or other people's stops take up a part of it.
       this.#host.path.met("merged-stops");
@@ -495,4 +495,4 @@ export class RestingStops {
 }
 
 /** Refusals that say nothing about the order. */
-const PASSING: ReadonlySet<string> = new Set(["none", "notConnected", "rateLimited", "tooLate"]);
+const PASSING: ReadonlySet<string> = new Set(["none", "notConnected", "rateLimited", "overloaded", "tooLate"]);

@@ -143,6 +143,7 @@ export class VenueAnswers {
       order.attempt + 1 < policy.attemptsMax &&
       health[venue].isOpen(host.nowNs);
     if (!mayTryAgain) {
+      order.words = refusal.words;
       tracker.close(order, order.earlierLots > 0 ? "canceled" : "rejected", refusal.reason);
       return;
     }

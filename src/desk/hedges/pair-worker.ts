@@ -5,7 +5,7 @@ import { Side } from "../../model/side.ts";
 import { doubled } from "../execution/order-timers.ts";
 import { type ByLeg, type HedgeLeg, type HedgeStep, hedgeStep, slippedTicks, unwindStep } from "../model/hedge.ts";
 import { FOR_HEDGE, FOR_UNWINDING, isOfHedgeRule } from "../model/order-label.ts";
-import { type OrderRecord, isRestingOfStrategy } from "../model/order-record.ts";
+import { type OrderRecord, isRestingOfStrategy, quoting } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import { mayRest } from "../model/right-of-way.ts";
 import type { PricedSwap } from "../order-path/pool-swaps.ts";
@@ -89,11 +89,12 @@ export class PairWorker {
   }
 
   /** One of the rule's orders has ended. */
-  onFinal({ plan, status, reason, filledLots }: OrderRecord): void {
+  onFinal({ plan, status, reason, words, filledLots }: OrderRecord): void {
     const gap = this.#gap;
     if (gap === undefined) return;
     const leg = plan.market === this.pair.lead ? "lead" : "hedge";
-    if (filledLots === 0) this.#fail(gap, leg, `its order was ${status}${reason === "none" ? "" : ` as ${reason}`}`);
+    if (filledLots === 0)
+      this.#fail(gap, leg, quoting(`its order was ${status}${reason === "none" ? "" : ` as ${reason}`}`, words));
     // Whatever is still open has come after that order, and gets its own time and price.
     else if (status === "filled" && gap.closer?.number === plan.number) this.#gap = newGap(gap.closer.sentNs);
     else Object.assign(gap, { failures: 0, failedLeg: undefined });

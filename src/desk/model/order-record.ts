@@ -84,8 +84,15 @@ export interface OrderRecord {
   timer: TimerHandle | undefined;
   /** When it reached its final state; Infinity before that. */
   closedNs: Nanos;
-  /** Why it ended, in the venue's words where it has some. */
+  /** The code of the reason for which it ended. */
   reason: string;
+  /** See `VenueRefusal.words`. Set if a refusal has ended it. */
+  words: string | undefined;
+}
+
+/** Adds an exchange's own words to a text about a refusal, if it gave any. */
+export function quoting(text: string, words: string | undefined): string {
+  return words === undefined ? text : `${text}: "${words}"`;
 }
 
 /** Whether it is a strategy's own limit order for the book. The strategy places it again if the desk has had to take it away. */
@@ -129,6 +136,7 @@ export function newOrder(plan: OrderPlan): OrderRecord {
     timer: undefined,
     closedNs: Infinity,
     reason: "none",
+    words: undefined,
   };
 }
 

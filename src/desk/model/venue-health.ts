@@ -1,4 +1,5 @@
 import { NS_PER_SECOND, type Nanos } from "../../core/units.ts";
+import type { VenueRefusal } from "./venue-port.ts";
 
 /** Over so many orders a venue's latency is averaged. */
 const LATENCIES = 8;
@@ -32,6 +33,8 @@ export class VenueHealth {
   keyRefusal: KeyRefusal | undefined = undefined;
   /** Whether it has orders under the desk's name that the journal lacks, and that nobody has accepted. */
   hasUnknownPast = false;
+  /** The exchange's words for the last refusal among its failures in a row. */
+  lastWords: string | undefined = undefined;
   #failures = 0;
   #excludedUntilNs: Nanos = -Infinity;
 
@@ -42,6 +45,11 @@ export class VenueHealth {
 
   isOpen(nowNs: Nanos): boolean {
     return this.isUp && nowNs >= this.#excludedUntilNs;
+  }
+
+  /** The exchange's last words, while it is off the route for its refusals and is otherwise well. */
+  exclusionWords(nowNs: Nanos): string | undefined {
+    return this.isUp && nowNs < this.#excludedUntilNs ? this.lastWords : undefined;
   }
 
   /** Whether an order that was sent at that time, and is found canceled now, may have fallen to a dead-man switch. */
@@ -60,7 +68,12 @@ export class VenueHealth {
    * It has refused an order, or never got it.
    * @returns whether the venue has left the route because of it
    */
-  onFailure(nowNs: Nanos, { failuresMax, exclusionNs }: ExclusionPolicy, { isBan = false } = {}): boolean {
+  onFailure(
+    nowNs: Nanos,
+    { failuresMax, exclusionNs }: ExclusionPolicy,
+    { isBan = false, words }: Partial<VenueRefusal> = {},
+  ): boolean {
+    if (words !== undefined || this.#failures === 0) this.lastWords = words;
     this.#failures++;
     if (this.#failures < failuresMax && !isBan) return false;
     this.#failures = 0;

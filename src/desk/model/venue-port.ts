@@ -111,6 +111,8 @@ export interface VenueRefusal {
   readonly isOrdinary?: boolean;
   readonly isBan?: boolean;
   readonly isHalt?: boolean;
+  /** What a real exchange has answered, for people: one short line of plain text, without secrets. */
+  readonly words?: string;
 }
 
 /**

@@ -2,7 +2,7 @@ import { formatDuration } from "../../core/duration.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { ExecutionAlarm, IngestAlarm } from "../model/alarm.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import { type OrderRecord, quoting } from "../model/order-record.ts";
 import type { Intent } from "../model/intent.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { JournalLag } from "../journal/journal-lag.ts";
@@ -166,8 +166,9 @@ export class DeskMonitor implements DeskObserver {
         return;
       }
       case "venueExcluded": {
-        const isOver = (): boolean => path.execution.health[alarm.venue].isOpen(nowNs());
-        const detail = "too many orders in a row were refused or lost";
+        const health = path.execution.health[alarm.venue];
+        const isOver = (): boolean => health.isOpen(nowNs());
+        const detail = quoting("too many orders in a row were refused or lost", health.lastWords);
         this.#raise({ name: alarm.kind, subject: listing.venues[alarm.venue], detail, isOver });
         return;
       }

@@ -3,7 +3,7 @@ import { isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { ExecutionAlarm } from "../model/alarm.ts";
 import type { Intent } from "../model/intent.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import { type OrderRecord, quoting } from "../model/order-record.ts";
 import { exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import { opensHedge } from "../model/order-label.ts";
@@ -18,6 +18,8 @@ const NARROW_BAND = 0.003;
 const EARLY_ATTEMPTS_MAX = 5;
 /** It may also be due before a wallet has been read, which takes up to ten seconds. */
 const FIRST_READING_ATTEMPTS_MAX = 25;
+/** With their further attempts and pauses, so many orders take about five seconds. */
+const OVERLOADS_MAX = 5;
 
 /** An exit's failures since its agent last traded in the market. */
 interface Failures {
@@ -35,6 +37,7 @@ export class ExitWatch {
   readonly #alarm: (alarm: ExecutionAlarm) => void;
   readonly #failures = new Map<number, Failures>();
   readonly #earlyAttempts = new Map<number, number>();
+  readonly #overloads = new Map<number, number>();
 
   constructor(desk: RiskDesk, swaps: PoolSwaps, alarm: (alarm: ExecutionAlarm) => void) {
     this.swaps = swaps;
@@ -98,18 +101,19 @@ export class ExitWatch {
   }
 
   onFinal(order: OrderRecord): void {
-    const { plan, status, reason, filledLots } = order;
-    if (opensHedge(plan)) return;
+    const { plan, status, reason, words, filledLots } = order;
+    if (opensHedge(plan) || this.#isBriefOverload(order)) return;
     if (this.#desk.listing.markets[plan.market].swaps !== undefined) this.swaps.onFinal(order);
     if (filledLots > 0) this.#failures.delete(this.#keyOf(plan));
     else if (isExitSwap(plan, this.#desk.listing)) this.#onFailedSwap(order);
     else if (plan.cancelsOwn === true && isImmediate(plan.timeInForce))
-      this.#fail(plan, `${status} as ${reason}`).wasRejected ||= status === "rejected";
+      this.#fail(plan, `${status} as ${reason}`, words).wasRejected ||=
+        status === "rejected" && reason !== "overloaded";
     // An agent's own close counts if the venue refuses it, but not if it only misses its price.
     else if (status === "rejected" && (plan.limitTicks === undefined || isImmediate(plan.timeInForce))) {
       const heldLots = this.#desk.exposure.held(plan.agent, plan.market);
       const closes = plan.side === Side.sell ? heldLots > 0 : heldLots < 0;
-      if (closes && plan.reduceOnly) this.#fail(plan, `${status} as ${reason}`);
+      if (closes && plan.reduceOnly) this.#fail(plan, `${status} as ${reason}`, words);
     }
   }
 
@@ -120,9 +124,21 @@ export class ExitWatch {
 
   /** A take-profit that only misses its price has not failed, and neither has a swap that the desk took back. */
   #onFailedSwap(order: OrderRecord): void {
-    const { plan, status, reason, isUnwanted } = order;
+    const { plan, status, reason, words, isUnwanted } = order;
     const isRefused = status === "rejected" && !hasMissed(order);
-    if (isRefused || (isImmediate(plan.timeInForce) && !isUnwanted)) this.#fail(plan, `${status} as ${reason}`);
+    if (isRefused || (isImmediate(plan.timeInForce) && !isUnwanted)) this.#fail(plan, `${status} as ${reason}`, words);
+  }
+
+  /** Counts the orders in a row that an overloaded exchange has refused. The first few call for no person. */
+  #isBriefOverload({ plan, reason }: OrderRecord): boolean {
+    const key = this.#keyOf(plan);
+    if (reason !== "overloaded") {
+      this.#overloads.delete(key);
+      return false;
+    }
+    const count = (this.#overloads.get(key) ?? 0) + 1;
+    this.#overloads.set(key, count);
+    return count <= OVERLOADS_MAX;
   }
 
   /** Whether the first quote of a real exchange or a pool may still come in time. That is no failure. */
@@ -139,13 +155,13 @@ export class ExitWatch {
     return attempts <= attemptsMax;
   }
 
-  #fail(exit: Exit, reason: string): Failures {
+  #fail(exit: Exit, reason: string, words?: string): Failures {
     const known = this.#failures.get(this.#keyOf(exit));
     const failures = known ?? { reported: new Set(), wasRejected: false };
     this.#failures.set(this.#keyOf(exit), failures);
     if (known !== undefined && !known.reported.has(reason)) {
       known.reported.add(reason);
-      this.#alarm({ kind: "exitBlocked", agent: exit.agent, market: exit.market, reason });
+      this.#alarm({ kind: "exitBlocked", agent: exit.agent, market: exit.market, reason: quoting(reason, words) });
     }
     return failures;
   }

@@ -107,6 +107,17 @@ function orderCases(subject: ConnectorSubject): void {
     await expectSettled(subject, rig, { orders: 1, fills: 1 });
   });
 
+  if (subject.exchange === "binance-usdm")
+    test.concurrent.each(["overload", "unavailable"])(
+      "an order is sent again after %s, and fills once",
+      async (fault) => {
+        const rig = await started(subject);
+        rig.exchange.inject(`${fault} count=2 on=order.place`);
+        rig.wanted.push(bid(subject, 301_000));
+        await expectSettled(subject, rig, { orders: 1, fills: 1 });
+      },
+    );
+
   test.concurrent("an order that was lost is given up, and not sent again", async () => {
     const rig = await started(subject);
     rig.exchange.inject(`unknown-lost ${ORDER}`);

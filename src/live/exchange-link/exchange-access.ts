@@ -54,9 +54,12 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
             spec.instruments,
             spec.maySend,
           ),
-    explain: (error) =>
-      printable(withoutSecrets(errorMessage(error), secrets).replaceAll(/\s+/g, " ").slice(0, MESSAGE_CHARS_MAX)),
+    explain: (error) => printable(shortened(withoutSecrets(errorMessage(error), secrets).replaceAll(/\s+/g, " "))),
   };
+}
+
+function shortened(message: string): string {
+  return message.length > MESSAGE_CHARS_MAX ? `${message.slice(0, MESSAGE_CHARS_MAX - 1).toWellFormed()}…` : message;
 }
 
 /** @throws {UserError} if the exchange refuses, the key may withdraw, or the instruments are not the exchange's */

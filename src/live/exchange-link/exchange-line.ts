@@ -113,6 +113,7 @@ export class ExchangeLine {
       deadMan: this.#deadMan,
       bands,
       refreshRules,
+      explain,
     });
     // A paper account lies in the desk's folder, and a chain knows no ids.
     const hasNamesakes = spec.paper === undefined && connector.filters !== undefined;

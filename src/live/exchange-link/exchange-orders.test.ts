@@ -35,6 +35,27 @@ test.each([
   expect(submit).toHaveBeenCalledOnce();
 });
 
+test.each([
+  [new ConnectorError("limited", "busy", { isOverload: true }), { reason: "overloaded", isRetryable: true }],
+  [new ConnectorError("refused", "sign first"), { reason: "refusedByExchange", isRetryable: false }],
+])("the desk hears of %s in the exchange's words", async (error, refusal) => {
+  const { orders, told } = lineWith({ submit: () => Promise.reject(error) });
+  orders.submit(ORDER);
+  await turn();
+  expect(told).toMatchObject([{ kind: "rejected", refusal: { ...refusal, words: error.message } }]);
+});
+
+test("a cancel is repeated through an overload, after pauses that grow", async () => {
+  const pausesMs: number[] = [];
+  const overload = new ConnectorError("limited", "busy", { isOverload: true, retryAfterMs: 200 });
+  const { orders, told } = lineWith(
+    { cancel: () => (pausesMs.length < 6 ? Promise.reject(overload) : Promise.resolve(undefined)) },
+    { pause: (ms) => Promise.resolve(pausesMs.push(ms) > 0) },
+  );
+  await orders.cancel(0, ORDER.clientOrderId);
+  expect([pausesMs, told]).toEqual([[200, 400, 800, 1_600, 2_000, 2_000], []]);
+});
+
 test("a cancel waits for its order, and new orders wait for a rate-limited cancel", async () => {
   const answer = Promise.withResolvers<undefined>();
   const second = Promise.withResolvers<undefined>();

@@ -13,6 +13,8 @@ import { DELISTED } from "../../connectors/delistings.ts";
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS = 500;
+/** A cancel's pause doubles up to this while the exchange is overloaded. */
+const OVERLOAD_MS_MAX = 2_000;
 /** Each request on its way needs a connection, and a burst of them would delay the cancels. */
 const IN_FLIGHT_MAX = 40;
 /** More room, for exits alone. */
@@ -34,6 +36,8 @@ export interface OrderParts extends LineParts {
   readonly deadMan: DeadManSwitch;
   /** Reads the exchange's rules again, and never fails. */
   readonly refreshRules: () => Promise<unknown>;
+  /** See `ExchangeAccess.explain`. */
+  readonly explain: (error: unknown) => string;
 }
 
 /** Sends a desk's orders, each once, and tells it what became of them. */
@@ -268,7 +272,7 @@ export class ExchangeOrders {
   }
 
   async #onFailure(order: OutgoingOrder, error: unknown): Promise<void> {
-    const { connector, terms, bands, refreshRules, tell, report } = this.#parts;
+    const { connector, terms, bands, refreshRules, explain, tell, report } = this.#parts;
     const { market, clientOrderId } = order;
     this.#parts.key.onFailure("orders", error);
     if (!(error instanceof ConnectorError) || error.outcome === "unknown") {
@@ -276,10 +280,12 @@ export class ExchangeOrders {
       for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());
       return tell({ kind: "sendFailed", clientOrderId });
     }
-    const { outcome, reason } = error;
+    const { outcome, reason, isOverload } = error;
     // That is what a post-only order asks for, and its agent is told.
-    if (reason !== "postOnlyWouldTrade") report("an order was refused", error);
-    if (outcome === "limited") return this.refuse(clientOrderId, LIMITED);
+    const isNews = reason !== "postOnlyWouldTrade";
+    if (isNews) report("an order was refused", error);
+    const said = isNews && { words: explain(error) };
+    if (outcome === "limited") return this.refuse(clientOrderId, { ...(isOverload ? OVERLOADED : LIMITED), ...said });
     const isOutsideBand =
       order.isAtMarket === true &&
       connector.band !== undefined &&
@@ -295,6 +301,7 @@ export class ExchangeOrders {
       reason: reason ?? "refusedByExchange",
       isRetryable: isOutsideBand || tickOf() !== tick,
       isOrdinary: reason !== undefined || isSuspended,
+      ...said,
     });
   }
 
@@ -306,7 +313,7 @@ export class ExchangeOrders {
   ): Promise<Answer | undefined> {
     let isWaiting = false;
     try {
-      for (;;) {
+      for (let failures = 0; ; failures++) {
         try {
           return await cancel();
         } catch (error) {
@@ -315,12 +322,7 @@ export class ExchangeOrders {
           isWaiting = true;
           this.#waiting.add(subject);
           this.#parts.report("a cancel must wait", error);
-          if (
-            !(await this.#parts.pause(
-              error.outcome === "limited" ? Math.max(RETRY_MS_MIN, error.retryAfterMs) : RETRY_MS,
-            ))
-          )
-            return undefined;
+          if (!(await this.#parts.pause(cancelPauseMs(error, failures)))) return undefined;
         }
       }
     } finally {
@@ -344,4 +346,11 @@ function idsOf({ clientOrderId, carries }: OutgoingOrder): readonly string[] {
   return carries === undefined ? [clientOrderId] : [clientOrderId, carries.clientOrderId];
 }
 
+/** @param failures how many attempts have failed before this one */
+function cancelPauseMs({ outcome, retryAfterMs, isOverload }: ConnectorError, failures: number): number {
+  if (isOverload) return Math.min(retryAfterMs * 2 ** failures, OVERLOAD_MS_MAX);
+  return outcome === "limited" ? Math.max(RETRY_MS_MIN, retryAfterMs) : RETRY_MS;
+}
+
 const LIMITED: VenueRefusal = { reason: "rateLimited", isRetryable: true, isOrdinary: true };
+const OVERLOADED: VenueRefusal = { ...LIMITED, reason: "overloaded" };

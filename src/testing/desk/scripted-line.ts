@@ -1,4 +1,5 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { errorMessage } from "../../core/errors.ts";
 import { DeskListing } from "../../desk/model/listing.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import { createInstrument } from "../../model/instrument.ts";
@@ -104,7 +105,14 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
   const fills = new ExchangeFills(parts);
   const deadMan = new DeadManSwitch(parts, script.deadManSwitch ?? "unlessStops");
   const bands = new PriceBands(parts, script.bestTicks ?? (() => 0));
-  const orders = new ExchangeOrders({ ...parts, fills, deadMan, bands, refreshRules: () => Promise.resolve() });
+  const orders = new ExchangeOrders({
+    ...parts,
+    fills,
+    deadMan,
+    bands,
+    refreshRules: () => Promise.resolve(),
+    explain: errorMessage,
+  });
   return {
     told,
     terms,

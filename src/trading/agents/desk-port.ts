@@ -16,6 +16,7 @@ import { NS_PER_MILLISECOND, NS_PER_SECOND, type Ticks } from "../../core/units.
 import type { ExplainedRule } from "../../core/changed-rules.ts";
 import { nearestOf } from "../../desk/model/exit-prices.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import { quoting } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
@@ -415,8 +416,13 @@ export class DeskPort implements StrategyPort, StrategyStore {
     return reachMillionths(this.#parts.desk.path.risk.desk, this.markets.indexOf(market), this.#agent) / 1e6;
   }
 
-  alert(name: "orderGivenUp" | "exitBlocked", { symbol, venue }: Market, detail: string, orderId?: number): void {
+  alert(name: "orderGivenUp" | "exitBlocked", market: Market, cause: string, orderId?: number): void {
     const { desk, memory } = this.#parts;
+    const { symbol, venue } = market;
+    const detail = quoting(
+      cause,
+      desk.record.refusalWords({ agent: this.#agent, market: this.markets.indexOf(market) }),
+    );
     const agent = this.#made.name;
     const lasting = orderId !== undefined && { isOver: (): boolean => memory.orderOf(agent, orderId) === undefined };
     desk.alerts.raise({ name, subject: `${agent} ${symbol} at ${venue}`, detail, ...lasting }, desk.nowNs());

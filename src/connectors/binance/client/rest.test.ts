@@ -18,7 +18,11 @@ const ORDER = {
   cancelsOwn: false,
 } as const;
 
-async function answering(answer: (url: URL) => readonly [status: number, body: unknown], usedWeight = 0) {
+async function answering(
+  answer: (url: URL) => readonly [status: number, body: unknown],
+  usedWeight = 0,
+  exchange = "binance",
+) {
   const urls: URL[] = [];
   const server = createServer((request, response) => {
     urls.push(new URL(request.url ?? "", "http://127.0.0.1"));
@@ -32,7 +36,7 @@ async function answering(answer: (url: URL) => readonly [status: number, body: u
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return {
     urls,
-    connector: openBinance({ name: "X", exchange: "binance", address, instruments: [] }).connector({
+    connector: openBinance({ name: "X", exchange, address, instruments: [] }).connector({
       key: "k",
       secret: "s",
     }),
@@ -70,6 +74,39 @@ test.each([
   await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome });
   expect(urls).toHaveLength(1);
 });
+
+const THROTTLED = { code: -1008, msg: "Request throttled by system-level protection." };
+const UNAVAILABLE = { code: -1000, msg: "Service Unavailable." };
+
+test.each([
+  ["binance-usdm", 503, THROTTLED, "limited"],
+  ["binance-usdm", 503, UNAVAILABLE, "limited"],
+  [
+    "binance-usdm",
+    503,
+    { code: -1001, msg: "Internal error; unable to process your request. Please try again." },
+    "limited",
+  ],
+  [
+    "binance-usdm",
+    503,
+    { code: -1000, msg: "Unknown error, please check your request or try again later." },
+    "unknown",
+  ],
+  ["binance-usdm", 503, "Service Unavailable", "unknown"],
+  ["binance-usdm", 502, UNAVAILABLE, "unknown"],
+  ["binance-usdm", 500, THROTTLED, "unknown"],
+  ["binance", 503, THROTTLED, "unknown"],
+  ["binance", 503, UNAVAILABLE, "unknown"],
+])(
+  "at %s, an order that is answered by %i %j is %s, and holds up no other",
+  async (exchange, status, body, outcome) => {
+    const { connector, urls } = await answering(() => [status, body], 0, exchange);
+    await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome, isOverload: outcome === "limited" });
+    await expect(connector.submit({ ...ORDER, isExit: true })).rejects.toMatchObject({ outcome });
+    expect(urls).toHaveLength(2);
+  },
+);
 
 test.each([
   [-1003, 1],

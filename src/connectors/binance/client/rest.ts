@@ -18,6 +18,14 @@ const KEY_CODES: ReadonlySet<number> = new Set([-1002, -1022, -2008, -2014, -201
 const TOO_MANY_REQUESTS = -1003;
 const TOO_MANY_ORDERS = -1015;
 const BAD_TIMESTAMP = -1021;
+const THROTTLED = -1008;
+/** USD-M documents a 503 with one of these messages, or with `THROTTLED`, as a certain failure. Spot documents no 5xx so. */
+const CERTAIN_FAILURES: ReadonlySet<string> = new Set([
+  "Service Unavailable.",
+  "Internal error; unable to process your request. Please try again.",
+]);
+/** The first pause that Binance suggests after such a failure. */
+const OVERLOAD_PAUSE_MS = 200;
 /** Stands for the code that an answer with this HTTP status lacks. */
 export const NO_SUCH_ROUTE = 404;
 
@@ -141,6 +149,9 @@ export class BinanceRest {
     const advice = regionAdvice({ status, text: msg });
     if (advice !== undefined) throw new ConnectorError("refused", `${advice} (${message})`);
     if (retryAfterMs > 0) throw new ConnectorError("limited", message, { retryAfterMs });
+    const isCertain503 = status === 503 && this.#isOfUsdm(path) && (code === THROTTLED || CERTAIN_FAILURES.has(msg));
+    if (isCertain503 || (status === 400 && code === THROTTLED))
+      throw new ConnectorError("limited", message, { retryAfterMs: OVERLOAD_PAUSE_MS, isOverload: true });
     const cause = replaceFailure.safeParse(body).data?.data;
     if (cause !== undefined && status < 500) throw errorOf(cause.code, cause.msg);
     if (status >= 500 || status === 408 || status === 409 || UNKNOWN_CODES.has(code) || /duplicate/i.test(msg))
@@ -190,6 +201,10 @@ export class BinanceRest {
       headers,
       timeoutMs: REQUEST_MS_MAX,
     };
+  }
+
+  #isOfUsdm(path: string): boolean {
+    return this.#addressOf(path).pathname.startsWith("/fapi/");
   }
 
   #addressOf(path: string): Pick<URL, "origin" | "pathname"> {
