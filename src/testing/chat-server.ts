@@ -6,7 +6,7 @@ import { text as readBody } from "node:stream/consumers";
 import { z } from "zod";
 import type { ChatService } from "../desk/monitor/escalation.ts";
 import { CHAT_SERVICES } from "../desk/monitor/escalation.ts";
-import { TelegramUpdates } from "./telegram-updates.ts";
+import { TELEGRAM_GROUP, TELEGRAM_SUPERGROUP, TelegramUpdates } from "./telegram-updates.ts";
 
 export const CHAT_TOKEN = "s3cret-of_the-chat";
 const BOT_PATH = `/bot4711:${CHAT_TOKEN}/`;
@@ -27,7 +27,7 @@ const text = (charsMax: number): z.ZodString =>
 const SHOWN: Record<ChatService, z.ZodType<string>> = {
   telegram: z
     .strictObject({
-      chat_id: z.enum(["42", "-10042"]),
+      chat_id: z.enum(["42", "-10042", String(TELEGRAM_GROUP), String(TELEGRAM_SUPERGROUP)]),
       text: text(4_096),
       entities: z.tuple([z.strictObject({ type: z.enum(["code", "pre"]), offset: z.literal(0), length: z.int() })]),
       link_preview_options: z.strictObject({ is_disabled: z.literal(true) }),
@@ -48,6 +48,16 @@ const SHOWN: Record<ChatService, z.ZodType<string>> = {
 
 type Answer = readonly [status: number, body: object | string, headers?: Record<string, string>];
 
+const UPGRADED: Answer = [
+  400,
+  {
+    ok: false,
+    error_code: 400,
+    description: "Bad Request: group chat was upgraded to a supergroup chat",
+    parameters: { migrate_to_chat_id: TELEGRAM_SUPERGROUP },
+  },
+];
+
 /** Telegram, Slack and Discord on loopback, with the formats and limits that they document. */
 export class ChatServer {
   /** The accepted messages. */
@@ -56,6 +66,8 @@ export class ChatServer {
   readonly refused: number[] = [];
   /** What people write to the Telegram bot. */
   readonly telegram = new TelegramUpdates();
+  /** The Telegram chat that `env` names. */
+  chatId = 42;
   state: "up" | "down" | "silent" = "up";
   /** Until then every message gets a 429. */
   limitedUntilMs = 0;
@@ -87,7 +99,7 @@ export class ChatServer {
     return {
       TELEGRAM_API_URL: origin,
       TELEGRAM_BOT_TOKEN: `4711:${CHAT_TOKEN}`,
-      TELEGRAM_CHAT_ID: "42",
+      TELEGRAM_CHAT_ID: String(this.chatId),
       SLACK_WEBHOOK_URL: origin + PATHS.slack,
       DISCORD_WEBHOOK_URL: `${origin}/api/webhooks/4711/${CHAT_TOKEN}`,
     };
@@ -114,6 +126,7 @@ export class ChatServer {
     if (service === undefined || method !== "POST") return [404, `no_service: ${url}`];
     const { data: shown } = SHOWN[service].safeParse(JSON.parse(sent));
     if (shown === undefined || headers["content-type"] !== "application/json") return [400, "invalid_payload"];
+    if (this.telegram.isUpgraded && sent.includes(`"chat_id":"${TELEGRAM_GROUP}"`)) return UPGRADED;
     const isGroup = sent.includes('"chat_id":"-');
     const waitMs = Math.max(
       this.limitedUntilMs - this.nowMs(),
@@ -122,6 +135,7 @@ export class ChatServer {
     );
     if (waitMs > LEEWAY_MS) return tooMany(service, waitMs / 1_000);
     this.texts[service].push(shown);
+    if (isGroup) this.telegram.hasWrittenLast = true;
     this.#acceptedMs[service].push(this.nowMs());
     if (service !== "discord") return [200, service === "slack" ? "ok" : { ok: true, result: { text: shown } }];
     const seconds = this.#waitMs(service) / 1_000;

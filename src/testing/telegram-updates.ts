@@ -1,6 +1,11 @@
 import { z } from "zod";
 
 export const TELEGRAM_OWNER = 42;
+/** A group that holds the bot, and its id once it has become a supergroup. */
+export const TELEGRAM_GROUP = -4001;
+export const TELEGRAM_SUPERGROUP = -1_000_000_004_001;
+/** Who an anonymous administrator's messages seem to come from. */
+const ANONYMOUS_BOT = { id: 1_087_968_824, is_bot: true, first_name: "Group" };
 const BOT = { id: 4711, is_bot: true, first_name: "Desk", username: "Desk_bot" };
 const KEPT_MS = 24 * 3_600_000;
 const QUIET_WEEK_MS = 7 * KEPT_MS;
@@ -25,6 +30,8 @@ export interface Typing {
   /** Negative for a group. The user's private chat if left out. */
   readonly chat?: number;
   readonly kind?: "message" | "edited_message";
+  /** Whether an administrator writes in the group's name. */
+  readonly isAnonymous?: boolean;
   /** Further fields of the message, such as `forward_origin`. */
   readonly fields?: object;
 }
@@ -39,6 +46,11 @@ export class TelegramUpdates {
   hasWebhook = false;
   /** Whether offsets confirm nothing, so that every update comes again. */
   repeats = false;
+  /** It is on for a new bot: https://core.telegram.org/bots/features#privacy-mode */
+  isInPrivacyMode = true;
+  /** Whether no other bot has written in the group since this one. */
+  hasWrittenLast = true;
+  isUpgraded = false;
   polls = 0;
   #updates: Update[] = [];
   #allowed: readonly string[] = [];
@@ -60,7 +72,27 @@ export class TelegramUpdates {
     return this.#endPoll !== undefined;
   }
 
-  type(text: string, { user = TELEGRAM_OWNER, chat = user, kind = "message", fields }: Typing = {}): void {
+  type(text: string, typing: Typing = {}): void {
+    const { user = TELEGRAM_OWNER, chat = user, isAnonymous = false, fields } = typing;
+    if (chat < 0 && this.isInPrivacyMode && !this.#isMeantForBot(text)) return;
+    const sender = isAnonymous && { from: ANONYMOUS_BOT, sender_chat: { id: chat } };
+    this.#add({ ...typing, fields: { text, ...sender, ...fields } });
+  }
+
+  /** Makes the group a supergroup. Telegram says so in both, and from then on refuses messages to the old id. */
+  upgradeGroup(): void {
+    this.isUpgraded = true;
+    this.#add({ chat: TELEGRAM_GROUP, fields: { migrate_to_chat_id: TELEGRAM_SUPERGROUP } });
+    this.#add({ chat: TELEGRAM_SUPERGROUP, fields: { migrate_from_chat_id: TELEGRAM_GROUP } });
+  }
+
+  #isMeantForBot(text: string): boolean {
+    const [command, addressee] = /^\/\w+(?:@(\w+))?/.exec(text) ?? [];
+    if (command === undefined) return false;
+    return addressee === undefined ? this.hasWrittenLast : addressee.toLowerCase() === BOT.username.toLowerCase();
+  }
+
+  #add({ user = TELEGRAM_OWNER, chat = user, kind = "message", fields }: Typing): void {
     if (this.#allowed.length > 0 && !this.#allowed.includes(kind)) return;
     // After a week without updates the next id is random, so it may be a lower one.
     if (this.nowMs - this.#lastMs > QUIET_WEEK_MS) this.#nextId -= 100_000;
@@ -68,9 +100,8 @@ export class TelegramUpdates {
     const message = {
       message_id: ++this.#messages,
       from: { id: user, is_bot: false, first_name: "Somebody" },
-      chat: { id: chat, type: chat < 0 ? "supergroup" : "private" },
+      chat: { id: chat, type: chat > 0 ? "private" : chat === TELEGRAM_GROUP ? "group" : "supergroup" },
       date: Math.floor(this.nowMs / 1_000),
-      text,
       ...fields,
     };
     this.#updates.push({ id: this.#nextId++, kind, message });
@@ -85,7 +116,8 @@ export class TelegramUpdates {
 
   /** @param gone comes when the client hangs up @returns undefined for another method */
   async answer(method: string, body: unknown, gone: AbortSignal): Promise<TelegramAnswer | undefined> {
-    if (method === "getMe") return [200, { ok: true, result: BOT }];
+    if (method === "getMe")
+      return [200, { ok: true, result: { ...BOT, can_read_all_group_messages: !this.isInPrivacyMode } }];
     if (method !== "getUpdates") return undefined;
     this.polls++;
     const { data: request } = getUpdates.safeParse(body);

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import type { DeskStatus } from "../../src/live/desk/desk-status.ts";
 import { CHAT_TOKEN, ChatServer } from "../../src/testing/chat-server.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import type { Typing } from "../../src/testing/telegram-updates.ts";
+import { TELEGRAM_GROUP, TELEGRAM_SUPERGROUP, type Typing } from "../../src/testing/telegram-updates.ts";
 import { totalQty } from "../positions/judge/steps.ts";
 import { LiveCommand } from "../positions/live-command.ts";
 import { SteeredExchange } from "../positions/steered-exchange.ts";
@@ -190,6 +190,28 @@ test.concurrent("a desk trades while the chat is down, names a second reader, an
   await listens(2);
   await say("/status", /stopped by a flatten/);
   expect(chats.texts.telegram.join()).not.toContain("is ignored");
+});
+
+test.concurrent("a desk in a group is steered beside another bot, and follows the group's new id", async (context) => {
+  const { chats, command, say, holds, listens } = await startDesk(context, "group");
+  const { telegram } = chats;
+  const chat = TELEGRAM_SUPERGROUP;
+  chats.chatId = TELEGRAM_GROUP;
+  command.start();
+  await listens(1);
+  await holds(0.9);
+  telegram.upgradeGroup();
+  await say("/pause@desk_bot", /Paused/, { chat });
+  expect(chats.texts.telegram.join()).toContain(`Change TELEGRAM_CHAT_ID from ${TELEGRAM_GROUP} to ${chat}`);
+
+  await command.crash();
+  command.start();
+  await listens(2);
+  const [, confirmation] = await say("/flatten@desk_bot", /send (\S+ \d{4}) within/, { chat });
+  telegram.hasWrittenLast = false;
+  // The desk's own process reports the exits.
+  await say(confirmation, /EXIT far/, { chat });
+  await holds(0);
 });
 
 test.each([

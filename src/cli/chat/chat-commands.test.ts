@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import type { TelegramMessage } from "../../live/alerts/telegram-reader.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
@@ -15,29 +16,41 @@ import { DeskRemote } from "./desk-remote.ts";
 
 const GROUP = -10042;
 
-function openGroup() {
+function openGroup(chat = GROUP) {
+  const group = { chat, onReply: (): void => undefined };
   const folder = new DeskFolder(mkdtempSync(join(tmpdir(), "chat-")));
   onTestFinished(() => rmSync(folder.path, { recursive: true }));
   const lines: string[] = [];
   const replies: string[] = [];
   const log = (line: string): void => void lines.push(line);
   const commands = new ChatCommands({
-    owner: { user: 42, chat: GROUP },
+    owner: { user: 42, chat: () => group.chat },
     desk: new DeskRemote(folder, "Telegram user 42"),
     journal: new CommandJournal(folder, log),
-    reply: (paragraphs) => replies.push(...paragraphs),
+    reply: (paragraphs) => {
+      replies.push(...paragraphs);
+      group.onReply();
+      return Promise.resolve();
+    },
     log,
   });
   let update = 0;
-  const say = async (text: string, { user = 42, atMs = 0 } = {}): Promise<string> => {
-    const message = { update: ++update, user, chat: GROUP, text, bot: "desk_bot", sentMs: atMs, readMs: atMs };
-    await commands.hear({ ...message, isPrivate: false, isBacklog: false });
+  const say = async (
+    text: string,
+    { atMs = 0, ...more }: Partial<TelegramMessage> & { atMs?: number } = {},
+  ): Promise<string> => {
+    const message = { update: ++update, user: 42, chat, text, bot: "desk_bot", sentMs: atMs, readMs: atMs };
+    await commands.hear({ ...message, isPrivate: chat > 0, isBacklog: false, ...more });
     return replies.splice(0).join("\n");
   };
   const propose = async (atMs = 0): Promise<string> =>
-    /\/confirm \d+/.exec(await say("/flatten", { atMs }))?.[0] ?? "no code";
+    /\/confirm@desk_bot \d+/.exec(await say("/flatten", { atMs }))?.[0] ?? "no code";
   const grades = (): string[] => new KillLatch(folder).read().map(({ grade }) => grade);
-  return { folder, lines, say, propose, grades };
+  const greet = async (isInPrivacyMode: boolean): Promise<string[]> => {
+    await commands.greet({ name: "desk_bot", isInPrivacyMode });
+    return replies.splice(0);
+  };
+  return { folder, group, greet, lines, say, propose, grades };
 }
 
 test("a pause is written down for the desk's return, even if the journal of commands cannot be written", async () => {
@@ -60,7 +73,7 @@ test("a command that is repeated within its second is journaled, and leaves the 
 test("talk in a group and other bots' commands get no answer", async () => {
   const { say, grades } = openGroup();
   expect([await say("pause"), await say("/weather"), await say("/pause", { user: 7 })]).toEqual(["", "", ""]);
-  expect(await say("/help")).toContain("/flatten cancels all orders");
+  expect(await say("/help")).toContain("/flatten@desk_bot cancels all orders");
   expect(grades()).toEqual([]);
 });
 
@@ -70,7 +83,7 @@ test("a flatten takes only its owner's code, in time, and none that a later comm
   expect(await say(await propose(1_000), { atMs: 61_001 })).toContain("has expired");
   const replaced = await propose();
   await say("/close");
-  expect(await say(replaced)).toContain("no /close or /flatten waits");
+  expect(await say(replaced)).toContain("no /close@desk_bot or /flatten@desk_bot waits");
   expect(await say("/flatten BTCUSDT")).not.toContain("/confirm");
   expect(grades()).toEqual([]);
 
@@ -90,6 +103,37 @@ test("a flatten's question also names what no strategy owns", async () => {
   expect(await say("/flatten")).toMatch(/dip holds 0.5 ETHUSDT.* before fees$/);
   holding(own, { ...own, agent: "house", qty: "-0.2" });
   expect(await say("/flatten", { atMs: 2_000 })).toMatch(/dip holds 0.5[^]*closed too.*\n-0.2 ETHUSDT at LOCAL$/);
+});
+
+test("a group is given each command with the bot's name, and a private chat without", async () => {
+  const { say, greet } = openGroup();
+  const answers = await greet(true);
+  expect(answers).toEqual([expect.stringContaining("/pause@desk_bot,"), expect.stringContaining("Privacy mode is on")]);
+  for (const text of ["/help", "/status", "/flatten", "/confirm 1", "/pause now"]) answers.push(await say(text));
+  answers.push(await say("/pause", { isBacklog: true }));
+  expect(answers.join("\n")).not.toMatch(/\/(status|pause|close|flatten|confirm)(?!@desk_bot\b)/);
+  expect(await openGroup().greet(false)).toHaveLength(1);
+  expect(await openGroup(42).greet(true)).toEqual(["takes /status, /pause, /close and /flatten"]);
+});
+
+test("an anonymous administrator is not obeyed, and is told why once a minute", async () => {
+  const { say, lines, grades } = openGroup();
+  expect(await say("/pause", { user: undefined })).toMatch(/^Nothing was done: .* anonymous administrator/);
+  expect(await say("/pause", { user: undefined, atMs: 59_000 })).toBe("");
+  expect(await say("/pause", { user: undefined, atMs: 60_000, chat: -7 })).toBe("");
+  expect(await say("/pause", { user: undefined, atMs: 60_000 })).toContain("Nothing was done");
+  expect([grades(), lines.length]).toEqual([[], 3]);
+});
+
+test("in a group whose new id the greeting brings, the owner is heard, and nobody else", async () => {
+  const { group, greet, say, grades } = openGroup();
+  const moved = { chat: -100_777 };
+  expect(await say("/flatten", { ...moved, isBacklog: true })).toBe("");
+  group.onReply = () => void (group.chat = moved.chat);
+  expect((await greet(false)).at(-1)).toContain("sent before this start");
+  expect([await say("/pause", { ...moved, user: 7 }), await say("/pause"), grades()]).toEqual(["", "", []]);
+  await say("/pause", moved);
+  expect(grades()).toEqual(["reduceOnly"]);
 });
 
 test("two desks of a scenario cannot both take commands", () => {

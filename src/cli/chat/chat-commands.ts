@@ -3,7 +3,7 @@ import { fullName } from "../../agents/market-name.ts";
 import { errorText } from "../../core/errors.ts";
 import { joinedPair } from "../../core/symbol-spelling.ts";
 import { chatTime } from "../../live/alerts/alert-message.ts";
-import type { TelegramMessage } from "../../live/alerts/telegram-reader.ts";
+import type { BotIdentity, TelegramMessage } from "../../live/alerts/telegram-reader.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { chatStatus, flattenLines, positionLines, positionsOf } from "./chat-status.ts";
@@ -17,7 +17,12 @@ import { readCommand } from "./read-command.ts";
 const AGE_MS_MAX = 60_000;
 const CONFIRM_MS_MAX = 60_000;
 const STRANGER_LOG_MS = 3_600_000;
+/** Anybody in a group may be able to write in a channel's name, and must not fill the chat with the answers. */
+const ANONYMOUS_ANSWER_MS = 60_000;
+const HELD_MAX = 20;
 const NAMES: ReadonlySet<string> = new Set(["status", "pause", "close", "flatten", "confirm", "resume"]);
+/** One of `NAMES` as a word of a sentence, and not as a part of a path. */
+const COMMAND_IN_TEXT = new RegExp(String.raw`(?<!\S)/(?:${[...NAMES].join("|")})(?=[.,:]?(?!\S))`, "g");
 const HELP = [
   "/status shows the profit, the positions and what holds orders back.",
   "/pause stops entries. Exits and hedges go on.",
@@ -26,11 +31,12 @@ const HELP = [
 ];
 
 export interface ChatCommandsOptions {
-  /** The only person who is heard, and the only chat. */
-  readonly owner: { readonly user: number; readonly chat: number };
+  /** The only person who is heard, and the only chat. A group's id may change. */
+  readonly owner: { readonly user: number; readonly chat: () => number };
   readonly desk: DeskRemote;
   readonly journal: CommandJournal;
-  readonly reply: (paragraphs: readonly string[]) => void;
+  /** Resolves when the chat has the answer, or after a few seconds. */
+  readonly reply: (paragraphs: readonly string[]) => Promise<void>;
   readonly log: (text: string) => void;
 }
 
@@ -49,16 +55,33 @@ export class ChatCommands {
   /** The previous command, to recognise a repeat. Telegram dates a message to the second. */
   #last: { readonly text: string; readonly sentMs: number } | undefined;
   #strangerLoggedMs = -Infinity;
+  #anonymousAnsweredMs = -Infinity;
+  /** Until the greeting: the owner's messages from other chats, of which one may turn out to be this one. */
+  #held: TelegramMessage[] | undefined = [];
 
   constructor(options: ChatCommandsOptions) {
     this.#options = options;
   }
 
+  /** Says that commands are heard. If the group got a new id while no desk ran, Telegram's answer to that tells it. */
+  async greet({ name, isInPrivacyMode }: BotIdentity): Promise<void> {
+    const privacy = `Privacy mode is on, so a command without @${name} may reach another bot of this group instead.`;
+    const notes = this.#isGroup && isInPrivacyMode ? [privacy] : [];
+    const greeted = this.#reply(name, ["takes /status, /pause, /close and /flatten", ...notes]);
+    if (this.#isGroup) await greeted;
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    for (const message of held) await this.hear(message);
+  }
+
   async hear(message: TelegramMessage): Promise<void> {
-    const { owner, journal, reply, log } = this.#options;
+    const { owner, journal, log } = this.#options;
+    const reply = (paragraphs: readonly string[]): void => void this.#reply(message.bot, paragraphs);
     const command = readCommand(message);
     if (command === undefined) return;
-    if (message.user !== owner.user || message.chat !== owner.chat) return this.#logStranger(message);
+    if (message.chat !== owner.chat()) return this.#hearFromOtherChat(message);
+    if (message.user === undefined) return this.#refuseAnonymous(command, message);
+    if (message.user !== owner.user) return this.#logStranger(message);
     const isOld = message.isBacklog || message.readMs - message.sentMs > AGE_MS_MAX;
     if (!NAMES.has(command.name)) {
       // In a group, an unknown command may be for another bot.
@@ -80,6 +103,30 @@ export class ChatCommands {
     journal.answered(message, answer);
     log(`Telegram user ${owner.user} sent ${text}: ${answer[0]}`);
     reply(answer);
+  }
+
+  get #isGroup(): boolean {
+    return this.#options.owner.chat() < 0;
+  }
+
+  /** In a group, only a command with the bot's name is sure to reach this desk, and no other. */
+  #reply(bot: string, paragraphs: readonly string[]): Promise<void> {
+    const addressed = (text: string): string => text.replaceAll(COMMAND_IN_TEXT, (command) => `${command}@${bot}`);
+    return this.#options.reply(this.#isGroup ? paragraphs.map(addressed) : paragraphs);
+  }
+
+  #hearFromOtherChat(message: TelegramMessage): void {
+    const mayBeMovedGroup = this.#isGroup && message.isBacklog && message.user === this.#options.owner.user;
+    if (mayBeMovedGroup && this.#held !== undefined && this.#held.length < HELD_MAX) this.#held.push(message);
+    else this.#logStranger(message);
+  }
+
+  #refuseAnonymous({ name }: TypedCommand, { bot, sentMs }: TelegramMessage): void {
+    if (!NAMES.has(name) || sentMs - this.#anonymousAnsweredMs < ANONYMOUS_ANSWER_MS) return;
+    this.#anonymousAnsweredMs = sentMs;
+    const text = `Nothing was done: /${name} was sent in the name of a group or a channel, which hides who wrote it. Send it under your own name, not as an anonymous administrator.`;
+    this.#options.log(`Telegram: ${text}`);
+    void this.#reply(bot, [text]);
   }
 
   async #obey({ name, words }: TypedCommand, nowMs: number): Promise<string[]> {
@@ -147,7 +194,8 @@ export class ChatCommands {
     if (performance.now() - this.#strangerLoggedMs < STRANGER_LOG_MS) return;
     this.#strangerLoggedMs = performance.now();
     const { owner, log } = this.#options;
-    log(`Telegram user ${user} in chat ${chat} is ignored: only user ${owner.user} in chat ${owner.chat} is heard`);
+    const who = user === undefined ? "An anonymous Telegram user" : `Telegram user ${user}`;
+    log(`${who} in chat ${chat} is ignored: only user ${owner.user} in chat ${owner.chat()} is heard`);
   }
 }
 

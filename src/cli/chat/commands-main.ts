@@ -13,6 +13,8 @@ import { DeskRemote } from "./desk-remote.ts";
 
 avoidCompilerFault();
 
+const DELIVERY_MS_MAX = 5_000;
+
 export interface ListenerOptions {
   readonly folder: string;
   /** What the desk is called in the chat, such as `LIVE dip`. */
@@ -39,7 +41,7 @@ process.on("disconnect", () => ended.abort());
 if (!process.connected) ended.abort();
 
 const commands = new ChatCommands({
-  owner: { user, chat: Number(bot.chatId) },
+  owner: { user, chat: () => Number(bot.chatId) },
   desk: new DeskRemote(folder, `Telegram user ${user}`),
   journal: new CommandJournal(folder, log),
   reply,
@@ -47,22 +49,32 @@ const commands = new ChatCommands({
 });
 const reader = new TelegramReader(bot, {
   onMessage: (message) => commands.hear(message),
-  onListening: () => reply(["takes /status, /pause, /close and /flatten"]),
+  onListening: (identity) => commands.greet(identity),
+  onMoved: (note) => {
+    log(`warning: ${note}`);
+    void reply([note]);
+  },
   onProblem,
-  pause: (ms) => sleep(ms, undefined, { signal }).catch(() => undefined),
+  pause,
   signal,
 });
 await reader.run();
 await sender.close();
 process.exit();
 
-function reply([first, ...rest]: readonly string[]): void {
+async function reply([first, ...rest]: readonly string[]): Promise<void> {
+  const delivered = Promise.withResolvers<void>();
   for (const text of [`${label}: ${first} (${chatTime(Date.now())})`, ...rest])
-    sender.tell("telegram", { kind: "report", text });
+    sender.tell("telegram", { kind: "report", text, onDelivered: delivered.resolve });
+  await Promise.race([delivered.promise, pause(DELIVERY_MS_MAX)]);
+}
+
+function pause(ms: number): Promise<void> {
+  return sleep(ms, undefined, { signal }).catch(() => undefined);
 }
 
 function onProblem(problem: ReadProblem | undefined): void {
   send({ problem: problem?.text ?? null });
   log(problem === undefined ? "Telegram's commands are read again" : `warning: ${problem.text}`);
-  if (problem?.isConflict === true) reply([`warning: ${problem.text}`]);
+  if (problem?.isConflict === true) void reply([`warning: ${problem.text}`]);
 }

@@ -3,8 +3,9 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { ChatService } from "../../desk/monitor/escalation.ts";
 import { CHAT_SERVICES } from "../../desk/monitor/escalation.ts";
 import { CHAT_TOKEN, ChatServer } from "../../testing/chat-server.ts";
+import { TELEGRAM_GROUP, TELEGRAM_SUPERGROUP } from "../../testing/telegram-updates.ts";
 import { AlertSender } from "./alert-sender.ts";
-import { ChatQueue } from "./chat-queue.ts";
+import { ChatQueue, tryChat } from "./chat-queue.ts";
 import { checkChats } from "./chat-services.ts";
 import { MESSAGES_WAITING_MAX } from "./post-webhook.ts";
 
@@ -106,3 +107,27 @@ test.each(["TELEGRAM_BOT_TOKEN", "TELEGRAM_CHAT_ID", "SLACK_WEBHOOK_URL", "DISCO
     expect(() => checkChats(CHAT_SERVICES)).toThrow(new RegExp(`^${variable} is malformed(?!.*mistyped)`));
   },
 );
+
+describe("a group that has become a supergroup", () => {
+  const inGroup = (value: string): string => (value === "42" ? String(TELEGRAM_GROUP) : value);
+  const advice: unknown = expect.stringContaining(
+    `Change TELEGRAM_CHAT_ID from ${TELEGRAM_GROUP} to ${TELEGRAM_SUPERGROUP}`,
+  );
+
+  test("loses no message, and is told once what to change", async () => {
+    const { server, queue, lines, tell } = await chat("telegram", inGroup);
+    await tell("before");
+    server.telegram.upgradeGroup();
+    await tell("first");
+    await tell("second");
+    expect(server.paragraphs("telegram")).toEqual(["before", "first", advice, "second"]);
+    expect([server.refused, lines, queue.problem]).toEqual([[400], [advice], undefined]);
+  });
+
+  test("does not keep a desk from starting", async () => {
+    const { server } = await chat("telegram", inGroup);
+    server.telegram.upgradeGroup();
+    await tryChat("telegram", "starting");
+    expect(server.texts.telegram).toEqual([advice]);
+  });
+});

@@ -43,6 +43,8 @@ interface Answer {
   readonly reason: string;
   /** The pause that the service asks for. */
   readonly askedMs: number;
+  /** Set if the chat has moved, and the message went to its new address: what its people should know. */
+  readonly moveNote?: string | undefined;
 }
 
 /** Posts to a chat in order and within its rate limit. Items that have piled up share a message, and outlast an outage. */
@@ -58,6 +60,7 @@ export class ChatQueue {
   readonly #dropped = new Map<string, number>();
   #mayPost = Promise.resolve();
   #isRevoked = false;
+  #hasMoved = false;
 
   /** @throws {UserError} if the chat's variables are missing */
   constructor(service: ChatService, options: ChatQueueOptions) {
@@ -119,7 +122,8 @@ export class ChatQueue {
     const { log, pause, signal } = this.#options;
     const { gapMs, variables } = this.#chat;
     for (let attempt = 0; !signal.aborted && !this.#isRevoked; attempt++) {
-      const { status, reason, askedMs } = await post(this.#chat, text, signal);
+      const { status, reason, askedMs, moveNote } = await post(this.#chat, text, signal);
+      if (moveNote !== undefined) this.#tellOfMove(moveNote);
       if (status === 0 || isPassing(status)) {
         this.problem = `${this.#service} takes no messages (${reason}), so they wait`;
         if (attempt === 0 && !signal.aborted) log(this.problem);
@@ -138,12 +142,22 @@ export class ChatQueue {
     }
     return false;
   }
+
+  #tellOfMove(text: string): void {
+    if (this.#hasMoved) return;
+    this.#hasMoved = true;
+    this.#options.log(`warning: ${text}`);
+    this.#waiting.push({ kind: "alert", text });
+  }
 }
 
 /** Posts one message at once. A chat that cannot be reached passes. @throws {UserError} if it refuses */
 export async function tryChat(service: ChatService, text: string): Promise<void> {
   const chat = chatOf(service);
-  const { status, reason } = await post(chat, fitted(text, chat), AbortSignal.timeout(TRIAL_MS_MAX));
+  const signal = AbortSignal.timeout(TRIAL_MS_MAX);
+  const first = await postOnce(chat, fitted(text, chat), signal);
+  const { status, reason } =
+    first.moveNote === undefined ? first : await postOnce(chat, fitted(`${text}. ${first.moveNote}`, chat), signal);
   if (REFUSALS.has(status))
     throw new UserError(
       `${service} has refused a message (${reason}): check ${chat.variables}; see docs/live/notifications.md`,
@@ -171,7 +185,14 @@ function oneLine(text: string): string {
     .trim();
 }
 
-async function post({ url, body, secret }: Chat, text: string, signal: AbortSignal): Promise<Answer> {
+/** A chat that has moved gets the message at its new address. */
+async function post(chat: Chat, text: string, signal: AbortSignal): Promise<Answer> {
+  const answer = await postOnce(chat, text, signal);
+  const { moveNote } = answer;
+  return moveNote === undefined ? answer : { ...(await postOnce(chat, text, signal)), moveNote };
+}
+
+async function postOnce({ url, body, secret, followMove }: Chat, text: string, signal: AbortSignal): Promise<Answer> {
   try {
     const response = await fetch(url, {
       method: "POST",
@@ -190,7 +211,8 @@ async function post({ url, body, secret }: Chat, text: string, signal: AbortSign
     const askedMs = Math.max(readRetryAfterMs(headers) ?? 0, ...seconds.map((each) => Number(each) * 1_000 || 0));
     // A proxy's error page may quote the URL.
     const reason = oneLine(`${status} ${answer.replaceAll(secret, "[token]").slice(0, REASON_CHARS_MAX)}`);
-    return { status, reason, askedMs: Math.min(Math.ceil(askedMs), ASKED_MS_MAX) };
+    const moveNote = status === 400 ? followMove?.(answer) : undefined;
+    return { status, reason, askedMs: Math.min(Math.ceil(askedMs), ASKED_MS_MAX), moveNote };
   } catch (error) {
     // So may the message of an error.
     return { status: 0, reason: (error as { cause?: { code?: string } }).cause?.code ?? "no answer", askedMs: 0 };

@@ -1,3 +1,4 @@
+import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import type { ChatService } from "../../desk/monitor/escalation.ts";
 
@@ -14,11 +15,17 @@ export interface Chat {
   readonly gapMs: number;
   readonly escape: (text: string) => string;
   readonly body: (escaped: string) => object;
+  /** Follows a refusal that gives the chat's new address. @returns what to tell its people, if it was such a refusal */
+  readonly followMove?: (refusal: string) => string | undefined;
 }
 
 const FENCE = "```";
 const TOKEN_CHARS_MIN = 8;
 const SUPPRESS_EMBEDS = 4;
+
+const moveRefusal = z.object({ parameters: z.object({ migrate_to_chat_id: z.int() }) });
+/** By bot and configured id: the ids of groups that have become supergroups. Each process learns them from Telegram. */
+const movedGroups = new Map<string, number>();
 
 /** Reads a chat's settings from the environment. @throws {UserError} that names the variable, but never its value */
 export function chatOf(service: ChatService): Chat {
@@ -35,22 +42,49 @@ export interface TelegramBot {
   readonly urlOf: (method: string) => string;
   /** The part of each URL that no log may show. */
   readonly secret: string;
+  /** The configured one, or the id that Telegram has since given to that group. */
   readonly chatId: string;
+  /**
+   * Takes Telegram's word that a group has become a supergroup.
+   * @returns what to tell its people; undefined unless it is the configured group
+   */
+  readonly followGroup: (move: GroupMove) => string | undefined;
+}
+
+/** A group's id before and after it has become a supergroup. */
+export interface GroupMove {
+  readonly from: number;
+  readonly to: number;
 }
 
 /** @throws {UserError} if a variable is missing or malformed */
 export function telegramBot(): TelegramBot {
   const token = setting("TELEGRAM_BOT_TOKEN", "the token from @BotFather, such as 123456:ABC-DEF", /^\d+:[\w-]+$/);
-  const chatId = setting("TELEGRAM_CHAT_ID", "the number of a chat, or @name of a channel", /^(-?\d+|@\w+)$/);
+  const configured = setting("TELEGRAM_CHAT_ID", "the number of a chat, or @name of a channel", /^(-?\d+|@\w+)$/);
   const api = process.env["TELEGRAM_API_URL"]
     ? address("TELEGRAM_API_URL", "the URL of a Bot API server", /^/).href
     : "https://api.telegram.org";
-  return { urlOf: (method) => `${api.replace(/\/$/, "")}/bot${token}/${method}`, secret: token.split(":")[1], chatId };
+  const urlOf = (method: string): string => `${api.replace(/\/$/, "")}/bot${token}/${method}`;
+  const key = urlOf(configured);
+  return {
+    urlOf,
+    secret: token.split(":")[1],
+    get chatId() {
+      return String(movedGroups.get(key) ?? configured);
+    },
+    followGroup: ({ from, to }) => {
+      // Only a group moves, and only once.
+      if (String(from) !== configured || from >= 0 || to >= 0 || to !== (movedGroups.get(key) ?? to)) return undefined;
+      movedGroups.set(key, to);
+      return `Telegram has made this group a supergroup with a new id, and tradeswarm follows it. Change TELEGRAM_CHAT_ID from ${from} to ${to}.`;
+    },
+  };
 }
 
 /** The Bot API's `sendMessage`: 4,096 characters, one message a second, and 20 a minute in a group. */
 function telegram(): Chat {
-  const { urlOf, secret, chatId } = telegramBot();
+  const bot = telegramBot();
+  const { urlOf, secret, chatId } = bot;
   return {
     url: urlOf("sendMessage"),
     secret,
@@ -60,11 +94,15 @@ function telegram(): Chat {
     escape: (text) => text,
     // Telegram finds mentions, commands and links even in plain text, but not inside code.
     body: (text) => ({
-      chat_id: chatId,
+      chat_id: bot.chatId,
       text,
       entities: [{ type: "code", offset: 0, length: text.length }],
       link_preview_options: { is_disabled: true },
     }),
+    followMove: (refusal) => {
+      const { data } = moveRefusal.safeParse(jsonIn(refusal));
+      return data && bot.followGroup({ from: Number(chatId), to: data.parameters.migrate_to_chat_id });
+    },
   };
 }
 
@@ -104,6 +142,15 @@ function discord(): Chat {
       flags: SUPPRESS_EMBEDS,
     }),
   };
+}
+
+/** @returns undefined unless a service's answer is JSON */
+export function jsonIn(answer: string): unknown {
+  try {
+    return JSON.parse(answer);
+  } catch {
+    return undefined;
+  }
 }
 
 function setting(variable: string, expected: string, form: Pick<RegExp, "test">): string {

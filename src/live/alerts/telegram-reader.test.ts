@@ -3,8 +3,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { CHAT_TOKEN, ChatServer } from "../../testing/chat-server.ts";
+import { TELEGRAM_GROUP, TELEGRAM_SUPERGROUP } from "../../testing/telegram-updates.ts";
 import { telegramBot } from "./chat-services.ts";
-import type { ReadProblem, TelegramMessage } from "./telegram-reader.ts";
+import type { BotIdentity, ReadProblem, TelegramMessage } from "./telegram-reader.ts";
 import { TelegramReader } from "./telegram-reader.ts";
 
 const until = (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 20_000, interval: 5 });
@@ -21,11 +22,13 @@ function read() {
   const messages: TelegramMessage[] = [];
   const problems: (ReadProblem | undefined)[] = [];
   const pauses: number[] = [];
-  const listening = Promise.withResolvers<void>();
+  const listening = Promise.withResolvers<BotIdentity>();
+  const moves: string[] = [];
   const end = new AbortController();
   const running = new TelegramReader(telegramBot(), {
     onMessage: (message) => Promise.resolve(void messages.push(message)),
     onListening: listening.resolve,
+    onMoved: (note) => moves.push(note),
     onProblem: (problem) => problems.push(problem),
     pause: (ms) => sleep(1, void pauses.push(ms)),
     signal: end.signal,
@@ -36,7 +39,7 @@ function read() {
   };
   onTestFinished(stop);
   const texts = (): string[] => messages.map(({ text }) => text);
-  return { messages, texts, problems, pauses, listening: listening.promise, stop };
+  return { messages, moves, texts, problems, pauses, listening: listening.promise, stop };
 }
 
 test("tells a backlog of several pages from what comes later, and confirms both", async () => {
@@ -44,10 +47,10 @@ test("tells a backlog of several pages from what comes later, and confirms both"
   for (let number = 0; number < 250; number++) telegram.type(`old ${number}`);
   const { messages, listening } = read();
   await listening;
-  telegram.type("new", { user: 7, chat: -10042 });
+  telegram.type("/new", { user: 7, chat: -10042 });
   await until(() => expect([messages.length, telegram.waiting]).toEqual([251, 0]));
   expect(messages.filter(({ isBacklog }) => !isBacklog)).toMatchObject([
-    { text: "new", user: 7, chat: -10042, isPrivate: false, bot: "Desk_bot" },
+    { text: "/new", user: 7, chat: -10042, isPrivate: false, bot: "Desk_bot" },
   ]);
 });
 
@@ -56,12 +59,39 @@ test("leaves out what is edited, forwarded, no text, or not written by a person"
   telegram.type("edited", { kind: "edited_message" });
   telegram.type("forwarded", { fields: { forward_origin: { type: "user", date: 1 } } });
   telegram.type("inline", { fields: { via_bot: { id: 9 } } });
-  telegram.type("anonymous", { fields: { sender_chat: { id: -10042 } } });
   telegram.type("photo", { fields: { text: undefined, caption: "/flatten" } });
   telegram.type("typed");
   const { texts, listening } = read();
   await listening;
   expect(texts()).toEqual(["typed"]);
+});
+
+test("tells of privacy mode, and takes no message in a chat's name for a user's", async () => {
+  const { telegram } = await openChats();
+  telegram.hasWrittenLast = false;
+  telegram.type("/pause", { chat: TELEGRAM_GROUP });
+  telegram.type("/pause@desk_bot", { chat: TELEGRAM_GROUP, isAnonymous: true });
+  telegram.type("/close@desk_bot", { chat: TELEGRAM_GROUP, fields: { sender_chat: { id: -7 } } });
+  const { messages, listening } = read();
+  expect(await listening).toEqual({ name: "Desk_bot", isInPrivacyMode: true });
+  expect(messages.map(({ text, user }) => [text, user])).toEqual([
+    ["/pause@desk_bot", undefined],
+    ["/close@desk_bot", undefined],
+  ]);
+});
+
+test.each([
+  { configured: TELEGRAM_GROUP, followed: TELEGRAM_SUPERGROUP, notes: 1 },
+  { configured: -10042, followed: -10042, notes: 0 },
+  { configured: 42, followed: 42, notes: 0 },
+])("a group's new id leads from chat $configured to $followed", async ({ configured, followed, notes }) => {
+  const { telegram } = await openChats();
+  vi.stubEnv("TELEGRAM_CHAT_ID", String(configured));
+  telegram.upgradeGroup();
+  telegram.type("/late", { chat: -5, fields: { migrate_from_chat_id: TELEGRAM_GROUP } });
+  const { moves, listening } = read();
+  await listening;
+  expect([telegramBot().chatId, moves.length]).toEqual([String(followed), notes]);
 });
 
 test("hands on an update once, however often it comes", async () => {

@@ -1,7 +1,7 @@
 // Long polling by the Bot API's `getUpdates`: https://core.telegram.org/bots/api#getupdates
 import { z } from "zod";
 import { boundedText, BytesMax } from "../../store/bounded-read.ts";
-import type { TelegramBot } from "./chat-services.ts";
+import { type GroupMove, jsonIn, type TelegramBot } from "./chat-services.ts";
 import { ATTEMPT_MS_MAX } from "./post-webhook.ts";
 
 /** The most that Telegram hands out at once. */
@@ -22,24 +22,34 @@ const envelope = z.object({
   description: z.string().optional(),
   parameters: z.object({ retry_after: z.number().optional() }).optional(),
 });
-const identity = z.object({ username: z.string() });
+const identity = z.object({ username: z.string(), can_read_all_group_messages: z.boolean().optional() });
 const updates = z.array(z.object({ update_id: z.int(), message: z.unknown().optional() }));
-/** A text that its sender has typed: neither forwarded, nor written by a bot, nor sent in a chat's name. */
+/** A text that its sender has typed: neither forwarded, nor written by a bot. */
 const typedMessage = z.object({
   date: z.int(),
   text: z.string(),
-  from: z.object({ id: z.int() }),
+  from: z.object({ id: z.int() }).optional(),
   chat: z.object({ id: z.int(), type: z.string() }),
   forward_origin: z.never().optional(),
   forward_date: z.never().optional(),
   via_bot: z.never().optional(),
-  sender_chat: z.never().optional(),
+  sender_chat: z.unknown().optional(),
 });
+/** Telegram itself writes one of these into the old group, and one into the new. */
+const groupMove = z.union([
+  z
+    .object({ chat: z.object({ id: z.int() }), migrate_to_chat_id: z.int() })
+    .transform((message): GroupMove => ({ from: message.chat.id, to: message.migrate_to_chat_id })),
+  z
+    .object({ chat: z.object({ id: z.int() }), migrate_from_chat_id: z.int() })
+    .transform((message): GroupMove => ({ from: message.migrate_from_chat_id, to: message.chat.id })),
+]);
 
 /** Something that a person has written to the bot. Its times are by Telegram's clock, in Unix milliseconds. */
 export interface TelegramMessage {
   readonly update: number;
-  readonly user: number;
+  /** Undefined if it was sent in the name of a group or a channel, as an anonymous administrator does. */
+  readonly user: number | undefined;
   readonly chat: number;
   readonly isPrivate: boolean;
   readonly text: string;
@@ -51,11 +61,21 @@ export interface TelegramMessage {
   readonly isBacklog: boolean;
 }
 
+/** The bot, as Telegram describes it. */
+export interface BotIdentity {
+  /** Without `@`. */
+  readonly name: string;
+  /** In a group, a command without the bot's name then reaches it only while it is the last bot to have written there. */
+  readonly isInPrivacyMode: boolean;
+}
+
 export interface TelegramReaderOptions {
   /** The next message waits until this has ended. */
   readonly onMessage: (message: TelegramMessage) => Promise<void>;
-  /** Called once, when the backlog has been read. */
-  readonly onListening: () => void;
+  /** Called once, when the backlog has been read. The next message waits for it. */
+  readonly onListening: (bot: BotIdentity) => Promise<void> | void;
+  /** Called when the bot's group has got a new id, with what its people should know. */
+  readonly onMoved: (note: string) => void;
   /** Called when the problem changes, with undefined when it is over. */
   readonly onProblem: (problem: ReadProblem | undefined) => void;
   /** Resolves early when the signal comes. */
@@ -87,7 +107,7 @@ export class TelegramReader {
   readonly #bot: TelegramBot;
   readonly #options: TelegramReaderOptions;
   readonly #handled = new Set<number>();
-  #name: string | undefined;
+  #identity: BotIdentity | undefined;
   /** Confirms the updates that have been handled. */
   #offset: number | undefined;
   #isBacklog = true;
@@ -113,10 +133,10 @@ export class TelegramReader {
 
   async #poll(): Promise<Failure | undefined> {
     const { onMessage, onListening, signal } = this.#options;
-    if (this.#name === undefined) {
+    if (this.#identity === undefined) {
       const me = await this.#call("getMe", {}, identity);
       if ("status" in me) return me;
-      this.#name = me.result.username;
+      this.#identity = { name: me.result.username, isInPrivacyMode: me.result.can_read_all_group_messages === false };
     }
     const timeout = this.#isBacklog ? 0 : POLL_SECONDS;
     const request = { offset: this.#offset, limit: UPDATES_MAX, timeout, allowed_updates: ["message"] };
@@ -128,15 +148,16 @@ export class TelegramReader {
     for (const { update_id: update, message } of answer.result) {
       if (signal.aborted) return undefined;
       this.#offset = update + 1;
+      this.#followMove(message);
       const { data } = typedMessage.safeParse(message);
       if (data === undefined || this.#isRepeated(update)) continue;
       await onMessage({
         update,
-        user: data.from.id,
+        user: data.sender_chat === undefined ? data.from?.id : undefined,
         chat: data.chat.id,
         isPrivate: data.chat.type === "private",
         text: data.text,
-        bot: this.#name,
+        bot: this.#identity.name,
         sentMs: data.date * 1_000,
         readMs: Date.now() + answer.skewMs,
         isBacklog: this.#isBacklog,
@@ -144,9 +165,16 @@ export class TelegramReader {
     }
     if (this.#isBacklog && answer.result.length < UPDATES_MAX) {
       this.#isBacklog = false;
-      onListening();
+      await onListening(this.#identity);
     }
     return undefined;
+  }
+
+  #followMove(message: unknown): void {
+    const { data: move } = groupMove.safeParse(message);
+    if (move === undefined || String(move.to) === this.#bot.chatId) return;
+    const note = this.#bot.followGroup(move);
+    if (note !== undefined) this.#options.onMoved(note);
   }
 
   #isRepeated(update: number): boolean {
@@ -188,7 +216,7 @@ export class TelegramReader {
       // Timers stand still while a laptop sleeps. An answer from before that would pass for a fresh one.
       if (nowMs - beganMs > patienceMs) return { status: 0, reason: "no answer", askedMs: 0 };
 
-      const { result, description, parameters } = envelope.safeParse(parsed(text)).data ?? {};
+      const { result, description, parameters } = envelope.safeParse(jsonIn(text)).data ?? {};
       const read = schema.safeParse(result);
       const telegramMs = Date.parse(response.headers.get("date") ?? "") || nowMs;
       if (response.ok && read.success) return { result: read.data, skewMs: telegramMs - nowMs };
@@ -208,12 +236,4 @@ function problemText({ status, reason }: Failure): string {
     return `another program takes this Telegram bot's messages, so a command may not reach this desk: give each desk a bot of its own (${reason})`;
   const advice = status === 401 || status === 404 ? "check TELEGRAM_BOT_TOKEN" : "the desk keeps trying";
   return `Telegram's commands cannot be read (${reason}): ${advice}`;
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
