@@ -166,7 +166,10 @@ export class CappedModel {
           ? answer
           : { ...answer, usage: answer.usage ? { ...NO_USAGE, input: 1 } : worst };
       if (FAILURES[kind] === "lasting" || retries === RETRIES_MAX)
-        throw this.#stopWith(`${problem}; the same command goes on from here`, ExitCode.failed);
+        throw this.#stopWith(
+          `${problem}; the same command goes on from here`,
+          kind === "spendingCap" ? ExitCode.inconclusive : ExitCode.failed,
+        );
       log(`warning: ${problem}; trying again in ${Math.ceil(retryAfterMs / 1_000)} s`);
       await sleep(retryAfterMs, undefined, { signal }).catch(() => undefined);
     }

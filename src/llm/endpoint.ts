@@ -10,6 +10,9 @@ import { providerOf } from "./providers.ts";
 /** A reply of the greatest allowed length has a tenth of this. */
 export const ANSWER_BYTES_MAX = 1 << 20;
 const RETRY_AFTER_MS_MAX = 3_600_000;
+/** Anthropic and OpenAI answer 400 when the credit is used up, or a limit that the user has set is reached. */
+const SPENDING_CAP =
+  /credit balance is too low|reached your specified (?:workspace )?API usage limit|billing hard limit/i;
 
 export interface Endpoint {
   readonly baseUrl: string;
@@ -96,7 +99,7 @@ export function httpFailure(model: ModelSettings, { status, headers, detail, isC
     return failed("wrongKey", `the key was refused: check ${endpointOf(model).keyVariable ?? "model.keyVariable"}`);
   if (status === 404)
     return failed("unknownModel", `the server knows no model ${model.name}: check model.name and model.baseUrl`);
-  if (status === 402 || (status === 429 && isCap) || /credit balance is too low/.test(detail))
+  if (status === 402 || (status === 429 && isCap) || SPENDING_CAP.test(detail))
     return failed("spendingCap", "the provider's spending cap is reached");
   if (status === 429) return failed("rateLimited", "the provider's rate limit is reached");
   if (status === 408 || status === 409 || status >= 500) return failed("unavailable", "the provider is unavailable");

@@ -42,7 +42,7 @@ export async function probeModel(
   log?: Log,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<ModelFailure | undefined> {
-  if (model.provider === "standIn" || model.provider === "mcp" || model.probe === false) return undefined;
+  if (!needsProbe(model)) return undefined;
   const request = probeRequest(model);
   if (await isClaudeReady(request, signal)) {
     log?.(`${model.name}: key, model and tools are accepted`);
@@ -62,17 +62,50 @@ export async function probeModel(
     { role: "tool", results: reply.calls.map(({ id }) => ({ id, result: { status: "ready" } })) },
   ];
   const second = await askPatiently({ ...request, messages }, signal);
-  // What the model says now does not matter.
-  if ("failure" in second && (FAILURES[second.failure.kind] !== "single" || second.usage === null))
-    return second.failure;
-  const failure = await contextFailure(model, signal);
+  const failure = failureToReach(second) ?? (await contextFailure(model, signal));
   const tokens = tokensOf(first.usage ?? NO_USAGE) + tokensOf(second.usage ?? NO_USAGE);
   if (failure === undefined) log?.(`${model.name}: key, model and tools work (the probe took ${tokens} tokens)`);
   return failure;
 }
 
+/** Shows that an adviser's key and model work, by one small question. An adviser needs no tools. */
+export async function probeAdviser(
+  model: ModelSettings,
+  log: Log,
+  signal: AbortSignal,
+): Promise<ModelFailure | undefined> {
+  if (!needsProbe(model)) return undefined;
+  const request: ModelRequest = {
+    model,
+    system: "This is a test of the connection. Answer in JSON.",
+    tools: [],
+    answerSchema: readySchema(),
+    messages: [{ role: "user", text: JSON.stringify({ question: "Are you ready?" }) }],
+    timeoutMs: TIMEOUT_MS,
+  };
+  const answer = await askPatiently(request, signal);
+  const failure = failureToReach(answer);
+  const tokens = tokensOf(answer.usage ?? NO_USAGE);
+  if (failure === undefined) log(`${model.name}: key and model work (the probe took ${tokens} tokens)`);
+  return failure;
+}
+
+function needsProbe({ provider, probe }: ModelSettings): boolean {
+  return provider !== "standIn" && provider !== "mcp" && probe !== false;
+}
+
+/** A model that has answered was reached, whatever it has said. */
+function failureToReach(answer: ModelAnswer): ModelFailure | undefined {
+  if ("reply" in answer) return undefined;
+  return FAILURES[answer.failure.kind] === "single" && answer.usage !== null ? undefined : answer.failure;
+}
+
+function readySchema(): ModelRequest["answerSchema"] {
+  return jsonSchemaOf(z.strictObject({ status: z.enum(["ready"]) }));
+}
+
 function probeRequest(model: ModelSettings): ModelRequest {
-  const schema = jsonSchemaOf(z.strictObject({ status: z.enum(["ready"]) }));
+  const schema = readySchema();
   return {
     model,
     system: "This is a test of the connection. Call the tool once, then answer in JSON.",

@@ -2,6 +2,7 @@ import type { DecisionEvent, Rung } from "../agents/decision-event.ts";
 import type { HistoryStamp } from "../agents/ai/history.ts";
 import { isOfModel } from "../agents/advice/question.ts";
 import type { Bill } from "../agents/ai/model-budget.ts";
+import type { ModelSettings } from "../agents/ai/settings.ts";
 import { assert } from "../core/assert.ts";
 
 /** The sum of one agent's decisions, or of its questions to one adviser. */
@@ -34,9 +35,20 @@ export interface DecisionTotals {
 export class DecisionLog {
   readonly listeners = new Set<(event: DecisionEvent) => void>();
   readonly #totals = new Map<string, DecisionTotals>();
+  readonly #adviserModels = new Map<string, ModelSettings>();
+
+  /** The models that the advisers of started strategies may ask. Equal settings are listed once, as the same object each time. */
+  get adviserModels(): readonly ModelSettings[] {
+    return [...this.#adviserModels.values()];
+  }
 
   get totals(): readonly DecisionTotals[] {
     return [...this.#totals.values()];
+  }
+
+  expectAdviser(model: ModelSettings): void {
+    const key = JSON.stringify(model);
+    if (!this.#adviserModels.has(key)) this.#adviserModels.set(key, model);
   }
 
   /** Counts an adviser's request at its worst cost. @returns what takes that back, once its true cost is known */

@@ -1,7 +1,7 @@
 // Advisers through the commands, in both languages, with a scripted model on loopback.
 import { globSync, readFileSync, statSync } from "node:fs";
 import { expect, test } from "vitest";
-import { apiError } from "../ai/model-server.ts";
+import { apiError, LASTING_REFUSALS } from "../ai/model-server.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { csvOf, RISK, says, servedModel, walk } from "./advised.ts";
 
@@ -235,6 +235,20 @@ class Maker(Strategy):
   const { flags } = await servedModel((facts) => alternating(facts, asked.push(facts)));
   await place.json("run", "maker.ts", "quoter.py", ...flags, "--model-option", "latency=30500ms", "--duration", "55s");
   expect(asked).toEqual(expect.arrayContaining([{ quotes: 31 }, { quotes: 31, python: 1 }]));
+});
+
+test("a limit at the provider stops a backtest as its own cap does, and the same command goes on", async () => {
+  const place = newPlace();
+  const { flags, received } = await servedModel((facts, index) =>
+    index === 5 ? LASTING_REFUSALS.usageLimit : alternating(facts, index),
+  );
+  const backtest = ["backtest", "sized.ts", ...DATA, ...flags, "--no-check"];
+  expect(await place.run(...backtest)).toMatchObject({
+    code: 3,
+    stderr: expect.stringMatching(/spending cap.*regain access/s) as string,
+  });
+  expect(received).toHaveLength(6);
+  expect((await place.json(...backtest))["advisers"]).toMatchObject([{ questions: 40, answered: 40 }]);
 });
 
 test("Ctrl-C keeps every paid answer", async () => {

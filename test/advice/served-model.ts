@@ -19,7 +19,7 @@ export async function servedModel(
   const asked: Asked[] = [];
   const { url } = await modelServer(({ body }) => {
     const [prompt, facts = ""] = ((body.messages ?? []) as { content: string }[]).map(({ content }) => content);
-    const isProbe = !facts.startsWith("{");
+    const isProbe = prompt.startsWith("This is a test of the connection");
     if (isProbe) return chatCompletion("stop", { content: "{}" });
     const question = { prompt, facts: JSON.parse(facts) as Asked["facts"] };
     asked.push(question);

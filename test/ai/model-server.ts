@@ -66,3 +66,13 @@ export function chatCompletion(finish_reason: string, message: object): Served {
 export function apiError(status: number, message = "no", headers = {}): Served {
   return { status, headers, body: { type: "error", error: { type: "api_error", message } } };
 }
+
+/** How Anthropic refuses every request of an account, until a person changes something. */
+export const LASTING_REFUSALS = {
+  wrongKey: apiError(401, "invalid x-api-key"),
+  unknownModel: apiError(404, "model: claude-haiku-5-6"),
+  usageLimit: apiError(
+    400,
+    "You have reached your specified API usage limits. You will regain access on 2027-02-01 at 00:00 UTC.",
+  ),
+} as const;

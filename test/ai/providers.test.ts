@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from "vitest";
 import { ANSWER_BYTES_MAX } from "../../src/llm/endpoint.ts";
 import { modelService } from "../../src/llm/model-service.ts";
 import type { Served } from "./model-server.ts";
-import { apiError, chatCompletion, claudeMessage, modelServer } from "./model-server.ts";
+import { apiError, chatCompletion, claudeMessage, LASTING_REFUSALS, modelServer } from "./model-server.ts";
 import { BUY, CONCLUSION, flyTrader } from "./trader-flight.ts";
 
 const text = JSON.stringify(CONCLUSION);
@@ -79,6 +79,8 @@ describe.each(["anthropic", "openai"])("with the provider %s", (provider) => {
     ["wrongKey", "noEntries", 1, "key was refused", apiError(401)],
     ["unknownModel", "noEntries", 1, "no model claude-sonnet-5-6", apiError(404)],
     ["spendingCap", "noEntries", 1, "spending cap", apiError(402)],
+    ["spendingCap", "noEntries", 1, "regain access", LASTING_REFUSALS.usageLimit],
+    ["spendingCap", "noEntries", 1, "spending cap", apiError(400, "Billing hard limit has been reached.")],
     ["badRequest", "noEntries", 1, "HTTP 307", apiError(307, "moved", { location: "/elsewhere" })],
     ["rateLimited", "abstain", 3, "rate limit", apiError(429, "slow down", { "retry-after": "1" })],
     ["unavailable", "abstain", 3, "HTTP 529", apiError(529)],

@@ -1,6 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import type { History } from "../ai/history.ts";
 import type { Bill } from "../ai/model-budget.ts";
+import type { ModelSettings } from "../ai/settings.ts";
 import type { DecisionEvent, ModelStanding } from "../decision-event.ts";
 import type { AdviceSettings } from "./adviser.ts";
 import type { ModelLine, Payer } from "./model-line.ts";
@@ -26,6 +27,8 @@ export interface AdvicePort {
   /** Counts a request in the totals until it is settled, since a desk pays for one that its end cuts off. @returns what undoes that */
   countOpen?(adviser: string, reserved: Bill): () => void;
   report?(change: Partial<ModelStanding>): void;
+  /** Called at the start with each model that may be asked, so that the host can try it. */
+  expect?(model: ModelSettings): void;
 }
 
 /** What `agent.ask` needs of a strategy's advisers. */

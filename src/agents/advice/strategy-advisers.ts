@@ -67,6 +67,7 @@ export class StrategyAdvisers implements AdvisersLayer {
     checkPayable(advisers.values(), port.settings, port.currency);
     this.#advisers = advisers;
     this.#models = new Map(Array.from(advisers.values(), (each) => [each, each.modelUnder(port.settings.model)]));
+    for (const model of this.#models.values()) if (model !== undefined) port.expect?.(model);
     this.#services = services;
     this.#port = port;
     this.#life = life;

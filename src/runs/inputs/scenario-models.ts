@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { FAILURES } from "../../agents/ai/model-protocol.ts";
 import { knownCostMicroUsd, tokensOf, TYPICAL_DECISION } from "../../agents/ai/prices.ts";
-import type { TraderSettings } from "../../agents/ai/settings.ts";
+import type { ModelSettings, TraderSettings } from "../../agents/ai/settings.ts";
 import { printable } from "../../core/printable.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
 import { loadClient } from "../../llm/model-service.ts";
-import { probeModel, requireModel } from "../../llm/probe.ts";
+import { probeAdviser, probeModel, requireModel } from "../../llm/probe.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -12,8 +13,16 @@ import { countText } from "../report/summary-section.ts";
 import { isPriced } from "../../agents/advice/check-payable.ts";
 
 const HALT_LOOK_MS = 1_000;
+/** An adviser may not be asked for weeks, so after an outage at the start its probe is repeated. That costs nothing while it fails. */
+const PROBE_AGAIN_MS = 600_000;
 
 type Log = (text: string) => void;
+
+interface Probing {
+  readonly log: Log;
+  readonly nowNs: () => number;
+  readonly signal: AbortSignal;
+}
 
 /** A group of AI traders that asks a real model. */
 export interface ModelUser extends TraderSettings {
@@ -55,15 +64,13 @@ export async function requireModels(users: readonly ModelUser[], log: Log): Prom
 }
 
 /** For a desk that already runs, because it may hold positions: a failed probe is an alert. */
-export async function watchProbes(
-  users: readonly ModelUser[],
-  desk: Desk,
-  { log, nowNs, signal }: { readonly log: Log; readonly nowNs: () => number; readonly signal: AbortSignal },
-): Promise<void> {
+export async function watchProbes(users: readonly ModelUser[], desk: Desk, probing: Probing): Promise<void> {
+  await Promise.all([probeTraders(users, desk, probing), probeAdvisers(desk, probing)]);
+}
+
+async function probeTraders(users: readonly ModelUser[], desk: Desk, { log, nowNs, signal }: Probing): Promise<void> {
   for (const { model, group } of distinct(users)) {
-    // A probe is paid for too.
-    while (desk.kill.engaged.some(({ scope }) => scope.kind === "portfolio") && !signal.aborted)
-      await sleep(HALT_LOOK_MS, undefined, { ref: false });
+    while (isStopped(desk) && !signal.aborted) await sleep(HALT_LOOK_MS, undefined, { ref: false });
     if (signal.aborted) return;
     const failure = await probeModel(model, log, signal);
     if (failure === undefined || signal.aborted) continue;
@@ -82,6 +89,48 @@ export async function watchProbes(
       nowNs(),
     );
   }
+}
+
+/** A strategy names its advisers' models when it starts, which may be long after the desk. */
+async function probeAdvisers(desk: Desk, probing: Probing): Promise<void> {
+  const probed = new Set<ModelSettings>();
+  while (!probing.signal.aborted) {
+    const due = isStopped(desk) ? [] : desk.decisions.adviserModels.filter((model) => !probed.has(model));
+    for (const model of due) {
+      probed.add(model);
+      watchAdviser(model, desk, probing).catch((error: unknown) =>
+        probing.log(`the probe broke off: ${String(error)}`),
+      );
+    }
+    await sleep(HALT_LOOK_MS, undefined, { ref: false });
+  }
+}
+
+async function watchAdviser(model: ModelSettings, desk: Desk, { log, nowNs, signal }: Probing): Promise<void> {
+  let failure = await probeAdviser(model, log, signal);
+  if (failure === undefined || signal.aborted) return;
+  const isOver = (): boolean =>
+    failure === undefined ||
+    desk.decisions.totals.some(
+      (each) => each.adviser !== undefined && each.model === model.name && each.hasAnswered === true,
+    );
+  const detail = printable(
+    `${model.name} failed its probe, so its advisers would answer with otherwise: ${failure.message}`,
+  );
+  desk.monitor.alerts.raise(
+    { name: "modelDown", subject: `the advisers' probe of ${model.name}`, detail, isOver },
+    nowNs(),
+  );
+  while (failure !== undefined && FAILURES[failure.kind] === "transient") {
+    await sleep(PROBE_AGAIN_MS, undefined, { ref: false });
+    if (signal.aborted || isOver()) return;
+    if (!isStopped(desk)) failure = await probeAdviser(model, log, signal);
+  }
+}
+
+/** A probe is paid for too, so a stopped desk sends none. */
+function isStopped({ kill }: Desk): boolean {
+  return kill.engaged.some(({ scope }) => scope.kind === "portfolio");
 }
 
 /** What a day of each agent may cost, between a quiet market and one that wakes it as often as it can. */
