@@ -10,9 +10,15 @@ async function listenAt(exchange: "bybit-perp" | "okx-perp") {
   const venue = await startVenue(exchange);
   const connector = await connect(venue.spec);
   const heard: ExchangeFill[] = [];
-  await connector.listen({ onOrder: () => undefined, onFill: (fill) => heard.push(fill), onLost: () => undefined });
+  const doubts: string[] = [];
+  await connector.listen({
+    onOrder: () => undefined,
+    onFill: (fill) => heard.push(fill),
+    onLost: () => undefined,
+    onDoubt: (text) => doubts.push(text),
+  });
   const push = (frame: object): void => venue.subscribers.get("account")!.send(JSON.stringify(frame));
-  return { venue, connector, heard, push };
+  return { venue, connector, heard, doubts, push };
 }
 
 test.each([
@@ -65,6 +71,72 @@ test("of OKX's bills for a liquidation, the one without a trade is its charge", 
   const charge = { asset: "USDT", amount: "-15", timeMs };
   expect(await connector.liquidationCharges!(timeMs)).toEqual([{ ...charge, symbol }]);
   expect(await connector.movements!(timeMs)).toEqual([charge]);
+});
+
+test.each([
+  { what: "a penalty inside its pnl", bills: [["-315.1", "-315"]], fillPnl: "-300", amounts: ["-15"] },
+  { what: "a penalty in its change alone", bills: [["-315.1", "-300"]], fillPnl: "", amounts: ["-15"] },
+  {
+    what: "a second bill of the same trade",
+    bills: [
+      ["-300.1", "-300"],
+      ["-15", "-15"],
+    ],
+    fillPnl: "-300",
+    amounts: ["-15"],
+  },
+  { what: "only profit and fee", bills: [["-300.1", "-300"]], fillPnl: "-300", amounts: [] },
+  { what: "no listed fill yet", bills: [["-315.1", "-300"]], fillPnl: undefined, amounts: [] },
+])("OKX's bill of a liquidation's trade, with $what, charges $amounts", async ({ bills, fillPnl, amounts }) => {
+  const { venue, connector } = await listenAt("okx-perp");
+  const timeMs = venue.nowMs;
+  const trade = { instId, instType: "SWAP", tradeId: "-55", subType: "104", ts: String(timeMs) };
+  const data = bills.map(([balChg, pnl], id) =>
+    Object.assign({ billId: String(id), type: "5", ccy: "USDT", balChg, pnl }, trade),
+  );
+  venue.answers.set("GET /api/v5/account/bills", { code: "0", data });
+  const fills = fillPnl === undefined ? [] : [{ ...trade, billId: "0", fee: "-0.1", fillPnl }];
+  venue.answers.set("GET /api/v5/trade/fills", { code: "0", data: fills });
+  expect(await connector.liquidationCharges!(timeMs)).toEqual(
+    amounts.map((amount) => ({ symbol, asset: "USDT", amount, timeMs })),
+  );
+  expect(await connector.movements!(timeMs)).toEqual(amounts.map((amount) => ({ asset: "USDT", amount, timeMs })));
+});
+
+test.each([
+  { what: "more than its fill's fee", row: { change: "-315.1" }, amounts: ["-15"] },
+  { what: "no trade", row: { tradeId: "", qty: "0", cashFlow: "-15", change: "-15" }, amounts: ["-15"] },
+  { what: "only profit and fee", row: { change: "-300.1" }, amounts: [] },
+  { what: "funding too", row: { funding: "-2", change: "-302.1" }, amounts: [] },
+  { what: "no listed fill yet", row: { tradeId: "3", change: "-315.1" }, amounts: [] },
+  { what: "another type", row: { type: "TRADE", change: "-315.1" }, amounts: [] },
+])("Bybit's row of a liquidation, with $what, charges $amounts", async ({ row, amounts }) => {
+  const { venue, connector } = await listenAt("bybit-perp");
+  const timeMs = venue.nowMs;
+  const trade = { symbol, category: "linear", type: "LIQUIDATION", tradeId: "2", qty: "0.07", cashFlow: "-300" };
+  const list = [{ ...trade, currency: "USDT", transactionTime: String(timeMs), ...row }];
+  venue.answers.set("GET /v5/account/transaction-log", { retCode: 0, result: { list } });
+  venue.answers.set("GET /v5/execution/list", { retCode: 0, result: { list: [{ execId: "2", execFee: "0.1" }] } });
+  expect(await connector.liquidationCharges!(timeMs - 1)).toEqual(
+    amounts.map((amount) => ({ symbol, asset: "USDT", amount, timeMs })),
+  );
+  expect(await connector.movements!(timeMs - 1)).toEqual(amounts.map((amount) => ({ asset: "USDT", amount, timeMs })));
+});
+
+test("Bybit's corporate action is no fill, and is named once, from the stream or from the list", async () => {
+  const { venue, connector, heard, doubts, push } = await listenAt("bybit-perp");
+  const [streamed, missed] = ["1", "2"].map((execId) => ({
+    category: "linear",
+    symbol,
+    execId,
+    execType: "CorporateAction",
+  }));
+  push({ topic: "execution", data: [streamed] });
+  await eventually(() =>
+    expect(doubts).toEqual([expect.stringMatching(/^BTCUSDT: .* a corporate action, such as a split/)]),
+  );
+  venue.answers.set("GET /v5/execution/list", { retCode: 0, result: { list: [streamed, missed] } });
+  expect([await connector.fills(symbol, { sinceMs: venue.nowMs - 60_000 }), heard, doubts.length]).toEqual([[], [], 2]);
 });
 
 test("Bybit's delivery is found by a process that starts after the contract has left the listing", async () => {

@@ -36,6 +36,8 @@ export interface StreamSink {
   /** `market` is the exchange's id or ccxt's symbol. */
   onOrder(market: string, order: OrderRow): void;
   onFill(market: string, fill: FillRow): void;
+  /** See `AccountListener.onDoubt`. */
+  readonly onDoubt: (market: string, text: string) => void;
 }
 
 export interface AccountStream {

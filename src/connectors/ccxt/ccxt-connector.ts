@@ -291,6 +291,9 @@ export class CcxtConnector implements Connector {
       onFill: (market, row) => {
         for (const symbol of symbolsOf(market)) listener.onFill(this.#fillOf(symbol, row));
       },
+      onDoubt: (market, text) => {
+        for (const symbol of symbolsOf(market)) listener.onDoubt?.(`${symbol}: ${text}`);
+      },
     });
     session.onFrame = (frame) => {
       stream?.onFrame(frame);

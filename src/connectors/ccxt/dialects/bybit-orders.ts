@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { ExchangeClosing } from "../../../desk/model/venue-fill.ts";
 import type { OrderReference } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
-import type { FillQuery, FillRow, OrderRow, StopRequest } from "../account.ts";
+import type { FillQuery, FillRow, OrderRow, StopRequest, StreamSink } from "../account.ts";
 import { Account } from "../account.ts";
 import { amount, amountOrZero, side } from "../amounts.ts";
 import type { Params } from "../dialect.ts";
@@ -16,6 +16,11 @@ const DAYS_MAX = 7;
 const SPOT_STOP = { orderFilter: "tpslOrder" };
 /** Executions also list funding and settlements, each with the position's quantity. */
 export const TRADES = new Set(["Trade", "AdlTrade", "BustTrade", "Delivery", "BlockTrade"]);
+/** By `execType`: what changes a position without a trade. */
+const WITHOUT_FILL: ReadonlyMap<string, string> = new Map([
+  ["CorporateAction", "a corporate action, such as a split"],
+  ["MovePosition", "a move between accounts"],
+]);
 /** By `execType`, or by the `createType` of what counts as a plain trade. Only perpetuals are traded, so none expires. */
 const CLOSINGS: Readonly<Partial<Record<string, ExchangeClosing>>> = {
   BustTrade: "liquidation",
@@ -36,6 +41,10 @@ const ENDS: Readonly<Partial<Record<string, OrderRow["status"]>>> = {
 export class BybitOrders extends Account {
   /** By id of a stop that was found in an earlier week: the start of that week. */
   readonly #oldStops = new Map<string, number>();
+  /** The ids of the executions that `onDoubt` has heard of. */
+  readonly #doubted = new Set<unknown>();
+  /** Set once the account's events are listened to. */
+  protected onDoubt: StreamSink["onDoubt"] | undefined;
 
   override async placeStop({ id, spot }: MarketInterface, order: StopRequest): Promise<string> {
     const { triggerPrice, limitPrice } = order.stop;
@@ -120,8 +129,21 @@ export class BybitOrders extends Account {
   protected async executions(market: MarketInterface, params: Params, sinceMs?: number): Promise<Execution[]> {
     const isGone = isDelisted(market);
     const query = { symbol: isGone ? undefined : market.id, ...params, limit: 100 };
-    const rows = await this.history("privateGetV5ExecutionList", query, executionRow, sinceMs);
-    return isGone ? rows.filter(({ symbol }) => symbol === market.id) : rows;
+    const rows = await this.history("privateGetV5ExecutionList", query, z.looseObject({}), sinceMs);
+    return rows
+      .filter((row) => !isGone || row["symbol"] === market.id)
+      .flatMap((row) => (this.noteChangeWithoutFill(row) ? [] : executionRow.parse(row)));
+  }
+
+  /** Names the cause of a position that will differ from the desk's. @returns whether the execution is such a cause */
+  protected noteChangeWithoutFill({ symbol, execId, execType }: Params): boolean {
+    const cause = WITHOUT_FILL.get(String(execType));
+    if (cause !== undefined && this.onDoubt !== undefined && !this.#doubted.has(execId)) {
+      this.#doubted.add(execId);
+      const text = `Bybit has changed the position without a fill, by ${cause} (${String(execType)}), so the desk's size, prices and stops no longer fit it`;
+      this.onDoubt(String(symbol), text);
+    }
+    return cause !== undefined;
   }
 
   protected get category(): string {

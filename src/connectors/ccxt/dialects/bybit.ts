@@ -7,6 +7,7 @@ import type {
   ExchangeHoldings,
   ExchangeOrderRequest,
   FundingPayment,
+  LiquidationCharge,
   PriceBand,
 } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
@@ -18,6 +19,9 @@ import { leastQty } from "../listing.ts";
 import { BybitOrders, executionRow, orderRow, TRADES } from "./bybit-orders.ts";
 
 const RECV_WINDOW_MS = 5_000;
+const LIQUIDATION = "LIQUIDATION";
+/** A fill is in the transaction log within this time. */
+const BOOKING_MS = 10_000;
 /** Timeouts, server errors, requests still being processed, and duplicate ids. */
 const UNKNOWN = new Set([
   "0",
@@ -155,6 +159,7 @@ export class BybitAccount extends BybitOrders {
   override stream(client: Client, sink: StreamSink): AccountStream {
     const subscriptions = [client.watchOrders(), client.watchMyTrades()];
     let confirmed = 0;
+    this.onDoubt = sink.onDoubt;
     return {
       subscriptions,
       onFrame: ({ op, success, topic, data = [] }: Frame<readonly Readonly<Record<string, string>>[]>) => {
@@ -164,6 +169,7 @@ export class BybitAccount extends BybitOrders {
         for (const row of data.filter(({ category }) => category === this.category)) {
           if (topic === "order") sink.onOrder(row["symbol"], orderRow.parse(row));
           else if (TRADES.has(row["execType"])) sink.onFill(row["symbol"], this.fillOf(executionRow.parse(row)));
+          else this.noteChangeWithoutFill(row);
         }
       },
     };
@@ -221,26 +227,68 @@ export class BybitAccount extends BybitOrders {
   }
 
   override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
-    const rows = await this.history(
-      "privateGetV5AccountTransactionLog",
-      { accountType: "UNIFIED", category: undefined, limit: 50 },
-      z.object({
-        symbol: z.string(),
-        category: z.string(),
-        currency: z.string(),
-        change: amountOrZero,
-        transactionTime: amount,
-      }),
-      sinceMs,
+    const isOfMarkets = ({ symbol, category }: Transaction): boolean =>
+      category === this.category && markets.some(({ id }) => id === symbol);
+    const rows = await this.#transactions(sinceMs, { category: undefined });
+    const charges = await this.#chargesAmong(rows.filter(isOfMarkets));
+    return [...rows.filter((row) => !isOfMarkets(row)), ...charges].map((row) => this.#movementOf(row));
+  }
+
+  override async liquidationCharges(sinceMs: number): Promise<LiquidationCharge[]> {
+    const charges = await this.#chargesAmong(await this.#transactions(sinceMs, { type: LIQUIDATION }));
+    return charges.map((row) => ({ symbol: row.symbol, ...this.#movementOf(row) }));
+  }
+
+  /**
+   * What the rows of liquidations have changed beyond their fills' profit, which is the rows' `cashFlow`, and fee. The
+   * row of a trade whose fill is not listed yet counts for nothing until it is.
+   */
+  async #chargesAmong(rows: readonly Transaction[]): Promise<Transaction[]> {
+    const { ofTrades = [], apart = [] } = Object.groupBy(
+      rows.filter(({ type }) => type === LIQUIDATION),
+      ({ qty, tradeId }) => (qty === "0" && tradeId === "" ? "apart" : "ofTrades"),
     );
-    return rows
-      .filter(({ symbol, category }) => category !== this.category || !markets.some(({ id }) => id === symbol))
-      .map((row) => ({
-        asset: this.client.commonCurrencyCode(row.currency),
-        amount: row.change,
-        timeMs: Number(row.transactionTime),
-      }));
+    if (ofTrades.length === 0) return apart;
+    const sinceMs = Math.min(...ofTrades.map(({ transactionTime }) => Number(transactionTime))) - BOOKING_MS;
+    const feeRow = z.object({ execId: z.string(), execFee: amountOrZero });
+    const fills = await this.history("privateGetV5ExecutionList", { limit: 100 }, feeRow, sinceMs);
+    const within = [...Map.groupBy(ofTrades, ({ tradeId }) => tradeId)].flatMap(([tradeId, own]) => {
+      const fill = fills.find(({ execId }) => execId === tradeId);
+      if (fill === undefined) return [];
+      // Funding is read from the executions.
+      const beyond = own.flatMap((row) => [
+        row.change,
+        negated(row.funding),
+        row.qty === "0" ? "0" : negated(row.cashFlow),
+      ]);
+      const change = decimalSum(...beyond, fill.execFee);
+      return change === "0" ? [] : [{ ...own[0], change }];
+    });
+    return [...apart, ...within];
+  }
+
+  #transactions(sinceMs: number, params: Params): Promise<Transaction[]> {
+    const query = { accountType: "UNIFIED", limit: 50, ...params };
+    return this.history("privateGetV5AccountTransactionLog", query, transactionRow, sinceMs);
+  }
+
+  #movementOf({ currency, change, transactionTime }: Transaction): BalanceMovement {
+    return { asset: this.client.commonCurrencyCode(currency), amount: change, timeMs: Number(transactionTime) };
   }
 }
+
+type Transaction = z.output<typeof transactionRow>;
+const transactionRow = z.object({
+  symbol: z.string(),
+  category: z.string(),
+  type: z.string().default(""),
+  tradeId: z.string().catch(""),
+  qty: amountOrZero,
+  currency: z.string(),
+  cashFlow: amountOrZero,
+  funding: amountOrZero,
+  change: amountOrZero,
+  transactionTime: amount,
+});
 
 const rights = z.array(z.string()).default([]);

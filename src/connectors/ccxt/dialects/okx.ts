@@ -11,6 +11,7 @@ import type {
   LiquidationCharge,
   PriceBand,
 } from "../../connector.ts";
+import { decimalSum } from "../../remote/exchange-amounts.ts";
 import type { AccountStream, FeeRates, KeyFacts, StreamSink } from "../account.ts";
 import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
@@ -218,26 +219,48 @@ export class OkxAccount extends OkxOrders {
   }
 
   override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
-    return (await this.#bills(sinceMs, { instType: undefined }))
-      .filter((bill) => {
-        const isOfMarkets = bill.instType !== "MARGIN" && markets.some(({ id }) => id === bill.instId);
-        return !isOfMarkets || !OF_POSITION.has(bill.type) || isLiquidationCharge(bill);
-      })
-      .map(({ ccy, balChg, ts }) => ({
-        asset: this.client.commonCurrencyCode(ccy),
-        amount: balChg,
-        timeMs: Number(ts),
-      }));
+    const isOfPosition = ({ instType, instId, type }: Bill): boolean =>
+      instType !== "MARGIN" && markets.some(({ id }) => id === instId) && OF_POSITION.has(type);
+    const bills = await this.#bills(sinceMs, { instType: undefined });
+    const charges = await this.#chargesAmong(bills.filter(isOfPosition));
+    return [...bills.filter((bill) => !isOfPosition(bill)), ...charges].map(({ ccy, balChg, ts }) => ({
+      asset: this.client.commonCurrencyCode(ccy),
+      amount: balChg,
+      timeMs: Number(ts),
+    }));
   }
 
   override async liquidationCharges(sinceMs: number): Promise<LiquidationCharge[]> {
     const bills = await this.#bills(sinceMs, { type: LIQUIDATION_BILL });
-    return bills.filter(isLiquidationCharge).map(({ instId, ccy, balChg, ts }) => ({
+    return (await this.#chargesAmong(bills)).map(({ instId, ccy, balChg, ts }) => ({
       symbol: instId,
       asset: this.client.commonCurrencyCode(ccy),
       amount: balChg,
       timeMs: Number(ts),
     }));
+  }
+
+  /**
+   * What the bills of liquidations have changed beyond their fills' profit and fee. OKX may bill a penalty by itself, or
+   * inside a trade's `pnl`. The bill of a trade whose fill is not listed yet counts for nothing until it is.
+   */
+  async #chargesAmong(bills: readonly Bill[]): Promise<Bill[]> {
+    const { ofTrades = [], apart = [] } = Object.groupBy(
+      bills.filter(({ type }) => type === LIQUIDATION_BILL),
+      ({ subType }) => (LIQUIDATION_TRADES.includes(subType) ? "ofTrades" : "apart"),
+    );
+    if (ofTrades.length === 0) return apart;
+    const begin = Math.min(...ofTrades.map(({ ts }) => Number(ts))) - CLOSING_MS;
+    const method = this.venue.nowMs() - begin < 2 * DAY_MS ? "privateGetTradeFills" : "privateGetTradeFillsHistory";
+    const fills = await this.pages(method, { begin }, billedFillRow);
+    const byFill = Map.groupBy(ofTrades, (bill) => fills.find((fill) => isBillOf(fill, bill)));
+    const within = [...byFill].flatMap(([fill, own]) => {
+      const profit = fill?.fillPnl ?? own[0].pnl;
+      if (fill === undefined || profit === undefined) return [];
+      const balChg = decimalSum(...own.map((bill) => bill.balChg), negated(profit), negated(fill.fee));
+      return balChg === "0" ? [] : [{ ...own[0], balChg }];
+    });
+    return [...apart, ...within];
   }
 
   /** If this fails or the list is late, the next comparison finds the fills. */
@@ -251,24 +274,31 @@ export class OkxAccount extends OkxOrders {
       .catch(() => undefined);
   }
 
-  #bills(sinceMs: number, params: Params): Promise<z.output<typeof billRow>[]> {
+  #bills(sinceMs: number, params: Params): Promise<Bill[]> {
     const method =
       this.venue.nowMs() - sinceMs < 6 * DAY_MS ? "privateGetAccountBills" : "privateGetAccountBillsArchive";
     return this.pages(method, { ...params, begin: sinceMs - 1 }, billRow);
   }
 }
 
+const billIds = { instId: z.string(), billId: z.string().default(""), tradeId: z.string().default("") };
+const unlessEmpty = z.preprocess((value) => (value === "" ? undefined : value), amount.optional());
+
+const billedFillRow = z.object({ ...billIds, fillPnl: unlessEmpty.optional(), fee: amountOrZero });
+
+type Bill = z.output<typeof billRow>;
 const billRow = z.object({
-  instId: z.string(),
+  ...billIds,
   instType: z.string().optional(),
   type: z.string(),
   subType: z.string().default(""),
   ccy: z.string(),
   balChg: amount,
+  pnl: unlessEmpty.optional(),
   ts: amount,
 });
 
-/** A liquidation's bill that belongs to none of its fills. */
-function isLiquidationCharge({ type, subType }: z.output<typeof billRow>): boolean {
-  return type === LIQUIDATION_BILL && !LIQUIDATION_TRADES.includes(subType);
+function isBillOf(fill: z.output<typeof billedFillRow>, { instId, billId, tradeId }: Bill): boolean {
+  const isSameTrade = Number(tradeId) !== 0 && tradeId === fill.tradeId;
+  return instId === fill.instId && (isSameTrade || (billId !== "" && billId === fill.billId));
 }
