@@ -52,6 +52,7 @@ const INCIDENT_USAGE: Readonly<Record<Incident, string>> = {
   band: "symbol=NAME percent=N [on=spot|usdm]",
   suspension: "symbol=NAME [for=DURATION] [on=spot|usdm]",
   delisting: "symbol=NAME",
+  stops: "symbol=NAME [countdown=cancels|spares] [need=position|nothing] [on=usdm]",
   reopening: "symbol=NAME [on=spot|usdm]",
 };
 const VALUE_PATTERNS: Values = {
@@ -112,7 +113,8 @@ function parseIncident(incident: Incident, settings: readonly string[]): Inciden
   if (!isWhole || Object.keys(values).length < settings.length)
     throw new UserError(`${incident}: expected ${usage}, found ${JSON.stringify(settings.join(" "))}`);
   const { on, account = "default", ...params } = values;
-  return { incident, product: on === "usdm" || incident === "liquidation" ? "usdm" : "spot", account, params };
+  const isOfUsdm = on === "usdm" || incident === "liquidation" || incident === "stops";
+  return { incident, product: isOfUsdm ? "usdm" : "spot", account, params };
 }
 
 /** Faults that wait for a message or request to hit. */

@@ -24,7 +24,7 @@ async function probed(served: Served) {
   const ended = new AbortController();
   onTestFinished(() => ended.abort());
   const { desk } = rig;
-  void watchProbes([], desk, { log: (line) => lines.push(line), nowNs: () => rig.nowNs, signal: ended.signal });
+  void watchProbes([], desk, { log: (line) => lines.push(line), nowNs: () => 0, signal: ended.signal });
   return { rig, steps, received, lines };
 }
 

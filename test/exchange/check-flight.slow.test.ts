@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { FlightReport } from "../../src/live/check-flight/check-flight.ts";
+import type { FlightOptions, FlightReport } from "../../src/live/check-flight/check-flight.ts";
 import { CheckFlight } from "../../src/live/check-flight/check-flight.ts";
 import { checkFees, readBooks, reconcile } from "../../src/live/check-flight/flight-books.ts";
 import { accessExchange } from "../../src/live/exchange-link/exchange-access.ts";
@@ -12,6 +12,7 @@ import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts"
 import { ConnectedDesk } from "../../src/testing/desk/connected-desk.ts";
 import { keepTestsApart, onTestFinished } from "../../src/testing/side-by-side.ts";
 import { amountOf } from "../../src/venues/broker/amount.ts";
+import { ConnectorError, type Connector } from "../../src/connectors/connector.ts";
 import { KRAKEN } from "../../src/connectors/ccxt/dialects/kraken.ts";
 import { exchangesOf } from "../../src/world/scenario/exchange-venues.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
@@ -29,13 +30,17 @@ async function field(subject: ConnectorSubject) {
   const account = rig.exchange.account();
   const access = await accessExchange(exchangesOf(parseScenario(rig.scenario, "desk.yaml"))[0]);
   const inject = (fault: string): void => rig.exchange.inject(`${fault} symbol=ETHUSDT on=${subject.product}`);
-  const fly = (after: Partial<Record<string, () => void>> = {}): Promise<FlightReport> =>
+  const fly = (
+    after: Partial<Record<string, () => void>> = {},
+    more: Partial<FlightOptions> = {},
+  ): Promise<FlightReport> =>
     new CheckFlight({
       access,
       mayTrade: true,
       signal: new AbortController().signal,
       onPlan: () => undefined,
       onStep: ({ name }) => after[name]?.(),
+      ...more,
     }).fly();
   /** By the exchange's own records: the open orders, and the position in whole lots. */
   const state = async (): Promise<unknown> =>
@@ -127,6 +132,112 @@ test.concurrent("what cannot be closed is named, and so are a high fee and money
   await expect(reconcile(connector, filters, before, [])).rejects.toThrow("expected USDT to change by 0, found -0.001");
 });
 
+/** A flight that tries the countdown. Its connector notes each time to which that is set, and `around` may spoil the request. */
+async function countdownField(rules: string, around = (_ms: number, send: () => Promise<void>) => send()) {
+  const { fly, ...parts } = await field(USDM);
+  const { rig, access } = parts;
+  rig.exchange.inject(`stops symbol=ETHUSDT ${rules}`);
+  const settings: number[] = [];
+  const connect = (): Connector => {
+    const connector = access.connect();
+    const arm = connector.armDeadMan!.bind(connector);
+    const armDeadMan: typeof arm = (ms, symbols) => around(ms, () => arm(ms, symbols)).finally(() => settings.push(ms));
+    return Object.assign(connector, { armDeadMan, arrivalMs: 1_000 });
+  };
+  const interrupt = new AbortController();
+  const options = {
+    access: { ...access, connect },
+    signal: interrupt.signal,
+    countdown: { firesAfterMs: 100, outlastsMs: 100 },
+  };
+  return { ...parts, settings, interrupt, fly: (after = {}) => fly(after, options) };
+}
+
+const NOTHING_OPEN = [[], [], []];
+
+test.concurrent.each([
+  ["countdown=cancels", "cancelsStops", 0],
+  ["countdown=spares", "sparesStops", 0],
+  ["countdown=cancels need=position", "cancelsStops", 2],
+  ["countdown=spares need=position", "sparesStops", 2],
+])("with stops %s, the trial finds %s after %i trades, and leaves nothing", async (rules, countdown, trades) => {
+  const { rig, fly, state, settings } = await countdownField(rules);
+  const report = await fly();
+  expect([troubleOf(report), report.result, report.countdown]).toEqual([[], "passed", countdown]);
+  expect([await state(), settings, (await rig.read("userTrades")).length]).toEqual([NOTHING_OPEN, [100, 0], trades]);
+  expect(Number(report.cost ?? 0)).toBeLessThanOrEqual(Number(report.plan?.likelyCost));
+});
+
+test.concurrent.each([
+  ["book", "side=buy qty=0.1 price=2900", /^alone: the countdown would cancel other orders/],
+  ["book", "side=sell qty=0.1", /^alone: the account has a position of -0.1/],
+  ["order", "side=buy qty=0.1 price=2900", /^countdown: the countdown would cancel other orders/],
+  ["order", "side=buy qty=0.1", /^countdown: the account has a position of 0.1/],
+])("the countdown is not armed if after the step %s the owner trades with %s", async (step, order, reason) => {
+  const { fly, state, inject, settings } = await countdownField("countdown=cancels");
+  const report = await fly({ [step]: () => inject(`owner-order ${order}`) });
+  expect([report.result, troubleOf(report), settings]).toEqual(["refused", [expect.stringMatching(reason)], []]);
+  const owners = order.includes("price")
+    ? [[{ price: "2900.00" }], [], ["0.000"]]
+    : [[], [], [expect.stringContaining("0.100")]];
+  expect(await state()).toMatchObject(owners);
+});
+
+test.concurrent.each([SPOT, behindFront("okx-perp")])("the countdown is not tried at $exchange", async (subject) => {
+  const { rig, fly } = await field(subject);
+  const report = await fly({}, { countdown: { firesAfterMs: 100, outlastsMs: 100 } });
+  expect([report.result, await rig.read("allOrders")]).toEqual(["refused", []]);
+  expect(troubleOf(report).join()).toMatch(/^alone: .*(no dead-man switch|whole account)/);
+});
+
+test.concurrent("a countdown whose answer is lost is disarmed", async () => {
+  const { rig, fly, state, settings } = await countdownField("need=position");
+  const report = await fly({ order: () => rig.exchange.inject("no-answer on=countdown") });
+  expect([report.result, report.countdown, report.left]).toEqual(["failed", undefined, { orders: [], qty: "0" }]);
+  expect([await state(), settings.at(-1)]).toEqual([NOTHING_OPEN, 0]);
+});
+
+test.concurrent("Ctrl-C during the countdown disarms it, also through a refusal, and closes the position", async () => {
+  const { rig, fly, state, settings, interrupt } = await countdownField("need=position", async (ms, send) => {
+    await send();
+    if (ms === 0) return;
+    rig.exchange.inject("unavailable on=countdown");
+    interrupt.abort();
+  });
+  expect(await fly()).toMatchObject({ result: "interrupted", countdown: undefined });
+  expect([await state(), settings]).toEqual([NOTHING_OPEN, [100, 0, 0]]);
+});
+
+test.concurrent("a request to arm that arrives after the disarming is undone too", async () => {
+  let late: (() => Promise<void>) | undefined;
+  const { fly, settings } = await countdownField("countdown=spares", async (ms, send) => {
+    if (ms > 0) {
+      late = send;
+      throw new ConnectorError("unknown", "no answer");
+    }
+    await send();
+    await late?.();
+    late = undefined;
+  });
+  expect([(await fly()).left.mayBeArmed, settings]).toEqual([undefined, [100, 0, 0]]);
+});
+
+test.concurrent("a countdown that does not fire proves nothing", async () => {
+  const { fly, state } = await countdownField("countdown=spares", () => Promise.resolve());
+  const report = await fly();
+  expect(troubleOf(report)).toEqual(["countdown: the countdown has not canceled the limit order"]);
+  expect([report.countdown, await state()]).toEqual([undefined, NOTHING_OPEN]);
+});
+
+test.concurrent("a countdown that cannot be disarmed is named, and keeps nothing open", async () => {
+  const { fly, state } = await countdownField("need=position", (ms, send) =>
+    ms > 0 ? send() : Promise.reject(new ConnectorError("unknown", "no answer")),
+  );
+  const report = await fly();
+  expect([troubleOf(report), report.left.mayBeArmed]).toEqual([["disarm: no answer"], true]);
+  expect(await state()).toEqual(NOTHING_OPEN);
+});
+
 test.concurrent("the command needs --confirm, cleans up on Ctrl-C, and shows no key", async () => {
   const { rig, account, state } = await field(USDM);
   const cwd = mkdtempSync(join(tmpdir(), "check-flight-"));
@@ -155,6 +266,11 @@ test.concurrent("the command needs --confirm, cleans up on Ctrl-C, and shows no 
   expect([unconfirmed.code, await rig.read("allOrders")]).toEqual([2, []]);
   const { code, stdout, report } = await run(`${named} --testnet --json`);
   expect([code, stdout]).toEqual([0, report]);
+
+  rig.exchange.inject("stops symbol=ETHUSDT countdown=cancels");
+  expect((await run(`${named} --countdown --confirm`)).stdout).toMatch(
+    /Place no order[^]*cancels stops here. Keep the default/,
+  );
 
   rig.exchange.inject("delay");
   expect(await run("desk.yaml --confirm", /ok +fill/)).toMatchObject({ code: 130 });

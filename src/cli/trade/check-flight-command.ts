@@ -5,6 +5,7 @@ import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { currentVersions } from "../../runs/manifest.ts";
 import type { FlightReport } from "../../live/check-flight/check-flight.ts";
 import { CheckFlight } from "../../live/check-flight/check-flight.ts";
+import { COUNTDOWN_TIMES, type CountdownFinding } from "../../live/check-flight/countdown-trial.ts";
 import { accessExchange } from "../../live/exchange-link/exchange-access.ts";
 import { exchangeText } from "../../live/exchange-link/exchange-text.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
@@ -18,6 +19,7 @@ export interface CheckFlightOptions extends Partial<
   readonly symbol?: string;
   readonly venue?: string;
   readonly confirm?: boolean;
+  readonly countdown?: boolean;
   readonly out?: string;
   readonly json?: boolean;
 }
@@ -28,6 +30,13 @@ const EXIT_CODES: Readonly<Record<FlightReport["result"], number>> = {
   refused: ExitCode.usage,
   unconfirmed: ExitCode.usage,
   interrupted: ExitCode.interrupted,
+};
+
+const MEANINGS: Readonly<Record<CountdownFinding, string>> = {
+  cancelsStops:
+    "The countdown cancels stops here. Keep the default, which turns the dead-man switch off while a stop rests: with --dead-man-switch always, a desk that dies would leave its position without a stop.",
+  sparesStops:
+    "The countdown leaves stops alone here. With --dead-man-switch always, a desk that dies loses its quotes and keeps its stops. That arms the switch in all of the desk's symbols, where it cancels your own orders too. No desk learns this by itself, and the exchange does not promise it, so check again from time to time.",
 };
 
 /** `tradeswarm check-flight [scenario]` @returns the exit code */
@@ -60,10 +69,17 @@ export async function checkFlightCommand(file: string | undefined, options: Chec
       access,
       signal,
       mayTrade: testnet || options.confirm === true,
+      countdown: options.countdown === true ? COUNTDOWN_TIMES : undefined,
       onPlan: say,
       onStep: ({ name, status, detail }) => say(`  ${status.padEnd(8)}${name.padEnd(16)}${detail}`),
     }).fly();
+    if (report.countdown !== undefined)
+      say(`${MEANINGS[report.countdown]}${testnet ? " This was a testnet, and the real exchange may differ." : ""}`);
     say(verdictOf(report));
+    if (report.left.mayBeArmed === true)
+      say(
+        `THE COUNTDOWN MAY STILL BE ARMED in ${symbol}. It cancels all orders there, once, ${COUNTDOWN_TIMES.firesAfterMs / 1_000} s after the exchange got it: place none for a minute.`,
+      );
     if (options.json === true) terminal.outJson({ ...head, ...report });
     writeReport(path, { ...head, ...report });
     say(`Report: ${path}`);

@@ -39,6 +39,10 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
       "--confirm",
       "allow real trades outside a testnet; otherwise only read the account and print the possible cost",
     )
+    .option(
+      "--countdown",
+      "instead, find out whether the dead-man switch cancels stops; needs a symbol without orders or a position",
+    )
     .addOption(sharedOption("outFile", "report file (default: in runs/check-flight/)"))
     .addOption(sharedOption("json"))
     .action(async (file: string | undefined, options: CheckFlightOptions) => {

@@ -7,6 +7,7 @@ import { ConnectorError } from "../../connectors/connector.ts";
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 import type { ExchangeAccess } from "../exchange-link/exchange-access.ts";
 import { FollowedMarket } from "../live-feed/followed-market.ts";
+import { type CountdownFinding, type CountdownTimes, CountdownTrial } from "./countdown-trial.ts";
 import type { Books } from "./flight-books.ts";
 import { cashOf, checkFees, checkStream, moneyText, readBooks, reconcile } from "./flight-books.ts";
 import { FlightOrders, patiently } from "./flight-orders.ts";
@@ -14,12 +15,9 @@ import type { FlightPlan, Quote } from "./flight-plan.ts";
 import { planFlight } from "./flight-plan.ts";
 import { RoundTrip } from "./round-trip.ts";
 
+const FIRST_STEPS = ["clock", "rights", "filters", "book", "account"] as const;
 const STEPS = [
-  "clock",
-  "rights",
-  "filters",
-  "book",
-  "account",
+  ...FIRST_STEPS,
   "order",
   "cancel",
   "fill",
@@ -30,7 +28,10 @@ const STEPS = [
   "ledger",
   "reconciliation",
 ] as const;
-type StepName = (typeof STEPS)[number];
+const COUNTDOWN_STEPS = [...FIRST_STEPS, "alone", "stop", "order", "countdown", "disarm", "close", "fee"] as const;
+type StepName = (typeof STEPS | typeof COUNTDOWN_STEPS)[number];
+/** These are taken even after Ctrl-C. */
+const CLEANING_UP: ReadonlySet<StepName> = new Set(["disarm", "close"]);
 
 /** Some exchanges tell their time in whole seconds. */
 const CLOCK_MARGIN_MS = 1_000;
@@ -52,14 +53,18 @@ export interface FlightReport {
   plan?: Readonly<Record<"side" | "qty" | "likelyCost" | "mostCost", string>>;
   cost?: string;
   fills?: readonly ExchangeFill[];
-  /** Client ids of orders that may still be open, and what the flight still holds of the base asset. */
-  left: { readonly orders: readonly string[]; readonly qty: string };
+  /** What the exchange's dead-man switch does to stops, if the flight was to find out, and did. */
+  countdown?: CountdownFinding | undefined;
+  /** Client ids of orders that may still be open, what the flight still holds of the base asset, and its countdown. */
+  left: { readonly orders: readonly string[]; readonly qty: string; readonly mayBeArmed?: true };
 }
 
 export interface FlightOptions {
   /** With one instrument. */
   readonly access: ExchangeAccess;
   readonly mayTrade: boolean;
+  /** If given, the flight tries the dead-man switch on a stop, in place of its round trip. */
+  readonly countdown?: CountdownTimes | undefined;
   readonly signal: AbortSignal;
   /** Called before the first order. */
   readonly onPlan: (text: string) => void;
@@ -70,17 +75,16 @@ export interface FlightOptions {
 export class CheckFlight {
   readonly #options: FlightOptions;
   readonly #connector: Connector;
-  readonly #report: FlightReport = {
-    result: "passed",
-    steps: STEPS.map((name) => ({ name, status: "skipped", detail: "not reached", ms: 0 })),
-    left: { orders: [], qty: "0" },
-  };
+  readonly #report: FlightReport;
   #market: FollowedMarket | undefined;
   #quote: Quote = { bid: 0, ask: 0 };
 
   constructor(options: FlightOptions) {
     this.#options = options;
     this.#connector = options.access.connect();
+    const names = options.countdown === undefined ? STEPS : COUNTDOWN_STEPS;
+    const steps = names.map((name): FlightStep => ({ name, status: "skipped", detail: "not reached", ms: 0 }));
+    this.#report = { result: "passed", steps, left: { orders: [], qty: "0" } };
   }
 
   async fly(): Promise<FlightReport> {
@@ -95,7 +99,7 @@ export class CheckFlight {
   }
 
   async #fly(): Promise<void> {
-    const [connector, report, { mayTrade, signal }] = [this.#connector, this.#report, this.#options];
+    const [connector, report, { mayTrade, signal, countdown: times }] = [this.#connector, this.#report, this.#options];
     const isFit =
       (await this.#step("clock", () => this.#clock())) &&
       (await this.#step("rights", () => this.#rights())) &&
@@ -112,12 +116,15 @@ export class CheckFlight {
     const { before } = start;
     if (before === undefined) return;
     const plan = planFlight(filters, this.#quote, filters.isContract === true ? before.coins.held : 0);
+    const trip = new RoundTrip({ connector, orders, plan, signal, quote: () => this.#quote });
+    const trial = times && new CountdownTrial({ connector, symbol: filters.symbol, orders, trip, times, signal });
+    if (trial !== undefined && !(await this.#step("alone", () => trial.checkAlone()))) return;
     this.#announce(plan);
     if (!mayTrade) {
       report.result = "unconfirmed";
       return;
     }
-    const trip = new RoundTrip({ connector, orders, plan, signal, quote: () => this.#quote });
+    if (trial !== undefined) return this.#tryCountdown(trial, trip, orders, filters);
     try {
       const isIn =
         (await this.#step("order", () => trip.rest())) &&
@@ -132,10 +139,35 @@ export class CheckFlight {
         });
       else if (isIn) await this.#step("stop", () => this.#protect(trip));
     } finally {
-      await this.#step("close", () => trip.close());
-      report.left = { orders: orders.unsettled.map(({ clientOrderId }) => clientOrderId), qty: await trip.held() };
+      await this.#close(trip, orders);
     }
     if (orders.traded.length > 0) await this.#checkBooks(orders, filters, before);
+  }
+
+  async #tryCountdown(
+    trial: CountdownTrial,
+    trip: RoundTrip,
+    orders: FlightOrders,
+    filters: InstrumentFilters,
+  ): Promise<void> {
+    const report = this.#report;
+    try {
+      const isReady =
+        (await this.#step("stop", () => trial.restStop())) && (await this.#step("order", () => trip.rest()));
+      if (isReady) await this.#step("countdown", () => trial.fire());
+    } finally {
+      // Neither must wait for the other to give up.
+      await Promise.all([this.#step("disarm", () => trial.disarm()), this.#close(trip, orders)]);
+      if (trial.mayBeArmed) report.left = { ...report.left, mayBeArmed: true };
+    }
+    report.countdown = trial.finding;
+    if (orders.traded.length > 0) await this.#checkFees(orders, filters);
+    else this.#note({ name: "fee", status: "skipped", detail: "no order is known to have traded", ms: 0 });
+  }
+
+  async #close(trip: RoundTrip, orders: FlightOrders): Promise<void> {
+    await this.#step("close", () => trip.close());
+    this.#report.left = { orders: orders.unsettled.map(({ clientOrderId }) => clientOrderId), qty: await trip.held() };
   }
 
   async #clock(): Promise<string> {
@@ -202,7 +234,7 @@ export class CheckFlight {
     }, this.#options);
   }
 
-  #announce({ filters: { base, quote }, way, lots, lot, ...costs }: FlightPlan): void {
+  #announce({ filters: { symbol, base, quote }, way, lots, lot, ...costs }: FlightPlan): void {
     // Three digits, rounded up.
     const [likelyCost, mostCost] = [costs.likelyCost, costs.mostCost].map((cost) =>
       moneyText(Number((1.005 * cost).toPrecision(3))),
@@ -213,8 +245,11 @@ export class CheckFlight {
       likelyCost,
       mostCost,
     });
-    this.#options.onPlan(
-      `The flight will ${plan.side} ${plan.qty} ${base} and close it again. That should cost about ${likelyCost} ${quote}, and at most ${mostCost} ${quote} if the price ${way > 0 ? "falls to zero" : "doubles"} meanwhile.`,
+    const { countdown, onPlan } = this.#options;
+    const trade = `${plan.side} ${plan.qty} ${base} and close it again. That should cost about ${likelyCost} ${quote}, and at most ${mostCost} ${quote} if the price ${way > 0 ? "falls to zero" : "doubles"} meanwhile.`;
+    if (countdown === undefined) return onPlan(`The flight will ${trade}`);
+    onPlan(
+      `The flight will place a stop and a limit order away from the market, and let a countdown of ${countdown.firesAfterMs / 1_000} s run out. Place no order in ${symbol} meanwhile. Only if the stop needs a position, or the limit order fills, will it ${trade}`,
     );
   }
 
@@ -228,14 +263,21 @@ export class CheckFlight {
     }
   }
 
-  async #checkBooks(orders: FlightOrders, filters: InstrumentFilters, before: Books): Promise<void> {
-    const [connector, options] = [this.#connector, this.#options];
+  /** @returns the flight's fills, as far as they are listed */
+  async #checkFees(orders: FlightOrders, filters: InstrumentFilters): Promise<readonly ExchangeFill[]> {
+    const options = this.#options;
     const fills: ExchangeFill[] = [];
     await this.#step("fee", async () => {
       for (const order of orders.traded) fills.push(...(await patiently(() => orders.listedFills(order), options)));
       Object.assign(this.#report, { fills, cost: moneyText(-cashOf(fills, filters)) });
       return checkFees(fills, filters);
     });
+    return fills;
+  }
+
+  async #checkBooks(orders: FlightOrders, filters: InstrumentFilters, before: Books): Promise<void> {
+    const [connector, options] = [this.#connector, this.#options];
+    const fills = await this.#checkFees(orders, filters);
     await this.#step("stream", () => patiently(() => checkStream(fills, orders), options));
     if (connector.movements === undefined)
       this.#note({ name: "ledger", status: "skipped", detail: "this exchange's ledger is not read", ms: 0 });
@@ -250,7 +292,7 @@ export class CheckFlight {
   /** @returns whether it has passed */
   async #step(name: StepName, check: () => Promise<string>): Promise<boolean> {
     const { signal, access } = this.#options;
-    const isCalledOff = (): boolean => signal.aborted && name !== "close";
+    const isCalledOff = (): boolean => signal.aborted && !CLEANING_UP.has(name);
     if (isCalledOff()) return false;
     const startMs = performance.now();
     const [outcome] = await Promise.allSettled([Promise.resolve().then(check)]);
@@ -262,14 +304,16 @@ export class CheckFlight {
       const isUnfit =
         error instanceof UserError ||
         (name === "rights" && error instanceof ConnectorError && error.outcome === "refused");
-      this.#report.result = isUnfit && this.#report.plan === undefined ? "refused" : "failed";
+      const isRefusal = isUnfit && (this.#report.plan === undefined || name === "countdown");
+      this.#report.result = isRefusal ? "refused" : "failed";
       this.#note({ name, status: "failed", detail: access.explain(error), ms });
     }
     return outcome.status === "fulfilled";
   }
 
   #note(step: FlightStep): void {
-    this.#report.steps[STEPS.indexOf(step.name)] = step;
+    const { steps } = this.#report;
+    steps[steps.findIndex(({ name }) => name === step.name)] = step;
     this.#options.onStep(step);
   }
 }

@@ -41,12 +41,14 @@ export class RoundTrip {
     const { orders, plan, signal } = this.#parts;
     await this.#look();
     for (const way of [1, -1]) this.#takingPrice(way, 0);
-    const price = this.#beyond(-plan.way, ORDER_DISTANCE);
-    if (plan.way * (Number(price) - plan.worstEntry) > 0) throw new Error("the price has run away from the plan");
+    // Beside the flight's own position it reduces that, so that the flight never holds more than it has announced.
+    const heldLots = await this.#heldLots();
+    const [way, lots] = heldLots > 0 ? [-plan.way, heldLots] : [plan.way, plan.lots];
+    const price = this.#beyond(-way, ORDER_DISTANCE);
+    if (way === plan.way && way * (Number(price) - plan.worstEntry) > 0)
+      throw new Error("the price has run away from the plan");
     signal.throwIfAborted();
-    await this.#expectListed(
-      await orders.send({ ...this.#terms(plan.way, plan.lots), price, timeInForce: "postOnly" }),
-    );
+    await this.#expectListed(await orders.send({ ...this.#terms(way, lots), price, timeInForce: "postOnly" }));
     return `a post-only order at ${price} is listed, and found by its client id`;
   }
 
@@ -93,6 +95,19 @@ export class RoundTrip {
       await this.cancel();
     }
     return `rested at ${triggerPrice}${stops.length > 1 ? `, also with a target at ${targetPrice}` : ""}; found by a new connection, and canceled`;
+  }
+
+  /** Leaves a stop for the flight's position, or for the planned one if it has none. @returns its trigger price */
+  async restStop(): Promise<string> {
+    const { orders, plan, signal } = this.#parts;
+    await this.#look();
+    const triggerPrice = this.#beyond(-plan.way, STOP_DISTANCE);
+    const terms = this.#terms(-plan.way, (await this.#heldLots()) || plan.lots);
+    signal.throwIfAborted();
+    await this.#expectListed(
+      await orders.send({ ...terms, price: triggerPrice, timeInForce: "GTC", stop: { triggerPrice } }),
+    );
+    return triggerPrice;
   }
 
   /** Ends the flight's orders and closes what they have opened. Nothing is sent while an earlier order may still trade. */

@@ -34,6 +34,7 @@ export const INCIDENTS = {
   suspension,
   delisting,
   reopening,
+  stops: stopRules,
   band: ({ broker, params }) => {
     const width = (params.amount("percent") ?? 0n) / 100n;
     // Binance's multipliers have four decimals.
@@ -81,6 +82,16 @@ function liquidation({ broker, client: { usdm }, params }: Scene): void {
   const held = positions.filter(({ lots }) => lots !== 0);
   if (held.length === 0) refuse(-1130, "the account has no position there");
   for (const position of held) liquidate(broker, [position], isIsolated ? position.isolatedWallet : usdm.crossWallet);
+}
+
+/** Binance documents neither rule, so the local exchange can follow either. */
+function stopRules({ broker, client: { usdm }, params }: Scene): void {
+  if (usdm === undefined) refuse(-1130, "only USD-M has these rules");
+  const [countdown, need] = [params.text("countdown"), params.text("need")];
+  if (countdown === undefined && need === undefined) refuse(-1130, "expected countdown=, need= or both");
+  const { contract } = usdm.in(broker.marketOf(params));
+  if (countdown !== undefined) contract.countdownCancelsStops = countdown === "cancels";
+  if (need !== undefined) contract.stopsNeedPosition = need === "position";
 }
 
 function suspension({ broker, params }: Scene): void {

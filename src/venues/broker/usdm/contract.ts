@@ -43,6 +43,10 @@ export interface Positioning extends Readonly<Record<"accounts" | "topAccounts" 
 /** The index price, mark price and funding rate of a perpetual, or of a dated future, whose rate is 0. */
 export class Contract {
   readonly market: BrokerMarket;
+  /** Whether the dead-man switch also cancels algo orders. */
+  countdownCancelsStops = false;
+  /** Whether a reduce-only algo order is refused while it has nothing to reduce. */
+  stopsNeedPosition = false;
   readonly future: FutureTerms | undefined;
   readonly fundingIntervalMs: number;
   readonly fundings: { readonly id: number; readonly time: number; readonly rate: Amount; readonly mark: Amount }[] =

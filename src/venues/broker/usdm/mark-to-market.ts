@@ -46,6 +46,8 @@ function expireOrders(broker: UsdmBroker, holding: Holding): void {
   if (holding.cancelTime <= now) {
     holding.cancelTime = Infinity;
     broker.endAll(holding, "CANCELED");
+    if (holding.contract.countdownCancelsStops)
+      for (const algo of holding.openAlgos) broker.setAlgoStatus(algo, "CANCELED");
   }
   for (const order of holding.orders.open.values())
     if ((order.goodTillDate || Infinity) <= now) broker.end(order, "EXPIRED");

@@ -187,6 +187,8 @@ function placeAlgo(call: UsdmCall): object {
   order.clientId = readClientId(params, "clientAlgoId");
   if (trigger.isReachedAt(ticks)) refuse(-2021, "Order would immediately trigger.");
   if (account.algos.open.has(order.clientId)) refuse(-4116, "ClientOrderId is duplicated.");
+  if (holding.contract.stopsNeedPosition && order.isReduceOnly && order.reducibleLots === 0)
+    refuse(-2022, "ReduceOnly Order is rejected.");
   if (account.algos.open.size >= OPEN_ORDERS_MAX) refuse(-4045, "Reach max stop order limit.");
   const refusal = stopRefusalOf(order, trigger.stopTicks, params);
   if (refusal) {
