@@ -1,14 +1,18 @@
 import { LOSS_LIMITS } from "../desk/model/limits.ts";
-import { plural } from "../runs/performance/figure-text.ts";
+import { numberText, plural } from "../runs/performance/figure-text.ts";
 import { netProfit } from "../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../runs/performance/track-record.ts";
 import { ReportClock } from "../runs/report/results/clock.ts";
 import type { BacktestRecord } from "./run-backtest.ts";
 import { formatDuration } from "../core/duration.ts";
-import { limitsText } from "./ticks/order-rate.ts";
+import { NS_PER_DAY, NS_PER_HOUR, NS_PER_SECOND } from "../core/units.ts";
+import { paceUnder } from "../desk/execution/quote-pace.ts";
+import { limitsText, type RateSummary } from "./ticks/order-rate.ts";
 
 /** Quotes that wait in more of their seconds than this are no longer those that the strategy states. */
 const HELD_SHARE_MAX = 0.1;
+/** In less time, a ladder's first orders would pass for its rate. */
+const QUOTED_NS_MIN = 20 * NS_PER_SECOND;
 
 /** Says where the default loss limits of `paper` and `live` would have held a backtest's entries back. */
 export function liveLimitFindings(record: BacktestRecord): Finding[] {
@@ -69,7 +73,20 @@ export function orderRateFindings({ orderRates = [] }: BacktestRecord): Finding[
     const sentence = `The order rate held quotes back ${places.join(" and ")}: raise their tolerance, or state your limit with --order-rate.`;
     findings.push({ check: "held quotes", severity: isOften ? "warning" : "note", sentence });
   }
-  return findings;
+  return [...findings, ...orderRates.flatMap(dailyRateFindings)];
+}
+
+/** A limit over hours or a day holds quotes back only after a time that a short backtest never reaches. */
+function dailyRateFindings({ venue, limits, quotes, quotedNs }: RateSummary): Finding[] {
+  if (quotedNs < QUOTED_NS_MIN) return [];
+  const perSecond = (NS_PER_SECOND * quotes) / quotedNs;
+  return limits.flatMap((limit): Finding[] => {
+    const { lastsNs, steadyPerSecond } = paceUnder(limit, perSecond);
+    if (limit.windowNs < NS_PER_HOUR || lastsNs <= quotedNs || lastsNs >= NS_PER_DAY) return [];
+    const after = `${numberText(lastsNs / NS_PER_HOUR, 1)} hours`;
+    const sentence = `${numberText(perSecond)} quotes a second cannot last a day at ${venue}: after ${after}, its limit of ${limitsText([limit])} leaves ${numberText(steadyPerSecond)}. Raise their tolerance.`;
+    return [{ check: "daily quotes", severity: "warning", sentence }];
+  });
 }
 
 /** An open position may earn a breach back unharmed. This is the first trade that opens after a day that was so deep down. */

@@ -44,7 +44,8 @@ export class MakerMeter {
     const { nowNs } = this.#desk;
     const { side, triggerTicks } = order.legs[0];
     const entersBook = (status === "accepted" || status === "replaced") && triggerTicks === undefined;
-    if (order.state === "done") this.#meter.onEnded(nowNs, order);
+    if (order.state === "done" && status === "canceled") this.#meter.onCanceled(nowNs, order);
+    else if (order.state === "done") this.#meter.onEnded(nowNs, order);
     else if (entersBook && !order.isExit && mayRest(order.request))
       this.#meter.onResting(nowNs, order, side, order.leavesLots);
   }

@@ -106,10 +106,13 @@ describe("order rates", () => {
     const limited = await run(maker(restless), data);
     expect(limited.orders).toBeLessThanOrEqual(20 + 6 * 30);
     expect(findingOf(limited, "held quotes")).toContain("at binance (100/10s,200000/1d)");
+    expect(findingOf(limited, "daily quotes")).toMatch(
+      /cannot last a day at binance: after 2\.\d hours, .* leaves 1\.39/,
+    );
     const free = await run(maker(restless), data, { market: { orderRate: { binance: "none" } } });
     expect([free.orders, findingOf(free, "held quotes")]).toEqual([300, undefined]);
     const own = await run(maker(restless), data, { limits: { ordersPerSecondMax: 2 } });
-    expect([own.orders <= 37, own.refusals]).toEqual([true, {}]);
+    expect([own.orders <= 37, own.refusals, findingOf(own, "daily quotes")]).toEqual([true, {}, undefined]);
   });
 
   test("other orders pass, with a warning", async () => {

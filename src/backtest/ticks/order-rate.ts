@@ -14,6 +14,9 @@ export interface RateSummary {
   /** In how many seconds a ladder wanted new quotes, and in how many of them it had to wait. */
   readonly secondsAsked: number;
   readonly secondsHeld: number;
+  /** How many quotes have left, and the time from the first to the last. */
+  readonly quotes: number;
+  readonly quotedNs: Nanos;
   /** The limits that other orders have broken, each with the most orders in one of its windows. */
   readonly broken: readonly { readonly limit: RateLimit; readonly peak: number; readonly isOfDesk: boolean }[];
 }
@@ -35,6 +38,7 @@ export class OrderRate {
   readonly #windows: readonly OrderWindow[];
   readonly #asked = new SecondCount();
   readonly #held = new SecondCount();
+  readonly #quotes = { count: 0, firstNs: 0, lastNs: 0 };
 
   constructor({ venue, exchange, given, ordersPerSecondMax }: RateTerms) {
     const ofVenue = parseOrderRate(given ?? "") ?? publishedOrderLimits(exchange);
@@ -57,6 +61,8 @@ export class OrderRate {
       limits: this.#limits,
       secondsAsked: this.#asked.count,
       secondsHeld: this.#held.count,
+      quotes: this.#quotes.count,
+      quotedNs: this.#quotes.lastNs - this.#quotes.firstNs,
       broken,
     };
   }
@@ -70,6 +76,8 @@ export class OrderRate {
 
   onQuote(ladder: object, nowNs: Nanos): void {
     this.#pace.onOrder(ladder, nowNs);
+    if (this.#quotes.count++ === 0) this.#quotes.firstNs = nowNs;
+    this.#quotes.lastNs = nowNs;
   }
 
   onOrder(nowNs: Nanos): void {

@@ -24,15 +24,7 @@ export class QuotePace {
   readonly #line = new Map<unknown, Nanos>();
 
   constructor(limits: readonly RateLimit[]) {
-    this.#buckets = limits.map(({ messages, windowNs, counts }) => {
-      // Where all messages count, each quote needs another one for its cancel.
-      const orders = counts === "orders" ? messages : messages / 2;
-      return {
-        orders: Math.max(1, Math.floor(BURST_SHARE * orders)),
-        refillNs: Math.ceil(windowNs / (STEADY_SHARE * orders)),
-        fullNs: -Infinity,
-      };
-    });
+    this.#buckets = limits.map(fullBucketOf);
   }
 
   /** @param ladder any value that stands for one agent's quotes in one market */
@@ -58,4 +50,21 @@ export class QuotePace {
       bucket.fullNs = Math.min(Math.max(bucket.fullNs, nowNs) + bucket.refillNs, latestNs);
     }
   }
+}
+
+/** For how long a limit lets quotes go at a rate, which may be for ever, and how many a second it allows from then on. */
+export function paceUnder(limit: RateLimit, ordersPerSecond: number): { lastsNs: Nanos; steadyPerSecond: number } {
+  const { orders, refillNs } = fullBucketOf(limit);
+  const steadyPerSecond = NS_PER_SECOND / refillNs;
+  return { lastsNs: (NS_PER_SECOND * orders) / Math.max(0, ordersPerSecond - steadyPerSecond), steadyPerSecond };
+}
+
+function fullBucketOf({ messages, windowNs, counts }: RateLimit): Bucket {
+  // Where all messages count, each quote needs another one for its cancel.
+  const orders = counts === "orders" ? messages : messages / 2;
+  return {
+    orders: Math.max(1, Math.floor(BURST_SHARE * orders)),
+    refillNs: Math.ceil(windowNs / (STEADY_SHARE * orders)),
+    fullNs: -Infinity,
+  };
 }

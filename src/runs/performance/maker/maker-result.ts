@@ -49,6 +49,8 @@ export interface MakerMarket extends Pick<MakerParts, "spread" | "inventory" | "
   readonly markouts: readonly HorizonMarkouts[];
   readonly orders: number;
   readonly ordersPerSecondMax: number;
+  /** The orders of the busiest ten minutes, and the share of them that was canceled within 5 s. Null for a run without them. */
+  readonly busiest: { readonly orders: number; readonly quickCancelShare: number } | null;
   /** The share of the quoted quantity that was filled. */
   readonly fillRatio: number | null;
   /** The share of the time with both a bid and an ask in the book. */
@@ -152,6 +154,11 @@ function marketResultOf({ name, lot, tickLotUnits, valuationUnits, state }: Mete
     markouts: markoutsOf(state.markouts),
     orders: sums.orders,
     ordersPerSecondMax: sums.ordersPerSecondMax,
+    // An earlier release has saved no such sums.
+    busiest:
+      sums.busiestOrders > 0
+        ? { orders: sums.busiestOrders, quickCancelShare: Math.min(1, sums.busiestQuickCancels / sums.busiestOrders) }
+        : null,
     // An order can fill before it is known to rest.
     fillRatio: ratioOf(sums.passiveLots, Math.max(sums.quotedLots, sums.passiveLots)),
     quotedBothSides: sums.bothSidesNs / spanNs,

@@ -107,6 +107,20 @@ test("it counts orders, time on both sides and time unhedged", () => {
   });
 });
 
+test("it finds the busiest ten minutes, and the orders that were canceled within five seconds then", () => {
+  const meter = new MarketMeter(0);
+  const rest = (atSeconds: number, forSeconds: number, end: "onCanceled" | "onEnded"): void => {
+    meter.onOrder(atSeconds * 1_000 * MS);
+    meter.onResting(atSeconds * 1_000 * MS, "bid", Side.buy, 1);
+    meter[end]((atSeconds + forSeconds) * 1_000 * MS, "bid");
+  };
+  for (const atSeconds of [0, 610, 620]) rest(atSeconds, 4, "onCanceled");
+  rest(630, 5, "onCanceled");
+  rest(640, 1, "onEnded");
+  rest(1_200, 1, "onCanceled");
+  expect(makerResultOf(readingOf(meter, 1_300_000)).markets[0].busiest).toEqual({ orders: 4, quickCancelShare: 0.5 });
+});
+
 test("a month's state stays small, and one-sided limit orders on bars make no maker", () => {
   const meter = new MarketMeter(0);
   const endMs = 30 * 86_400_000;

@@ -2,6 +2,7 @@ import { assert } from "../../../core/assert.ts";
 import {
   type Lots,
   NS_PER_MILLISECOND,
+  NS_PER_MINUTE,
   NS_PER_SECOND,
   type Nanos,
   type Ticks,
@@ -14,6 +15,9 @@ import { addToBlock, type BlockRules, type TimeBlocks } from "./time-blocks.ts";
 
 /** The trade that fills a quote has often moved the mid already, so the spread is measured from a little earlier. */
 const SPREAD_BEFORE_NS = 100 * NS_PER_MILLISECOND;
+/** Binance USD-M judges an account's orders by periods of ten minutes, and counts those that it cancels within seconds. */
+const PERIOD_NS = 10 * NS_PER_MINUTE;
+const QUICK_CANCEL_NS = 5 * NS_PER_SECOND;
 
 export interface MeteredFill extends SignedFill {
   readonly isPassive: boolean;
@@ -49,6 +53,9 @@ const NO_SUMS = {
   quotedLots: 0,
   orders: 0,
   ordersPerSecondMax: 0,
+  /** Of the period with the most orders. */
+  busiestOrders: 0,
+  busiestQuickCancels: 0,
   bothSidesNs: 0,
   unhedgedNs: 0,
   /** The position's size, summed over time. */
@@ -74,14 +81,15 @@ export class MarketMeter {
   readonly #positions: TimeBlocks<LotsRange>;
   readonly #mids = new RecentMids();
   readonly #markouts: Markouts;
-  /** By side. */
-  readonly #resting = [new Set<unknown>(), new Set<unknown>()];
+  /** By side: the orders in the book, each with the time at which it entered. */
+  readonly #resting = [new Map<unknown, Nanos>(), new Map<unknown, Nanos>()];
   #midHalfTicks = 0;
   #midNs = -Infinity;
   #countedNs: Nanos;
   #isUnhedged = false;
   #second = 0;
   #ordersInSecond = 0;
+  #period = { number: 0, orders: 0, quickCancels: 0 };
 
   /** @param earlier the state that a restarted desk continues */
   constructor(nowNs: Nanos, earlier?: MeterState) {
@@ -150,13 +158,21 @@ export class MarketMeter {
     this.#second = second;
     this.#sums.orders++;
     this.#sums.ordersPerSecondMax = Math.max(this.#sums.ordersPerSecondMax, this.#ordersInSecond);
+    this.#countInPeriod(nowNs, "orders");
   }
 
   /** A limit order has entered the book, or has been replaced. @param order anything that tells it from the others */
   onResting(nowNs: Nanos, order: unknown, side: Side, lots: Lots): void {
     this.#countTime(nowNs);
-    this.#resting[side].add(order);
+    this.#resting[side].set(order, nowNs);
     this.#sums.quotedLots += lots;
+  }
+
+  /** In place of `onEnded`, for an order that was canceled. */
+  onCanceled(nowNs: Nanos, order: unknown): void {
+    const sinceNs = this.#resting[Side.buy].get(order) ?? this.#resting[Side.sell].get(order) ?? -Infinity;
+    if (nowNs - sinceNs < QUICK_CANCEL_NS) this.#countInPeriod(nowNs, "quickCancels");
+    this.onEnded(nowNs, order);
   }
 
   onEnded(nowNs: Nanos, order: unknown): void {
@@ -182,6 +198,15 @@ export class MarketMeter {
       markouts: this.#markouts.sums,
       positions: this.#positions,
     };
+  }
+
+  #countInPeriod(nowNs: Nanos, what: "orders" | "quickCancels"): void {
+    const number = Math.floor((nowNs - this.#startNs) / PERIOD_NS);
+    if (number !== this.#period.number) this.#period = { number, orders: 0, quickCancels: 0 };
+    this.#period[what]++;
+    if (this.#period.orders < this.#sums.busiestOrders) return;
+    this.#sums.busiestOrders = this.#period.orders;
+    this.#sums.busiestQuickCancels = this.#period.quickCancels;
   }
 
   #take(nowNs: Nanos, lots: Lots, fromHalfTicks: number): void {

@@ -89,8 +89,9 @@ export class AccountsMeter {
     if (isTaken || kind === RecordKind.orderRejected) meter.onOrder(nowNs);
     if (isTaken && orderTypeOf(flags) === OrderType.limit && !isImmediate(timeInForceOf(flags)))
       meter.onResting(nowNs, order, sideOf(flags), words[at + ReportWord.leavesLots]);
-    const isRemoved = kind === RecordKind.orderCanceled || kind === RecordKind.orderExpired;
-    if (isRemoved && words[at + ReportWord.leavesLots] === 0) meter.onEnded(nowNs, order);
+    if (words[at + ReportWord.leavesLots] !== 0) return;
+    if (kind === RecordKind.orderCanceled) meter.onCanceled(nowNs, order);
+    else if (kind === RecordKind.orderExpired) meter.onEnded(nowNs, order);
   }
 
   #onTrade(meter: MarketMeter, words: Int32Array, at: number): void {

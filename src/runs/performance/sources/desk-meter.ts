@@ -69,8 +69,10 @@ export class DeskMeter implements DeskObserver {
     if (outcome === "replaced") this.onAccepted(order);
   }
 
-  onFinal({ plan }: OrderRecord): void {
-    this.#meters[plan.market].onEnded(this.#nowNs, plan.number);
+  onFinal({ plan, status }: OrderRecord): void {
+    const meter = this.#meters[plan.market];
+    if (status === "canceled") meter.onCanceled(this.#nowNs, plan.number);
+    else meter.onEnded(this.#nowNs, plan.number);
   }
 
   onValued(): void {

@@ -73,14 +73,17 @@ export function marketRows(market: MakerMarket, maker: MakerResult): FigureRow[]
 }
 
 function quotingRows(market: MakerMarket): FigureRow[] {
-  const { passiveSpreadBp, takingSpreadBp, passiveFills, fills } = market;
+  const { passiveSpreadBp, takingSpreadBp, passiveFills, fills, busiest } = market;
   const taking =
     takingSpreadBp === null ? "" : `; ${bpText(takingSpreadBp)} on ${plural(fills - passiveFills, "other")}`;
-  return [
+  const rows: FigureRow[] = [
     ["Spread earned", bpText(passiveSpreadBp), `on ${plural(passiveFills, "passive fill")}${taking}`],
     ["Fill ratio", percentText(market.fillRatio), "of the quantity quoted"],
     ["On both sides", percentText(market.quotedBothSides), "of the time"],
   ];
+  if (busiest === null) return rows;
+  const remark = `orders in ten minutes, ${percentText(busiest.quickCancelShare)} canceled within 5 s`;
+  return [...rows, ["Busiest", numberText(busiest.orders, 0), remark]];
 }
 
 /** A head, and a row for each horizon. */
