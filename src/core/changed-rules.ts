@@ -320,6 +320,10 @@ export const CHANGED_RULES = {
     4,
     "a strategy's equity follows deposits and withdrawals, and money that is taken out leaves losses the same in per cent",
   ),
+  "late-exchanges": kept(
+    4,
+    "a desk that starts again trades at the exchanges that answer, and takes the others in later",
+  ),
   "net-trades": kept(
     4,
     "`agent.trades` has each trade's `net`, lists one that a split ends, and dates an exit after a weekend by its own bar",

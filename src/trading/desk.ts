@@ -143,7 +143,8 @@ export class Desk {
     const expenses = new Expenses(listing.assets.assets[reportingAsset].decimals, write);
     this.expenses = expenses;
     const followsMovedMoney = options.rules?.["moved-money"];
-    this.equity = new DeskEquity({ desk: risk, expenses, portfolio, followsMovedMoney });
+    const startsWithoutSilent = options.rules?.["late-exchanges"];
+    this.equity = new DeskEquity({ desk: risk, expenses, portfolio, followsMovedMoney, startsWithoutSilent });
     this.kill = new KillSwitch(path, write);
     this.windowEnd = new WindowEnd(path, raise);
     this.restingRisk = new RestingRisk(path, this.limits, () => this.equity.isOpen);
@@ -154,7 +155,10 @@ export class Desk {
     const watched = { path, kill, equity, journal: this.memory.lag, nowNs, soon, write, valuedEveryNs: VALUE_NS };
     this.monitor = new DeskMonitor(watched, options.monitor(risk.scopes));
     this.history = new DeskHistory(risk.scopes, this.monitor.standings);
-    const equityMemory = new EquityMemory(risk, write, { keepsShares: followsMovedMoney });
+    const equityMemory = new EquityMemory(risk, write, {
+      keepsShares: followsMovedMoney,
+      keepsAllPrices: startsWithoutSilent,
+    });
 
     for (const observer of [this.signals, this.record, equity, new VolatilityWatch(risk.references)])
       observers.add(observer);

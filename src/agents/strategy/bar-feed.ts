@@ -42,6 +42,8 @@ export interface BarFeedHost {
   isSuspended?(market: Market): boolean;
   /** A bar has come from the exchange, or has been gathered. Its followers may get it later. */
   onBarCame?(market: Market, intervalMs: number): void;
+  /** Whether the desk has started without its exchange. Nobody waits for its candles either. */
+  isAwaited?(market: Market): boolean;
   notice(text: string): void;
 }
 
@@ -256,7 +258,7 @@ export class BarFeed {
     for (const source of this.#sources.values()) {
       const { startMs, endMs } = source.calendar.periodOf(closeMs - 1, this.#intervalMs);
       if (source.trades !== undefined) this.#closeGathered(source.market, source.trades, closeMs);
-      else if (this.#host.isSuspended?.(source.market) === true) this.#awaited.delete(source);
+      else if (this.#isOut(source)) this.#awaited.delete(source);
       else if (this.#apart.has(source.market) && this.#isBehind(source)) this.#awaited.add(source);
       else if (endMs === closeMs && source.calendar.openFrom(startMs) < closeMs) this.#awaited.add(source);
       else this.#awaited.delete(source);
@@ -281,6 +283,10 @@ export class BarFeed {
       this.#nameLate();
       this.#deliver();
     });
+  }
+
+  #isOut({ market }: Source): boolean {
+    return this.#host.isSuspended?.(market) === true || this.#host.isAwaited?.(market) === true;
   }
 
   #isBehind({ market, calendar, untilMs }: Source): boolean {
@@ -324,8 +330,7 @@ export class BarFeed {
     this.#ask(source, span, (bars, toMs) => {
       into.push(...(bars ?? []));
       const isLastTry = span.tries <= 1 && span.mayGiveUp();
-      if (bars === undefined && (isLastTry || this.#host.isSuspended?.(source.market) === true))
-        onLoaded(source, span.fromMs);
+      if (bars === undefined && (isLastTry || this.#isOut(source))) onLoaded(source, span.fromMs);
       else if (bars === undefined)
         this.#host.at(this.#host.nowMs() + RETRY_MS, () =>
           this.#load(source, { ...span, tries: span.tries - 1 }, into, onLoaded),

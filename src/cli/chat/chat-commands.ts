@@ -9,7 +9,6 @@ import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { chatStatus, flattenLines, positionLines, positionsOf } from "./chat-status.ts";
 import type { CommandJournal } from "./command-journal.ts";
 import type { DeskRemote } from "./desk-remote.ts";
-import { SILENT } from "./desk-remote.ts";
 import type { TypedCommand } from "./read-command.ts";
 import { readCommand } from "./read-command.ts";
 
@@ -141,7 +140,7 @@ export class ChatCommands {
 
     const status = await desk.status();
     if (name === "flatten") return this.#proposeFlatten(status, nowMs);
-    if (status === undefined) return [`${SILENT} /pause and /flatten also work without it.`];
+    if (status === undefined) return [`${desk.silence} /pause and /flatten also work without it.`];
     return name === "close" ? this.#proposeClose(status, words, nowMs) : chatStatus(status, desk.folder.path);
   }
 
@@ -166,7 +165,8 @@ export class ChatCommands {
   #proposeFlatten(status: DeskStatus | undefined, nowMs: number): string[] {
     const confirmation = this.#propose(() => this.#options.desk.flatten(), nowMs);
     const question = `To cancel all orders, close all positions at the market and stop trading, ${confirmation}`;
-    if (status === undefined) return [question, `${SILENT} The flatten would go straight to its venues.`];
+    if (status === undefined)
+      return [question, `${this.#options.desk.silence} The flatten would go straight to its venues.`];
     return [question, ...flattenLines(status)];
   }
 

@@ -7,12 +7,13 @@ import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import type { DeskStatus } from "../../live/desk/desk-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { KillLatch } from "../../live/desk/kill-latch.ts";
+import { readExchangeWait } from "../../live/exchange-link/exchange-wait.ts";
 import { haltText } from "../operate/halt-text.ts";
 import { isLong, marketOf, positionsOf } from "./chat-status.ts";
 
 const PATIENCE_MS = 3_000;
 const EVERYTHING = { scope: "portfolio", name: "portfolio" } as const;
-export const SILENT = "The desk does not answer.";
+const SILENT = "The desk does not answer.";
 
 /** All that a chat can ask of a desk. None of it can add to a position, or release a kill. */
 type Allowed =
@@ -30,6 +31,12 @@ export class DeskRemote {
     this.folder = folder;
     this.#by = by;
     this.howToResume = `To trade again, use the dashboard or tradeswarm resume --desk ${shellQuoted(folder.path)}`;
+  }
+
+  /** What to say of a desk that does not answer. */
+  get silence(): string {
+    const wait = readExchangeWait(this.folder);
+    return wait === undefined ? SILENT : `The desk ${wait}${wait.endsWith(".") ? "" : "."}`;
   }
 
   /** @returns undefined if the desk does not answer */

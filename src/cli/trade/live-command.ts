@@ -149,6 +149,8 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
       log: (text) => terminal.log(text, { desk: name }),
     },
     chatsOf(escalationOf(setup.spec.monitor)),
+    // A bot allows one reader, and a standby's leader may be running.
+    () => (options.standby === true || setup.pair !== undefined ? undefined : listenToChat(setup)),
   );
   if (exchanges === undefined) return ExitCode.interrupted;
   try {
@@ -161,6 +163,23 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
   } finally {
     await exchanges.close();
   }
+}
+
+/** What the desk is called in the chat, such as `LIVE dip`. */
+function labelOf(scenario: Scenario, name: string, { paper }: LiveCommandOptions): string {
+  return `${paper === true ? "PAPER" : "LIVE"} ${titleOf(scenario) ?? name}`;
+}
+
+function listenToChat({
+  scenario,
+  spec: { name, monitor },
+  folder,
+  options,
+  terminal,
+}: Pick<Trading, "scenario" | "spec" | "folder" | "options" | "terminal">): ChatListener | undefined {
+  if (monitor.telegramUser === undefined) return undefined;
+  const owner = { folder: folder.path, label: labelOf(scenario, name, options), user: monitor.telegramUser };
+  return new ChatListener(owner, (text) => terminal.log(text, { desk: name }));
 }
 
 interface Trading extends LiveDesk {
@@ -180,7 +199,7 @@ async function trade({
   scenario,
   code,
   isStandby,
-  spec: { name, monitor, extraData },
+  spec,
   folder,
   contact,
   venues,
@@ -191,6 +210,7 @@ async function trade({
   startTraces,
   onStarted,
 }: Trading): Promise<number> {
+  const { name, monitor, extraData } = spec;
   const place = codePlaceOf(folder, options);
   // A desk that starts over before it has ever led must not fall back to the code of its last start.
   const followsCode = isStandby || code.isConfirmed;
@@ -257,7 +277,7 @@ async function trade({
     started = desk;
     onStarted?.();
     const title = titleOf(scenario);
-    const label = `${mode} ${title ?? name}`;
+    const label = labelOf(scenario, name, options);
     told = confirmCode(code, place, { desk: name, label, chats: chatsOf(escalationOf(monitor)), log });
     endTraces = startTraces?.(desk, log);
     if (JSON.stringify(findContact(folder)) !== JSON.stringify(contact)) writeContact(folder, contact);
@@ -305,8 +325,7 @@ async function trade({
     if (pair === undefined) serve();
     else dashboardTimer = setTimeout(serve, DASHBOARD_DELAY_MS);
     const signal = AbortSignal.any([interrupt.signal, ...(venues.over === undefined ? [] : [venues.over])]);
-    const { telegramUser: user } = monitor;
-    using listener = user === undefined ? undefined : new ChatListener({ folder: folder.path, label, user }, log);
+    using listener = listenToChat({ scenario, spec, folder, options, terminal });
     const chatProblems = (): string[] => [...(watch?.chatProblems ?? []), ...(listener?.problems ?? [])];
     const end = await attendDesk(desk, { folder, signal, log, about: () => ({ title, chatProblems: chatProblems() }) });
     const session = results?.finish();

@@ -26,6 +26,8 @@ export class VenueHealth {
   isUp = true;
   /** Whether it has been silent since it left a request unanswered. */
   isSilent = false;
+  /** Whether the desk has started without its account, and has not had it since. Its last known positions and prices count meanwhile. */
+  isAwaited = false;
   /** How long it takes of late until an order is acknowledged; 0 before the first was. */
   latencyNs: Nanos = 0;
   /** When its session last came back. */

@@ -173,7 +173,10 @@ export type SessionEvent =
   /** Comes before the first `sessionUp`, and again for the markets whose rules change. */
   | { readonly kind: "rules"; readonly rules: readonly MarketRules[] }
   | { readonly kind: "sessionUp" }
-  | { readonly kind: "sessionDown" };
+  /** `isSilent`: the exchange has not answered at the desk's start. */
+  | { readonly kind: "sessionDown"; readonly isSilent?: true }
+  /** That exchange answers now. */
+  | { readonly kind: "joined" };
 
 /** The fate of a provisional fill. It carries the whole fill, because it may overtake the fill's own report. */
 export interface FinalityEvent {

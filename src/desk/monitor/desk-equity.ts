@@ -29,6 +29,8 @@ export interface DeskEquityOptions {
   readonly expenses?: Expenses;
   /** The rule `moved-money`; on if left out. */
   readonly followsMovedMoney?: boolean | undefined;
+  /** The rule `late-exchanges`; on if left out. */
+  readonly startsWithoutSilent?: boolean | undefined;
 }
 
 /** A profit's components in the reporting asset: realized, unrealized, fees and funding. */
@@ -67,15 +69,17 @@ export class DeskEquity implements DeskObserver {
   /** Rises whenever somebody else has changed what the accounts hold. */
   movesCount = 0;
   readonly #followsMovedMoney: boolean;
+  readonly #startsWithoutSilent: boolean;
   /** Valuations for which there was no equity yet. */
   #valuationsMissed = 0;
 
-  constructor({ desk, portfolio, expenses, followsMovedMoney = true }: DeskEquityOptions) {
+  constructor({ desk, portfolio, expenses, followsMovedMoney = true, startsWithoutSilent = true }: DeskEquityOptions) {
     const { listing, valuation } = desk;
     this.#desk = desk;
     this.#portfolio = portfolio;
     this.#expenses = expenses;
     this.#followsMovedMoney = followsMovedMoney;
+    this.#startsWithoutSilent = startsWithoutSilent;
     this.#rates = new AssetRates(listing, valuation);
     this.#exits = { long: listing.markets.map(() => 0), short: listing.markets.map(() => 0) };
     this.#unvalued = listing.venues.map(() => new Map());
@@ -106,13 +110,17 @@ export class DeskEquity implements DeskObserver {
 
   /** An account has been compared; with the last one of the first round the equity begins. */
   onReconciled(result?: Reconciliation): void {
+    const { listing, rules, isReconciling, health } = this.#desk;
+    if (result?.isStale === false) health[result.venue].isAwaited = false;
     if (this.isOpen) return;
-    const { listing, rules, isReconciling } = this.#desk;
     for (const { number, venue } of listing.markets)
       if (venue === result?.venue && !result.isStale && rules[number] !== undefined) this.#followed.add(venue);
-    if (isReconciling.some((isInDoubt, venue) => isInDoubt && !this.#followed.has(venue))) return;
+    const unknown = [...listing.venues.keys()].filter((venue) => isReconciling[venue] && !this.#followed.has(venue));
+    if (unknown.length === listing.venues.length || !unknown.every((venue) => this.#mayStartWithout(venue))) return;
     this.#rates.update(this.#desk.references);
-    if (this.#desk.equity.isKept && this.#lacksPrices()) return;
+    if (this.#desk.equity.isKept && this.#lacksPrices(unknown)) return;
+    for (const venue of unknown) health[venue].isAwaited = true;
+    if (unknown.length > 0) this.#takePrices();
     const { equity, scopes } = this.#desk;
     let all = 0;
     for (const [venue, balances] of this.#portfolio.balances.entries()) {
@@ -124,6 +132,14 @@ export class DeskEquity implements DeskObserver {
     else equity.open(scopes.portfolio.number, all);
     if (equity.isOfOtherAssets) this.#rebase(all);
     this.isOpen = true;
+  }
+
+  /** Whether an exchange is silent, and the journal tells what the desk has there. */
+  #mayStartWithout(venue: number): boolean {
+    const { equity, health, listing, rules } = this.#desk;
+    const isExchange = listing.markets.some((market) => market.venue === venue && rules[market.number] !== undefined);
+    const isSilent = health[venue].isSilent || this.#valuationsMissed >= VALUATIONS_MISSED_MAX;
+    return this.#startsWithoutSilent && isExchange && isSilent && equity.isKept && !equity.isOfOtherAssets;
   }
 
   /** Assets that came or went with an instrument are neither profit nor loss. What the agents made meanwhile is. */
@@ -232,12 +248,14 @@ export class DeskEquity implements DeskObserver {
 
   /** A suspended holding counts at its last price. An older journal has none, and then its cost stands in. */
   #keepLastPrice(market: number): void {
-    const { lastPrices } = this.#desk;
+    const { lastPrices, health, listing, ownPrices } = this.#desk;
     const position = this.#portfolio.positions[market];
     const midTicks = lastMidTicks(this.#desk, market);
     lastPrices[market] =
       midTicks || lastPrices[market] || (position.lots === 0 ? 0 : Math.round(position.averageTicks));
     if (midTicks > 0) return;
+    // Without any price, an order at a silent exchange would use up every limit.
+    if (health[listing.markets[market].venue].isAwaited) lastPrices[market] ||= ownPrices[market].highest;
     this.#exits.long[market] ||= lastPrices[market];
     this.#exits.short[market] ||= lastPrices[market];
     this.#rates.learn(market, lastPrices[market]);
@@ -348,11 +366,12 @@ export class DeskEquity implements DeskObserver {
    * A restarted desk keeps its last equity until its markets have quoted, because a missing price is not a loss. The
    * wait for a silent market is bounded.
    */
-  #lacksPrices(): boolean {
-    const { references, rules } = this.#desk;
-    const isSilent = references.some(
-      ({ bidTicks, askTicks }, market) => bidTicks + askTicks === 0 && rules[market]?.haltedAs === undefined,
-    );
+  #lacksPrices(silentVenues: readonly number[]): boolean {
+    const { references, rules, listing } = this.#desk;
+    const isSilent = listing.markets.some(({ number, venue }) => {
+      const { bidTicks, askTicks } = references[number];
+      return bidTicks + askTicks === 0 && rules[number]?.haltedAs === undefined && !silentVenues.includes(venue);
+    });
     return isSilent && this.#valuationsMissed < VALUATIONS_MISSED_MAX;
   }
 
@@ -385,7 +404,8 @@ export class DeskEquity implements DeskObserver {
     for (const [asset, held] of balances) {
       const worth = this.#desk.valuation.worthOf(asset, Number(held));
       if (worth === undefined) {
-        if (!this.isOpen) unvalued.set(asset, held);
+        // The kept equity has counted the coins at a silent exchange, so their price will not bring them to light.
+        if (!this.isOpen && !this.#desk.health[venue].isAwaited) unvalued.set(asset, held);
         continue;
       }
       units += worth;

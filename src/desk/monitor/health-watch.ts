@@ -120,9 +120,16 @@ export class HealthWatch {
     const { venueSilenceNsMax } = this.#policy;
     for (const [venue, subject] of this.#path.portfolio.listing.venues.entries()) {
       this.#lookAtAccess(venue, subject);
+      const health = this.#path.execution.health[venue];
       const silenceNs = this.silenceNs(venue, nowNs);
       // A refused key explains the silence, and the network is not to blame.
-      if (silenceNs <= venueSilenceNsMax || this.#path.execution.health[venue].keyRefusal?.of === "account") continue;
+      if (health.keyRefusal?.of === "account") continue;
+      if (health.isAwaited) {
+        const detail =
+          "the desk has started without it, trades at its other exchanges, and takes it in once it answers";
+        this.#raise({ name: "venueSilent", subject, detail, isOver: () => !health.isAwaited, settleNs: 0 });
+      }
+      if (health.isAwaited || silenceNs <= venueSilenceNsMax) continue;
       const isOver = (): boolean => this.silenceNs(venue, this.#lookedNs ?? nowNs) <= venueSilenceNsMax;
       this.#raise({ name: "venueSilent", subject, detail: `no account for ${seconds(silenceNs)}`, isOver });
     }

@@ -68,8 +68,14 @@ export class PassingHalts implements DeskObserver, DurableStage {
       this.#reconciled.clear();
       for (const venue of venues.keys()) path.requestAccount(venue);
     }
-    if (nowNs - this.#calmSinceNs < CALM_NS || this.#reconciled.size < venues.length) return;
-    if (passing.some((each) => kill.status(each).unknown.length > 0)) return;
+    // No entry goes to an exchange that the desk has started without, until its account has been compared.
+    const { health, listing } = path.risk.desk;
+    const isReconciled = health.every(({ isAwaited }, venue) => isAwaited || this.#reconciled.has(venue));
+    if (nowNs - this.#calmSinceNs < CALM_NS || !isReconciled) return;
+    const unknown = passing
+      .flatMap((each) => kill.status(each).unknown)
+      .flatMap((number) => path.execution.orders.find(number) ?? []);
+    if (unknown.some(({ plan }) => !health[listing.markets[plan.market].venue].isAwaited)) return;
     this.#keep([...this.#withinHourOf(nowNs), nowNs]);
     for (const { scope, by } of passing) kill.release(scope, by);
   }

@@ -233,7 +233,13 @@ export class OrderPath {
         this.execution.onSession(venue, "up");
         this.execution.requestAccount(venue);
         break;
+      case "joined":
+        // As after any start, exits first wait to learn what has become of their positions.
+        this.accounts.doubt(venue);
+        this.execution.requestAccount(venue);
+        break;
       case "sessionDown":
+        if (event.isSilent === true) this.risk.desk.health[venue].isSilent = true;
         if (this.accounts.followers.has(venue)) {
           // Only the account's stream is lost. Exits, cancels and queries still get through.
           this.risk.desk.health[venue].isUp = false;

@@ -19,17 +19,20 @@ export class EquityMemory implements DeskObserver, DurableStage {
   readonly #written: EquityPoint[];
   /** By scope. Undefined under the rules of earlier releases, which knew only amounts. */
   readonly #writtenShares: Map<number, ShareMark> | undefined;
+  /** Whether a start may have to do without one of its exchanges, and so needs the price of all that it has there. */
+  readonly #keepsAllPrices: boolean;
   #writtenPrices: readonly LastPrice[] = [];
   #isOfOtherAssets = false;
 
   /** @param write appends to the journal */
-  constructor(desk: RiskDesk, write: (entry: RiskEntry) => number, { keepsShares = true } = {}) {
+  constructor(desk: RiskDesk, write: (entry: RiskEntry) => number, { keepsShares = true, keepsAllPrices = true } = {}) {
     const { equity, scopes } = desk;
     this.#desk = desk;
     this.#equity = equity;
     this.#scopes = scopes;
     this.#write = write;
     this.#written = equity.points().map(() => NOTHING);
+    this.#keepsAllPrices = keepsAllPrices && desk.listing.venues.length > 1;
     this.#writtenShares = keepsShares ? new Map() : undefined;
   }
 
@@ -58,7 +61,7 @@ export class EquityMemory implements DeskObserver, DurableStage {
     }
     const shares = marks.length > 0 || this.#equity.isKept ? this.#takeChangedShares() : [];
     if (marks.length + shares.length === 0 && !this.#isOfOtherAssets) return;
-    this.#writtenPrices = pricesOfHoldings(this.#desk);
+    this.#writtenPrices = lastPricesOf(this.#desk, this.#keepsAllPrices ? hasAnythingIn : holdsIn);
     this.#write(this.#entryOf(marks, shares));
     this.#isOfOtherAssets = false;
   }
@@ -127,12 +130,23 @@ export class EquityMemory implements DeskObserver, DurableStage {
   }
 }
 
-function pricesOfHoldings({ lastPrices, exposure, roster }: RiskDesk): LastPrice[] {
+function lastPricesOf(desk: RiskDesk, isNeeded: (desk: RiskDesk, market: number) => boolean): LastPrice[] {
   const prices: LastPrice[] = [];
-  for (const [market, priceTicks] of lastPrices.entries())
-    if (priceTicks > 0 && roster.agents.some((_, agent) => exposure.held(agent, market) !== 0))
-      prices.push({ market, priceTicks });
+  for (const [market, priceTicks] of desk.lastPrices.entries())
+    if (priceTicks > 0 && isNeeded(desk, market)) prices.push({ market, priceTicks });
   return prices;
+}
+
+function holdsIn({ exposure, roster }: RiskDesk, market: number): boolean {
+  return roster.agents.some((_, agent) => exposure.held(agent, market) !== 0);
+}
+
+/** A position, an order, or more than dust of the owner's coins. */
+function hasAnythingIn(desk: RiskDesk, market: number): boolean {
+  const { venue, listed } = desk.listing.markets[market];
+  const lots = desk.funds.free(venue, listed.baseAsset) / listed.lotUnits;
+  const hasCoins = lots * desk.lastPrices[market] * listed.tickLotUnits > listed.notionalUnitsMin;
+  return hasCoins || desk.ownPrices[market].highest > 0 || holdsIn(desk, market);
 }
 
 const NOTHING: EquityPoint = { equity: 0, dayStart: 0, peak: 0 };

@@ -52,6 +52,11 @@ export class OwnPrices {
     (side === Side.buy ? this.#buys : this.#sells).remove(priceTicks);
   }
 
+  /** 0 without orders. */
+  get highest(): Ticks {
+    return Math.max(0, this.#buys.highest, this.#sells.highest);
+  }
+
   /** The farthest price up to the given one at which an order meets none of ours. */
   clearOf(side: Side, priceTicks: Ticks): Ticks {
     if (side === Side.buy) return Math.min(priceTicks, this.#sells.lowest - 1);

@@ -27,6 +27,8 @@ export interface ExchangeAccess {
 export interface CheckedAccount extends ExchangeAccess {
   readonly connector: Connector;
   readonly facts: AccountFacts;
+  /** Present if its exchange was silent at the start. `join` makes the checks then, and throws unless they pass. */
+  readonly late?: { readonly digest: string; readonly join: () => Promise<AccountFacts> };
 }
 
 const MESSAGE_CHARS_MAX = 500;
@@ -70,21 +72,29 @@ export async function checkAccount(
   const { spec, connect, explain } = access;
   const connector = connect();
   try {
-    await connector.synchronize();
-    const facts = await connector.describe();
-    if (facts.withdrawalRights.length > 0)
-      throw new UserError(
-        `the key may withdraw or transfer funds (${facts.withdrawalRights.join(", ")}): create one that can only read and trade`,
-      );
-    if (facts.whyUnfit !== undefined) throw new UserError(facts.whyUnfit);
-    const problems = instruments.flatMap((instrument) => differences(instrument, facts));
-    if (problems.length > 0) throw new UserError("the scenario's instruments are not the exchange's", { problems });
-    return { ...access, connector, facts };
+    return { ...access, connector, facts: await factsOfFitAccount(connector, instruments) };
   } catch (error) {
     await connector.close();
     if (error instanceof UserError && error.problems.length > 0) throw error;
     throw startFailure(`${spec.name} (${spec.exchange}): ${explain(error)}`, error);
   }
+}
+
+/** @throws {UserError} if the key may withdraw, or the instruments are not the exchange's */
+export async function factsOfFitAccount(
+  connector: Connector,
+  instruments: readonly InstrumentSpec[],
+): Promise<AccountFacts> {
+  await connector.synchronize();
+  const facts = await connector.describe();
+  if (facts.withdrawalRights.length > 0)
+    throw new UserError(
+      `the key may withdraw or transfer funds (${facts.withdrawalRights.join(", ")}): create one that can only read and trade`,
+    );
+  if (facts.whyUnfit !== undefined) throw new UserError(facts.whyUnfit);
+  const problems = instruments.flatMap((instrument) => differences(instrument, facts));
+  if (problems.length > 0) throw new UserError("the scenario's instruments are not the exchange's", { problems });
+  return facts;
 }
 
 function differences(instrument: InstrumentSpec, { instruments }: AccountFacts): Problem[] {

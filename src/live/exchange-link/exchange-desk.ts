@@ -1,6 +1,5 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { printable } from "../../core/printable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { RecordKind } from "../../model/record.ts";
 import { borrowedRecords, readStructured } from "../../model/structured.ts";
@@ -11,13 +10,18 @@ import { watchFence } from "../desk/fence.ts";
 import { KillLatch, haltOfEverything } from "../desk/kill-latch.ts";
 import type { ExchangeContact, DeskContact } from "../desk/venue-contact.ts";
 import { exchangeContactOf, exchangeModeOf, paperContactOf } from "../desk/venue-contact.ts";
-import { accountGaps } from "./account-gaps.ts";
 import { cancelAtExchange, prefixOfAnyJournal } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
-import { accessExchange, checkAccount } from "./exchange-access.ts";
-import { accountDigestIn, bindExchangeJournal, refuseLiveJournal, withPairs } from "./exchange-journal.ts";
+import {
+  accountDigestIn,
+  bindExchangeJournal,
+  keptExchangeJournal,
+  refuseLiveJournal,
+  withPairs,
+} from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
-import { exchangeText } from "./exchange-text.ts";
+import type { ExchangeDown } from "./exchange-wait.ts";
+import { accountNotes, type ExchangeDeskOptions, openAccounts } from "./open-accounts.ts";
 import { memoryIn } from "../halt/journaled-books.ts";
 import { booksAt } from "./line-parts.ts";
 import type { BoundJournal } from "./exchange-journal.ts";
@@ -34,7 +38,6 @@ import { earlierDesk } from "../../world/desk/earlier-desk.ts";
 import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { candleService } from "./candle-service.ts";
-import { assumedFeeLines } from "../../connectors/remote/fee-rates.ts";
 import { claimFolder, hasLostFolder } from "../desk/folder-owner.ts";
 import { withLastListings } from "./last-listings.ts";
 
@@ -43,17 +46,6 @@ const LOOK_MS = 200;
 const DRIFT_MS_MAX = 20_000;
 const WITHOUT_JOURNAL =
   "without a journal, the house holds its contracts, and coins count as the owner's, which flatten does not sell. The desk has no stop for either";
-
-export interface ExchangeDeskOptions {
-  readonly scenario: Scenario;
-  readonly name: string;
-  readonly folder: DeskFolder;
-  /** Whether its accounts are kept in its folder, and no order goes to an exchange. */
-  readonly isPaper?: boolean | undefined;
-  readonly isWatched?: boolean | undefined;
-  readonly takesOver?: boolean | undefined;
-  readonly log: (text: string) => void;
-}
 
 /** A desk's accounts at real exchanges, from the checks before its start to its last cancel. */
 export class ExchangeDesk implements DeskVenues {
@@ -80,7 +72,7 @@ export class ExchangeDesk implements DeskVenues {
     this.#options = options;
     this.#accounts = accounts;
     this.#originUnixMs = originUnixMs;
-    const ageNs = Math.round(accounts[0].connector.nowMs() - originUnixMs) * NS_PER_MILLISECOND;
+    const ageNs = Math.round(this.#nowMs - originUnixMs) * NS_PER_MILLISECOND;
     const duration = Math.min(ageNs + options.scenario.duration, NEVER_NS);
     this.services = { [CANDLE_SERVICE]: candleService(accounts) };
     const date = new Date(originUnixMs).toISOString();
@@ -91,31 +83,21 @@ export class ExchangeDesk implements DeskVenues {
   static async open(options: ExchangeDeskOptions, announce: (text: string) => void): Promise<ExchangeDesk> {
     const { name, folder, takesOver = false, isPaper = false, log } = options;
     if (isPaper) refuseLiveJournal(folder, name);
-    const scenario = await withPublicListings(options.scenario, folder);
+    const down = new Map<string, ExchangeDown>();
+    const scenario = await withPublicListings(options.scenario, folder, (venue, error) => down.set(venue, error));
     const exchanges = contactFor({ ...options, scenario }).exchanges.map((spec) => withLastListings(spec, folder));
     if (isPaper) folder.create();
     let opened: ExchangeDesk | undefined;
     const maySend = (): boolean => opened === undefined || opened.#maySend();
-    const accounts: CheckedAccount[] = [];
+    const specs = exchanges.map((spec) => ({ ...spec, maySend }));
+    const { accounts, keptMarket } = await openAccounts(specs, { ...options, scenario }, { down, announce });
     try {
-      for (const [venue, spec] of exchanges.entries()) {
-        const account = await checkAccount(
-          await accessExchange({ ...spec, maySend }),
-          scenario.venues[venue].instruments,
-        );
-        accounts.push(account);
-        announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
-        for (const caveat of account.facts.caveats ?? []) announce(`${spec.name}: ${caveat}`);
-        const remedy = isPaper ? "--fee and --maker-fee, or a venue's fees, replace them" : "fills bring the real ones";
-        for (const line of assumedFeeLines(account.facts.instruments)) log(`${spec.name}: ${line}; ${remedy}`);
-        for (const { symbol, haltedAs } of account.facts.instruments)
-          if (haltedAs !== undefined) announce(`${spec.name}: ${symbol} does not trade: ${printable(haltedAs)}`);
-        const { deadManSwitch } = scenario.desks.find((desk) => desk.name === name) ?? {};
-        if (!isPaper) for (const gap of accountGaps(account, { ...options, deadManSwitch })) announce(gap);
-      }
       folder.create();
       if (takesOver) await clearAccounts(folder, name, exchanges);
-      const bound = bindExchangeJournal({ folder, desk: name, accounts, takesOver });
+      const bound =
+        keptMarket === undefined
+          ? bindExchangeJournal({ folder, desk: name, accounts, takesOver })
+          : keptExchangeJournal(folder, name, keptMarket);
       if (isPaper && bound.opened !== undefined)
         log(
           `${name} continues its paper account of ${new Date(bound.originUnixMs).toISOString().slice(0, 10)}; paper --fresh begins anew`,
@@ -144,7 +126,7 @@ export class ExchangeDesk implements DeskVenues {
     const contact = contactFor(this.#options);
     for (const [venue, spec] of contact.exchanges.entries()) {
       const account = this.#accounts[venue];
-      spec.accountDigest = accountDigestIn(this.market, account);
+      spec.accountDigest = account.late?.digest ?? accountDigestIn(this.market, account);
       for (const instrument of spec.instruments)
         instrument.lastListed = account.facts.instruments.find(({ symbol }) => symbol === instrument.symbol);
     }
@@ -157,7 +139,12 @@ export class ExchangeDesk implements DeskVenues {
 
   /** The value of `performance.now()` at which the desk's clock shows 0. */
   get originMs(): number {
-    return performance.now() - (this.#accounts[0].connector.nowMs() - this.#originUnixMs);
+    return performance.now() - (this.#nowMs - this.#originUnixMs);
+  }
+
+  /** By the first exchange that has answered at the start. */
+  get #nowMs(): number {
+    return (this.#accounts.find(({ late }) => late === undefined) ?? this.#accounts[0]).connector.nowMs();
   }
 
   /** Aborts when the desk has traded for the scenario's duration. */
@@ -226,6 +213,10 @@ export class ExchangeDesk implements DeskVenues {
         sessions: standalone.desk.sessions,
         onRefused,
         deadManSwitch: scenario.desks.find((desk) => desk.name === name)?.deadManSwitch,
+        onJoined: (facts) => {
+          log(`${standalone.venues[venue].name} has answered, and joins the desk`);
+          for (const text of accountNotes({ ...this.#accounts[venue], facts }, this.#options)) log(text);
+        },
         onFilters: (filters) => {
           if (this.#options.isPaper === true) return;
           if (scenario.venues[venue].instruments.some((instrument) => isFinerAt(filters, instrument))) onFinerGrid();

@@ -50,6 +50,8 @@ export interface ExchangeJournalOptions {
   readonly takesOver: boolean;
 }
 
+type KnownAccount = Pick<CheckedAccount, "spec" | "facts">;
+
 /**
  * Ties a desk's journal to its accounts.
  * @throws {UserError} if the journal is of other accounts
@@ -78,12 +80,21 @@ export function bindExchangeJournal({ folder, desk, accounts, takesOver }: Excha
       throw new UserError(
         `${folder.journal} belongs to another exchange or account: ${mode === "live" ? "check the keys" : "begin anew with paper --fresh"}, or name another folder with --desk`,
       );
-    const identity = lastOfKind(database, "deskOpened");
-    const opened = identity === undefined ? undefined : (parseExactJson(identity) as IdentityEntry);
-    return { market: bound, originUnixMs: Number(origin), opened };
+    return { market: bound, originUnixMs: Number(origin), opened: identityIn(database) };
   } finally {
     database.close();
   }
+}
+
+/** The journal of accounts that are recognized one by one, since some have yet to answer. */
+export function keptExchangeJournal(folder: DeskFolder, desk: string, market: string): BoundJournal {
+  using database = openJournalDatabase(folder.journal, desk);
+  return { market, originUnixMs: originUnixMsOf(market), opened: identityIn(database) };
+}
+
+function identityIn(database: DatabaseSync): IdentityEntry | undefined {
+  const identity = lastOfKind(database, "deskOpened");
+  return identity === undefined ? undefined : (parseExactJson(identity) as IdentityEntry);
 }
 
 /** Paper trading must never replace the journal of real money. @throws {UserError} */
@@ -103,7 +114,7 @@ export function refuseLiveJournal(folder: DeskFolder, desk: string): void {
 }
 
 /** How the market of a journal of these accounts ends. */
-export function accountsDigest(accounts: readonly CheckedAccount[]): string {
+export function accountsDigest(accounts: readonly KnownAccount[]): string {
   const places = accounts.map(({ spec, facts }) => [
     spec.exchange,
     spec.testnet === true,
@@ -114,7 +125,7 @@ export function accountsDigest(accounts: readonly CheckedAccount[]): string {
 }
 
 /** Ties one account to a journal, so that it can be recognized while another venue does not answer. */
-export function accountDigestIn(market: string, account: CheckedAccount): string {
+export function accountDigestIn(market: string, account: KnownAccount): string {
   return hash("sha256", `${market} ${accountsDigest([account])}`).slice(0, 16);
 }
 

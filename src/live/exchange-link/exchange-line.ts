@@ -4,7 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import { publishedOrderLimits } from "../../desk/execution/published-limits.ts";
 import type { KeptSessions } from "../../desk/journal/kept-sessions.ts";
 import { printable } from "../../core/printable.ts";
-import type { InstrumentFilters } from "../../connectors/connector.ts";
+import { type AccountFacts, ConnectorError, type InstrumentFilters } from "../../connectors/connector.ts";
 import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { AccountSnapshots } from "./account-snapshots.ts";
@@ -17,6 +17,7 @@ import { ExchangeOrders } from "./exchange-orders.ts";
 import type { ExchangeTermsOptions } from "./exchange-terms.ts";
 import { ExchangeTerms, isExit } from "./exchange-terms.ts";
 import { KeyWatch } from "./key-watch.ts";
+import { NotJoined } from "./late-account.ts";
 import type { DeskBooks, LineParts } from "./line-parts.ts";
 import { lineMemory } from "./line-memory.ts";
 import { OrderLimits } from "./order-limits.ts";
@@ -53,6 +54,8 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   /** Ends the desk, whose first FIX Logon has failed for good. */
   readonly onRefused: (reason: string) => void;
   readonly deadManSwitch?: DeadManPolicy | undefined;
+  /** Called when an exchange that was silent at the start has passed the checks of a start. */
+  readonly onJoined?: (facts: AccountFacts) => void;
   /** Called with all filters when a tick or lot has changed. */
   readonly onFilters?: (filters: readonly InstrumentFilters[]) => void;
   /** Asked before each order. */
@@ -68,6 +71,7 @@ export class ExchangeLine {
   readonly #fills: ExchangeFills;
   readonly #deadMan: DeadManSwitch;
   readonly #limits: OrderLimits;
+  readonly #bands: PriceBands;
   readonly #snapshots: AccountSnapshots;
   readonly #markets = new Map<number, ExchangeMarket>();
   readonly #ended = new AbortController();
@@ -76,6 +80,8 @@ export class ExchangeLine {
   #isRulesReadDue = false;
   #isCleared = false;
   #hasMaker = false;
+  /** Whether the exchange was silent at the start, and has not passed its checks since. */
+  #isLate: boolean;
 
   constructor(options: ExchangeLineOptions) {
     const { account, driver } = options;
@@ -91,6 +97,7 @@ export class ExchangeLine {
       if (!signal.aborted) options.tell(message);
     };
     this.#options = options;
+    this.#isLate = account.late !== undefined;
     this.#parts = {
       connector,
       terms,
@@ -99,11 +106,14 @@ export class ExchangeLine {
       key: new KeyWatch(tell, explain),
       isUp: () => this.isUp,
       nowNs: () => driver.clockNs,
-      report: (what, error) => this.#log(`${what}: ${explain(error)}`),
+      report: (what, error) => {
+        if (!(error instanceof NotJoined)) this.#log(`${what}: ${explain(error)}`);
+      },
       pause: (ms) => sleep(ms, true, { signal: AbortSignal.any([signal]) }).catch(() => false),
     };
     connector.keepIn?.(lineMemory(this.#parts, options.sessions, signal));
     const bands = new PriceBands(this.#parts, (market, side) => this.#markets.get(market)?.bestTicks(side) ?? 0, spec);
+    this.#bands = bands;
     this.#fills = new ExchangeFills(this.#parts);
     this.#deadMan = new DeadManSwitch(this.#parts, options.deadManSwitch ?? usualDeadManPolicy(account));
     const refreshRules = (): Promise<unknown> => Promise.race([this.#refreshRules(), this.#parts.pause(RULES_MS_MIN)]);
@@ -129,7 +139,6 @@ export class ExchangeLine {
     });
     this.#limits.refresh();
     for (const [symbol, { number: market, listed }] of terms.markets) {
-      if (this.#markets.size < BANDS_AT_START) void bands.read(market);
       const name = `${spec.name} ${symbol}`;
       this.#markets.set(
         market,
@@ -154,7 +163,7 @@ export class ExchangeLine {
         }),
       );
     }
-    void this.#listen();
+    void this.#begin();
     void this.#every(CLOCK_MS, () => {
       this.#attempt("the clock cannot be synchronized", connector.synchronize());
       this.#attempt(NO_FEE_PRICES, this.#fills.priceFees());
@@ -194,7 +203,7 @@ export class ExchangeLine {
 
   /** An exchange answers requests without its stream. A chain's connector does not. */
   get #isReachable(): boolean {
-    return this.isUp || this.#parts.connector.filters !== undefined;
+    return this.isUp || (this.#parts.connector.filters !== undefined && !this.#isLate);
   }
 
   async #perform(request: LineRequest): Promise<void> {
@@ -238,6 +247,37 @@ export class ExchangeLine {
     this.#hasMaker = true;
     const policy = deadManSwitch ?? usualDeadManPolicy(account);
     this.#log(quoteSafeguardsText({ connector: account.connector, policy, isWatched, symbols: this.#markets.size }));
+  }
+
+  async #begin(): Promise<void> {
+    const { late } = this.#options.account;
+    if (late !== undefined && !(await this.#join(late.join))) return;
+    for (const market of [...this.#markets.keys()].slice(0, BANDS_AT_START)) void this.#bands.read(market);
+    await this.#listen();
+  }
+
+  /** Repeats the checks of a start until they pass. A failure never ends the desk, which has positions elsewhere. @returns false if the line has ended */
+  async #join(check: () => Promise<AccountFacts>): Promise<boolean> {
+    const { key, tell, report, pause } = this.#parts;
+    tell({ kind: "sessionDown", isSilent: true });
+    for (let pauseMs = RECONNECT_MS; await pause(pauseMs); pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX)) {
+      try {
+        const facts = await check();
+        if (this.#ended.signal.aborted) break;
+        this.#isLate = false;
+        tell({ kind: "joined" });
+        this.#options.onJoined?.(facts);
+        this.#takeFilters(facts.instruments);
+        return true;
+      } catch (error) {
+        report("it cannot join the desk yet, trying again", error);
+        // A person must mend a key that is unfit, like one that is refused.
+        const isUnfit = error instanceof UserError;
+        key.onFailure("account", isUnfit ? new ConnectorError("refused", error.describe(), { isOfKey: true }) : error);
+        if (error instanceof ConnectorError && error.retryAfterMs > pauseMs) await pause(error.retryAfterMs - pauseMs);
+      }
+    }
+    return false;
   }
 
   async #listen(): Promise<void> {
@@ -309,9 +349,12 @@ export class ExchangeLine {
   }
 
   async #readRules(): Promise<void> {
-    const { connector, terms, tell } = this.#parts;
-    const filters = await connector.filters?.();
-    if (filters === undefined || this.#ended.signal.aborted) return;
+    const filters = await this.#parts.connector.filters?.();
+    if (filters !== undefined && !this.#ended.signal.aborted) this.#takeFilters(filters);
+  }
+
+  #takeFilters(filters: readonly InstrumentFilters[]): void {
+    const { terms, tell } = this.#parts;
     this.#limits.refresh();
     const regridded = filters.filter(
       ({ symbol, tick, lot }) => tick !== terms.filtersOf(symbol)?.tick || lot !== terms.filtersOf(symbol)?.lot,
@@ -331,6 +374,8 @@ export class ExchangeLine {
   /** A delisted symbol has no feed: its refused subscriptions could break a socket that others share. */
   #feedGridsOf(symbol: string): Grids | undefined {
     const { terms } = this.#parts;
+    // A paper account cannot fill orders before it has read the instruments' rules.
+    if (this.#isLate && this.#options.account.spec.paper !== undefined) return undefined;
     return terms.filtersOf(symbol)?.haltedAs === DELISTED ? undefined : terms.gridsOf(symbol);
   }
 

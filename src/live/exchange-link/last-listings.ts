@@ -22,6 +22,12 @@ export function withLastListings<Spec extends ExchangeSpec>(spec: Spec, folder: 
   return { ...spec, instruments };
 }
 
+/** The last filters of all of its instruments; undefined if one is new. A pool has none. */
+export function lastFiltersOf({ instruments, wallet }: ExchangeSpec): InstrumentFilters[] | undefined {
+  const filters = instruments.flatMap(({ lastListed }) => lastListed ?? []);
+  return wallet === undefined && filters.length === instruments.length ? filters : undefined;
+}
+
 function lastListingOf({ name, exchange, instruments }: ExchangeContact, folder: DeskFolder): InstrumentFilters[] {
   const kept = instruments.flatMap(({ lastListed }) => lastListed ?? []);
   if (kept.length > 0) return kept;

@@ -14,9 +14,9 @@ import { didYouMean } from "../../core/suggestion.ts";
 import { contradictions } from "../../world/scenario/described-instruments.ts";
 import { fractionOf } from "../../model/instrument-description.ts";
 import { kindProblems, withFutureTerms, withListedZones } from "./listed-futures.ts";
-import { startFailure } from "./exchange-wait.ts";
+import { ExchangeDown, startFailure } from "./exchange-wait.ts";
 import { withDelistings } from "../../connectors/delistings.ts";
-import { withLastListings } from "./last-listings.ts";
+import { lastFiltersOf, withLastListings } from "./last-listings.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 
 type Venue = Scenario["venues"][number];
@@ -34,9 +34,14 @@ export interface Listings {
 /**
  * Fills in the assets and grids that a scenario leaves out. It needs no key.
  * @param folder of a desk whose symbols may have been delisted since
+ * @param onDown if given, it hears of each exchange that is down, and the folder's last listing stands in
  * @throws {UserError} if an exchange does not answer, or does not list a symbol
  */
-export async function withPublicListings(scenario: Scenario, folder?: DeskFolder): Promise<Scenario> {
+export async function withPublicListings(
+  scenario: Scenario,
+  folder?: DeskFolder,
+  onDown?: (venue: string, error: ExchangeDown) => void,
+): Promise<Scenario> {
   const specs = exchangesOf(scenario);
   const venues = scenario.venues.map(async (venue): Promise<Venue> => {
     const spec = specs.find(({ name }) => name === venue.name);
@@ -47,7 +52,13 @@ export async function withPublicListings(scenario: Scenario, folder?: DeskFolder
     );
     if (spec === undefined || (isWhole && (scenario.instruments === undefined || venue.wallet !== undefined)))
       return venue;
-    const filters = await publicFilters(withLastListings(spec, folder));
+    const known = withLastListings(spec, folder);
+    const filters = await publicFilters(known).catch((error: unknown) => {
+      const last = lastFiltersOf(known);
+      if (onDown === undefined || last === undefined || !(error instanceof ExchangeDown)) throw error;
+      onDown(venue.name, error);
+      return last;
+    });
     // Without a key, the account's own rates are not known.
     refuseContradictions(
       venue,

@@ -89,6 +89,7 @@ export class UnattendedDesk {
   readonly #options: UnattendedOptions;
   readonly #markets: readonly DeskMarket[];
   readonly #acts = new Map<number, Act>();
+  readonly #silent = new Set<number>();
   #running: StandaloneDesk | undefined;
   #due: { readonly atNs: Nanos; readonly run: () => void }[] = [];
   #epoch = 0;
@@ -162,8 +163,25 @@ export class UnattendedDesk {
     this.#running.kernel.run(this.nowNs);
     this.onStart?.(this.#epoch);
     this.changeRules({});
-    for (const [venue, { isStreamDown }] of this.faultsAt.entries()) this.stream(isStreamDown ? "down" : "up", venue);
+    for (const [venue, { isStreamDown }] of this.faultsAt.entries())
+      if (this.#silent.has(venue)) this.#tell({ kind: "sessionDown", isSilent: true }, venue);
+      else this.stream(isStreamDown ? "down" : "up", venue);
     return this.run(1);
+  }
+
+  /** Crashes, and starts again while an exchange answers nothing. */
+  restartWithout(venue: number): this {
+    Object.assign(this.faultsAt[venue], { isUnreachable: true, isFeedLost: true, isStreamDown: true });
+    this.#silent.add(venue);
+    return this.crash().start();
+  }
+
+  /** That exchange is back. */
+  join(venue: number): this {
+    Object.assign(this.faultsAt[venue], { isUnreachable: false, isFeedLost: false });
+    this.#silent.delete(venue);
+    this.#tell({ kind: "joined" }, venue);
+    return this.stream("up", venue);
   }
 
   /** What is not on the disk is lost. Orders on their way still arrive. */

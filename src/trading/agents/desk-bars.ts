@@ -167,14 +167,14 @@ export class DeskBars implements BarFeedHost, DeskObserver {
 
   isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean {
     const { path, equity, options, nowNs } = this.#desk;
-    const { isReconciling, references, listing, rules } = path.risk.desk;
+    const { isReconciling, references, listing, rules, health } = path.risk.desk;
     return (
       !equity.isOpen ||
       this.#desk.passingHalts.isRecovering ||
       listing.markets.some(({ number, venue, terms }) => {
         const startNs = terms?.sessionStartNs(nowNs()) ?? -Infinity;
         if (!markets.has(options.markets[number]) || startNs > nowNs()) return false;
-        if (rules[number]?.haltedAs !== undefined) return false;
+        if (rules[number]?.haltedAs !== undefined || health[venue].isAwaited) return false;
         const { isDegraded, isHalted, updatedNs } = references[number];
         const isOpening = startNs > -Infinity && (isHalted || updatedNs < startNs);
         return isReconciling[venue] || isDegraded || isOpening;
@@ -185,6 +185,12 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   isSuspended(market: Market): boolean {
     const { path, options } = this.#desk;
     return path.risk.desk.rules[options.markets.indexOf(market)]?.haltedAs !== undefined;
+  }
+
+  isAwaited(market: Market): boolean {
+    const { path, options } = this.#desk;
+    const { listing, health } = path.risk.desk;
+    return health[listing.markets[options.markets.indexOf(market)].venue].isAwaited;
   }
 
   awaitsPast(agent: number): boolean {

@@ -306,13 +306,21 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.isStarting = true;
     const look = (): void => {
       const isLate = desk.nowNs() >= untilNs;
-      const isInDoubt = execution.orders.working.some(
-        (order) => order.plan.agent === this.#agent && (!isSettled(order) || order.isUnwanted),
-      );
+      // As on a running desk, a strategy at several exchanges goes on while one of them is silent.
+      const reached = markets.filter((market) => !bars.isAwaited(market));
+      const isInDoubt = execution.orders.working.some((order) => {
+        const { agent, market } = order.plan;
+        return (
+          agent === this.#agent && (!isSettled(order) || order.isUnwanted) && !bars.isAwaited(this.markets[market])
+        );
+      });
       // A balance in doubt must not keep it from closing its positions.
-      const arePositionsKnown = risk.desk.isReconciling.every((is, venue) => !is || risk.desk.arePositionsKnown[venue]);
-      const isKnown = account.isOpen && arePositionsKnown && !isInDoubt && !this.isEnding;
-      const hasPrices = markets.every((market) => this.#hasPrices(market) || bars.isSuspended(market));
+      const arePositionsKnown = risk.desk.isReconciling.every(
+        (is, venue) => !is || risk.desk.arePositionsKnown[venue] || risk.desk.health[venue].isAwaited,
+      );
+      const isReached = reached.length > 0 || markets.length === 0;
+      const isKnown = account.isOpen && arePositionsKnown && isReached && !isInDoubt && !this.isEnding;
+      const hasPrices = reached.every((market) => this.#hasPrices(market) || bars.isSuspended(market));
       const isReady = isKnown && (isLate || (hasPrices && !desk.passingHalts.isRecovering));
       if (isReady && this.#parts.holds.give(this.#agent, markets)) {
         this.isStarting = false;

@@ -177,7 +177,8 @@ export class DeskCapital implements DurableStage {
     const isStopped = desk.scopes.all.some(
       ({ kind, number }) => (kind === "portfolio" || kind === "swarm") && desk.trading[number] !== "active",
     );
-    if (!equity.isOpen || isStopped || desk.isReconciling.includes(true)) return undefined;
+    const isInDoubt = desk.isReconciling.some((is, venue) => is && !desk.health[venue].isAwaited);
+    if (!equity.isOpen || isStopped || isInDoubt) return undefined;
     const standings = cashOfStrategies(desk).map((cash, member) => ({
       ...cash,
       isHalted: HALTED.has(memberStateOf(this.#desk, member)),
