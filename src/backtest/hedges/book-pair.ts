@@ -1,21 +1,13 @@
 import { type Lots, NS_PER_MILLISECOND, type Nanos, type Ticks } from "../../core/units.ts";
-import { doubled } from "../../desk/execution/order-timers.ts";
-import { COOLING_NS, PAUSE_NS, PAUSE_NS_MAX } from "../../desk/hedges/pair-worker.ts";
-import { type ByLeg, type HedgeStep, hedgeStep, slippedTicks, unwindStep } from "../../desk/model/hedge.ts";
-import { Side } from "../../model/side.ts";
+import { COOLING_NS, HedgeGap, wantedStep } from "../../desk/model/hedge-gap.ts";
+import type { ByLeg, HedgeStep } from "../../desk/model/hedge.ts";
+import type { Side } from "../../model/side.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { TickLane } from "../ticks/tick-lane.ts";
 import type { BarPair } from "./bar-pair.ts";
 
-/** Lasts while the legs are apart by an order's worth. */
-interface Gap {
-  readonly sinceNs: Nanos;
-  /** The hedge's side, and the first best price that it has had. Slippage counts from there. */
-  anchor: { readonly side: Side; readonly ticks: Ticks } | undefined;
-  isLate: boolean;
-  /** The orders in a row that have traded nothing, and when the next may leave. */
-  failures: number;
-  dueNs: Nanos;
+class Gap extends HedgeGap {
+  isLate = false;
 }
 
 /** An IOC order on its way. */
@@ -79,10 +71,11 @@ export class BookPair {
       this.#isUnwinding = false;
       return;
     }
-    this.#gap ??= newGap(nowNs);
+    this.#gap ??= new Gap(nowNs);
     const gap = this.#gap;
     if (!gap.isLate && nowNs >= this.#lateNs(gap)) {
-      Object.assign(gap, { isLate: true, failures: 0, dueNs: nowNs });
+      gap.isLate = true;
+      gap.onLate();
       this.#lanes.lead.desk.note("hedgeLate");
     }
     if (gap.isLate) this.#entriesFromNs = nowNs + COOLING_NS;
@@ -91,13 +84,13 @@ export class BookPair {
   }
 
   #step(): HedgeStep | undefined {
-    const { legs } = this.pair;
-    const step = hedgeStep(legs);
-    if (step?.opens === false) return step;
-    if (this.#isUnwinding) return unwindStep(legs);
-    // A late hedge is better than none, if the lead cannot get out.
-    const unwinds = step !== undefined && this.#gap?.isLate === true && this.#canTrade("lead");
-    return unwinds ? (unwindStep(legs) ?? step) : step;
+    return wantedStep(this.pair.legs, {
+      isUnwinding: this.#isUnwinding,
+      mustNotOpen: false,
+      isLate: this.#gap?.isLate === true,
+      canTrade: { lead: this.#canTrade("lead"), hedge: this.#canTrade("hedge") },
+      failedLeg: undefined,
+    });
   }
 
   /** What must be closed goes at the market once it is late. */
@@ -107,11 +100,8 @@ export class BookPair {
     let limitTicks: Ticks | undefined;
     if (leg === "hedge" && (opens || !gap.isLate)) {
       const touchTicks = liquidity.shifted(liquidity.touchTicks(side));
-      if (gap.anchor?.side !== side) gap.anchor = { side, ticks: touchTicks };
-      const bestTicks =
-        side === Side.buy ? Math.min(gap.anchor.ticks, touchTicks) : Math.max(gap.anchor.ticks, touchTicks);
-      limitTicks = slippedTicks(side, bestTicks, this.pair.terms);
-      if (signOf(side) * (touchTicks - limitTicks) > 0) return;
+      limitTicks = gap.limitTicks(side, touchTicks, this.pair.terms);
+      if (signOf(side) * (touchTicks - limitTicks) > 0) return gap.onPriceMissed(leg);
     }
     rate.onOrder(nowNs);
     desk.meter?.onSent();
@@ -129,11 +119,11 @@ export class BookPair {
     this.#lanes[step.leg].venue.stir();
 
     const filledLots = Math.abs(account.lots - before);
-    const gap = this.#gap ?? newGap(sentNs);
-    if (filledLots === 0) gap.dueNs = nowNs + Math.min(doubled(PAUSE_NS, gap.failures++), PAUSE_NS_MAX);
-    else gap.failures = 0;
+    const gap = this.#gap ?? new Gap(sentNs);
+    if (filledLots === 0) gap.onNothingTraded(nowNs, this.#canTrade(step.leg) ? step.leg : undefined);
+    else gap.onTraded();
     // Whatever is still open has come after that order, and gets its own time and price.
-    this.#gap = filledLots === step.lots ? newGap(sentNs) : gap;
+    this.#gap = filledLots === step.lots ? new Gap(sentNs) : gap;
   }
 
   #obstacle(side: Side): string | undefined {
@@ -151,8 +141,4 @@ export class BookPair {
   #lateNs({ sinceNs }: Gap): Nanos {
     return sinceNs + this.pair.terms.withinMs * NS_PER_MILLISECOND;
   }
-}
-
-function newGap(sinceNs: Nanos): Gap {
-  return { sinceNs, anchor: undefined, isLate: false, failures: 0, dueNs: sinceNs };
 }

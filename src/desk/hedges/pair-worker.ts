@@ -1,9 +1,9 @@
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
-import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import { doubled } from "../execution/order-timers.ts";
-import { type ByLeg, type HedgeLeg, type HedgeStep, hedgeStep, slippedTicks, unwindStep } from "../model/hedge.ts";
+import { COOLING_NS, HedgeGap, wantedStep } from "../model/hedge-gap.ts";
+import type { ByLeg, HedgeLeg, HedgeStep } from "../model/hedge.ts";
 import { FOR_HEDGE, FOR_UNWINDING, isOfHedgeRule } from "../model/order-label.ts";
 import { type OrderRecord, isRestingOfStrategy, quoting } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
@@ -19,28 +19,16 @@ import type { HedgeHost } from "./hedge-host.ts";
 import { netAmountOf } from "./pair-text.ts";
 import { marketText, subjectOf } from "../monitor/market-text.ts";
 
-/** The pause after an attempt that has traded nothing. It doubles each time. */
-export const PAUSE_NS = 100 * NS_PER_MILLISECOND;
-export const PAUSE_NS_MAX = 2 * NS_PER_SECOND;
-/** After a hedge has failed, a quote that came back at once would only be filled and unwound again. */
-export const COOLING_NS = 10 * NS_PER_SECOND;
 /** A desk that is ending has only seconds left to unwind. */
 const SHUTDOWN_NS = 2 * NS_PER_SECOND;
 /** A starting desk has this long to reach both venues before `within` counts. */
 const START_NS = 10 * NS_PER_SECOND;
 
-/** Lasts while the legs are apart by an order's worth. */
-interface Gap {
-  sinceNs: Nanos;
-  /** The hedge's side, and the first best price that it has had. Slippage counts from there. */
-  anchor: { readonly side: Side; readonly ticks: Ticks } | undefined;
+class Gap extends HedgeGap {
   /** The last order that was to close all of the gap. */
   closer: { readonly number: number; readonly sentNs: Nanos } | undefined;
-  /** The attempts in a row that have traded nothing, the leg of the last one, and why. */
-  failures: number;
-  failedLeg: HedgeStep["leg"] | undefined;
+  /** Why the last attempt has traded nothing. */
   failure: string | undefined;
-  dueNs: Nanos;
 }
 
 /** Keeps one pair's legs equal. It goes by positions and working orders, so it needs no memory of fills or of its own attempts. */
@@ -70,7 +58,7 @@ export class PairWorker {
     const working = this.#workingOrders();
     const isReady = this.#obstacle("lead") === undefined && this.#obstacle("hedge") === undefined;
     this.#startsNs = isReady ? -Infinity : (this.#startsNs ?? nowNs + START_NS);
-    const gap = this.#stepFor(legs) && (this.#gap ?? newGap(nowNs));
+    const gap = this.#stepFor(legs) && (this.#gap ?? new Gap(nowNs));
     this.#gap = gap;
     if (gap !== undefined && nowNs < this.#startsNs) gap.sinceNs = nowNs;
 
@@ -96,20 +84,15 @@ export class PairWorker {
     if (filledLots === 0)
       this.#fail(gap, leg, quoting(`its order was ${status}${reason === "none" ? "" : ` as ${reason}`}`, words));
     // Whatever is still open has come after that order, and gets its own time and price.
-    else if (status === "filled" && gap.closer?.number === plan.number) this.#gap = newGap(gap.closer.sentNs);
-    else Object.assign(gap, { failures: 0, failedLeg: undefined });
+    else if (status === "filled" && gap.closer?.number === plan.number) this.#gap = new Gap(gap.closer.sentNs);
+    else gap.onTraded();
   }
 
   #stepFor(legs: ByLeg<HedgeLeg>): HedgeStep | undefined {
-    const step = hedgeStep(legs);
-    if (step?.opens === false) return step;
-    if (this.pair.isUnwinding) return unwindStep(legs);
-    if (step === undefined) return undefined;
-    if (this.#mustNotOpen()) return unwindStep(legs);
-    // A late hedge is better than none, if the lead cannot get out.
-    const isLeadStuck = this.#obstacle("lead") !== undefined || this.#gap?.failedLeg === "lead";
-    const hedges = !this.pair.isLate || (isLeadStuck && this.#obstacle("hedge") === undefined);
-    return hedges ? step : (unwindStep(legs) ?? step);
+    const { isUnwinding, isLate } = this.pair;
+    const canTrade = { lead: this.#obstacle("lead") === undefined, hedge: this.#obstacle("hedge") === undefined };
+    const failedLeg = this.#gap?.failedLeg;
+    return wantedStep(legs, { isUnwinding, mustNotOpen: this.#mustNotOpen(), isLate, canTrade, failedLeg });
   }
 
   #mustNotOpen(): boolean {
@@ -146,8 +129,7 @@ export class PairWorker {
     const nowNs = this.#host.nowNs();
     const next = this.#nextOrder(gap, step);
     if (next === undefined) {
-      // Nothing was sent, so the next look need not pause.
-      gap.failedLeg = leg;
+      gap.onPriceMissed(leg);
       gap.failure =
         misfitOf(this.#desk, this.pair) === undefined
           ? "the price has moved further than `slippage` allows"
@@ -186,21 +168,13 @@ export class PairWorker {
     const touchTicks = side === Side.buy ? askTicks : bidTicks;
     if (touchTicks === 0 || (opens && (this.#obstacle(leg) ?? misfitOf(this.#desk, pair)) !== undefined))
       return undefined;
-    if (gap.anchor?.side !== side) gap.anchor = { side, ticks: touchTicks };
-    const bounds = [
-      slippedTicks(side, gap.anchor.ticks, pair.terms),
-      slippedTicks(side, touchTicks, pair.terms),
-      exitTicks(this.#desk, order) ?? touchTicks,
-    ];
+    const bounds = [gap.limitTicks(side, touchTicks, pair.terms), exitTicks(this.#desk, order) ?? touchTicks];
     const limitTicks = side === Side.buy ? Math.min(...bounds) : Math.max(...bounds);
     return isTaking({ ...order, limitTicks }, this.#desk) ? { qtyLots: lots, limitTicks } : undefined;
   }
 
   #fail(gap: Gap, leg: HedgeStep["leg"], failure: string): void {
-    gap.dueNs = this.#host.nowNs() + Math.min(doubled(PAUSE_NS, gap.failures), PAUSE_NS_MAX);
-    gap.failures++;
-    // Once an obstacle is gone, the leg gets a fresh attempt.
-    gap.failedLeg = this.#obstacle(leg) === undefined ? leg : undefined;
+    gap.onNothingTraded(this.#host.nowNs(), this.#obstacle(leg) === undefined ? leg : undefined);
     gap.failure = failure;
   }
 
@@ -221,8 +195,7 @@ export class PairWorker {
     });
     // An order that still waits to leave would keep the excess open.
     for (const { plan, sentNs } of own) if (sentNs === undefined) this.#host.path.execution.cancel(plan.number);
-    gap.dueNs = 0;
-    gap.failures = 0;
+    gap.onLate();
   }
 
   /** Takes back the resting orders whose fills the other leg could not follow. A strategy places them again. */
@@ -250,9 +223,4 @@ export class PairWorker {
   #obstacle(leg: HedgeStep["leg"]): string | undefined {
     return obstacleAt(this.#desk, { agent: this.pair.agent, market: this.pair[leg] }, this.#host.nowNs());
   }
-}
-
-function newGap(sinceNs: Nanos): Gap {
-  const untried = { failures: 0, failedLeg: undefined, failure: undefined, dueNs: 0 };
-  return { sinceNs, anchor: undefined, closer: undefined, ...untried };
 }
