@@ -341,6 +341,9 @@ export const CHANGED_RULES = {
     4,
     "a repeated entry and a hedge keep within the exchange's price band, and a neighbour's quotes stay away until the entry is done",
   ),
+  "late-hedges": kept(4, "on order books, a late pair whose first leg finds no taker is hedged after all", {
+    earlier: "`--rules 0.3.0`",
+  }),
   "final-cancels": explained(4, "an order that a kill, a limit or a stop has canceled stays canceled through a crash"),
   "own-orders": kept(
     4,

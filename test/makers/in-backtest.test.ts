@@ -186,6 +186,13 @@ describe("a hedge", () => {
     expect(findingOf(result, "hedges")).toContain("not hedged in time");
   });
 
+  test("is made after all if the late lead finds no bid, as on a desk", async () => {
+    const perp = recording(["400 level bid 998 1", "400 level bid 996 0", "3000 level bid 998 9"]);
+    const late = (more = {}) => run(maker(bid(35), hedge), [spot(35), perp], more).then(fillsOf);
+    expect((await late()).slice(4)).toEqual(["1510 unwind 10@980", "4670 hedge 4@998"]);
+    expect((await late({ rules: "0.3.0" })).slice(4)).toEqual(["1510 unwind 10@980"]);
+  });
+
   test("whose book is lost is unwound", async () => {
     const perp = recording(["505 level bid 998 9", "600 gap", ...snapshot(9_000)]);
     expect(fillsOf(await run(maker(bid(2), hedge), [spot(2), perp]))).toEqual(["500 buy 2@999", "1510 unwind 2@998"]);

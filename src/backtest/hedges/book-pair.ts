@@ -1,3 +1,4 @@
+import type { Rules } from "../../core/rules.ts";
 import { type Lots, NS_PER_MILLISECOND, type Nanos, type Ticks } from "../../core/units.ts";
 import { COOLING_NS, HedgeGap, wantedStep } from "../../desk/model/hedge-gap.ts";
 import type { ByLeg, HedgeStep } from "../../desk/model/hedge.ts";
@@ -22,6 +23,7 @@ interface Attempt {
 export class BookPair {
   readonly pair: BarPair;
   readonly #lanes: ByLeg<TickLane>;
+  readonly #rules: Rules;
   #gap: Gap | undefined;
   #attempt: Attempt | undefined;
   /** The hedge's position after the rule's last order. Any other means that a stop, a close or the venue has reduced it. */
@@ -29,7 +31,8 @@ export class BookPair {
   #isUnwinding = false;
   #entriesFromNs: Nanos = -Infinity;
 
-  constructor(pair: BarPair, lanes: ByLeg<TickLane>) {
+  constructor(pair: BarPair, lanes: ByLeg<TickLane>, rules: Rules) {
+    this.#rules = rules;
     this.pair = pair;
     this.#lanes = lanes;
     this.#knownLots = pair.hedge.account.lots;
@@ -89,7 +92,7 @@ export class BookPair {
       mustNotOpen: false,
       isLate: this.#gap?.isLate === true,
       canTrade: { lead: this.#canTrade("lead"), hedge: this.#canTrade("hedge") },
-      failedLeg: undefined,
+      failedLeg: this.#rules["late-hedges"] ? this.#gap?.failedLeg : undefined,
     });
   }
 

@@ -1,5 +1,6 @@
 import type { Market } from "../../agents/market.ts";
 import type { HedgeRule } from "../../agents/strategy/hedge-rules.ts";
+import type { Rules } from "../../core/rules.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Holding } from "../portfolio/holding.ts";
 import type { VenueAccounts } from "../portfolio/venue-accounts.ts";
@@ -16,8 +17,10 @@ export class BookPairs {
   readonly #holdings: readonly Holding[];
   readonly #account: VenueAccounts;
   readonly #events: TickEvents;
+  readonly #rules: Rules;
 
-  constructor(holdings: readonly Holding[], account: VenueAccounts, events: TickEvents) {
+  constructor(holdings: readonly Holding[], account: VenueAccounts, events: TickEvents, rules: Rules) {
+    this.#rules = rules;
     this.#holdings = holdings;
     this.#account = account;
     this.#events = events;
@@ -37,7 +40,7 @@ export class BookPairs {
     } else if (known === undefined) {
       const legs = { lead: holdingOf(this.#holdings, lead), hedge: holdingOf(this.#holdings, rule.hedge) };
       const lanes = { lead: this.#events.laneOf(lead), hedge: this.#events.laneOf(rule.hedge) };
-      this.#byLead.set(lead, new BookPair(new BarPair(legs, rule.terms, this.#account), lanes));
+      this.#byLead.set(lead, new BookPair(new BarPair(legs, rule.terms, this.#account), lanes, this.#rules));
       this.nextNs = lanes.lead.desk.nowNs;
     } else known.pair.setTerms(rule.terms);
   }
