@@ -46,6 +46,13 @@ const KINDS = {
     what: "not hedged in time and so unwound, because the hedge lacked a book or cash, or would have slipped too far",
     advice: "give agent.hedge a larger slippage or a longer within",
   },
+  closeWaited: {
+    check: "hedges",
+    severity: "note",
+    noun: "close",
+    what: "held up, because the hedge's book offered nothing within its slippage",
+    advice: "a larger slippage in agent.hedge closes sooner, at worse prices",
+  },
   belowMinimum: {
     check: "small orders",
     severity: "warning",

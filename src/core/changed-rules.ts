@@ -344,6 +344,9 @@ export const CHANGED_RULES = {
   "late-hedges": kept(4, "on order books, a late pair whose first leg finds no taker is hedged after all", {
     earlier: "`--rules 0.3.0`",
   }),
+  "stepped-closes": kept(4, "a pair's close goes in steps that the hedge's book can take within `slippage`", {
+    earlier: "`--rules 0.3.0` in a backtest",
+  }),
   "final-cancels": explained(4, "an order that a kill, a limit or a stop has canceled stays canceled through a crash"),
   "own-orders": kept(
     4,

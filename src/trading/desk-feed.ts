@@ -13,12 +13,16 @@ import { TODAYS_RULES } from "../core/rules.ts";
 import type { Nanos } from "../core/units.ts";
 import type { MarketView } from "../desk/execution/algorithms/parent-order.ts";
 import type { FeedMessage } from "../desk/ingest/feed-message.ts";
+import { freshLevels } from "../desk/ingest/fresh-levels.ts";
 import type { Ingest, IngestOutcome } from "../desk/ingest/ingest.ts";
+import { LevelBook } from "../desk/ingest/level-book.ts";
 import { wholeBook } from "../desk/ingest/whole-book.ts";
 import type { IntentBasis } from "../desk/model/intent.ts";
+import type { PriceLevel } from "../desk/model/market-event.ts";
 import { midHalfTicks } from "../desk/model/reference.ts";
 import type { Scopes } from "../desk/risk/scope.ts";
 import type { DepthName, FeedModeName } from "../model/market-data.ts";
+import type { Side } from "../model/side.ts";
 import { AgentFeed } from "./agents/agent-feed.ts";
 import { DeskEffort } from "./desk-effort.ts";
 import type { DeskIngestDependencies } from "./desk-ingest.ts";
@@ -27,6 +31,8 @@ import { IntervalLevels } from "./agents/interval-levels.ts";
 import { IntervalQuotes } from "./agents/interval-quotes.ts";
 import { isFeed } from "./agents/sound-requests.ts";
 import type { FeedSink, VenueFeed } from "./venue-adapter.ts";
+
+const NO_LEVELS = new LevelBook();
 
 export interface DeskFeedDependencies extends Omit<DeskIngestDependencies, "isDown" | "emit"> {
   /** By number in the roster. */
@@ -140,6 +146,12 @@ export class DeskFeed implements FeedSink {
 
   lastQuote(market: number): Quote | undefined {
     return this.#agents.quotes[market];
+  }
+
+  /** One side of a market's book, from its best price. Unless the book is followed and whole, that is the only level. */
+  levelsOf(market: number, side: Side): PriceLevel[] {
+    const book = this.ingest.bookOf(market);
+    return freshLevels(book?.isWhole === true ? book.levels : NO_LEVELS, side, Infinity, this.lastQuote(market));
   }
 
   /** Whether a market's data is complete and fresh. */

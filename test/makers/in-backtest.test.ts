@@ -232,6 +232,36 @@ describe("a hedge", () => {
   });
 });
 
+describe("a pair's close", () => {
+  /** Buys 8 with a stop at 970, and closes them after a second. */
+  const closer = () =>
+    maker((agent, [spot]) => {
+      if (agent.nowNs === 100e6) agent.buy(spot, { qty: 8, exits: { stopPrice: 970 } });
+      if (agent.nowNs >= 1e9) agent.close(spot);
+    }, hedge);
+  const hollow = ["500 level ask 1002 3", "500 level ask 1004 0"];
+  const closed = async (spot: string[], perp: string[], more = {}) => {
+    const result = await run(closer(), [recording(spot, SPOT), recording(perp)], more);
+    return { fills: fillsOf(result).slice(2), finding: findingOf(result, "hedges") };
+  };
+
+  test("takes what the hedge's book has within its slippage, and waits for the rest", async () => {
+    const { fills, finding } = await closed([], [...hollow, "1021 level ask 1002 0", "9000 level ask 1003 20"]);
+    expect(fills).toEqual(["1010 sell 3@998", "1020 hedge 3@1002", "9100 sell 5@998", "9110 hedge 5@1003"]);
+    expect(finding).toContain("1 close was held up");
+  });
+
+  test("is overtaken by its stop", async () => {
+    const { fills } = await closed(snapshot(3_000, 960), hollow);
+    expect(fills.slice(2)).toEqual(["3000 stop 5@958", "4010 hedge 5@1020"]);
+  });
+
+  test("goes at once under the earlier rule", async () => {
+    const { fills } = await closed([], hollow, { rules: "0.3.0" });
+    expect(fills).toEqual(["1010 sell 8@998", "1020 hedge 3@1002", "2020 hedge 5@1020"]);
+  });
+});
+
 describe("several symbols", () => {
   const data = ["BTCUSDT", "ETHUSDT"].map((symbol) => recording(["500 trade sell 999 9"], { symbol }));
 

@@ -40,7 +40,9 @@ export function afterFill(scene: Scene, own: OwnOrder, before: Goal, fill: Hoste
   const goal = { ...before, leavesLots: before.leavesLots - fill.qtyLots, repeats: 0 };
   if (fill.leavesLots > 0) return { told: fill, changes: { goal } };
   const filled = { ...own, filledLots: own.filledLots + fill.qtyLots };
-  const outcome = afterAttempt(scene, filled, goal, { status: "filled", reason: "cut" });
+  // One step of a pair's close follows the wait for the last one.
+  const reason = before.reason === "hedgeDepth" ? before.reason : "cut";
+  const outcome = afterAttempt(scene, filled, goal, { status: "filled", reason });
   return { ...outcome, told: outcome.pause === undefined ? fill : { ...fill, leavesLots: goal.leavesLots } };
 }
 

@@ -13,6 +13,8 @@ export interface HedgeRule extends ByLeg<Market> {
 export interface HedgePort {
   /** The rule `contract-sizes`. */
   readonly knowsSizes: boolean;
+  /** Whether the host has order books, and the rule `stepped-closes`. */
+  readonly closesInSteps: boolean;
   rules(): readonly HedgeRule[];
   /** The rule that has this market as its hedge. */
   ruleHedgingIn(market: Market): HedgeRule | undefined;

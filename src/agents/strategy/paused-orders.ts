@@ -167,7 +167,9 @@ function sendOrWaitToSell(
   const nowMs = unixMsOf(scene.host);
   const isDust = goal.failures > 0 && isTooSmall(scene, own);
   const kind = mayTrade && nowMs >= goal.dueMs && !isDust ? "send" : "wait";
-  if (nowMs - goal.sinceMs < BLOCKED_MS || (mayTrade && goal.failures === 0)) return { kind };
+  // A pair's close takes its time, and the desk itself says when that is blocked.
+  const isOnItsWay = mayTrade && (goal.failures === 0 || goal.reason === "hedgeDepth");
+  if (nowMs - goal.sinceMs < BLOCKED_MS || isOnItsWay) return { kind };
   const obstacle = mayTrade ? `the last attempt ended as ${goal.reason}` : "trading is halted, or there are no prices";
   const why = isDust ? "they are worth less than the exchange's minimum" : obstacle;
   const detail = `${qtyOf(own.market, goal.leavesLots)} are still to be closed, and the desk keeps trying: ${why}`;

@@ -3,6 +3,7 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { HostedAgent, OrderTerms } from "../hosted-agent.ts";
 import { type Attempt, type OrderRequest, requestOf } from "../order-request.ts";
 import { rulesOfSource } from "./order-source.ts";
+import { isOnce } from "./position-orders.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
 export interface Sending {
@@ -17,7 +18,7 @@ export interface Sending {
 export function requestToSend(agent: HostedAgent, own: OwnOrder, sending: Sending): OrderRequest {
   const { exits, attempt, isAtClose, rest } = sending;
   const { id, order, source, isFitted, goal, expiresMs } = own;
-  const { store, originMs } = agent.host.port;
+  const { store, originMs, hedges } = agent.host.port;
   const request: Mutable<OrderRequest> = requestOf(agent.name, order, id);
   request.exits = exits;
   request.label = { orderId: id, tag: order.tag, joins: order.exits === undefined ? "nearest" : "equal" };
@@ -25,6 +26,9 @@ export function requestToSend(agent: HostedAgent, own: OwnOrder, sending: Sendin
   request.attempt = store === undefined || goal === undefined ? undefined : attempt;
   request.expiresNs = expiresMs === undefined ? undefined : (expiresMs - originMs) * NS_PER_MILLISECOND;
   if (attempt.boundTicks !== undefined) request.boundTicks = attempt.boundTicks;
+  const isRepeatedSale = goal !== undefined && order.reduceOnly === true && !isOnce(own);
+  if (isRepeatedSale && hedges.closesInSteps && hedges.rules().some(({ lead }) => lead === own.market))
+    request.mayGoInSteps = true;
   if (isAtClose) request.isAtClose = true;
   if (rest === undefined) return request;
   return {

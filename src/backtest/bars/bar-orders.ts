@@ -33,6 +33,8 @@ export class BarOrders {
   /** What may still be filled in the current bar. */
   lotsLeft: Lots = Infinity;
   liquidity: Liquidity | undefined;
+  /** Set while the market leads a pair on order books: how many lots of an order that goes in steps may trade now. */
+  stepLots: ((side: Side, wantedLots: Lots) => Lots) | undefined;
   /** Resting orders that an opening has filled beyond their limit. */
   auctionFills = 0;
   readonly #account: MarginAccount;
@@ -236,8 +238,9 @@ export class BarOrders {
     if (liquidity === undefined) return this.#fill(order, leg, marketTicks, "taker");
     // With nothing to close, one attempt cancels the order.
     const wanted = onlyReduces(order) ? Math.min(order.leavesLots, this.#closable(leg) || 1) : order.leavesLots;
+    const stepLots = order.request.mayGoInSteps === true ? this.stepLots?.(leg.side, wanted) : undefined;
     for (
-      let lots = liquidity.available(leg, this.lotsLeft, wanted);
+      let lots = liquidity.available(leg, this.lotsLeft, stepLots ?? wanted);
       lots > 0 && order.state !== "done" && order.legs.includes(leg);
     ) {
       const { filledLots } = order;

@@ -147,6 +147,13 @@ export class BarPair implements ByLeg<Holding> {
     this.#account.value(holding);
   }
 
+  /** Lets the lead's own orders trade between two of its events. */
+  tradeLead(trade: () => void): void {
+    this.#account.share(this.lead);
+    trade();
+    this.#account.value(this.lead);
+  }
+
   /** A plain order that was to close the hedge must not open one, now that the rule has taken its lots. */
   #endOrdersThatAdd(): void {
     const { orders } = this.hedge.sleeve.desk.venue;

@@ -6,6 +6,7 @@ import type { Side } from "../../model/side.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { TickLane } from "../ticks/tick-lane.ts";
 import type { BarPair } from "./bar-pair.ts";
+import { BookClose } from "./book-close.ts";
 
 class Gap extends HedgeGap {
   isLate = false;
@@ -24,6 +25,7 @@ export class BookPair {
   readonly pair: BarPair;
   readonly #lanes: ByLeg<TickLane>;
   readonly #rules: Rules;
+  readonly #close: BookClose;
   #gap: Gap | undefined;
   #attempt: Attempt | undefined;
   /** The hedge's position after the rule's last order. Any other means that a stop, a close or the venue has reduced it. */
@@ -35,6 +37,7 @@ export class BookPair {
     this.#rules = rules;
     this.pair = pair;
     this.#lanes = lanes;
+    this.#close = new BookClose(pair, lanes, () => this.#attempt !== undefined);
     this.#knownLots = pair.hedge.account.lots;
     lanes.lead.pairObstacle = (side) => this.#obstacle(side);
     lanes.lead.desk.meter?.setLeg("lead");
@@ -43,6 +46,7 @@ export class BookPair {
 
   end(): void {
     this.pair.end();
+    this.#close.end();
     this.#lanes.lead.pairObstacle = undefined;
     this.#lanes.lead.desk.meter?.setUnhedged(false);
   }
@@ -55,13 +59,14 @@ export class BookPair {
     this.#isUnwinding ||= pair.hedge.account.lots !== this.#knownLots;
     if (this.#attempt !== undefined && this.#attempt.arrivesNs <= nowNs) this.#arrive(this.#attempt, nowNs);
     this.#knownLots = pair.hedge.account.lots;
+    const stepNs = this.#close.follow(nowNs);
     if (this.#attempt === undefined) this.#look(nowNs);
     pair.afterStep();
 
     const gap = this.#gap;
     this.#lanes.lead.desk.meter?.setUnhedged(gap !== undefined);
     if (this.#attempt !== undefined) return this.#attempt.arrivesNs;
-    if (gap === undefined) return Infinity;
+    if (gap === undefined) return stepNs;
     return Math.min(gap.dueNs > nowNs ? gap.dueNs : Infinity, gap.isLate ? Infinity : this.#lateNs(gap));
   }
 
@@ -120,6 +125,7 @@ export class BookPair {
     this.#attempt = undefined;
     if (lots > 0 && this.#canTrade(step.leg)) pair.force({ ...step, lots }, limitTicks);
     this.#lanes[step.leg].venue.stir();
+    this.#close.onHedged(nowNs);
 
     const filledLots = Math.abs(account.lots - before);
     const gap = this.#gap ?? new Gap(sentNs);

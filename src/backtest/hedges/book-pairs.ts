@@ -24,7 +24,11 @@ export class BookPairs {
     this.#holdings = holdings;
     this.#account = account;
     this.#events = events;
-    for (const { sleeve } of holdings) sleeve.host.port.hedges.onChanged = (lead, rule) => this.#onRule(lead, rule);
+    for (const { sleeve } of holdings) {
+      const { hedges } = sleeve.host.port;
+      hedges.onChanged = (lead, rule) => this.#onRule(lead, rule);
+      hedges.closesInSteps = rules["stepped-closes"];
+    }
   }
 
   follow(): void {

@@ -1,7 +1,7 @@
 import type { Lots } from "../../core/units.ts";
 import { TimeInForce, isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import { activeLeg, isPartOf, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
+import { activeLeg, isPartOf, isTakeProfit, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { partialSaleLots } from "../model/dust.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
@@ -40,6 +40,7 @@ export function partTerms(order: ContingentOrder, leg: number, lots: Lots, path:
     handling: order.handling,
     timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
     isExit,
+    mayGoInSteps: isTakeProfit(order),
     exits: order.exits,
     label: order.label,
     part: partOf(order, leg),

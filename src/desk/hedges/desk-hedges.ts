@@ -4,12 +4,15 @@ import type { DurableStage } from "../model/durable-stage.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import { type HedgeEntry, type HedgeMarks, numberOfLeg } from "../model/entries/hedge-entry.ts";
 import { type ByLeg, type HedgeTerms, lotSizesOf } from "../model/hedge.ts";
+import type { IntentOutcome } from "../model/intent-outcome.ts";
+import type { Intent } from "../model/intent.ts";
 import { isOfHedgeRule } from "../model/order-label.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { PositionChange } from "../order-path/bookkeeping.ts";
 import type { HedgedPair } from "../risk/hedged-pairs.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { HedgeHost } from "./hedge-host.ts";
+import { PairClose } from "./pair-close.ts";
 import { PairWorker } from "./pair-worker.ts";
 
 /** How often legs that are apart are looked at, besides at each of their events. */
@@ -25,6 +28,7 @@ export class DeskHedges implements DeskObserver, DurableStage {
   readonly #host: HedgeHost;
   readonly #desk: RiskDesk;
   readonly #workers = new Map<HedgedPair, PairWorker>();
+  readonly #closes = new Map<HedgedPair, PairClose>();
   /** The pairs whose positions or orders have changed since their last look. */
   readonly #changed = new Set<HedgedPair>();
   /** The delays of the looks that are coming. */
@@ -59,6 +63,11 @@ export class DeskHedges implements DeskObserver, DurableStage {
     this.#host.write({ ...this.#entryOf(pair), terms: undefined });
   }
 
+  onDecided(intent: Intent, outcome: IntentOutcome): void {
+    const pair = this.#desk.hedges.of(intent.agent, intent.market);
+    if (pair !== undefined) this.#closes.get(pair)?.onDecided(intent, outcome);
+  }
+
   onFill(): void {
     this.#lookSoon();
   }
@@ -71,6 +80,7 @@ export class DeskHedges implements DeskObserver, DurableStage {
     const pair = this.#desk.hedges.of(order.plan.agent, order.plan.market);
     if (pair === undefined) return;
     if (isOfHedgeRule(order.plan)) this.#workers.get(pair)?.onFinal(order);
+    this.#closes.get(pair)?.onFinal(order);
     this.#changed.add(pair);
     this.#lookSoon();
   }
@@ -127,6 +137,7 @@ export class DeskHedges implements DeskObserver, DurableStage {
   #look(worker: PairWorker): void {
     const { pair } = worker;
     worker.look();
+    this.#closes.get(pair)?.look();
     if (worker.isApart) return this.#lookAfter(LOOK_NS);
     const { exposure } = this.#desk;
     const mayGrow = exposure.worstOfBoth(pair.agent, pair.lead) > Math.abs(exposure.held(pair.agent, pair.lead));
@@ -142,24 +153,30 @@ export class DeskHedges implements DeskObserver, DurableStage {
     return lotSizesOf({ lead: markets[lead].listed.instrument, hedge: markets[hedge].listed.instrument }, terms);
   }
 
-  #add(rule: PairRule, { isUnwinding, isUnfunded }: HedgeMarks): HedgedPair {
+  #add(rule: PairRule, { isUnwinding, isUnfunded, closeSpreadMillionths }: HedgeMarks): HedgedPair {
     const { agent, lead, hedge, terms } = rule;
     const lotSizes = this.#lotSizesOf(rule);
-    const pair = { agent, lead, hedge, terms, lotSizes, isUnwinding, isUnfunded, isLate: false, entriesFromNs: 0 };
+    const marks = { isUnwinding, isUnfunded, closeSpreadMillionths };
+    const pair: HedgedPair = { agent, lead, hedge, terms, lotSizes, ...marks, isLate: false, entriesFromNs: 0 };
     this.#desk.hedges.add(pair);
     this.#workers.set(pair, new PairWorker(pair, this.#host));
+    if (!this.#host.closesInSteps) return pair;
+    const close = new PairClose(pair, this.#host, () => this.#host.write(this.#entryOf(pair)));
+    this.#closes.set(pair, close);
+    pair.stepLots = (order) => close.stepLots(order);
     return pair;
   }
 
   #delete(pair: HedgedPair): void {
     this.#desk.hedges.delete(pair);
     this.#workers.delete(pair);
+    this.#closes.delete(pair);
     this.#changed.delete(pair);
   }
 
-  #entryOf({ agent, lead, hedge, terms, isUnwinding, isUnfunded }: HedgedPair): HedgeEntry {
+  #entryOf({ agent, lead, hedge, terms, isUnwinding, isUnfunded, closeSpreadMillionths }: HedgedPair): HedgeEntry {
     const names = { agent: this.#desk.roster.agents[agent], lead: this.#nameOf(lead), hedge: this.#nameOf(hedge) };
-    return { kind: "hedgeKept", ...names, terms, isUnwinding, isUnfunded };
+    return { kind: "hedgeKept", ...names, terms, isUnwinding, isUnfunded, closeSpreadMillionths };
   }
 
   #nameOf(market: number): HedgeEntry["lead"] {

@@ -229,7 +229,7 @@ const table = {
     scope: "order",
     waitsFor: "nextOrder",
     end: "An order in the first leg passes once its hedge can trade and be paid for",
-    denials: ["hedgeOnly", "hedgeWaits", "hedgeRoom"],
+    denials: ["hedgeOnly", "hedgeWaits", "hedgeRoom", "hedgeDepth"],
   },
   overLimit: {
     cause: "The last order would have broken a risk limit",

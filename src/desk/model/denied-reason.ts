@@ -51,6 +51,10 @@ const table = {
   hedgeOnly: [37, "The market is the hedge of another one, and only `agent.hedge` may add to its position."],
   hedgeWaits: [38, "The other leg of a hedged pair could not follow now."],
   hedgeRoom: [39, "Its hedge would not fit into the budget, the funds or the limits of the hedge's market."],
+  hedgeDepth: [
+    40,
+    "It closes more of a pair than the hedge's book takes now within `slippage`. The rest follows in steps.",
+  ],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

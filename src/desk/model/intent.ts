@@ -40,6 +40,8 @@ export interface Intent {
   readonly exits?: Exits | undefined;
   /** Whether it does nothing but close what the agent holds: nothing that keeps risk away is in its way. */
   readonly isExit?: boolean | undefined;
+  /** Whether it only reduces, and its author sends again what is cut off. It can then close a pair in steps. */
+  readonly mayGoInSteps?: boolean | undefined;
   /** Whether it is what a market order could not fill near the mid. */
   readonly isRemainder?: boolean | undefined;
   /** The desk's number of the agent's working order that it is to change, in place of sending another one. */

@@ -7,6 +7,7 @@ import { feedDegraded } from "./checks/feed-degraded.ts";
 import { flattening } from "./checks/flattening.ts";
 import { freeBalance } from "./checks/free-balance.ts";
 import { grossExposure } from "./checks/gross-exposure.ts";
+import { hedgeDepth } from "./checks/hedge-depth.ts";
 import { hedgeOnly } from "./checks/hedge-only.ts";
 import { hedgeRoom } from "./checks/hedge-room.ts";
 import { hedgeWaits } from "./checks/hedge-waits.ts";
@@ -73,6 +74,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   freeBalance,
   budget,
   hedgeRoom,
+  hedgeDepth,
   lotStep,
   minNotional,
   slippage,

@@ -1,7 +1,15 @@
 import { assert } from "../../core/assert.ts";
-import type { Nanos } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { HedgeMarks } from "../model/entries/hedge-entry.ts";
 import type { ByLeg, HedgeTerms } from "../model/hedge.ts";
+import type { Intent } from "../model/intent.ts";
+
+/** An intent with the lots that earlier checks have left of it, and its worst price. */
+export interface CheckedOrder {
+  readonly intent: Intent;
+  readonly lots: Lots;
+  readonly priceTicks: Ticks;
+}
 
 /** Two of an agent's markets, by number, whose positions are to offset each other. */
 export interface HedgedPair extends ByLeg<number>, HedgeMarks {
@@ -12,6 +20,8 @@ export interface HedgedPair extends ByLeg<number>, HedgeMarks {
   isLate: boolean;
   /** Entries wait until then, after a hedge has failed. */
   entriesFromNs: Nanos;
+  /** How much of an order may leave now, if it closes the pair in steps. Left out under the rules of earlier releases. */
+  stepLots?: (order: CheckedOrder) => Lots;
 }
 
 /** The hedged pairs of a desk. A position belongs to one at most. */

@@ -48,6 +48,8 @@ export class ModelAccount {
   bidTicks: Ticks = 300_000;
   /** What one fill has at most. */
   depthLots: Lots = Infinity;
+  /** What its quotes show at the best prices. */
+  shownLots: Lots = 1e6;
   spreadTicks: Ticks = 10;
   feeRate = 0.001;
   mayBust = false;

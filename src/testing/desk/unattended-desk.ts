@@ -225,7 +225,7 @@ export class UnattendedDesk {
     const { venue } = this.#markets[market];
     const isEmpty = this.faultsAt[venue].isFeedLost || this.accounts[market].rules.haltedAs !== undefined;
     const prices = isEmpty ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks };
-    const lots = isEmpty ? 0 : 1e6;
+    const lots = isEmpty ? 0 : this.accounts[market].shownLots;
     const eventNs = this.nowNs - this.faultsAt[venue].feedLagMs * NS_PER_MILLISECOND;
     const head = { market, sequence: 0, eventNs, receiveNs: this.nowNs };
     this.#tell(

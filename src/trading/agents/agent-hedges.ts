@@ -51,6 +51,7 @@ export class AgentHedges {
     const { markets } = options;
     return {
       knowsSizes: options.rules?.["contract-sizes"] !== false,
+      closesInSteps: this.#closesInSteps,
       rules: () => this.#pairs.filter((pair) => pair.agent === agent).map((pair) => this.#ruleOf(pair)),
       ruleHedgingIn: (market) => {
         const number = markets.indexOf(market);
@@ -68,6 +69,10 @@ export class AgentHedges {
       },
       end: (lead) => this.#onBoth((hedges) => hedges.end(agent, markets.indexOf(lead))),
     };
+  }
+
+  get #closesInSteps(): boolean {
+    return this.#desk.options.rules?.["stepped-closes"] !== false;
   }
 
   get #pairs(): readonly HedgedPair[] {
@@ -96,10 +101,12 @@ export class AgentHedges {
   }
 
   #open(own: Pick<HedgeHost, "path" | "write" | "raise">, observers: DeskObservers): DeskHedges {
-    const { nowNs, timers, kill } = this.#desk;
+    const { nowNs, timers, kill, feed } = this.#desk;
     const hedges = new DeskHedges({
       ...own,
+      closesInSteps: this.#closesInSteps,
       nowNs,
+      levels: (market, side) => feed.levelsOf(market, side),
       after: (delayNs, run) => void timers.after(delayNs, run),
       isJournalFailing: () => kill.engaged.some(({ by }) => by === FAILING_JOURNAL),
       isShuttingDown: () => kill.isShuttingDown,

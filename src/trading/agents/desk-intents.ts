@@ -87,6 +87,7 @@ export class DeskIntents {
       stopTicks: terms.stopTicks ?? this.#stopOf(market, terms),
       exits: terms.exits,
       isExit: terms.isExit,
+      mayGoInSteps: terms.mayGoInSteps,
       isRemainder: terms.isRemainder,
       replaces: terms.replaces,
       part: terms.part,

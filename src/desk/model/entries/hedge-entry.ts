@@ -7,6 +7,8 @@ export interface HedgeMarks {
   isUnwinding: boolean;
   /** The lead had a position or orders before the rule, so no budget was kept for their hedge. */
   isUnfunded: boolean;
+  /** While the pair is being closed in steps: the spread that the hedge had when that began. */
+  closeSpreadMillionths?: number | undefined;
 }
 
 /** An agent's rule for one lead. It goes by names, which outlast a change of the roster or the listing. */
