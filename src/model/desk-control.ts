@@ -24,7 +24,7 @@ export const DeskAction = {
   acceptAccounts: 8,
   closePosition: 9,
   resetPeaks: 10,
-  /** `item` is the market, and `value` the price in ticks. */
+  /** `item` is the market, and `value` the price in ticks. `scope` is the agent that gives up its position, or the house for all that is stuck. */
   giveUp: 11,
 } as const;
 export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];

@@ -83,7 +83,8 @@ export class DeskOperator {
           closePosition(this.#desk, { agent: scope.row, market: words[at + OperateDeskWord.item] });
         break;
       case DeskAction.giveUp:
-        giveUp(this.#desk, words[at + OperateDeskWord.item], value);
+        if (scope.kind === "agent")
+          giveUp(this.#desk, { agent: scope.row, market: words[at + OperateDeskWord.item] }, value);
         break;
       case DeskAction.retryMessage:
         ingest.replay(words[at + OperateDeskWord.item]);

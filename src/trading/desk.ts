@@ -17,6 +17,8 @@ import { DeskEquity } from "../desk/monitor/desk-equity.ts";
 import { DeskMonitor } from "../desk/monitor/desk-monitor.ts";
 import { KillSwitch } from "../desk/monitor/kill-switch.ts";
 import { PassingHalts } from "../desk/monitor/passing-halts.ts";
+import { isSettled } from "../desk/model/order-status.ts";
+import { SalesByHand } from "../desk/monitor/sales-by-hand.ts";
 import { SharedAccountAlerts } from "../desk/monitor/shared-account-alerts.ts";
 import { SplitWatch } from "../desk/monitor/split-watch.ts";
 import { PositionAlerts } from "../desk/monitor/position-alerts.ts";
@@ -98,6 +100,7 @@ export class Desk {
   readonly accounts: number[] = [];
   /** How far its time is behind the clock, in a process that goes by one. */
   trailNs: () => Nanos = () => 0;
+  readonly #identity: DeskIdentity;
 
   constructor(options: DeskOptions) {
     const { listing, roster, reportingAsset, dayEndNs, journal } = options;
@@ -111,6 +114,15 @@ export class Desk {
     this.venues = openVenues(options, context);
     const dependencies: DeskDependencies = { options, venues: this.venues, context, nowNs, timers, observers, write };
     this.memory = new DeskMemory(journal, nowNs);
+    this.#identity = new DeskIdentity({
+      roster,
+      listing,
+      reportingAsset,
+      write,
+      remembered: () => this.memory.entries(),
+      followsAccounts: listing.markets.every(({ listed }) => listed.instrument.isExternal === true),
+    });
+    const awaitsRemovals = (): boolean => this.#identity.awaitsRemovals;
     this.record = new DeskRecord(roster.agents.length, ({ agent, market }) => subjectOf(risk, agent, market));
     const risk = openRiskDesk({
       dayEndNs,
@@ -170,6 +182,7 @@ export class Desk {
       toAgents,
       profitOf: (agent) => equity.profitOf(agent),
       isValued: () => equity.isOpen,
+      awaitsRemovals,
       followTrades: () => this.signals.followTrades(),
       onShadow: (shadow) => this.agents.openShadow(shadow),
     });
@@ -206,8 +219,15 @@ export class Desk {
       observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);
 
+    const salesByHand = risk.sharesAccount ? [new SalesByHand(path, raise)] : [];
+    for (const watch of salesByHand) {
+      observers.add(watch);
+      this.memory.listeners.add((entry) => watch.follow(entry, nowNs()));
+    }
+
     const durable = [
-      new DeskIdentity({ roster, listing, reportingAsset, write, remembered: () => this.memory.entries() }),
+      this.#identity,
+      ...salesByHand,
       feed.ingest,
       strategies.scoreMemory,
       path.memory,
@@ -296,6 +316,7 @@ export class Desk {
   /** Values what it holds, and does what is done at intervals. */
   value(): void {
     const { nowNs } = this.acting;
+    this.#identity.confirmRemovals(nowNs, (left) => this.#isInDoubt(left));
     this.ingest.tick();
     this.memory.keep();
     this.record.forgetBeyond(this.#listedMax);
@@ -307,6 +328,13 @@ export class Desk {
     this.windowEnd.tick(nowNs);
     this.restingRisk.tick(nowNs);
     this.strategies.tick();
+  }
+
+  /** Whether the exchange has yet to tell of its account, or of an agent's order. */
+  #isInDoubt({ agent, market }: { readonly agent: number; readonly market: number }): boolean {
+    const { risk, execution } = this.path;
+    if (risk.desk.isReconciling[risk.desk.listing.markets[market].venue]) return true;
+    return execution.orders.unfinished.some((order) => order.plan.agent === agent && !isSettled(order));
   }
 
   /** How long its lists of past events may get. A desk at an exchange has no end, while a run reports them all. */

@@ -1,6 +1,8 @@
 import { formatOnGrid, isDecimalText } from "../core/decimal.ts";
 import { UserError } from "../core/errors.ts";
 import type { Lots, Ticks } from "../core/units.ts";
+import { HOUSE } from "../desk/model/roster.ts";
+import type { Holder } from "../desk/order-path/closing-orders.ts";
 import { unavailableLots } from "../desk/order-path/others-orders.ts";
 import type { RiskDesk } from "../desk/risk/risk-desk.ts";
 import { DeskAction, deskOperation } from "../model/desk-control.ts";
@@ -14,10 +16,12 @@ export interface GiveUpRequest {
   readonly symbol: string;
   /** What one coin counts for. */
   readonly price?: string | undefined;
+  /** The agent whose whole position is to go, although it could be sold; or its strategy, if that has no other holder. */
+  readonly of?: string | undefined;
 }
 
 /** The message that has a desk take coins out of its books that it cannot sell. @throws {UserError} */
-export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }: GiveUpRequest): Int32Array {
+export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price, of }: GiveUpRequest): Int32Array {
   const { listing, rules, exposure, scopes, lastPrices } = path.risk.desk;
   const held = listing.markets.filter(({ number }) => exposure.held(scopes.portfolio.row, number) !== 0);
   const fullNameOf = ({ listed, venue }: DeskMarket): string =>
@@ -30,17 +34,24 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
     const symbols = held.map((each) => (wanted.venue === undefined ? each.listed.instrument.symbol : fullNameOf(each)));
     throw new UserError(`the desk holds no ${symbol}: it holds ${symbols.join(", ") || "nothing"}`);
   }
-  const stuck = named.filter(({ number }) => stuckLots(path.risk.desk, number) !== 0);
+  const holders = of === undefined ? [] : holdersCalled(path.risk.desk, of, named);
+  const stuck = named.filter(({ number }) =>
+    of === undefined ? stuckLots(path.risk.desk, number) !== 0 : holders.some(({ market }) => market === number),
+  );
   if (stuck.length > 1)
-    throw new UserError(`${symbol} is stuck at several venues, so write ${stuck.map(fullNameOf).join(" or ")}`);
+    throw new UserError(
+      `${symbol} is ${of === undefined ? "stuck" : "held"} at several venues, so write ${stuck.map(fullNameOf).join(" or ")}`,
+    );
   const market = stuck.at(0);
   if (market === undefined)
     throw new UserError(
-      `${symbol} still trades: close it with tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}`,
+      `${symbol} still trades: close it with tradeswarm kill --grade flatten --scope instrument --of ${wanted.symbol}. To take a position off the desk without selling it, name its holder with --of`,
     );
   if (rules[market.number]?.kind !== "spot" || exposure.held(scopes.portfolio.row, market.number) < 0)
     throw new UserError(
-      `only coins can be given up: once the exchange has settled ${symbol}, run tradeswarm reconcile`,
+      of === undefined
+        ? `only coins can be given up: once the exchange has settled ${symbol}, run tradeswarm reconcile`
+        : `only coins on a spot account can be given up: close ${symbol} with tradeswarm kill --grade flatten`,
     );
   const { tick } = market.listed.instrument;
   const priceTicks = price !== undefined && isDecimalText(price) ? Math.round(Number(price) / Number(tick.text)) : NaN;
@@ -50,13 +61,31 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
         `0 books a total loss, which counts towards the loss limits. The last price was ${formatOnGrid(lastPrices[market.number], tick)}`,
     );
   // No trade has a price of 0, so a total loss is booked at one tick.
-  return deskOperation(DeskAction.giveUp, { item: market.number, value: Math.max(1, priceTicks) });
+  const scope = scopes.all[holders.at(0)?.agent ?? HOUSE].number;
+  return deskOperation(DeskAction.giveUp, { scope, item: market.number, value: Math.max(1, priceTicks) });
 }
 
-/** The coins stay in the account, and are its owner's from now on. */
-export function giveUp({ path }: Pick<Desk, "path">, market: number, priceTicks: Ticks): void {
-  const qtyLots = stuckLots(path.risk.desk, market);
-  if (qtyLots > 0) path.inner.handOver({ market, side: Side.sell, qtyLots, priceTicks });
+/** The positions of one agent in these markets. @throws {UserError} unless the name stands for one agent that has some */
+function holdersCalled({ roster, exposure }: RiskDesk, name: string, markets: readonly DeskMarket[]): Holder[] {
+  const all = markets
+    .flatMap(({ number: market }) => roster.agents.map((_, agent) => ({ agent, market })))
+    .filter(({ agent, market }) => agent !== HOUSE && exposure.held(agent, market) !== 0);
+  const called = all.filter(({ agent }) =>
+    [roster.agents[agent], roster.strategies[roster.strategyOf[agent]]].includes(name),
+  );
+  if (new Set(called.map(({ agent }) => agent)).size === 1) return called;
+  const names = new Set(all.map(({ agent }) => roster.agents[agent]));
+  throw new UserError(
+    `--of: expected the one that holds it, ${[...names].join(" or ") || "which no agent does"}; found ${name}`,
+  );
+}
+
+/** The coins stay in the account, and are its owner's from now on. @param holder its agent is the house for all that is stuck */
+export function giveUp({ path }: Pick<Desk, "path">, { agent, market }: Holder, priceTicks: Ticks): void {
+  const { desk } = path.risk;
+  const qtyLots = agent === HOUSE ? stuckLots(desk, market) : desk.exposure.held(agent, market);
+  if (qtyLots > 0)
+    path.inner.handOver({ market, side: Side.sell, qtyLots, priceTicks }, agent === HOUSE ? undefined : agent);
 }
 
 /** All of a holding whose market does not trade, and otherwise the part that other people's orders lock. */

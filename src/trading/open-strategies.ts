@@ -12,6 +12,7 @@ export interface DeskStrategiesDependencies extends DeskDependencies {
   readonly toAgents: DeskObservers;
   readonly profitOf: (agent: number) => Units;
   readonly isValued: () => boolean;
+  readonly awaitsRemovals: () => boolean;
   readonly followTrades: () => void;
   readonly onShadow: (shadow: ShadowDesk) => void;
 }

@@ -1,28 +1,36 @@
 import { describe, expect, test, vi } from "vitest";
 
+import type { RunningAgent } from "../../src/agents/port.ts";
 import { HOUSE } from "../../src/desk/model/roster.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { Side } from "../../src/model/side.ts";
 import { differencesOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
+import { giveUpOperation } from "../../src/trading/give-up.ts";
 
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;
 const LOT = 1e4;
 const STOP = ["999 at 297000"];
 
-function long({ othersLots = 0, fields = "", kind = "spot" }: UnattendedOptions & { othersLots?: number } = {}) {
+type Long = UnattendedOptions & { othersLots?: number; exits?: { stopTicks?: number; profitTicks?: number } };
+
+function long({ othersLots = 0, fields = "", kind = "spot", exits = { stopTicks: 297_000 } }: Long = {}) {
   const rig = new UnattendedDesk({ kind, fields: `budget: 5000, ${fields}` });
   rig.account.baseUnits = othersLots * LOT;
   return rig
     .start()
     .run(1)
-    .submit({ ...BUY, exits: { stopTicks: 297_000 } })
+    .submit({ ...BUY, exits })
     .run(1);
 }
 
 const ownOrders = (rig: UnattendedDesk) => rig.account.open.filter(({ clientOrderId }) => rig.sent.has(clientOrderId));
 const stopsOf = (rig: UnattendedDesk) =>
   ownOrders(rig).map(({ stop, qtyLots }) => `${qtyLots} at ${stop?.triggerTicks}`);
+function cancelOwn(rig: UnattendedDesk): UnattendedDesk {
+  for (const order of ownOrders(rig)) rig.account.cancel(order);
+  return rig;
+}
 const buysAgain = (rig: UnattendedDesk) => rig.submit(BUY, 2).run(1).held(2) > 0;
 
 describe.each([
@@ -61,6 +69,40 @@ describe.each([
     expect([rig.held(), stopsOf(rig)]).toEqual([599, ["599 at 297000"]]);
     expect(rig.desk.equity.partsOf(1).realizedUnits).toBe(4e6);
     expect(rig.alerts).toContain("accountChanged");
+  });
+
+  test.each([
+    ["stop", "first", [999]],
+    ["stop", "last", [1_000]],
+    ["stop", "first", [400, 300, 250]],
+    ["target", "last", [999]],
+  ] as const)("someone who cancels its %s %s and sells %j is told, and can give it up", (exit, when, parts) => {
+    const exits = exit === "stop" ? { stopTicks: 297_000 } : { profitTicks: 305_000 };
+    const rig = disturb(long({ othersLots: 20_000, exits }).byHand(Side.sell, 5_000).run(1));
+    if (when === "first") cancelOwn(rig).run(2);
+    for (const lots of parts) rig.byHand(Side.sell, lots).run(2);
+    if (when === "last") cancelOwn(rig);
+    expect([settle(rig).held(), ownOrders(rig).length, rig.alerts]).toEqual([999, 1, ["positionRemains"]]);
+
+    const [{ detail }] = rig.crash().start().run(5).desk.monitor.alerts.active;
+    expect(detail).toContain(`the position and its ${exit} remain, and the ${exit} would sell other coins`);
+    const [, symbol, of, price] = /tradeswarm give-up (\S+) --of (\S+) --price (3000.00)$/.exec(detail) ?? [];
+    const fills = rig.account.fills.length;
+    settle(rig.hand(giveUpOperation(rig.desk, { symbol, of, price })))
+      .move(296_000)
+      .run(2)
+      .move(306_000)
+      .run(2);
+    expect([rig.held(), ownOrders(rig), rig.account.fills.length]).toEqual([0, [], fills]);
+    expect([rig.alerts.includes("positionRemains"), buysAgain(rig)]).toEqual([false, true]);
+  });
+
+  test.each([
+    ["of its size beside an untouched stop", 999, (rig: UnattendedDesk) => rig],
+    ["of another size beside a canceled stop", 5_000, cancelOwn],
+  ])("a sale %s is the owner's business", (_what, lots, act) => {
+    const rig = settle(act(disturb(long({ othersLots: 20_000 }))).byHand(Side.sell, lots));
+    expect([stopsOf(rig), rig.alerts]).toEqual([STOP, []]);
   });
 
   test("a sale cannot have taken coins that another's order locks, so it has taken the desk's", () => {
@@ -178,4 +220,20 @@ test("coins that the desk's own stop locks are never given up for what others se
   // A stop that locks nothing, as at some exchanges, can be for more coins than there are.
   rig.account.open[1].qtyLots = 5_000;
   expect([rig.run(40).held(), stopsOf(rig)]).toEqual([999, STOP]);
+});
+
+test("a stop that the desk itself has withdrawn makes no sale suspect", () => {
+  const rig = long({ othersLots: 20_000 }).act(
+    (self, market) => void (self as RunningAgent).setExits(market, { stopPrice: 2_980 }),
+  );
+  expect([rig.run(2).byHand(Side.sell, 999).run(20).alerts, stopsOf(rig)]).toEqual([[], ["999 at 298000"]]);
+});
+
+test("one sale for two positions is told for both, and giving one up leaves the other", () => {
+  const rig = long({ othersLots: 20_000 }).submit({ ...BUY, qtyLots: 3_000, exits: { stopTicks: 296_000 } }, 2);
+  expect(cancelOwn(rig.run(2)).byHand(Side.sell, 4_000).run(5).alerts).toEqual(["positionRemains", "positionRemains"]);
+  const request = { symbol: "ETHUSDT", price: "3000" };
+  expect(() => giveUpOperation(rig.desk, { ...request, of: "a" })).toThrow("a-1 or a-2; found a");
+  rig.hand(giveUpOperation(rig.desk, { ...request, of: "a-1" })).run(5);
+  expect([rig.held(1), rig.held(2), stopsOf(rig)]).toEqual([0, 2_997, ["2997 at 296000"]]);
 });

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import type { UserError } from "../../src/core/errors.ts";
 import { assertBalanced } from "../../src/desk/strategies/capital-steps.ts";
 import { lossBase } from "../../src/desk/risk/loss-limit.ts";
 import { Side } from "../../src/model/side.ts";
@@ -158,6 +159,49 @@ test("a new member gets free cash at once, and what needs a sale only with --reb
   // A restart by the supervisor has the same scenario.
   rig.price(3_600).crash().start().run(9);
   expect(salesOf(rig)).toHaveLength(1);
+});
+
+describe("a member that is removed with a position in the journal", () => {
+  const stopped = () => {
+    const rig = new SwarmRig({ members: { a: {}, b: {} }, limit: NO_LIMITS });
+    return rig
+      .call({ a: (agent, eth) => agent.buy(eth, { qty: 1, exits: { stopPrice: 2_950 } }) })
+      .run(2)
+      .crash();
+  };
+
+  function refusalOf(start: () => unknown): string {
+    try {
+      start();
+    } catch (error) {
+      return ((error as Error).cause as UserError).describe();
+    }
+    return "";
+  }
+
+  test("goes if its stop has filled meanwhile, and the loss is its own", () => {
+    const rig = stopped()
+      .price(2_900)
+      .restart({ members: { b: {}, c: {} } });
+    expect([rig.members["a"].state, Math.round(rig.members["a"].profit / 100)]).toEqual(["removed", -1]);
+    expect(rig.call({ c: buy(0.1) }).qtyOf("c")).toBe(0.1);
+  });
+
+  test("is refused in coins if the account still has it, and nothing has changed by then", () => {
+    const rig = stopped();
+    const resting = rig.account.open;
+    expect(refusalOf(() => rig.restart({ members: { b: {} } }))).toMatch(
+      /\n {2}a.ETHUSDT-1: it holds 1\.0+ ETHUSDT at \w+\n/,
+    );
+    expect([rig.account.open, rig.account.fills.length]).toEqual([resting, 1]);
+    expect(rig.restart({ members: { a: {}, b: {} } }).each("transferred")).toEqual({ a: 0, b: 0 });
+  });
+
+  test("is not let go on a guess while the exchange is silent", () => {
+    const rig = stopped().price(2_900);
+    rig.faults.isUnreachable = true;
+    expect(() => rig.restart({ members: { b: {} } }).run(30)).toThrow("the exchange has not confirmed");
+  });
 });
 
 test("a member without weight winds down by its own exits, and can be removed only then", () => {

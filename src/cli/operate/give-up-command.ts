@@ -6,16 +6,18 @@ import type { StatusCommandOptions } from "./status-command.ts";
 
 export interface GiveUpCommandOptions extends StatusCommandOptions {
   readonly price?: string | undefined;
+  readonly of?: string | undefined;
 }
 
 /** `tradeswarm give-up <symbol>` @returns the exit code */
-export async function giveUpCommand(symbol: string, { price, desk, json }: GiveUpCommandOptions): Promise<number> {
+export async function giveUpCommand(symbol: string, { price, of, desk, json }: GiveUpCommandOptions): Promise<number> {
   const terminal = createTerminal({});
-  await requestRunningDesk(findDesk(desk), { ask: "giveUp", symbol, price });
-  if (json === true) terminal.outJson({ symbol, price });
+  await requestRunningDesk(findDesk(desk), { ask: "giveUp", symbol, price, of });
+  if (json === true) terminal.outJson({ symbol, price, of });
   else {
+    const which = of === undefined ? "that the desk cannot sell" : `of ${of} lose their exits and`;
     terminal.out(
-      `The ${symbol} that the desk cannot sell leave its books, where they show as sold outside the desk at ${price}.`,
+      `The ${symbol} ${which} leave ${of === undefined ? "its" : "the desk's"} books, where they show as sold outside the desk at ${price}.`,
     );
     terminal.out("Nothing is sold at the exchange. A loss counts towards the loss limits: see tradeswarm status.");
   }

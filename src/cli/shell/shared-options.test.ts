@@ -32,6 +32,7 @@ const MEANINGS: Readonly<Record<string, readonly string[]>> = {
   latency: ["a round trip", "one way"],
   market: ["a scenario", "a layer of realism", "a part of Binance's archive"],
   model: ["a language model", "a kind of regression"],
+  of: ["the scope of a kill", "the holder of a position to give up"],
   only: ["a benchmark", "a planted bug"],
   out: ["a file", "a folder"],
   port: ["the dashboard's address", "a server's port"],

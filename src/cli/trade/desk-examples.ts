@@ -49,7 +49,10 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   resume: [["tradeswarm resume", "lifts a halt of the whole desk"]],
   claim: [["tradeswarm claim 3 --agent quoter-1", "assigns unmatched fill 3 to quoter-1"]],
   retry: [["tradeswarm retry 12", "reprocesses rejected message 12"]],
-  "give-up": [["tradeswarm give-up SOLUSDT --price 0", "write off a delisted coin"]],
+  "give-up": [
+    ["tradeswarm give-up SOLUSDT --price 0", "write off a delisted coin"],
+    ["tradeswarm give-up ETHUSDT --of dip --price 2997", "books a sale by hand as the end of dip's position"],
+  ],
   adopt: [["tradeswarm adopt dip.ts", "after its next restart, the service trades the edited file"]],
   "reset-peak": [["tradeswarm reset-peak", "lets you trade again after hitting the drawdown limit"]],
   switch: [

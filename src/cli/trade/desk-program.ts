@@ -274,9 +274,12 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("give-up")
-    .description("write off coins that a running desk cannot sell, such as delisted ones")
+    .description(
+      "write off coins that a running desk cannot sell, such as delisted ones, or that you have sold by hand",
+    )
     .argument("<symbol>", "its market, such as SOLUSDT")
     .option("--price <price>", "value per coin; 0 books a total loss (required)")
+    .option("--of <name>", "take the whole position of this strategy or agent off the desk, without selling it")
     .addOption(desk)
     .addOption(json)
     .action(async (symbol: string, options: GiveUpCommandOptions) => {

@@ -52,9 +52,7 @@ test("an agent may not leave before it has nothing left", () => {
   const position = { lots: -3, cashUnits: 0n, average: { costUnits: 0n, realizedUnits: 0n }, fifo: [] };
   const holding = [1, 2].map((subAccount) => ({ kind: "positionKept", subAccount, market: 2, position })) as never[];
   const text = problemsOf(() => open(["ben"], first, holding));
-  expect(text.split("\n").slice(1)).toEqual([
-    "  ann: it holds -3 lots of BTC-USD at BETA in ticks of 0.5 and lots of 0.001",
-  ]);
+  expect(text.split("\n").slice(1)).toEqual(["  ann: it holds -0.003 BTC-USD at BETA"]);
   expect(text).toContain("tradeswarm kill --grade flatten --scope agent --of NAME");
 });
 

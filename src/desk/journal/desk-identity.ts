@@ -1,11 +1,16 @@
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
+import { NS_PER_SECOND, type Nanos } from "../../core/units.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { IdentityEntry } from "../model/entries/identity-entry.ts";
-import { handlerAdvice, leftBehind } from "./left-behind.ts";
+import { type Commitment, commitmentsOf, refusalOf } from "./left-behind.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { Roster } from "../model/roster.ts";
+
+/** An exchange's lists may be late, so a position counts as held only after this time. */
+const LOOK_NS = 5 * NS_PER_SECOND;
+const PATIENCE_NS = 30 * NS_PER_SECOND;
 
 export interface DeskIdentityOptions {
   readonly roster: Roster;
@@ -14,6 +19,8 @@ export interface DeskIdentityOptions {
   readonly reportingAsset?: number;
   /** The desk's durable state. */
   readonly remembered: () => Iterable<DeskEntry>;
+  /** Whether it trades at real exchanges, where a stop or a person may have closed a position while the desk was away. */
+  readonly followsAccounts?: boolean;
   /** Appends to the journal. */
   readonly write: (entry: IdentityEntry) => number;
 }
@@ -27,6 +34,7 @@ export class DeskIdentity implements DurableStage {
   readonly #own: IdentityEntry;
   /** The last that was written: this desk's, or that of one with fewer agents. */
   #written: IdentityEntry | undefined;
+  #removals: { sinceNs: Nanos | undefined } | undefined;
 
   constructor(options: DeskIdentityOptions) {
     const { agents, strategies, strategyOf } = options.roster;
@@ -67,20 +75,42 @@ export class DeskIdentity implements DurableStage {
     return this.#written === undefined ? [] : [this.#written];
   }
 
-  /** @throws {UserError} if removed agents still have positions or orders */
+  /** Whether removed agents have something in the journal, and their exchange has yet to tell what has become of it. */
+  get awaitsRemovals(): boolean {
+    return this.#removals !== undefined;
+  }
+
+  /** @throws {UserError} if removed agents still have positions or orders, and no exchange can have closed them */
   takeOver(): void {
-    const { roster, remembered, write } = this.#options;
-    const problems = roster.former.size === 0 ? [] : leftBehind(remembered(), roster, this.#own.markets);
-    if (problems.length > 0)
-      throw new UserError(
-        handlerAdvice(problems, roster) ??
-          "removed agents still have positions or orders: bring them back, close what they have " +
-            "(tradeswarm kill --grade flatten --scope agent --of NAME), and take them out then",
-        { problems },
-      );
+    const { roster, write, followsAccounts } = this.#options;
+    const left = this.#leftBehind();
+    if (left.length > 0 && followsAccounts !== true) throw refusalOf(left, roster);
+    if (left.length > 0) this.#removals = { sinceNs: undefined };
     if (JSON.stringify(this.#written) === JSON.stringify(this.#own)) return;
     this.#written = this.#own;
     write(this.#own);
+  }
+
+  /**
+   * Lets removed agents go once the account's fills have closed what they had. Call it at intervals.
+   * @throws {UserError} if the account still has it, or does not answer
+   */
+  confirmRemovals(nowNs: Nanos, isInDoubt: (left: Commitment) => boolean): void {
+    if (this.#removals === undefined) return;
+    const waitedNs = nowNs - (this.#removals.sinceNs ??= nowNs);
+    const left = this.#leftBehind();
+    if (left.length === 0) this.#removals = undefined;
+    if (left.length === 0 || waitedNs < LOOK_NS) return;
+    const { roster } = this.#options;
+    if (!left.some(isInDoubt)) throw refusalOf(left, roster);
+    if (waitedNs >= PATIENCE_NS)
+      throw refusalOf(left, roster, "the exchange has not confirmed what it holds, and by the journal ");
+  }
+
+  #leftBehind(): readonly Commitment[] {
+    const { roster, remembered } = this.#options;
+    if (roster.former.size === 0) return [];
+    return commitmentsOf(remembered(), journaledMarkets(this.#own)).filter(({ agent }) => roster.former.has(agent));
   }
 }
 

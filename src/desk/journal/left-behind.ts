@@ -1,21 +1,20 @@
-import type { Problem } from "../../core/errors.ts";
+import { decimalGrid, formatOnGrid } from "../../core/decimal.ts";
+import { type Problem, UserError } from "../../core/errors.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Roster } from "../model/roster.ts";
 
 /**
- * Positions and orders of removed agents, which would be left unmanaged. Their kills are harmless, and still apply if
- * they return.
- * @param entries the desk's durable state
- * @param markets their names
+ * Refuses a start for the positions and orders of removed agents, which would be left unmanaged. Their kills are harmless,
+ * and still apply if they return.
+ * @param doubt begins the message if only the journal says so
  */
-export function leftBehind(
-  entries: Iterable<DeskEntry>,
-  { agents, former }: Roster,
-  markets: readonly string[],
-): readonly Problem[] {
-  return commitmentsOf(entries, markets)
-    .filter(({ agent }) => former.has(agent))
-    .map(({ agent, message }) => ({ path: agents[agent], message }));
+export function refusalOf(left: readonly Commitment[], roster: Roster, doubt = ""): UserError {
+  const problems = left.map(({ agent, message }) => ({ path: roster.agents[agent], message }));
+  const advice =
+    handlerAdvice(problems, roster) ??
+    "removed agents still have positions or orders: bring them back, close what they have " +
+      "(tradeswarm kill --grade flatten --scope agent --of NAME), and take them out then";
+  return new UserError(doubt + advice, { problems });
 }
 
 /**
@@ -42,20 +41,26 @@ export function handlerAdvice(
   return undefined;
 }
 
-interface Commitment {
+export interface Commitment {
   readonly agent: number;
   readonly market: number;
   readonly message: string;
 }
 
 /** The positions and orders in a desk's durable state. */
-export function commitmentsOf(entries: Iterable<DeskEntry>, markets: readonly string[]): readonly Commitment[] {
+export function commitmentsOf(
+  entries: Iterable<DeskEntry>,
+  markets: readonly Readonly<Record<"symbol" | "venue" | "lot", string>>[],
+): readonly Commitment[] {
   const found: Commitment[] = [];
   const add = ({ agent, market }: Omit<Commitment, "message">, what: string): void =>
-    void found.push({ agent, market, message: `${what} ${markets[market]}` });
+    void found.push({ agent, market, message: `${what} ${markets[market].symbol} at ${markets[market].venue}` });
   for (const entry of entries) {
     if (entry.kind === "positionKept" && entry.position.lots !== 0)
-      add({ agent: entry.subAccount ?? 0, market: entry.market }, `it holds ${entry.position.lots} lots of`);
+      add(
+        { agent: entry.subAccount ?? 0, market: entry.market },
+        `it holds ${formatOnGrid(entry.position.lots, decimalGrid(markets[entry.market].lot))}`,
+      );
     else if (entry.kind === "orderKept" && entry.closed === undefined)
       add(entry.plan, "an order of it may be working:");
     else if (entry.kind === "contingentHeld") add(entry.order, "an order of it waits for its price:");

@@ -107,8 +107,12 @@ export function isRestingOfStrategy(
  * stops, targets, hedges, sales for rebalancing and flattens. Only a strategy's own orders count for its fill rate.
  */
 export function isStrategysOwn(plan: Pick<OrderPlan, "label" | "part" | "stop" | "cancelsOwn">): boolean {
-  const isOfExit = plan.stop !== undefined || (plan.part !== undefined && plan.cancelsOwn === true);
-  return !isOfExit && !isByDesk(plan);
+  return !isForExit(plan) && !isByDesk(plan);
+}
+
+/** Whether the desk has sent it for a position's stop, target or other exit. */
+export function isForExit({ stop, part, cancelsOwn }: Pick<OrderPlan, "part" | "stop" | "cancelsOwn">): boolean {
+  return stop !== undefined || (part !== undefined && cancelsOwn === true);
 }
 
 /** An order that has gone nowhere yet. */

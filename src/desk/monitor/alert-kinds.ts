@@ -21,6 +21,10 @@ const table = {
   liquidationNear: ["critical", "A leg of a hedged pair is within 15% of its liquidation price."],
   orderGivenUp: ["warning", "A strategy's order was not carried out in full, and is not tried again."],
   accountChanged: ["warning", "A trade by hand, a withdrawal or the exchange has closed lots of an agent."],
+  positionRemains: [
+    "warning",
+    "Someone has canceled a position's exit and sold its size by hand, which has not closed it.",
+  ],
   balanceMoved: ["notice", "Others have changed a balance of a shared account. The desk has booked it, and trades on."],
   budgetUncovered: ["warning", "A shared account has less money than the desk's budget counts on."],
   tradeInDoubt: ["critical", "A broker has changed a trade, or one cannot be booked: a position may have no stop."],

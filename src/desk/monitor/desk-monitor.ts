@@ -36,7 +36,7 @@ import type { VolatilityHaltSpec } from "./volatility-halts.ts";
 import { VolatilityHalts } from "./volatility-halts.ts";
 import { lossUse } from "../risk/loss-limit.ts";
 import { LOSS_KINDS, LOSS_LIMITS } from "../model/limits.ts";
-import { subjectOf } from "./market-text.ts";
+import { qtyText, subjectOf } from "./market-text.ts";
 
 /** The share of a loss limit at which an alert is raised. */
 const NEAR = 0.8;
@@ -183,7 +183,8 @@ export class DeskMonitor implements DeskObserver {
         // The next position must not keep the alert of this one alive.
         let wasClosed = false;
         const isOver = (): boolean => (wasClosed ||= exposure.held(agent, market) * lots <= 0);
-        this.#raise({ name: alarm.kind, subject, detail: `${lots} lots are open: ${reason}`, isOver });
+        const detail = `${qtyText(path.risk.desk, market, lots)} are open: ${reason}`;
+        this.#raise({ name: alarm.kind, subject, detail, isOver });
         return;
       }
       case "strayEvent": {

@@ -1,4 +1,3 @@
-import { formatOnGrid } from "../../core/decimal.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
@@ -14,7 +13,7 @@ import type { ExchangeClosing, VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
 import { type AlertCause, SETTLE_NS } from "./alert-book.ts";
-import { subjectOf } from "./market-text.ts";
+import { qtyText, subjectOf } from "./market-text.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
 const GRACE_NS = 3 * NS_PER_SECOND;
@@ -137,7 +136,6 @@ export class PositionAlerts implements DeskObserver {
   }
 
   #qtyText(market: number, lots: Lots): string {
-    const { lot, base } = this.#path.risk.desk.listing.markets[market].listed.instrument;
-    return `${formatOnGrid(lots, lot)} ${base}`;
+    return qtyText(this.#path.risk.desk, market, lots);
   }
 }

@@ -167,12 +167,13 @@ export class InnerTrades {
     return leftLots;
   }
 
-  /** Takes coins out of the desk's books, as if the agents had sold them to the account's owner. */
-  handOver(cut: Cut): void {
+  /** Takes coins out of the desk's books, as if the agents had sold them to the account's owner. @param agent the only one to lose them */
+  handOver(cut: Cut, agent?: number): void {
     const { portfolio, books, host } = this.#options;
     const { market, priceTicks } = cut;
     assert(cut.side === Side.sell, "only coins can be handed over");
-    const closedLots = cut.qtyLots - this.closeOutside(cut);
+    if (agent !== undefined) this.#toHouse(agent, cut, "outside");
+    const closedLots = cut.qtyLots - (agent === undefined ? this.closeOutside(cut) : 0);
     const lots = portfolio.positions[market].lots - closedLots;
     books.takePosition(market, lots, priceTicks);
     host.write({ kind: "positionTaken", market, lots, markTicks: priceTicks });

@@ -42,6 +42,8 @@ export interface StrategiesDependencies {
   readonly profitOf: (agent: number) => Units;
   /** Whether it is known what everything is worth, as it is not right after a restart. */
   readonly isValued: () => boolean;
+  /** Whether the start may still be refused for what removed agents hold. Until then the others open nothing. */
+  readonly awaitsRemovals: () => boolean;
   readonly write: (entry: StrategyEntry) => number;
 }
 
@@ -62,6 +64,7 @@ export const DISABLED: IntentOutcome = {
 };
 
 const BENCHED: IntentOutcome = { ...DISABLED, reason: "inReserve" };
+const RECONCILING: IntentOutcome = { ...DISABLED, reason: "reconciling" };
 
 /**
  * Decides for each intent whether it may become an order, a shadow order or nothing, as its strategy's switch stands; and
@@ -108,10 +111,19 @@ export class Strategies {
     const state = this.#stateOf(intent.agent);
     const shadow = state === "shadow" ? this.#openShadow() : undefined;
     const path = shadow?.path ?? this.#dependencies.real;
-    const benched = this.benched.has(intent.agent) && intent.isExit !== true ? BENCHED : undefined;
-    const outcome = state === "disabled" ? DISABLED : (benched ?? path.onIntent(intent));
+    const outcome = state === "disabled" ? DISABLED : (this.#refusalOf(intent) ?? path.onIntent(intent));
     (shadow?.observers ?? this.#dependencies.observers).onDecided(intent, outcome);
     return outcome;
+  }
+
+  awaitsRemovals(): boolean {
+    return this.#dependencies.awaitsRemovals();
+  }
+
+  #refusalOf({ agent, isExit, reduceOnly }: Intent): IntentOutcome | undefined {
+    if (isExit === true) return undefined;
+    if (this.benched.has(agent)) return BENCHED;
+    return reduceOnly !== true && this.awaitsRemovals() ? RECONCILING : undefined;
   }
 
   /** The way that an agent's orders take now. */

@@ -15,7 +15,12 @@ const controlRequest = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("reconcile"), accepts: z.boolean().optional() }),
   z.strictObject({ ask: z.literal("resetPeak") }),
   z.strictObject({ ask: z.literal("close"), agent: z.string(), market: z.int() }),
-  z.strictObject({ ask: z.literal("giveUp"), symbol: z.string(), price: z.string().optional() }),
+  z.strictObject({
+    ask: z.literal("giveUp"),
+    symbol: z.string(),
+    price: z.string().optional(),
+    of: z.string().optional(),
+  }),
   z.strictObject({ ask: z.literal("retry"), message: z.int() }),
   z.strictObject({ ask: z.literal("claim"), fill: z.int(), agent: z.string() }),
 ]);

@@ -151,8 +151,7 @@ export class DeskProcess {
     } catch (error) {
       this.bus?.close();
       for (const line of this.#lines) line.end();
-      // That it may not go on from there is for a person to mend, and no failure of the desk.
-      throw error instanceof ActorFailure && error.cause instanceof UserError ? error.cause : error;
+      throw refusalIn(error);
     }
     this.#keepSignals();
     this.#redundancyWatch = succession.status && watchRedundancy(succession, (input) => this.#enter(input));
@@ -287,6 +286,8 @@ export class DeskProcess {
       });
       if (this.#refusal !== undefined) throw endError(this.#refusal);
       return end;
+    } catch (error) {
+      throw refusalIn(error);
     } finally {
       await this.#cancelLast();
       await this.close();
@@ -340,4 +341,9 @@ export class DeskProcess {
     this.#refusal ??= reason;
     this.#ended.abort();
   }
+}
+
+/** That a desk may not go on from its journal is for a person to mend, and no failure of the desk. */
+function refusalIn(error: unknown): unknown {
+  return error instanceof ActorFailure && error.cause instanceof UserError ? error.cause : error;
 }

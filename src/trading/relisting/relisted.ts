@@ -8,7 +8,7 @@ import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import { Amounts } from "../../desk/portfolio/amounts.ts";
 import { CONFIGURED } from "../../desk/risk/limit-book.ts";
-import { listingIdentity } from "../../desk/journal/desk-identity.ts";
+import { journaledMarkets, listingIdentity } from "../../desk/journal/desk-identity.ts";
 import { commitmentsOf } from "../../desk/journal/left-behind.ts";
 import type { ListingChange } from "./listing-change.ts";
 import { inOtherUnits } from "../../desk/strategies/capital-steps.ts";
@@ -34,7 +34,7 @@ type Entry<Kind extends DeskEntry["kind"]> = Extract<DeskEntry, { kind: Kind }>;
  */
 export function relisted(relisting: Relisting): DeskEntry[] {
   const { change, entries, identity } = relisting;
-  const problems = commitmentsOf(entries, identity.markets)
+  const problems = commitmentsOf(entries, journaledMarkets(identity))
     .filter(({ agent, market }) => agent !== HOUSE && change.markets[market] === undefined)
     .map(({ agent, message }) => ({ path: identity.agents[agent], message }));
   if (problems.length > 0)

@@ -56,6 +56,8 @@ export class DeskCapital implements DurableStage {
   #closeMs = -Infinity;
   /** Whether an order may have freed cash since the last step. */
   #hasTraded = true;
+  /** Whether the weights of this start have yet to be taken up. */
+  #isStartDue = false;
 
   constructor(desk: DeskAgentsDependencies, policy: SwarmPolicy, parts: CapitalParts) {
     this.#desk = desk;
@@ -87,6 +89,9 @@ export class DeskCapital implements DurableStage {
   }
 
   takeOver(): void {
+    // A start that is refused must not have moved any money.
+    this.#isStartDue = this.#desk.strategies.awaitsRemovals();
+    if (this.#isStartDue) return;
     const last = this.#state;
     const next = last === undefined ? firstCapital(this.#policy, this.#parts.nowMs()) : restarted(last, this.#policy);
     if (exactJson(next) !== exactJson(last ?? {})) this.#commit(next);
@@ -105,8 +110,9 @@ export class DeskCapital implements DurableStage {
 
   /** Does all that is due, in one entry. Sales follow it. */
   step(): void {
+    if (this.#isStartDue) this.takeOver();
     const last = this.#state;
-    if (last === undefined) return;
+    if (last === undefined || this.#isStartDue) return;
     const nowMs = this.#parts.nowMs();
     const isNewDay = Math.floor(nowMs / DAY_MS) > Math.floor(last.dayMs / DAY_MS);
     const isRebalancing = last.pending !== undefined || this.#closeAfterPeriod(last) !== undefined;

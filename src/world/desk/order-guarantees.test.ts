@@ -172,7 +172,7 @@ test("a remainder that the venue does not take joins the next entry, whose take-
   const zoe = [buy(1, 500, 990), sell(1, 100, 1000), cancelAll(3000), buy(3000, 7, 970), buy(3500, 500, 960)];
   const ann = [PROTECTED, buy(6000, 20, 1000, { exits: { profitTicks: 1010 } })];
   const played = play({ ann, zoe: [...zoe, sell(5000, 20, 1000), buy(8000, 20, 1010)], instrument: "minQty: 5" });
-  expect([played.lots, blocked(played)]).toEqual([3, [expect.stringContaining("3 lots are open")]]);
+  expect([played.lots, blocked(played)]).toEqual([3, [expect.stringContaining("3 ACME are open")]]);
   expect(played.fills.map(({ lotsAfter }) => lotsAfter)).toEqual([10, 3, 23, 3]);
 });
 
