@@ -74,13 +74,14 @@ test("each live panel paints the last update, lists it for screen readers, and k
   const levels = [...bids, ...asks].flatMap(([ticks, lots]) => [price(ticks), lots.toLocaleString("en")]);
   expect(book).toEqual(expect.arrayContaining([...levels, `Spread ${price(asks[0][0] - bids[0][0])}`]));
   expect(working).toContain(price(Math.max(...orders.map(({ priceTicks }) => Number(priceTicks)))));
-  expect(held).toEqual(expect.arrayContaining(["ACME", price(lastTicks), `at ${price(positions[0].costTicks)}`]));
+  const exit = `${positions[0].lots > 0 ? "bid" : "ask"} ${price(positions[0].exitTicks ?? null)}`;
+  expect(held).toEqual(expect.arrayContaining(["ACME", exit, `at ${price(positions[0].costTicks)}`]));
 
   const spoken = (name: string) =>
     expect.poll(() => panel(page, name).locator("li").allTextContents(), { timeout: WAIT_MS });
   await spoken("Book").toContainEqual(expect.stringContaining(`Bid ${bids[0][1]} at ${price(bids[0][0])}`));
   await spoken("Orders").toHaveLength(Math.min(30, orders.length));
-  await spoken("Positions").toEqual([expect.stringContaining(`Instrument, last: ACME, ${price(lastTicks)}`)]);
+  await spoken("Positions").toEqual([expect.stringContaining(`Instrument, price: ACME, ${exit}`)]);
   expect(await violations(page)).toEqual([]);
 
   // A change of theme starts each canvas afresh.

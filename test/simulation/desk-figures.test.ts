@@ -113,6 +113,25 @@ test("the alert of a liquidation has all that a member has lost, although it wen
   ]);
 });
 
+test("the notice that a stop waits ends with its cause", () => {
+  const rig = new UnattendedDesk({ kind: "contract" }).start();
+  rig.submit({ ...BUY, exits: { stopTicks: 297_000 } }).run(1);
+  expect(rig.submit({ ...BUY, side: "sell", qtyLots: 2_000 }, 2).run(5).alerts).toEqual(["stopWaits"]);
+  expect(rig.submit({ ...BUY, qtyLots: 2_000 }, 2).run(3).alerts).toEqual([]);
+});
+
+test("status and dashboard count a stop alike, and the open P&L follows from the price shown", () => {
+  const rig = new UnattendedDesk({ kind: "contract" }).start();
+  rig
+    .submit({ ...BUY, exits: { stopTicks: 297_000 } })
+    .run(1)
+    .move(301_010)
+    .run(2);
+  const { orders, positions } = deskView(rig.desk, rig.nowNs);
+  expect(statusText(statusAt(rig))).toMatch(new RegExp(`orders working +${orders.length}, of which stops 1\\n`));
+  expect(positions).toMatchObject([{ costTicks: 300_010, exitTicks: 301_010, unrealized: "1.000000" }]);
+});
+
 /** A strategy on bars of a second, at one or two exchanges. */
 function onBars(agent: AgentFactory, { venues = ["X"], desk = "", down = new Set<string>() } = {}) {
   const instruments = "[{ symbol: ETHUSDT, base: ETH, quote: USDT, tick: 0.01, lot: 0.0001, referencePrice: 3000 }]";

@@ -31,11 +31,14 @@ const Positions = liveTable({
   empty: ["No positions", "The first fill opens one."],
   columns: [
     [
-      "Instrument, last",
+      "Instrument, price",
       11,
-      ({ market }, { run, now }) => [
+      ({ market, lots, exitTicks }, { run, now }) => [
         [marketText(run, market), PENS.strong],
-        [priceText(run, market, now.markets[market].lastTicks), PENS.small],
+        // The open P&L counts what closing would get.
+        exitTicks === undefined
+          ? [`last ${priceText(run, market, now.markets[market].lastTicks)}`, PENS.small]
+          : [`${lots > 0 ? "bid" : "ask"} ${priceText(run, market, exitTicks)}`, PENS.small],
       ],
       "text",
     ],

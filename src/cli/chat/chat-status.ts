@@ -4,6 +4,7 @@ import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
 import type { HoldingStatus } from "../../live/desk/holdings-status.ts";
 import { holdingText } from "../../live/desk/holdings-status.ts";
 import { moneyText, percentText, signed } from "../../runs/performance/figure-text.ts";
+import { withShownNames } from "../../runs/summary/shown-names.ts";
 import { memberStateText } from "../../runs/summary/swarm-summary.ts";
 import { isHeldBack } from "../operate/status-text.ts";
 
@@ -26,7 +27,7 @@ export function chatStatus(status: DeskStatus, desk: string): string[] {
     ...firstOf(members.map((each) => `${each.name}: P&L ${moneyText(Number(each.profit))}; ${memberStateText(each)}`)),
     ...firstOf(blocks.map((block) => blockText(block, desk))),
     ...firstOf(lasting.map(({ severity, alert, subject, detail }) => `${severity}: ${alert}, ${subject}: ${detail}`)),
-  ];
+  ].map((line) => withShownNames(line, status));
 }
 
 /** The strategies' positions. The house has the owner's own coins, and dust. */

@@ -1,7 +1,8 @@
-// The one table of `status`, with a row for each strategy or member, and the names by which the rest calls their agents.
+// The one table of `status`, with a row for each strategy or member.
 import { sum } from "../../core/statistics/descriptive.ts";
 import type { DeskAgentSummary, DeskSummary } from "../../runs/summary/desk-summary.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
+import { shownName } from "../../runs/summary/shown-names.ts";
 import { memberStateText, weightText } from "../../runs/summary/swarm-summary.ts";
 import { table } from "../shell/terminal.ts";
 
@@ -45,25 +46,6 @@ export function amountText(amount: string | number, { asset }: Pick<DeskSummary,
   if (Number.isNaN(Number(amount))) return String(amount);
   const text = Number(amount).toFixed(DEAR_COINS.test(asset) ? 6 : 2);
   return grouped(Number(text) === 0 ? text.replace("-", "") : text);
-}
-
-/** The strategy's name for an agent that is a member or a strategy's file, such as `fade` for `fade.BTCUSDT-1`, and else its own. */
-export function shownName(desk: DeskSummary, agent: string): string {
-  const strategy = desk.agents.find(({ name }) => name === agent)?.strategy;
-  if (strategy === undefined) return agent;
-  const isAlone = desk.agents.filter((each) => each.strategy === strategy).length === 1;
-  const isItself =
-    desk.members !== undefined || agent.startsWith(`${strategy}.`) || (isAlone && agent === `${strategy}-1`);
-  return isItself ? strategy : agent;
-}
-
-/** A text with each agent under its shown name, and with its market if it has several copies. A command keeps the name that it needs. */
-export function withShownNames(text: string, desk: DeskSummary): string {
-  return text.replaceAll(/(?<!--(?:of|agent)[ =]|[\w.-])[\w.-]+-\d+\b/g, (agent) => {
-    const name = shownName(desk, agent);
-    const hasCopies = desk.agents.filter(({ strategy }) => strategy === name).length > 1;
-    return name !== agent && hasCopies ? `${name} (${agent.replace(`${name}.`, "").replace(/-1$/, "")})` : name;
-  });
 }
 
 /** A strategy's row, and below it those of the agents that have names of their own. */

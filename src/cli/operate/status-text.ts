@@ -13,7 +13,8 @@ import { printable } from "../../core/printable.ts";
 import { ageText } from "../../trading/own-data/series-watch.ts";
 import { marketName } from "../../agents/market-name.ts";
 import { hedgeStatusText } from "../../live/desk/hedges-status.ts";
-import { amountText, shownName, statusTable, withShownNames } from "./status-table.ts";
+import { shownName, withShownNames } from "../../runs/summary/shown-names.ts";
+import { amountText, statusTable } from "./status-table.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -24,6 +25,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
   const { name, profit, asset, pid, life, nowNs, sessions, positions, orders, kills } = status;
   // A desk of an older version may still be running.
   const { differences = [], blocks = [] } = status as Partial<DeskStatus>;
+  const { stops = 0 } = orders;
   const time = formatDuration(Math.floor(nowNs / NS_PER_SECOND) * NS_PER_SECOND);
   const lines = sessions.map((session) => `${session.venue} ${sessionText(session, blocks)}`);
   const facts = [
@@ -31,7 +33,10 @@ export function statusText(status: DeskStatus, desk?: string): string {
       `${symbol} at ${venue}`,
       `bid ${bid || "none"}, ask ${ask || "none"}`,
     ]),
-    ["orders working", `${orders.working}${unknownText(orders.unknown)}`],
+    [
+      "orders working",
+      `${orders.working + stops}${stops === 0 ? "" : `, of which stops ${stops}`}${unknownText(orders.unknown)}`,
+    ],
     ["accounts compared", grouped(String(status.reconciliations))],
     ["mismatches", countsText(status.mismatches)],
     ["alarms", countsText(status.alarms)],

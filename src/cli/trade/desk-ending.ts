@@ -1,7 +1,8 @@
 import { deskDetails } from "../../runs/report/desk-section.ts";
 import { countsText } from "../../runs/report/summary-section.ts";
 import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
-import { amountText, statusTable, withShownNames } from "../operate/status-table.ts";
+import { withShownNames } from "../../runs/summary/shown-names.ts";
+import { amountText, statusTable } from "../operate/status-table.ts";
 import { tableText } from "../shell/table-text.ts";
 import { styled } from "../shell/terminal.ts";
 

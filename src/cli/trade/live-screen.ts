@@ -100,7 +100,7 @@ export class LiveScreen {
       const text =
         typeof status === "string"
           ? QUIET_TEXTS[status]
-          : `${moneyText(status.profit)} ${status.asset}, ${status.orders.working} orders working${heldText(status)}${stoppageText(status)}`;
+          : `${moneyText(status.profit)} ${status.asset}, ${status.orders.working + (status.orders.stops ?? 0)} orders working${heldText(status)}${stoppageText(status)}`;
       this.#stream.write(`  ${this.#options.deskTitle ?? name}: ${text}\n`);
     }
   }

@@ -34,8 +34,8 @@ export class PositionAlerts implements DeskObserver {
   readonly #hasPools: boolean;
   /** By alert and position: since when its cause lasts. */
   #sinceNs = new Map<string, Nanos>();
-  /** The agents and markets of which `stopWaits` has told. */
-  readonly #toldWaiting = new Set<string>();
+  /** By agent and market: the beginning of the wait of which `stopWaits` has told. */
+  readonly #toldWaiting = new Map<string, Nanos>();
   /** By alert and what has happened: the lots so far, and when the last of them went. */
   readonly #sums = new Map<string, { readonly lots: Lots; readonly atNs: Nanos }>();
 
@@ -57,16 +57,17 @@ export class PositionAlerts implements DeskObserver {
         const sinceNs = before.get(key) ?? nowNs;
         this.#sinceNs.set(key, sinceNs);
         if (nowNs - sinceNs < GRACE_NS) continue;
-        if (name === "stopWaits") this.#tellOnce({ name, subject, detail });
-        else this.#raise({ name, subject, detail, isOver: () => !this.#sinceNs.has(key) });
+        const cause = { name, subject, detail, isOver: (): boolean => !this.#sinceNs.has(key) };
+        if (name === "stopWaits") this.#tellOnce(cause, sinceNs);
+        else this.#raise(cause);
       }
     }
   }
 
-  /** In a swarm, stops begin and cease to wait with every other trade. */
-  #tellOnce(cause: AlertCause): void {
-    if (!this.#toldWaiting.has(cause.subject)) this.#raise(cause);
-    this.#toldWaiting.add(cause.subject);
+  /** In a swarm, stops begin and cease to wait with every other trade. So only the first wait is told, and kept up to date until it ends. */
+  #tellOnce(cause: AlertCause, sinceNs: Nanos): void {
+    if (!this.#toldWaiting.has(cause.subject)) this.#toldWaiting.set(cause.subject, sinceNs);
+    if (this.#toldWaiting.get(cause.subject) === sinceNs) this.#raise({ ...cause, settleNs: 0 });
   }
 
   *#problemsOf(protection: Protection, nowNs: Nanos): Iterable<Pick<AlertCause, "name" | "detail">> {

@@ -20,6 +20,7 @@ import { readNewsMemory, writeNewsMemory } from "./news-memory.ts";
 import type { PositionChange } from "./position-changes.ts";
 import { PositionChanges } from "./position-changes.ts";
 import { decimalsToShow } from "../../runs/summary/grouped.ts";
+import { lineWithShownNames } from "../../runs/summary/shown-names.ts";
 import { printable } from "../../core/printable.ts";
 import { memberStateText, summarizeMembers, weightText } from "../../runs/summary/swarm-summary.ts";
 import type { FundingShare } from "../../desk/model/funding.ts";
@@ -89,7 +90,7 @@ export class DeskNews implements DeskObserver {
     this.#tellTrades();
     for (const payment of this.#changes.takeLateFunding()) {
       const text = lateFundingText(payment, this.#desk);
-      if (this.#options.title !== undefined) this.#options.log(printable(text));
+      this.#logTrade(text);
       this.#tell("trade", text);
     }
     this.#save();
@@ -102,6 +103,10 @@ export class DeskNews implements DeskObserver {
     for (const holding of holdings) this.#tell("report", holdingText(holding, "needs the desk"));
   }
 
+  #logTrade(text: string): void {
+    if (this.#options.title !== undefined) this.#options.log(printable(lineWithShownNames(text, this.#desk.roster)));
+  }
+
   #tellTrades(): void {
     const changes = this.#changes.take();
     if (changes.length === 0) return;
@@ -110,7 +115,7 @@ export class DeskNews implements DeskObserver {
     for (const change of changes) {
       if (change.first.cause === "holds") continue;
       const text = changeText(change, this.#desk, holdings);
-      if (this.#options.title !== undefined) this.#options.log(printable(text));
+      this.#logTrade(text);
       if (!this.#isMakersRoutine(change)) this.#tell("trade", text, this.#msOf(change.first.venueTimeNs));
       if (day === undefined || !change.isExit) continue;
       day.exits++;

@@ -22,6 +22,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import type { Timing } from "./timed-actor.ts";
 import { TimedActor } from "./timed-actor.ts";
+import { lineWithShownNames } from "../../runs/summary/shown-names.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import type { SessionRecorderOptions } from "../../backtest/parity/session-recorder.ts";
 import { SessionRecorder } from "../../backtest/parity/session-recorder.ts";
@@ -127,7 +128,7 @@ export class DeskProcess {
     });
     const { kernel } = this.standalone;
     this.#outside = new Outside({ ...services, ...venues.services });
-    desk.record.noticeListeners.add(log);
+    desk.record.noticeListeners.add((text) => log(lineWithShownNames(text, desk.roster)));
     this.#driver = new WallDriver(kernel, { clock: systemClock, originMs, outside: this.#outside });
     this.#lines = venues.openLines({
       standalone: this.standalone,

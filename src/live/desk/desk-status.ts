@@ -47,7 +47,8 @@ export interface DeskStatus extends DeskSummary {
     readonly bid: string;
     readonly ask: string;
   }[];
-  readonly orders: { readonly working: number; readonly unknown: readonly string[] };
+  /** `working` leaves out the `stops` that rest at exchanges, which desks of release 0.3.0 and before do not count. */
+  readonly orders: { readonly working: number; readonly stops?: number; readonly unknown: readonly string[] };
   readonly holdings: readonly HoldingStatus[];
   readonly waiting: readonly WaitingStatus[];
   /** Desks of release 0.2.0 and before do not tell them. */
@@ -131,7 +132,11 @@ export function statusOf(
       bid: priceText(number, risk.desk.references[number].bidTicks),
       ask: priceText(number, risk.desk.references[number].askTicks),
     })),
-    orders: { working: working.length, unknown: idsOf(working.filter(({ status }) => status === "unknown")) },
+    orders: {
+      working: working.length,
+      stops: execution.orders.stops.size,
+      unknown: idsOf(working.filter(({ status }) => status === "unknown")),
+    },
     ownData: ownData.standings(bars.originMs + Math.floor(about.nowNs / NS_PER_MILLISECOND)),
     holdings: holdingsOf(desk),
     blocks,

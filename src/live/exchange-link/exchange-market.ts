@@ -111,6 +111,7 @@ export class ExchangeMarket {
       instrument: { symbol: instrument.symbol, ...grids },
       policy: POLICY,
       checksQuietBook: true,
+      endsQuietly: true,
       pauseMsMax: POLICY.delayNsMax / NS_PER_MILLISECOND,
       onUnreadable: onDoubt,
       onEvent: (event) => (event.kind === "quote" ? this.#onQuote(event) : this.#onEvent(event)),

@@ -33,6 +33,8 @@ export interface FollowedMarketOptions {
   readonly checksQuietBook?: boolean;
   /** After so long a pause of the process, it connects anew. Queued messages would count against the provider for a minute. */
   readonly pauseMsMax?: number;
+  /** Set for a desk, whose own figures of its data are in its summary. */
+  readonly endsQuietly?: boolean;
   /** Takes a clean event, which is valid during the call only. */
   readonly onEvent: (event: MarketEvent) => void;
   /** A snapshot follows each recovery. */
@@ -163,7 +165,8 @@ export class FollowedMarket {
 
   /** Ends everything, and logs each provider's statistics. */
   end(): void {
-    for (const report of this.ingest.reports()) this.#log(`${report.name}: ${feedText(summarizeFeed(report))}`);
+    const reports = this.#options.endsQuietly === true ? [] : this.ingest.reports();
+    for (const report of reports) this.#log(`${report.name}: ${feedText(summarizeFeed(report))}`);
     this.#quiet.end();
     clearInterval(this.#ticks);
     for (const timer of this.#timers.values()) clearTimeout(timer);

@@ -177,6 +177,7 @@ function positionView(desk: Desk, { market, nowNs }: { market: number; nowNs: nu
     market,
     lots,
     costTicks: lots === 0 ? null : Number(average.costUnits) / Math.abs(lots) / listed.tickLotUnits,
+    ...(lots !== 0 && exitTicks !== 0 && { exitTicks }),
     unrealized:
       lots !== 0 && exitTicks === 0 ? null : unitsText(position.unrealizedUnits("average", exitTicks), decimals),
     realized: unitsText(position.realizedUnits("average"), decimals),

@@ -233,6 +233,8 @@ export interface PositionView {
   readonly market: number;
   readonly lots: number;
   readonly costTicks: number | null;
+  /** The bid or the ask at which an open position is valued. */
+  readonly exitTicks?: number;
   /** In the market's quote asset, before fees. */
   readonly unrealized: Money;
   readonly realized: Money;
