@@ -269,7 +269,8 @@ test.concurrent("a desk and its standby start over when the tick gets finer, and
   writeKeys();
   writeFileSync(join(folder, "agent.ts"), SLOW_HOLDER);
   exchange.inject("grid symbol=ETHUSDT tick=0.1");
-  const desks = [start(LIVE)];
+  // A command with a watcher ends for good once another one has taken its folder.
+  const desks = [start(LIVE.replace(" --no-supervise", ""))];
   await eventually(async () => expect(await read("openOrders")).toMatchObject([{ origQty: "0.09990000" }]));
   const stops = await read("openOrders");
   desks.push(start(`${LIVE} --standby`));
@@ -278,9 +279,10 @@ test.concurrent("a desk and its standby start over when the tick gets finer, and
   await place("other", "SELL", "3000.01");
   await place("third", "BUY", "3000.01");
   await eventually(() => {
-    for (const { output } of desks) expect(output).toMatch(/starts over.*alpha follows/s);
-    expect(desks.map(({ output }) => output).join()).toMatch(/now counts in ticks of 0.01.*stop 2800.00 rests/s);
+    expect(desks[0].output).toMatch(/starts over.*now counts in ticks of 0.01.*stop 2800.00 rests/s);
+    expect(desks[1].output).toMatch(/starts over.*alpha follows/s);
   });
+  expect(desks[1].output).not.toContain("trades, epoch");
   expect(await read("openOrders")).toEqual(stops);
   expect(desks.map(({ child }) => child.exitCode ?? child.signalCode)).toEqual([null, null]);
 });

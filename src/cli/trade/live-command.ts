@@ -112,12 +112,14 @@ export async function tradeDesk(desk: LiveDesk, given: LiveCommandOptions): Prom
 /** Makes the desk anew whenever its instruments change, or as a standby its leader's code. */
 async function tradeThroughChanges(setup: Omit<Trading, "contact" | "venues">): Promise<number> {
   // A standby may take over meanwhile, and then this process becomes its standby.
+  let heldTerm: number | undefined;
   for (let { options } = setup; ; options = { ...options, takeOver: false, standby: true }) {
     try {
-      return await openAndTrade({ ...setup, options });
+      return await openAndTrade({ ...setup, options, heldTerm });
     } catch (error) {
       // One of two hosts starts over by itself.
       if (!(error instanceof Relisted || error instanceof OtherCode) || setup.pair !== undefined) throw error;
+      heldTerm = error instanceof Relisted ? error.heldTerm : undefined;
       setup.terminal.log(`${error.message}, so ${setup.spec.name} starts over`, { desk: setup.spec.name });
     }
   }
@@ -185,6 +187,8 @@ function listenToChat({
 interface Trading extends LiveDesk {
   /** Whether it was started as one. */
   readonly isStandby: boolean;
+  /** See `Relisted`. */
+  readonly heldTerm?: number | undefined;
   readonly contact: DeskContact;
   readonly venues: DeskVenues;
   readonly pair: { readonly succession: Succession; readonly signal: AbortSignal } | undefined;
@@ -199,6 +203,7 @@ async function trade({
   scenario,
   code,
   isStandby,
+  heldTerm,
   spec,
   folder,
   contact,
@@ -268,6 +273,9 @@ async function trade({
         onDesk: (own, kernel) =>
           feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own], capital: capitalOf(scenario, own) })),
         succession: pair?.succession ?? (followsCode ? standbyWith(code, place) : undefined),
+        // The lease of two hosts has rules of its own.
+        startsOver: pair === undefined,
+        heldTerm,
         role: options.standby === true || pair !== undefined ? "standby" : "leader",
         log,
       },

@@ -32,7 +32,7 @@ import { connectPeers } from "../peers/connect-peers.ts";
 import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
 import type { Succession } from "../standby/succession.ts";
 import { sharedFolder } from "../standby/succession.ts";
-import { StartOver } from "../standby/start-over.ts";
+import { Relisted, StartOver } from "../standby/start-over.ts";
 import { carriedOver } from "../../world/desk/earlier-desk.ts";
 import { DeskFolder } from "./desk-folder.ts";
 import { hasLostFolder, ownFolder, refuseIfDisowned } from "./folder-owner.ts";
@@ -52,6 +52,9 @@ export interface DeskProcessOptions {
   readonly latch?: { readonly haltsEverything: boolean };
   /** Whether it trades at once, or follows the process that does until that is gone. */
   readonly role: DeskLead["role"];
+  /** Whether its caller makes a new desk after a `Relisted`, and passes that error's `heldTerm` on. */
+  readonly startsOver?: boolean | undefined;
+  readonly heldTerm?: number | undefined;
   /** Among processes that share the journal's file, if left out. */
   readonly succession?: Succession | undefined;
   /** Connects it to desks on other hosts. */
@@ -87,6 +90,7 @@ export class DeskProcess {
   readonly #ended = new AbortController();
   readonly #outside: Outside;
   readonly #redundancyWatch: NodeJS.Timeout | undefined;
+  readonly #startsOver: boolean;
   #refusal: string | undefined;
 
   private constructor(options: DeskProcessOptions, { desk, folder, journal, succession, epoch }: Opening) {
@@ -101,6 +105,7 @@ export class DeskProcess {
       scenario = { ...scenario, date: new Date(desk.agents.onBars.bars.originMs).toISOString() };
     }
     this.#venues = venues;
+    this.#startsOver = options.startsOver === true;
     this.succession = succession;
     this.life = epoch;
     this.#journal = journal;
@@ -178,6 +183,7 @@ export class DeskProcess {
     const journal = await DeskJournalFile.open({
       path: options.journal,
       desk: name,
+      heldTerm: options.heldTerm,
       onDurable: (entry) => succession.onDurable(entry),
       onTrouble: (message) => {
         log(message === undefined ? "the journal can be written again" : `the journal cannot be written: ${message}`);
@@ -200,7 +206,7 @@ export class DeskProcess {
       const relisting = opened && venues.relistingFor?.(desk, opened);
       const { memory } = relisting?.from ?? desk;
       refuseIfDisowned(folder);
-      if (role === "standby") log(`${name} follows`);
+      if (role === "standby" && options.heldTerm === undefined) log(`${name} follows`);
       const epoch = await succession.awaitLead(journal, memory, {
         signal,
         onSafe: (entry) => notify(journalChange(entry)),
@@ -288,6 +294,7 @@ export class DeskProcess {
       if (this.#refusal !== undefined) throw endError(this.#refusal);
       return end;
     } catch (error) {
+      if (error instanceof Relisted && this.#holdsLead) error.heldTerm = this.life;
       throw refusalIn(error);
     } finally {
       await this.#cancelLast();
@@ -304,8 +311,16 @@ export class DeskProcess {
     for (const line of this.#lines) line.end();
     // A journal on a disk that hangs may never close.
     if (this.#refusal === HANDED_OVER) await this.succession.resign?.();
-    await this.#journal.close();
+    await this.#journal.close({ holdsLead: this.#holdsLead });
     await this.succession.resign?.();
+  }
+
+  /**
+   * Whether the process is about to make its desk anew. A standby in its folder that took over meanwhile would have the old
+   * grid too, and would end the leader's command by taking the folder.
+   */
+  get #holdsLead(): boolean {
+    return this.#refusal === FINER_GRID && this.#startsOver;
   }
 
   /** A successor looks after the orders; otherwise nobody would. */

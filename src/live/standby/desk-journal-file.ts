@@ -31,6 +31,8 @@ export interface DeskJournalFileOptions {
   readonly desk: string;
   readonly leaseMs?: number;
   readonly pagesMax?: number;
+  /** A term of this very process, whose lead it has held while it started over. */
+  readonly heldTerm?: number | undefined;
   /** All entries up to this one are durable; the desk is notified on its own clock. */
   readonly onDurable: (entry: number) => void;
   /** Another process has taken over: this one must send nothing more. */
@@ -86,7 +88,7 @@ export class DeskJournalFile implements DeskJournal {
 
   /** Whether no process leads this desk. */
   get isVacant(): boolean {
-    return this.#watch.isVacant();
+    return this.#watch.isVacant() || this.#watch.leader.term === this.#options.heldTerm;
   }
 
   /** Whether this process leads for sure, at this moment. Ask before each order. */
@@ -156,8 +158,9 @@ export class DeskJournalFile implements DeskJournal {
     this.#restated = texts.map((text) => entryOf(atNs, text));
   }
 
-  async close(): Promise<void> {
-    await this.#writer.close();
+  /** See `DeskJournalWriter.close`. */
+  async close(how?: { readonly holdsLead: boolean }): Promise<void> {
+    await this.#writer.close(how);
     if (this.#database.isOpen) this.#database.close();
   }
 

@@ -4,7 +4,10 @@ import { UserError } from "../../core/errors.ts";
 export class StartOver extends UserError {}
 
 /** Its instruments have changed, so its process makes a new one. */
-export class Relisted extends StartOver {}
+export class Relisted extends StartOver {
+  /** The term of a leader that holds its lead meanwhile, so that no standby takes over. */
+  heldTerm: number | undefined;
+}
 
 /** A standby has found that its leader trades other code, so its process loads that. */
 export class OtherCode extends StartOver {}

@@ -9,7 +9,9 @@ import type { CommitThreadData, JournalWork, Lead } from "./journal-commits.ts";
 export type ToCommitThread =
   | JournalWork
   | ({ readonly kind: "lead"; readonly beatMs: number } & Lead)
-  | { readonly kind: "close" };
+  | { readonly kind: "close" }
+  /** Like `close`, but it shows signs of life until its process leads anew. */
+  | { readonly kind: "holdLead"; readonly beatMs: number };
 
 export type FromCommitThread =
   | { readonly kind: "ready" }
@@ -17,7 +19,9 @@ export type FromCommitThread =
   /** Another process is the leader now. */
   | { readonly kind: "fenced" }
   /** Nothing can be written; what waits is tried again and again. */
-  | { readonly kind: "failed"; readonly message: string };
+  | { readonly kind: "failed"; readonly message: string }
+  /** The answer to `holdLead`: it has written what it could. */
+  | { readonly kind: "holding" };
 
 /** After a failure the disk is given this long before the next try. */
 const RETRY_MS = 200;
@@ -25,6 +29,8 @@ const RETRY_MS = 200;
 const BEATS_OF_START = 8;
 /** A start that takes longer than so many beats, ten seconds of them, counts as a hang. */
 const STAND_IN_BEATS_MAX = 40;
+/** A leader that starts over is waited for so many beats, half a minute of them. */
+const HOLDING_BEATS_MAX = 120;
 
 /** The thread that writes a desk's journal: what arrives while it waits for the disk is committed together next. */
 function run(port: MessagePort, data: CommitThreadData): void {
@@ -72,13 +78,24 @@ function run(port: MessagePort, data: CommitThreadData): void {
       add({ kind: "beat", requestedMs: -Infinity });
     }
   };
+  const holdLead = async (beatMs: number): Promise<void> => {
+    commit();
+    report({ kind: "holding" });
+    for (let beat = 0; beat < HOLDING_BEATS_MAX; beat++) {
+      await sleep(beatMs);
+      if (commits === undefined) return;
+      add({ kind: "beat", requestedMs: -Infinity });
+    }
+    end();
+  };
 
   report({ kind: "ready" });
   port.on("message", (message: ToCommitThread) => {
     if (message.kind === "lead") {
       commits = new JournalCommits(data, message);
       void beatDuringStart(message.beatMs);
-    } else if (message.kind === "close") {
+    } else if (message.kind === "holdLead") void holdLead(message.beatMs);
+    else if (message.kind === "close") {
       commit();
       end();
     } else {

@@ -35,6 +35,8 @@ export class DeskJournalWriter {
   /** Settles when the thread can write at once. */
   readonly isReady: Promise<void>;
   #onReady: () => void = () => undefined;
+  #onHolding: () => void = () => undefined;
+  #closed: Promise<unknown> | undefined;
   #beats: NodeJS.Timeout | undefined;
   #entries: StoredEntry[] = [];
   #written = 0;
@@ -95,12 +97,22 @@ export class DeskJournalWriter {
     this.#post({ kind: "checkpoint", checkpoint: { ...checkpoint, after }, requestedMs: this.#options.nowMs() });
   }
 
-  /** Ends the thread when it has written what it can. */
-  async close(): Promise<void> {
+  /**
+   * Ends the thread when it has written what it can.
+   * @param holdsLead whether standbys are to wait, because this process is about to lead again
+   */
+  async close({ holdsLead = false } = {}): Promise<void> {
+    this.#closed ??= this.#close(holdsLead);
+    await this.#closed;
+  }
+
+  async #close(holdsLead: boolean): Promise<void> {
     this.#flush();
     this.#stop();
-    this.#post({ kind: "close" });
-    await this.#hasEnded;
+    const isHolding = new Promise<void>((resolve) => (this.#onHolding = resolve));
+    this.#post(holdsLead ? { kind: "holdLead", beatMs: this.#options.leaseMs / BEATS_A_LEASE } : { kind: "close" });
+    await Promise.race([this.#hasEnded, isHolding]);
+    this.#worker.unref();
   }
 
   #beat(): void {
@@ -143,6 +155,9 @@ export class DeskJournalWriter {
     switch (message.kind) {
       case "ready":
         this.#onReady();
+        break;
+      case "holding":
+        this.#onHolding();
         break;
       case "durable":
         this.#notify(undefined);
