@@ -4,6 +4,7 @@ import { TimeInForce } from "../../model/order-flags.ts";
 import { FILL, lineWith, ORDER } from "../../testing/desk/scripted-line.ts";
 import type { Connector } from "../../connectors/connector.ts";
 import { ConnectorError } from "../../connectors/connector.ts";
+import { accessExchange } from "./exchange-access.ts";
 
 test.each([
   [{ qtyLots: 1 }, "minNotional"],
@@ -43,6 +44,16 @@ test.each([
   orders.submit(ORDER);
   await turn();
   expect(told).toMatchObject([{ kind: "rejected", refusal: { ...refusal, words: error.message } }]);
+});
+
+test("an exchange's words are one line without secrets, and say where they are cut", async () => {
+  vi.stubEnv("WORDS_API_KEY", "made-up-key");
+  vi.stubEnv("WORDS_API_SECRET", "made-up-secret");
+  const spec = { name: "X", exchange: "binance", address: "http://127.0.0.1:9", keys: "WORDS", instruments: [] };
+  const { explain } = await accessExchange(spec);
+  const words = explain(new ConnectorError("refused", `bad key made-up-key\n\u001B[2J${"x".repeat(600)}`));
+  expect(words).toMatch(/^bad key \[secret\] +\[2Jx+…$/);
+  expect(words).toHaveLength(500);
 });
 
 test("a cancel is repeated through an overload, after pauses that grow", async () => {
