@@ -1,6 +1,6 @@
 import type { Goal } from "../../agents/strategy/goals.ts";
 import { marketSavedAs } from "../../agents/strategy/plain-numbers.ts";
-import { NS_PER_MILLISECOND, NS_PER_SECOND, type Nanos } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, type Nanos } from "../../core/units.ts";
 import { DENIED_REASONS } from "../../desk/model/denied-reason.ts";
 import type { SavedOrder } from "../../desk/model/entries/saved-strategy.ts";
 import type { Intent } from "../../desk/model/intent.ts";
@@ -10,9 +10,9 @@ import { SIDE_NAMES, oppositeOf } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
 
 /** Long enough for a cancel, and for the attempt that is due. */
-const AWAY_NS = 2 * NS_PER_SECOND;
+const AWAY_MS = 2_000;
 /** A starting desk has this long to make the attempts that fell due while it was away. */
-const START_NS = 10 * NS_PER_SECOND;
+const START_MS = 10_000;
 /** An entry that the desk denies for one of these reasons would gain nothing from a clear way. */
 const OTHER_DENIALS: ReadonlySet<string> = new Set(
   DENIED_REASONS.map(({ name }) => name).filter((name) => name !== "selfCross"),
@@ -23,7 +23,7 @@ type Place = Pick<Intent, "agent" | "market" | "side">;
 /** The saved terms of an order that tell whether it is an entry, and how its attempts have gone. */
 interface TriedTerms {
   readonly order: { readonly side: string; readonly reduceOnly?: boolean };
-  readonly goal?: Pick<Goal, "reason" | "failures" | "dueMs">;
+  readonly goal?: Pick<Goal, "reason" | "failures" | "sinceMs" | "dueMs">;
   readonly isUnwanted?: boolean;
 }
 
@@ -43,7 +43,7 @@ export class WayForTakers {
   readonly #awayUntilNs = [new Map<number, Nanos>(), new Map<number, Nanos>()];
   /** The places whose last denial as `selfCross` has made quotes leave. */
   readonly #cleared = new Set<string>();
-  #startedNs: Nanos = 0;
+  #startedMs = 0;
 
   constructor(desk: DeskAgentsDependencies, takers: Takers) {
     this.#desk = desk;
@@ -51,7 +51,7 @@ export class WayForTakers {
   }
 
   start(): void {
-    this.#startedNs = this.#desk.nowNs();
+    this.#startedMs = this.#takers.nowMs();
   }
 
   /** An order was denied as `selfCross`. If it is to trade at once, the quotes against it leave. */
@@ -62,7 +62,7 @@ export class WayForTakers {
     if (mayRest(intent)) return;
     for (const { plan } of execution.orders.working) {
       if (!isQuote(plan) || plan.agent === agent || plan.market !== market || plan.side === side) continue;
-      this.#awayUntilNs[plan.side].set(market, this.#desk.nowNs() + AWAY_NS);
+      this.#awayUntilNs[plan.side].set(market, this.#desk.nowNs() + AWAY_MS * NS_PER_MILLISECOND);
       this.#cleared.add(keyOf(intent));
       execution.cancel(plan.number);
     }
@@ -90,13 +90,14 @@ export class WayForTakers {
 
   /** An entry that misses its next attempt, because of its price, a halt or a failed strategy, holds the way no longer. */
   #isRepeatedEntry(saved: SavedOrder, { agent, market, side }: Place): boolean {
-    const { options, nowNs } = this.#desk;
+    const { markets } = this.#desk.options;
     const { order, goal, isUnwanted } = saved.terms as unknown as TriedTerms;
-    if (goal === undefined || goal.failures === 0 || OTHER_DENIALS.has(goal.reason)) return false;
-    if (isUnwanted === true || order.reduceOnly === true || order.side !== SIDE_NAMES[side]) return false;
-    if (marketSavedAs(saved, options.markets) !== options.markets[market]) return false;
-    const overdueNs = (this.#takers.nowMs() - goal.dueMs) * NS_PER_MILLISECOND;
-    return overdueNs < AWAY_NS || nowNs() < this.#startedNs + START_NS || this.#takers.isAtDesk(agent, saved.id);
+    if (goal === undefined || isUnwanted === true || order.reduceOnly === true) return false;
+    if (order.side !== SIDE_NAMES[side] || marketSavedAs(saved, markets) !== markets[market]) return false;
+    const isRestored = goal.sinceMs < this.#startedMs;
+    if ((goal.failures === 0 && !isRestored) || OTHER_DENIALS.has(goal.reason)) return false;
+    const dueMs = Math.max(goal.dueMs, isRestored ? this.#startedMs + START_MS : 0);
+    return this.#takers.nowMs() < dueMs + AWAY_MS || this.#takers.isAtDesk(agent, saved.id);
   }
 }
 
