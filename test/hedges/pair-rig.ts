@@ -36,6 +36,8 @@ export interface PairOptions {
   readonly agent?: AgentFactory;
   /** How many agents the desk has. */
   readonly count?: number;
+  /** The names of its strategies, if it has more than one. */
+  readonly members?: readonly string[];
   /** More fields of the desk. */
   readonly desk?: object;
   /** Whether the caller starts it. */
@@ -148,11 +150,12 @@ export class PairRig extends UnattendedDesk {
   }
 }
 
-function pairScenario({
+export function pairScenario({
   limits = {},
   cash = [10_000, 10_000],
   desk: more,
   count,
+  members = ["s"],
   contractsPerCoin = 1,
 }: PairOptions): Scenario {
   const names = ["SPOT", "PERP"];
@@ -172,7 +175,14 @@ function pairScenario({
     limits: Object.entries(limits).map(([limit, value]) => ({ scope: "strategy", of: "s", limit, value })),
     ...more,
   };
-  const agents = [{ name: "s", file: AGENT_FILE, desk: "pair", strategy: "s", venues: names, count }];
+  const agents = members.map((name) => ({
+    name,
+    file: AGENT_FILE,
+    desk: "pair",
+    strategy: name,
+    venues: names,
+    count,
+  }));
   const fields = { version: 1, name: "s", date: DATE, start: "00:00", venues, desks: [desk], agents };
   return parseScenario(JSON.stringify(fields), "pair.yaml");
 }

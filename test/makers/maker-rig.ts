@@ -14,7 +14,10 @@ export const OTHERS_QTY = 50;
 const GAP_TICKS = 100;
 const FRAME_NS = 100e6;
 
-export interface MakerOptions extends Pick<PairOptions, "limits" | "cash" | "desk" | "agent" | "serve"> {
+export interface MakerOptions extends Pick<
+  PairOptions,
+  "limits" | "cash" | "desk" | "agent" | "serve" | "members" | "waits"
+> {
   /** A second strategy on the desk. */
   readonly neighbour?: AgentFactory;
   /** Where it quotes. */
@@ -89,7 +92,7 @@ export class MakerRig extends PairRig {
       const { lotUnits } = desk.options.listing.markets[SPOT].listed;
       if (this.nowNs === 0) this.accounts[SPOT].baseUnits = coins * LOTS[SPOT] * lotUnits;
     };
-    this.start().run(2);
+    if (options.waits !== true) this.start().run(2);
   }
 
   /** The quotes in the exchange's book. */

@@ -1,7 +1,7 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--pools] [--basic] [--shared] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--positions] [--orders] [--slots] [--members] [--pairs] [--makers] [--swarms] [--pools] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
 // Each seed draws one strategy each for the judges of positions, of orders and of slots, members on both
-// sides of a contract, a hedged pair, a maker and positions in a pool, unless an option picks one.
+// sides of a contract, a hedged pair, a maker, a swarm of all of these and positions in a pool, unless an option picks one.
 // With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
 import { tryMemberCase, tryMemberSeed } from "./members/member-trial.ts";
@@ -13,6 +13,8 @@ import { tryPairCase } from "./pairs/pair-trial.ts";
 import { pairCaseOf } from "./pairs/random-pairs.ts";
 import { tryMakerCase } from "./makers/maker-trial.ts";
 import { makerCaseOf } from "./makers/random-makers.ts";
+import { swarmCaseOf } from "./swarms/random-swarms.ts";
+import { trySwarmCase } from "./swarms/swarm-trial.ts";
 import { tryPoolCase } from "./pools/pool-trial.ts";
 import { poolCaseOf } from "./pools/random-pools.ts";
 
@@ -25,6 +27,7 @@ const { values, positionals } = parseArgs({
     members: { type: "boolean", default: false },
     pairs: { type: "boolean", default: false },
     makers: { type: "boolean", default: false },
+    swarms: { type: "boolean", default: false },
     pools: { type: "boolean", default: false },
     basic: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
@@ -35,7 +38,7 @@ const [first = 1, count = 1] = positionals.map(Number);
 const picksPositions = values.positions || values.basic || values.shared;
 const picksAll =
   !picksPositions &&
-  !(values.orders || values.slots || values.members || values.pairs || values.makers || values.pools);
+  !(values.orders || values.slots || values.members || values.pairs || values.makers || values.swarms || values.pools);
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const seedsByRule = new Map<string, number[]>();
 let trades = 0;
@@ -68,6 +71,11 @@ for (let seed = first; seed < first + count; seed++) {
     const outcome = await tryMakerCase(makerCaseOf(seed));
     trades += outcome.fills;
     await report(seed, outcome, tryMakerCase);
+  }
+  if (values.swarms || picksAll) {
+    const outcome = await trySwarmCase(swarmCaseOf(seed));
+    trades += outcome.fills;
+    await report(seed, outcome, trySwarmCase);
   }
   if (values.pools || picksAll) {
     const outcome = await tryPoolCase(poolCaseOf(seed));

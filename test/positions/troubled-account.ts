@@ -21,6 +21,8 @@ export interface Arrival {
   readonly atNs: Nanos;
   /** Whether its price reached the other side of the book. */
   readonly crosses: boolean;
+  /** Whether it reached an open order of the same account. */
+  readonly meetsOwn: boolean;
   readonly refusal: string | undefined;
 }
 
@@ -110,6 +112,11 @@ export class TroubledAccount extends ModelAccount {
   #submit(request: Extract<Request, { kind: "submit" }>, answer: Answer): void {
     const { order } = request;
     const crosses = this.crosses(order);
+    const sign = order.side === Side.buy ? 1 : -1;
+    const meetsOwn = this.open.some(
+      ({ side, stop, limitTicks }) =>
+        side !== order.side && stop === undefined && sign * (order.limitTicks - limitTicks) >= 0,
+    );
     let refusal = this.#refusalAtDoor(order);
     if (refusal === undefined)
       super.serve(request, (message) => {
@@ -122,7 +129,7 @@ export class TroubledAccount extends ModelAccount {
         clientOrderId: order.clientOrderId,
         refusal: { reason: refusal, isRetryable: refusal === "rateLimited", isOrdinary: true },
       });
-    this.arrivals.push({ order, atNs: this.nowNs(), crosses, refusal });
+    this.arrivals.push({ order, atNs: this.nowNs(), crosses, meetsOwn, refusal });
   }
 
   /** A line to an exchange keeps an order at the market within half of the band, counted from the best price. */
