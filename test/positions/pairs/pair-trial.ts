@@ -41,7 +41,7 @@ class PairTrial {
   readonly #ledger: FundingLedger | undefined;
 
   constructor(played: PairCase, agent: AgentFactory | undefined) {
-    const { lead, cash, limits, fundingSeed, contractsPerCoin } = played;
+    const { lead, cash, limits, fundingSeed, contractsPerCoin, shownQty } = played;
     this.#lead = lead;
     this.rig = new PairRig({
       cash,
@@ -50,6 +50,9 @@ class PairTrial {
       ...(agent && { agent }),
       onStart: (self) => self.hedge(NAMES[lead], { in: NAMES[1 - lead], within: "5s", size: sizeOf(played) }),
     });
+    if (shownQty !== undefined)
+      for (const [venue, account] of this.rig.accounts.entries())
+        account.shownLots = Math.round(shownQty * LOTS[venue]);
     this.#ledger =
       fundingSeed === undefined
         ? undefined

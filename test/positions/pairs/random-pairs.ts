@@ -26,6 +26,8 @@ export interface PairCase {
   readonly limits: Readonly<Record<string, number>>;
   /** How many contracts make one ether; 1 if left out. */
   readonly contractsPerCoin?: number;
+  /** The ether that both books show at their best prices, if that is so little that a close goes in steps. */
+  readonly shownQty?: number | undefined;
   /** Draws the perpetual's funding. Without it none is paid. */
   readonly fundingSeed?: number | undefined;
   /** The troubles of a step last until it has been judged once. */
@@ -39,6 +41,7 @@ export function pairCaseOf(seed: number): PairCase {
     lead,
     contractsPerCoin: random.contractsPerCoin,
     fundingSeed: seed,
+    shownQty: seed % 4 === 2 ? 0.07 : undefined,
     cash: dice.pick<PairCase["cash"]>([
       [10_000, 10_000],
       [10_000, 1_500],

@@ -17,6 +17,8 @@ const LEAST_QTY = 0.007;
 /** A quote may have left before the failure of a first attempt was known. */
 const ON_ITS_WAY_NS = 200e6;
 
+type Sent = Pick<VenueFill, "clientOrderId">;
+
 export interface SwarmOutcome extends Failure<SwarmCase> {
   readonly fills: number;
   /** How many orders an exchange has refused for its rate limit. */
@@ -108,6 +110,7 @@ class SwarmTrial {
   /** No quote comes between two attempts of an entry against it. @param from the first arrival of the step */
   #judgeWay(from: number): void {
     const arrivals = this.rig.accounts[PERP].arrivals.slice(from);
+    const numberOf = ({ clientOrderId }: Sent): number => this.rig.sent.get(clientOrderId)?.number ?? 0;
     for (const member of ["up", "down"] as const) {
       if (!this.#wanted.has(member)) continue;
       const isAttempt = ({ order }: (typeof arrivals)[number]): boolean => this.#senderOf(order) === member;
@@ -115,7 +118,9 @@ class SwarmTrial {
       const between = arrivals.slice(first, arrivals.findLastIndex(isAttempt));
       const quote = between.find(({ order, refusal, atNs }) => {
         const isAgainst = order.postOnly && order.side !== arrivals[first].order.side;
-        return isAgainst && refusal === undefined && atNs > arrivals[first].atNs + ON_ITS_WAY_NS;
+        const isLater =
+          atNs > arrivals[first].atNs + ON_ITS_WAY_NS && numberOf(order) > numberOf(arrivals[first].order);
+        return isAgainst && isLater && refusal === undefined;
       });
       demand(quote === undefined, "a quote stays away until the entry is done", { quote });
     }
@@ -150,7 +155,7 @@ class SwarmTrial {
     return this.rig.accounts[venue].fills.filter((fill) => this.#senderOf(fill) === member);
   }
 
-  #senderOf({ clientOrderId }: Pick<VenueFill, "clientOrderId">): Member | undefined {
+  #senderOf({ clientOrderId }: Sent): Member | undefined {
     return MEMBERS[(this.rig.sent.get(clientOrderId)?.agent ?? 0) - 1];
   }
 
