@@ -4,7 +4,7 @@ import type { OrderReplacement, OutgoingOrder } from "./venue-port.ts";
 import type { PartOf } from "./contingent-order.ts";
 import type { Exits } from "./exits.ts";
 import type { OrderStatus } from "./order-status.ts";
-import { type OrderLabel, isByDesk } from "./order-label.ts";
+import { type OrderLabel, isByDesk, isForRebalancing, isOfHedgeRule } from "./order-label.ts";
 import { mayRest } from "./right-of-way.ts";
 
 /** The order to send, as approved by the risk stage. */
@@ -113,6 +113,11 @@ export function isStrategysOwn(plan: Pick<OrderPlan, "label" | "part" | "stop" |
 /** Whether the desk has sent it for a position's stop, target or other exit. */
 export function isForExit({ stop, part, cancelsOwn }: Pick<OrderPlan, "part" | "stop" | "cancelsOwn">): boolean {
   return stop !== undefined || (part !== undefined && cancelsOwn === true);
+}
+
+/** Whether it closes a position for a kill, a breaker or the end of a trading window. */
+export function isOfFlatten(plan: Pick<OrderPlan, "label" | "part">): boolean {
+  return isByDesk(plan) && plan.part === undefined && !isOfHedgeRule(plan) && !isForRebalancing(plan);
 }
 
 /** An order that has gone nowhere yet. */

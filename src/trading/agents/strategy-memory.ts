@@ -13,7 +13,7 @@ import type {
   SavedTrades,
 } from "../../desk/model/entries/saved-strategy.ts";
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
-import type { OrderPlan } from "../../desk/model/order-record.ts";
+import { type OrderPlan, isOfFlatten } from "../../desk/model/order-record.ts";
 import { splitMergedFill } from "../../desk/model/split-fill.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
@@ -171,6 +171,8 @@ export class StrategyMemory implements DurableStage {
     const plan = this.#path.execution.orders.of(fill.clientOrderId)?.plan;
     const { fills, trades, orders } = (plan && this.#kept.get(roster.agents[plan.agent])) ?? {};
     if (plan === undefined || fills === undefined || (plan.label ?? plan.part) === undefined) return;
+    // A strategy sees a flatten in its holding and hears of no fill, so it has missed none.
+    if (isOfFlatten(plan)) return;
     const market: Market = markets[fill.market];
     for (const [orderId, share] of this.#sharesOf(fill, plan))
       fills.push({
