@@ -1,7 +1,9 @@
 // A pair's close keeps to the hedge's book. The desk knows only its best level here.
 import { describe, expect, test } from "vitest";
+import { listedScenario } from "../../src/live/exchange-link/listed-scenario.ts";
 import { Side } from "../../src/model/side.ts";
-import { type Call, LOTS, PERP, PairRig, SPOT } from "./pair-rig.ts";
+import { closeOperation } from "../../src/trading/close-position.ts";
+import { type Call, LOTS, PERP, type PairOptions, PairRig, SPOT, pairScenario } from "./pair-rig.ts";
 
 const HOLLOW_TICKS = 12_000;
 const close: Call = (agent, spot) => agent.close(spot);
@@ -12,8 +14,8 @@ class ThinRig extends PairRig {
   #heldLots = 0;
   #refills = false;
 
-  constructor(exits: object = { stopPrice: 2900 }) {
-    super();
+  constructor(exits: object = { stopPrice: 2900 }, options?: PairOptions) {
+    super(options);
     this.call((agent, spot) => agent.buy(spot, { qty: 1.5, exits }));
     const perp = this.accounts[PERP];
     this.onStep = () => {
@@ -83,6 +85,46 @@ describe("a close into a hollow book", () => {
     expect(rig.run(95).alerts).toEqual([]);
     expect(rig.call(close).holds).toEqual([0, 0]);
   });
+});
+
+describe.each<[string, (rig: ThinRig) => unknown]>([
+  ["a person", (rig) => rig.hand(closeOperation(rig.desk, { agent: rig.desk.roster.agents[1], market: SPOT }))],
+  ["a time limit", (rig) => rig.call((agent, spot) => agent.setExits(spot, { holdMax: "10s" }))],
+])("a close by %s", (_, begin) => {
+  const waiting = (): ThinRig => {
+    const rig = new ThinRig().offer(0.3);
+    begin(rig);
+    expect([rig.run(100).holds, rig.alerts]).toEqual([WAITING, ["exitBlocked"]]);
+    expect(rig.raised("exitBlocked").join()).toContain("offers nothing within `slippage`");
+    return rig;
+  };
+
+  test("waits for a hollow book to refill", () => {
+    const rig = waiting().offer(5).run(45);
+    expect([rig.holds, rig.bought, rig.alerts]).toEqual([[0, 0], ["0.3 at 3000.01", "1.198 at 3000.01"], []]);
+  });
+
+  test("goes in steps without an alert", () => {
+    const rig = new ThinRig().offer(0.3, "refilled");
+    begin(rig);
+    expect([rig.run(25).holds, rig.bought.length, rig.raised("exitBlocked")]).toEqual([[0, 0], 5, []]);
+  });
+
+  test("is overtaken by its stop", () => {
+    expect(waiting().price(2890).run(1.2).holds).toEqual([0, 0]);
+  });
+});
+
+test("a swarm's rebalancing waits for a hollow book too, and then moves all that is due", () => {
+  const swarmOf = (swarm: object): PairOptions => ({ members: ["a", "b"], desk: { swarm, strategies: undefined } });
+  const rig = new ThinRig({}, swarmOf({ weights: { a: 1, b: 1 } })).offer(0.3);
+  const next = pairScenario(swarmOf({ weights: { a: 1, b: 9 }, rebalanceNow: "now" }));
+  const listing = { filters: next.venues.map(({ instruments }) => instruments), journaled: [], log: () => undefined };
+  Object.assign(rig, { scenario: listedScenario(next, listing) });
+  expect([rig.crash().start().run(100).holds, rig.alerts]).toEqual([WAITING, ["exitBlocked"]]);
+  rig.offer(5).run(45);
+  expect([rig.holds[SPOT] < 0.34, rig.alerts]).toEqual([true, []]);
+  expect(rig.bought.every((fill) => fill.endsWith("at 3000.01"))).toBe(true);
 });
 
 test("a close goes in steps of what the book shows, without an alert", () => {

@@ -40,11 +40,20 @@ export function partTerms(order: ContingentOrder, leg: number, lots: Lots, path:
     handling: order.handling,
     timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
     isExit,
-    mayGoInSteps: isTakeProfit(order),
+    mayGoInSteps: isTakeProfit(order) || isUnhurried(order, risk.desk),
     exits: order.exits,
     label: order.label,
     part: partOf(order, leg),
   };
+}
+
+/** Whether a person or a time limit closes a slice whose stop the price has not reached. */
+function isUnhurried(order: ContingentOrder, { references }: RiskDesk): boolean {
+  const { slice, market } = order;
+  if (slice?.fired !== "operator" && slice?.fired !== "time") return false;
+  if (slice.stop === undefined) return true;
+  const { bidTicks, askTicks } = references[market];
+  return activeLeg(order).side === Side.sell ? bidTicks > slice.stop.ticks : askTicks < slice.stop.ticks;
 }
 
 function pricedPart(order: ContingentOrder, wanted: WantedSwap, { exits }: OrderPath): PricedSwap | undefined {

@@ -42,12 +42,14 @@ export class ExitPauses {
   }
 
   #longestNs(order: ContingentOrder): Nanos {
-    const { rules, listing } = this.#host.path.risk.desk;
+    const { rules, listing, hedges } = this.#host.path.risk.desk;
     // `PoolSwaps` paces these.
     if (listing.markets[order.market].swaps !== undefined) return URGENT_PAUSE_NS_MAX;
     const isReal = rules[order.market] !== undefined;
     if (isStopped(order)) return isReal ? URGENT_PAUSE_NS_MAX : PAUSE_NS_MAX;
     if (order.slice?.fired === undefined) return PAUSE_NS_MAX;
+    // A pair's stop rests nowhere, and overtakes a close that goes in steps only at its next attempt.
+    if (hedges.of(order.agent, order.market)?.stepLots !== undefined) return URGENT_PAUSE_NS_MAX;
     return isReal ? CLOSE_PAUSE_NS_MAX : URGENT_PAUSE_NS_MAX;
   }
 }

@@ -94,6 +94,8 @@ export class ExitWatch {
     // At a real exchange this lasts seconds at most.
     if (reason === "reconciling" && this.#desk.rules[intent.market] !== undefined) return;
     if (this.#desk.exposure.held(intent.agent, intent.market) === 0 || opensHedge(intent)) return;
+    // A pair's close takes its time, and says by itself when it is blocked.
+    if (reason === "hedgeDepth") return;
     const isPool = this.#desk.listing.markets[intent.market].swaps !== undefined;
     if (isPool && reason === "reconciling" && this.#isEarly(intent, FIRST_READING_ATTEMPTS_MAX)) return;
     const isDue = isImmediate(intent.timeInForce) || isPool;

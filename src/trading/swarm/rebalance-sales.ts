@@ -47,7 +47,7 @@ export class RebalanceSales {
     this.#soldFrom.delete(member);
   }
 
-  /** @returns `later` while a market cannot trade, or an order of the member's own may still change a position */
+  /** @returns `later` while a market cannot trade, a hedge's book is hollow, or an order of the member's own may still change a position */
   sell(member: number, share: number): "sent" | "later" | "impossible" {
     const { intents } = this.#desk;
     const positions = this.#positionsOf(member);
@@ -60,14 +60,20 @@ export class RebalanceSales {
     this.#soldFrom.set(member, JSON.stringify(positions));
 
     let isSent = false;
+    let awaitsHedge = false;
     for (const position of positions) {
       const { agent, market } = position;
       const terms = this.#termsOf(position, share);
-      // A denial would count against the member.
-      if (intents.preview(agent, market, terms).lots === 0) continue;
+      const verdict = intents.preview(agent, market, terms);
+      // A denial counts against the member. But a pair must hear of the sale, to keep its price bound and to say why it waits.
+      const waits = verdict.lots === 0 && verdict.rule === "hedgeDepth";
+      if (verdict.lots === 0 && !waits) continue;
+      awaitsHedge ||= waits;
       if (intents.intend(agent, market, terms).kind !== "denied") isSent = true;
     }
-    return isSent ? "sent" : "impossible";
+    if (isSent) return "sent";
+    if (awaitsHedge) this.forget(member);
+    return awaitsHedge ? "later" : "impossible";
   }
 
   #termsOf({ market, lots }: Position, share: number): IntentTerms {
@@ -78,6 +84,7 @@ export class RebalanceSales {
       qtyLots: Math.min(Math.abs(lots), wantedLots),
       limitTicks: undefined,
       reduceOnly: true,
+      mayGoInSteps: true,
       label: FOR_REBALANCING,
     };
   }
