@@ -202,10 +202,18 @@ export class DeskResults implements DeskObserver {
       hasEnded: false,
       mode: this.#options.mode,
       madeUp: this.#options.madeUp,
-      capital: this.#options.capital,
+      ...this.#capitals(),
       instrument: this.#desk.options.markets[0].symbol,
       marketDays: marketDaysOf(markets.map(({ listed, terms }) => [listed.instrument.symbol, terms?.localDays])),
     };
+  }
+
+  /** Returns are measured against the highest capital, so that a lower one does not deepen the losses of the past. */
+  #capitals(): Pick<SessionSummary, "capital" | "loweredCapital"> {
+    const { capital } = this.#options;
+    const earlier = this.#earlier?.capital ?? 0;
+    const isLowered = capital !== undefined && capital < earlier;
+    return { capital: isLowered ? earlier : capital, loweredCapital: isLowered ? capital : undefined };
   }
 
   #readMaker(): MakerReading | undefined {

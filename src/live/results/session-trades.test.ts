@@ -15,15 +15,19 @@ import { writeSessionReport } from "./session-report.ts";
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market", tag: "dip" } as const;
 const BRACKET = { ...BUY, exits: { stopTicks: 297_000, profitTicks: 305_000 } };
 
-function session(options: UnattendedOptions, capital?: number) {
+/** @param capitals of each agent, at the first start and the later ones */
+function session(options: UnattendedOptions, ...capitals: number[]) {
   const folder = mkdtempSync(join(tmpdir(), "session-trades-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const rig = new UnattendedDesk(options);
   const shared = { folder, market: "one", keepsAll: true, isLeader: () => true, log: expect.unreachable };
-  const scenario = { ...rig.scenario, agents: rig.scenario.agents.map((group) => ({ ...group, capital })) };
+  const scenarioIn = (epoch: number) => {
+    const capital = capitals.at(epoch - 1) ?? capitals.at(-1);
+    return { ...rig.scenario, agents: rig.scenario.agents.map((group) => ({ ...group, capital })) };
+  };
   let results: DeskResults;
   rig.onStart = (epoch) =>
-    void (results = new DeskResults(rig.desk, { ...shared, epoch, capital: capitalOf(scenario, rig.desk) }));
+    void (results = new DeskResults(rig.desk, { ...shared, epoch, capital: capitalOf(scenarioIn(epoch), rig.desk) }));
   const report = async () => {
     const written = (await writeSessionReport(folder, results.finish())) ?? expect.unreachable();
     const lines = readFileSync(join(folder, "trades.csv"), "utf8").trimEnd().split("\n");
@@ -101,6 +105,19 @@ test("a stop that leaves dust is still the reason for the exit", async () => {
   const { rig, report } = session({});
   rig.changeRules({ stepLots: 10 }).submit(BRACKET).run(1).move(296_000).run(2);
   expect((await report()).trades).toMatchObject([{ agent: "a-1", exitReason: "stop" }]);
+});
+
+test("a lower capital leaves the report's drawdown as it was, and is named", async () => {
+  const { rig, report, folder } = session({ kind: "contract" }, 500, 250);
+  rig
+    .submit({ ...BUY, qtyLots: 2_000 })
+    .run(1)
+    .move(230_000)
+    .run(2);
+  const { maxDrawdown } = (await report()).performance;
+  rig.crash().start().run(2).crash().start().run(2);
+  expect([Math.abs(maxDrawdown).toFixed(2), (await report()).performance.maxDrawdown]).toEqual(["0.14", maxDrawdown]);
+  expect(readFileSync(join(folder, "report.html"), "utf8")).toContain("lowered from 1000 to 500 USDT");
 });
 
 test("a report keeps venues apart, names all instruments, and measures against the strategies' capital", async () => {

@@ -33,6 +33,8 @@ export interface SessionSummary extends DeskSummary {
   readonly marketDays?: Readonly<Record<string, LocalDays>> | undefined;
   /** The sum of the agents' `capital`, if each has one. Returns are measured against it. */
   readonly capital?: number | undefined;
+  /** The present capital, if an earlier start had more. `capital` is then the highest. */
+  readonly loweredCapital?: number | undefined;
   /** The funding that a paper account lacks, as sentences. */
   readonly fundingWarnings?: readonly string[];
 }

@@ -91,6 +91,10 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   const findings = [...details.findings];
   for (const sentence of summary.fundingWarnings ?? [])
     findings.push({ check: "funding", severity: "warning", sentence });
+  if (summary.loweredCapital !== undefined) {
+    const sentence = `The capital was lowered from ${summary.capital} to ${summary.loweredCapital} ${summary.asset}. Returns and drawdowns here are shares of the higher amount, so the later ones look smaller than they were.`;
+    findings.push({ check: "capital", severity: "warning", sentence });
+  }
   const maker = savedMaker(folder, (text) =>
     findings.push({ check: "maker", severity: "warning", sentence: `${text}.` }),
   );
