@@ -27,8 +27,17 @@ export interface ExchangeAccess {
 export interface CheckedAccount extends ExchangeAccess {
   readonly connector: Connector;
   readonly facts: AccountFacts;
-  /** Present if its exchange was silent at the start. `join` makes the checks then, and throws unless they pass. */
-  readonly late?: { readonly digest: string; readonly join: () => Promise<AccountFacts> };
+  /** Present if its exchange was silent at the start. */
+  readonly late?: LateAccount;
+}
+
+export interface LateAccount {
+  /** See `accountDigestIn`. */
+  readonly digest: string;
+  /** The pause that the exchange has asked for at the start. */
+  readonly retryAfterMs: number;
+  /** Makes the checks of a start, and throws unless they pass. */
+  readonly join: () => Promise<AccountFacts>;
 }
 
 const MESSAGE_CHARS_MAX = 500;

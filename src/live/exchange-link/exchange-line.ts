@@ -10,7 +10,7 @@ import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { AccountSnapshots } from "./account-snapshots.ts";
 import type { DeadManPolicy } from "./dead-man-switch.ts";
 import { DeadManSwitch, usualDeadManPolicy } from "./dead-man-switch.ts";
-import type { CheckedAccount } from "./exchange-access.ts";
+import type { CheckedAccount, LateAccount } from "./exchange-access.ts";
 import { ExchangeFills, NO_FEE_PRICES } from "./exchange-fills.ts";
 import { ExchangeMarket, type Grids } from "./exchange-market.ts";
 import { ExchangeOrders } from "./exchange-orders.ts";
@@ -251,18 +251,23 @@ export class ExchangeLine {
 
   async #begin(): Promise<void> {
     const { late } = this.#options.account;
-    if (late !== undefined && !(await this.#join(late.join))) return;
+    if (late !== undefined && !(await this.#join(late))) return;
     for (const market of [...this.#markets.keys()].slice(0, BANDS_AT_START)) void this.#bands.read(market);
     await this.#listen();
   }
 
   /** Repeats the checks of a start until they pass. A failure never ends the desk, which has positions elsewhere. @returns false if the line has ended */
-  async #join(check: () => Promise<AccountFacts>): Promise<boolean> {
+  async #join(late: LateAccount): Promise<boolean> {
     const { key, tell, report, pause } = this.#parts;
     tell({ kind: "sessionDown", isSilent: true });
-    for (let pauseMs = RECONNECT_MS; await pause(pauseMs); pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX)) {
+    let askedMs = late.retryAfterMs;
+    for (
+      let pauseMs = RECONNECT_MS;
+      await pause(Math.max(pauseMs, askedMs));
+      pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX)
+    ) {
       try {
-        const facts = await check();
+        const facts = await late.join();
         if (this.#ended.signal.aborted) break;
         this.#isLate = false;
         tell({ kind: "joined" });
@@ -274,7 +279,7 @@ export class ExchangeLine {
         // A person must mend a key that is unfit, like one that is refused.
         const isUnfit = error instanceof UserError;
         key.onFailure("account", isUnfit ? new ConnectorError("refused", error.describe(), { isOfKey: true }) : error);
-        if (error instanceof ConnectorError && error.retryAfterMs > pauseMs) await pause(error.retryAfterMs - pauseMs);
+        askedMs = error instanceof ConnectorError ? error.retryAfterMs : 0;
       }
     }
     return false;

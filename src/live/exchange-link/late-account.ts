@@ -5,7 +5,7 @@ import { withMethods } from "../../connectors/connector-methods.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { findContact } from "../desk/venue-contact.ts";
 import { marketOf } from "../../store/desk-journal/journal-database.ts";
-import { type CheckedAccount, type ExchangeAccess, factsOfFitAccount } from "./exchange-access.ts";
+import { type CheckedAccount, type ExchangeAccess, factsOfFitAccount, type LateAccount } from "./exchange-access.ts";
 import { accountDigestIn, readJournal } from "./exchange-journal.ts";
 import { lastFiltersOf } from "./last-listings.ts";
 
@@ -85,7 +85,7 @@ function marketIn(folder: DeskFolder): string | undefined {
 export function lateAccount(
   access: ExchangeAccess,
   instruments: readonly InstrumentSpec[],
-  { market, digest }: { readonly market: string; readonly digest: string },
+  { market, digest, retryAfterMs }: Omit<LateAccount, "join"> & { readonly market: string },
 ): CheckedAccount {
   const connector = access.connect();
   let hasJoined = false;
@@ -105,6 +105,6 @@ export function lateAccount(
     ...access,
     connector: withMethods(connector, Object.fromEntries(guarded) as Partial<Connector>),
     facts: { account: "", withdrawalRights: [], instruments: lastFiltersOf(access.spec) ?? [] },
-    late: { digest, join },
+    late: { digest, retryAfterMs, join },
   };
 }

@@ -1,3 +1,4 @@
+import { assert } from "../../core/assert.ts";
 import { printable } from "../../core/printable.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import { assumedFeeLines } from "../../connectors/remote/fee-rates.ts";
@@ -63,14 +64,14 @@ export async function openAccounts(
     throw refusal ?? failures[0];
   }
 
-  const accounts = checks.flatMap((check, venue) => {
+  const accounts = checks.map((check, venue) => {
     const { spec } = accesses[venue];
     if (check.status === "rejected") {
-      announce(
-        `${name} starts without ${spec.name}, which joins once it answers: ${(check.reason as ExchangeDown).message}`,
-      );
-      const known = last && { market: last.market, digest: last.digests[venue] };
-      return known === undefined ? [] : lateAccount(accesses[venue], scenario.venues[venue].instruments, known);
+      assert(last !== undefined && check.reason instanceof ExchangeDown, "any other failure has ended the start");
+      const { message, retryAfterMs } = check.reason;
+      announce(`${name} starts without ${spec.name}, which joins once it answers: ${message}`);
+      const known = { market: last.market, digest: last.digests[venue], retryAfterMs };
+      return lateAccount(accesses[venue], scenario.venues[venue].instruments, known);
     }
     const { facts } = check.value;
     announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, facts.account)}`);
