@@ -3,7 +3,6 @@ import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import { isLocal, localPriceOf } from "../../connectors/local.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
-import { ExchangeDown } from "../../live/exchange-link/exchange-wait.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { withLastListings } from "../../live/exchange-link/last-listings.ts";
 import { joinedPair } from "../../core/symbol-spelling.ts";
@@ -48,7 +47,7 @@ export function specOf(
 }
 
 interface EarlierStart {
-  /** The answer while the exchange is down. */
+  /** The answer, if the desk has had all of these symbols. */
   readonly known?: string[] | undefined;
   readonly folder?: DeskFolder | undefined;
 }
@@ -69,11 +68,12 @@ export async function quotesAt(
     for (const symbol of symbols) localPriceOf(symbol);
     return ["USDT"];
   }
+  // The desk itself finds out whether the exchange answers, which takes ten seconds if it hangs.
+  if (known !== undefined) return known;
   try {
     const filters = await publicFilters(withLastListings(specOf(named, symbols, layers), folder));
     return [...new Set(filters.map(({ quote }) => quote))];
   } catch (error) {
-    if (error instanceof ExchangeDown && known !== undefined) return known;
     throw withOfflineHint(error);
   }
 }
