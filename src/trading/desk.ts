@@ -39,6 +39,7 @@ import type { ActorContext } from "../kernel/actor.ts";
 import { DeskAgents } from "./agents/desk-agents.ts";
 import { DeskIntents } from "./agents/desk-intents.ts";
 import { DecisionLog } from "./decision-log.ts";
+import { MovedMoney } from "./moved-money.ts";
 import { ModelWatch } from "./model-watch.ts";
 import type { DeskDependencies } from "./desk-dependencies.ts";
 import { DeskFeed } from "./desk-feed.ts";
@@ -154,9 +155,9 @@ export class Desk {
 
     const expenses = new Expenses(listing.assets.assets[reportingAsset].decimals, write);
     this.expenses = expenses;
-    const followsMovedMoney = options.rules?.["moved-money"];
+    const followsMovedMoney = options.rules?.["moved-money"] !== false;
     const startsWithoutSilent = options.rules?.["late-exchanges"];
-    this.equity = new DeskEquity({ desk: risk, expenses, portfolio, followsMovedMoney, startsWithoutSilent });
+    this.equity = new DeskEquity({ desk: risk, expenses, portfolio, startsWithoutSilent });
     this.kill = new KillSwitch(path, write);
     this.windowEnd = new WindowEnd(path, raise);
     this.restingRisk = new RestingRisk(path, this.limits, () => this.equity.isOpen);
@@ -172,8 +173,14 @@ export class Desk {
       keepsAllPrices: startsWithoutSilent,
     });
 
+    const moved = new MovedMoney({ path, equity, options });
+    if (followsMovedMoney) observers.add(moved.early);
     for (const observer of [this.signals, this.record, equity, new VolatilityWatch(risk.references)])
       observers.add(observer);
+    if (followsMovedMoney) {
+      observers.add(moved);
+      this.memory.listeners.add((entry) => moved.onWritten(entry));
+    }
     const toAgents = new DeskObservers();
     observers.addActing(toAgents);
     this.strategies = openStrategies({
@@ -209,6 +216,7 @@ export class Desk {
       toAgents,
       lateness: () => this.monitor.health.lateness(this.trailNs()),
       isOutForGood: (agent) => this.monitor.agentFailures.get(agent)?.untilNs === Infinity,
+      movesCount: () => moved.count,
       isJournalBehind: () => this.monitor.health.isJournalBehind,
     });
     observers.add(new PositionAlerts(path, this.agents.contingent, raise));

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NS_PER_DAY } from "../../src/core/units.ts";
 import { limitUse } from "../../src/desk/risk/limit-use.ts";
 import { listedScenario } from "../../src/live/exchange-link/listed-scenario.ts";
+import { Side } from "../../src/model/side.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import { deskOf, scripted } from "../exchanges/two-exchanges.ts";
 import type { Call } from "../hedges/pair-rig.ts";
@@ -50,6 +51,17 @@ describe.each(["spot", "contract"] as const)("sizes at a %s exchange", (kind) =>
     expect(before.a).toBeLessThan(5_000);
     expect(rig.restart().seen).toEqual(before);
   });
+});
+
+test("sizes follow the cash that the owner gets for coins of their own", () => {
+  const seen: number[] = [];
+  const calls = Array.from({ length: 20 }, (): Call => (agent) => seen.push(agent.equity));
+  const rig = deskOf(scripted(calls), { kinds: ["spot"] });
+  Object.assign(rig.account, { quoteUnits: 5_000 * USDT, baseUnits: 5e8 });
+  rig.start().run(12);
+  expect(seen.at(-1)).toBe(5_000);
+  rig.byHand(Side.sell, 20_000).run(12);
+  expect(seen.at(-1)).toBe(10_000);
 });
 
 test("a start that finds a deposit does not call its budget uncovered", () => {
@@ -140,9 +152,19 @@ describe.each(["scope: portfolio", "scope: strategy, of: a", "scope: agent, of: 
     expect([buys(rig), buys(rig.move(219_000).run(2))]).toEqual([true, false]);
   });
 
-  test("are not made smaller by money that is missing without a record", () => {
-    const rig = moveCash(afterLoss(`sharesAccount: true, ${limits()}`), -5_000, { isRecorded: false });
+  test.each(["sharesAccount: true", "budget: 10000"])("grow if money is missing without a record: %s", (terms) => {
+    const rig = moveCash(afterLoss(`${terms}, ${limits()}`), -5_000, { isRecorded: false });
     expect([lost(rig), buys(rig)]).toEqual([[28, 28], false]);
+    expect(lost(rig.crash().start().run(5))).toEqual([28, 28]);
+    expect([lost(moveCash(rig, 5_000, { isRecorded: false })), buys(rig)]).toEqual([[14, 14], true]);
+  });
+
+  test("go on from there by what is left, after a withdrawal that uncovers the budget", () => {
+    const rig = moveCash(afterLoss(`budget: 10000, ${limits()}`), -5_000);
+    rig.submit({ side: "buy", qtyLots: 10_000, orderType: "market" }).run(1).move(220_000).run(2);
+    // 100 more are gone of a peak that counts as 4,186.
+    expect(lost(rig)).toEqual([16, 16]);
+    expect(lost(rig.crash().start().run(5))).toEqual([16, 16]);
   });
 });
 

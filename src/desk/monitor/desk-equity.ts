@@ -9,7 +9,6 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { Balances } from "../portfolio/balances.ts";
 import type { Expenses } from "../portfolio/expenses.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import { capitalsOf, resizeLosses } from "../risk/capital-changes.ts";
 import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
 import { lastMidTicks } from "../risk/risk-desk.ts";
 import { rowsOf } from "../risk/scope.ts";
@@ -27,8 +26,6 @@ export interface DeskEquityOptions {
   readonly portfolio: Portfolio;
   /** They count against agents and strategies. The portfolio's equity is what the venues hold. */
   readonly expenses?: Expenses;
-  /** The rule `moved-money`; on if left out. */
-  readonly followsMovedMoney?: boolean | undefined;
   /** The rule `late-exchanges`; on if left out. */
   readonly startsWithoutSilent?: boolean | undefined;
 }
@@ -66,19 +63,15 @@ export class DeskEquity implements DeskObserver {
   readonly #followed = new Set<number>();
   /** Whether the accounts at all venues were known once. */
   isOpen = false;
-  /** Rises whenever somebody else has changed what the accounts hold. */
-  movesCount = 0;
-  readonly #followsMovedMoney: boolean;
   readonly #startsWithoutSilent: boolean;
   /** Valuations for which there was no equity yet. */
   #valuationsMissed = 0;
 
-  constructor({ desk, portfolio, expenses, followsMovedMoney = true, startsWithoutSilent = true }: DeskEquityOptions) {
+  constructor({ desk, portfolio, expenses, startsWithoutSilent = true }: DeskEquityOptions) {
     const { listing, valuation } = desk;
     this.#desk = desk;
     this.#portfolio = portfolio;
     this.#expenses = expenses;
-    this.#followsMovedMoney = followsMovedMoney;
     this.#startsWithoutSilent = startsWithoutSilent;
     this.#rates = new AssetRates(listing, valuation);
     this.#exits = { long: listing.markets.map(() => 0), short: listing.markets.map(() => 0) };
@@ -156,12 +149,11 @@ export class DeskEquity implements DeskObserver {
   }
 
   onFill(
-    { market, priceTicks, feeAsset, feeUnits, otherFees, isOfOthers }: VenueFill,
+    { market, priceTicks, feeAsset, feeUnits, otherFees }: VenueFill,
     _order: unknown,
     { kind }: FillOutcome,
   ): void {
     if (kind !== "booked") return;
-    if (isOfOthers === true && this.#followsMovedMoney) this.movesCount++;
     // A fill's price serves as the mark until the market provides one.
     this.#rates.learn(market, priceTicks);
     const { equity, valuation } = this.#desk;
@@ -173,20 +165,11 @@ export class DeskEquity implements DeskObserver {
     }
   }
 
-  onInternalFill(_fill: VenueFill, _agent: number, cause: string): void {
-    if (cause === "outside" && this.#followsMovedMoney) this.movesCount++;
-  }
-
-  onMoved(venue: number, asset: number, units: bigint, isRecorded?: boolean): void {
+  onMoved(venue: number, asset: number, units: bigint): void {
     const { equity, scopes, valuation } = this.#desk;
-    const before = capitalsOf(this.#desk);
     const worth = valuation.worthOf(asset, Number(units));
     if (worth === undefined) this.#unvalued[venue].set(asset, (this.#unvalued[venue].get(asset) ?? 0n) + units);
     else for (const { number } of [this.#venues[venue], scopes.portfolio]) equity.shift(number, worth);
-    if (!this.#followsMovedMoney) return;
-    this.movesCount++;
-    // Money that is missing without a record may have been lost, and must not make the losses look smaller.
-    if (units > 0n || isRecorded === true) resizeLosses(this.#desk, before);
   }
 
   /** Values one scope at the latest prices and fills. */

@@ -5,7 +5,7 @@ import type { DeskObserver } from "../model/desk-observer.ts";
 import type { EquityPoint, EquityWatch } from "./equity-watch.ts";
 import type { EquityMark, LastPrice, RiskEntry, ShareMark } from "../model/entries/risk-entry.ts";
 import { resizeLosses } from "./capital-changes.ts";
-import { capitalOffsets } from "./loss-limit.ts";
+import { capitalOffsets, isOfAccounts } from "./loss-limit.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { Scopes } from "./scope.ts";
 
@@ -38,8 +38,12 @@ export class EquityMemory implements DeskObserver, DurableStage {
 
   /** A start with another budget is like a withdrawal or a deposit. A swarm has divided it by now. */
   takeOver(): void {
-    const before = this.#scopes.all.map(({ number }) => {
+    const offsets = capitalOffsets(this.#desk);
+    const before = this.#scopes.all.map((scope) => {
+      const { number } = scope;
       const [, , offset = NaN] = this.#writtenShares?.get(number) ?? [];
+      // Until the accounts are valued, they are taken to cover no more than they did.
+      if (!isOfAccounts(scope) && offsets[number] > offset) this.#equity.setLacking(number, offsets[number] - offset);
       return this.#equity.equity(number) + offset;
     });
     resizeLosses(this.#desk, before);

@@ -20,6 +20,8 @@ export class EquityWatch {
   readonly #peak: Float64Array;
   /** The part of each loss that belongs to money which has been taken out since. Only limits in per cent leave it out. */
   readonly #takenOut: Readonly<Record<LossKind, Float64Array>>;
+  /** How much of its budget the accounts do not cover. Limits in per cent go by the rest. */
+  readonly #lacking: Float64Array;
   /** Whether it was restored from an earlier epoch, in which case opening values are not reset. */
   isKept = false;
   /** The kept equity of the accounts counted other assets than the desk lists now. */
@@ -33,6 +35,7 @@ export class EquityWatch {
     this.#equity = new Float64Array(scopes);
     this.#dayStart = new Float64Array(scopes);
     this.#peak = new Float64Array(scopes);
+    this.#lacking = new Float64Array(scopes);
     this.#takenOut = { dailyLoss: new Float64Array(scopes), drawdown: new Float64Array(scopes) };
   }
 
@@ -95,6 +98,14 @@ export class EquityWatch {
     this.#equity[scope] = equity;
     this.#dayStart[scope] = dayStart;
     this.#peak[scope] = peak;
+  }
+
+  setLacking(scope: number, units: Units): void {
+    this.#lacking[scope] = units;
+  }
+
+  lacking(scope: number): Units {
+    return this.#lacking[scope];
   }
 
   restoreTakenOut(scope: number, kind: LossKind, units: Units): void {

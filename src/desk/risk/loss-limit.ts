@@ -67,10 +67,16 @@ function profitAtDayStart({ equity, roster }: RiskDesk): Units {
  */
 function capitalOffset(desk: RiskDesk, scope: Scope, profitUnits: Units): Units {
   const { equity, budget, scopes } = desk;
-  const { kind, number } = scope;
+  const { number } = scope;
   const own = ownBudgetIn(desk, scope);
-  if (own !== undefined) return own.units;
-  const isAccount = kind === "portfolio" || kind === "venue";
-  if (!isAccount) return budget?.units ?? equity.dayStart(scopes.portfolio.number) - profitUnits;
-  return budget === undefined ? 0 : Math.min(0, budget.units + profitUnits - equity.dayStart(number));
+  if (own !== undefined) return own.units - equity.lacking(number);
+  if (isOfAccounts(scope))
+    return budget === undefined ? 0 : Math.min(0, budget.units + profitUnits - equity.dayStart(number));
+  if (budget === undefined) return equity.dayStart(scopes.portfolio.number) - profitUnits;
+  return budget.units - equity.lacking(number);
+}
+
+/** Whether a scope's equity is what accounts hold. That of any other is a profit. */
+export function isOfAccounts({ kind }: Scope): boolean {
+  return kind === "portfolio" || kind === "venue";
 }

@@ -37,4 +37,6 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   readonly path: OrderPath;
   /** Observers that report both real and shadow orders to agents. */
   readonly toAgents: DeskObservers;
+  /** See `MovedMoney.count`. */
+  readonly movesCount: () => number;
 }

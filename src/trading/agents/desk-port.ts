@@ -135,8 +135,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const { desk, account, copies, holds } = this.#parts;
     if (holds.count !== this.#holdsCount) this.#startingUnits = 0;
     this.#holdsCount = holds.count;
-    if (desk.equity.movesCount !== this.#movesCount) {
-      this.#movesCount = desk.equity.movesCount;
+    if (desk.movesCount() !== this.#movesCount) {
+      this.#movesCount = desk.movesCount();
       this.#startingUnits = 0;
       this.#lackingUnits = undefined;
     }

@@ -11,7 +11,7 @@ import { powerOfTen } from "../../core/decimal.ts";
 /** Rests of coins that could not be sold are no reason to warn. */
 const COVERED_MIN = 0.99;
 
-interface Books {
+export interface Books {
   readonly path: OrderPath;
   readonly equity: DeskEquity;
 }
