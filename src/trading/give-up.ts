@@ -60,6 +60,13 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price, o
       `--price: expected what one coin is to count for, found ${price ?? "nothing"}. ` +
         `0 books a total loss, which counts towards the loss limits. The last price was ${formatOnGrid(lastPrices[market.number], tick)}`,
     );
+  // A slip of the finger would book a profit that the strategy then spends.
+  const lastTicks = lastPrices[market.number];
+  const isFarOff = lastTicks > 0 && (priceTicks > 2 * lastTicks || priceTicks < lastTicks / 2);
+  if (of !== undefined && priceTicks > 0 && isFarOff)
+    throw new UserError(
+      `--price: expected between half and twice the last price, ${formatOnGrid(lastTicks, tick)}; found ${price}`,
+    );
   // No trade has a price of 0, so a total loss is booked at one tick.
   const scope = scopes.all[holders.at(0)?.agent ?? HOUSE].number;
   return deskOperation(DeskAction.giveUp, { scope, item: market.number, value: Math.max(1, priceTicks) });

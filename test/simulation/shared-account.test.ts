@@ -6,6 +6,7 @@ import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { Side } from "../../src/model/side.ts";
 import { differencesOf } from "../../src/live/desk/holdings-status.ts";
 import { UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
+import { attributeFills } from "../../src/runs/performance/sources/session-fills.ts";
 import { giveUpOperation } from "../../src/trading/give-up.ts";
 
 const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;
@@ -229,11 +230,26 @@ test("a stop that the desk itself has withdrawn makes no sale suspect", () => {
   expect([rig.run(2).byHand(Side.sell, 999).run(20).alerts, stopsOf(rig)]).toEqual([[], ["999 at 298000"]]);
 });
 
+test("a report has no trade of the house's for coins that were given up", () => {
+  const row = { timeMs: 1, instrument: "ETHUSDT", price: 3_000, qty: 1, fee: 0 };
+  const givenUp = [
+    { ...row, timeMs: 2, agent: "house", side: "buy", cause: "outside" },
+    { ...row, timeMs: 2, agent: "a", side: "sell", cause: "outside" },
+  ] as const;
+  const rows = attributeFills([{ ...row, agent: "a", side: "buy" }], givenUp);
+  expect(rows.map(({ agent, side, exit }) => [agent, side, exit])).toEqual([
+    ["a", "buy", undefined],
+    ["a", "sell", "outside"],
+  ]);
+});
+
 test("one sale for two positions is told for both, and giving one up leaves the other", () => {
   const rig = long({ othersLots: 20_000 }).submit({ ...BUY, qtyLots: 3_000, exits: { stopTicks: 296_000 } }, 2);
   expect(cancelOwn(rig.run(2)).byHand(Side.sell, 4_000).run(5).alerts).toEqual(["positionRemains", "positionRemains"]);
   const request = { symbol: "ETHUSDT", price: "3000" };
   expect(() => giveUpOperation(rig.desk, { ...request, of: "a" })).toThrow("a-1 or a-2; found a");
+  for (const price of ["30000", "300"])
+    expect(() => giveUpOperation(rig.desk, { ...request, of: "a-1", price })).toThrow("half and twice the last price");
   rig.hand(giveUpOperation(rig.desk, { ...request, of: "a-1" })).run(5);
   expect([rig.held(1), rig.held(2), stopsOf(rig)]).toEqual([0, 2_997, ["2997 at 296000"]]);
 });

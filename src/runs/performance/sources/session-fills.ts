@@ -31,8 +31,24 @@ export function attributeFills(fills: readonly SessionFill[], transfers: readonl
     )
       for (const row of [buyer, seller]) kept.delete(row);
   }
+  const rows = withoutGivenUp([...all.flatMap(({ parts }) => parts), ...kept]);
   // Fills made while the desk was down are written late.
-  return withReasons([...all.flatMap(({ parts }) => parts), ...kept].toSorted((a, b) => a.timeMs - b.timeMs));
+  return withReasons(rows.toSorted((a, b) => a.timeMs - b.timeMs));
+}
+
+/** Coins that are given up pass through the house and leave the desk without a fill, so the house does not end with them. */
+function withoutGivenUp(rows: readonly SessionFill[]): SessionFill[] {
+  const ofHouse = rows.filter(({ agent }) => agent === HOUSE);
+  const givenUp = new Set<SessionFill>();
+  for (const ofMarket of Map.groupBy(ofHouse, ({ venue, instrument }) => `${venue} ${instrument}`).values()) {
+    let heldQty = ofMarket.reduce((sum, { side, qty }) => sum + (side === "buy" ? qty : -qty), 0);
+    for (const row of ofMarket) {
+      if (row.cause !== "outside" || row.side !== "buy" || heldQty < row.qty * (1 - NOISE)) continue;
+      givenUp.add(row);
+      heldQty -= row.qty;
+    }
+  }
+  return rows.filter((row) => !givenUp.has(row));
 }
 
 /** Gives the part of a fill that the transfer `from` undoes to the agent of `to`. @returns whether there is such a part */
