@@ -221,7 +221,7 @@ export class Desk {
     });
     observers.add(new PositionAlerts(path, this.agents.contingent, raise));
     observers.add(new SplitWatch(path.risk.desk, this.agents.contingent, raise));
-    if (risk.sharesAccount) observers.add(new SharedAccountAlerts(path, raise));
+    if (risk.sharesAccount) observers.add(new SharedAccountAlerts(path, raise, this.monitor.alerts));
     observers.add(new SwitchAlerts(risk, strategies.switches, raise));
     for (const observer of [this.restingRisk, this.passingHalts, this.monitor, this.history, equityMemory])
       observers.add(observer);

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 
 import { NS_PER_DAY } from "../../src/core/units.ts";
 import { limitUse } from "../../src/desk/risk/limit-use.ts";
+import { alertLine, alertMessage } from "../../src/live/alerts/alert-message.ts";
 import { listedScenario } from "../../src/live/exchange-link/listed-scenario.ts";
 import { Side } from "../../src/model/side.ts";
 import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
@@ -71,6 +72,19 @@ test("a start that finds a deposit does not call its budget uncovered", () => {
   rig.crash().account.quoteUnits += 5_000 * USDT;
   const { active, ended } = rig.start().run(15).desk.monitor.alerts;
   expect([...active, ...ended].map(({ kind }) => kind.name)).toEqual(["balanceMoved"]);
+});
+
+test("moves that share an alert are added up, and a later one starts anew", () => {
+  const rig = new UnattendedDesk({ fields: "budget: 10000" }).start().run(5);
+  for (const amount of [500, -200, 100]) moveCash(rig, amount);
+  moveCash(rig.run(60), -50).run(60);
+  const moves = rig.desk.monitor.alerts.ended.filter(({ kind }) => kind.name === "balanceMoved");
+  const lines = moves.map((alert) => alertLine(alertMessage("d", { atNs: 0, state: "resolved", alert }, new Date(0))));
+  expect(lines[0]).toMatch(/is over: in 3 moves, 600.0+ USDT came into and 200.0+ USDT left/);
+  expect([lines[1], moves[1].detail]).toEqual([
+    expect.stringMatching(/is over$/),
+    expect.stringMatching(/^50.0+ USDT left/),
+  ]);
 });
 
 test("a lone strategy's equity follows a deposit at one of its two exchanges", () => {

@@ -66,6 +66,10 @@ export class AlertBook {
     return this.#ended;
   }
 
+  isActive(name: AlertName, subject: string): boolean {
+    return this.#active.has(`${name} ${subject}`);
+  }
+
   /** Whether an alert's cause is gone, and it lasts only in case that comes back. */
   isFading(name: string, subject: string): boolean {
     const alert = this.#active.get(`${name} ${subject}`);

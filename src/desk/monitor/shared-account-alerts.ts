@@ -4,7 +4,7 @@ import type { DeskObserver } from "../model/desk-observer.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { budgetLeft, worthAt } from "../risk/budget.ts";
 import type { Budget, RiskDesk } from "../risk/risk-desk.ts";
-import type { AlertCause } from "./alert-book.ts";
+import type { AlertBook, AlertCause } from "./alert-book.ts";
 
 /** Fees and dust may leave an account that began with just its budget short by this share of it. */
 const SLACK = 0.02;
@@ -14,21 +14,33 @@ export class SharedAccountAlerts implements DeskObserver {
   readonly #desk: RiskDesk;
   readonly #accounts: OrderPath["accounts"];
   readonly #raise: (cause: AlertCause) => void;
+  readonly #alerts: AlertBook;
+  /** By subject: the sums of the moves that share its latest alert. */
+  readonly #moved = new Map<string, { inUnits: bigint; outUnits: bigint }>();
   /** The subjects of the alerts that last. */
   readonly #uncovered = new Set<string>();
 
-  constructor({ risk, accounts }: OrderPath, raise: (cause: AlertCause) => void) {
+  constructor({ risk, accounts }: OrderPath, raise: (cause: AlertCause) => void, alerts: AlertBook) {
     this.#desk = risk.desk;
     this.#accounts = accounts;
     this.#raise = raise;
+    this.#alerts = alerts;
   }
 
   onMoved(venue: number, asset: number, units: bigint): void {
     const { venues, assets } = this.#desk.listing;
     const { code, decimals } = assets.assets[asset];
-    const amount = unitsText(units < 0n ? -units : units, decimals);
-    const detail = `${amount} ${code} ${units < 0n ? "left" : "came into"} the account without the desk`;
-    this.#raise({ name: "balanceMoved", subject: `${code} at ${venues[venue]}`, detail });
+    const subject = `${code} at ${venues[venue]}`;
+    const earlier = this.#alerts.isActive("balanceMoved", subject) ? this.#moved.get(subject) : undefined;
+    const sums = earlier ?? { inUnits: 0n, outUnits: 0n };
+    if (units < 0n) sums.outUnits -= units;
+    else sums.inUnits += units;
+    this.#moved.set(subject, sums);
+    const moves = [
+      ...(sums.inUnits > 0n ? [`${unitsText(sums.inUnits, decimals)} ${code} came into`] : []),
+      ...(sums.outUnits > 0n ? [`${unitsText(sums.outUnits, decimals)} ${code} left`] : []),
+    ];
+    this.#raise({ name: "balanceMoved", subject, detail: `${moves.join(" and ")} the account without the desk` });
   }
 
   onReconciled(): void {

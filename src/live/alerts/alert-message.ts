@@ -43,8 +43,10 @@ export function alertMessage(desk: string, { atNs, state, alert }: Notification,
 }
 
 /** The same as a line for people. */
-export function alertLine({ desk, state, alert, severity, subject, detail, runbook }: AlertMessage): string {
-  const what = state === "resolved" ? "is over" : `${detail}; see ${runbook}`;
+export function alertLine({ desk, state, alert, severity, subject, detail, count, runbook }: AlertMessage): string {
+  // The first line told only the first move of a balance.
+  const total = alert === "balanceMoved" && count > 1 ? `: in ${count} moves, ${detail}` : "";
+  const what = state === "resolved" ? `is over${total}` : `${detail}; see ${runbook}`;
   return `${severity}: ${alert}, ${desk}, ${subject}: ${what}`;
 }
 

@@ -92,7 +92,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   for (const sentence of summary.fundingWarnings ?? [])
     findings.push({ check: "funding", severity: "warning", sentence });
   if (summary.loweredCapital !== undefined) {
-    const sentence = `The capital was lowered from ${summary.capital} to ${summary.loweredCapital} ${summary.asset}. Returns and drawdowns here are shares of the higher amount, so the later ones look smaller than they were.`;
+    const sentence = `The capital was lowered from ${summary.capital} to ${summary.loweredCapital} ${summary.asset}. The whole desk's returns and drawdowns here are shares of the higher amount, so the later ones look smaller than they were.`;
     findings.push({ check: "capital", severity: "warning", sentence });
   }
   const maker = savedMaker(folder, (text) =>
