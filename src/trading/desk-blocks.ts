@@ -92,9 +92,10 @@ function* orderBlocks({ path: { portfolio, execution } }: Desk): Iterable<Block>
     yield blockOf("strayFills", venues[markets[stray.fill.market].venue], {
       args: [String(stray.number), "--agent", "NAME"],
     });
-  const unknown = execution.orders.unfinished.find(
-    ({ status, plan }) => status === "unknown" && execution.health[markets[plan.market].venue].keyRefusal === undefined,
-  );
+  const unknown = execution.orders.unfinished.find(({ status, plan }) => {
+    const { keyRefusal, isAwaited } = execution.health[markets[plan.market].venue];
+    return status === "unknown" && keyRefusal === undefined && !isAwaited;
+  });
   if (unknown !== undefined) yield blockOf("orderUnknown", `order ${unknown.clientOrderId}`);
 }
 

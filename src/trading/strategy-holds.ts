@@ -34,7 +34,12 @@ export function withHolds<Row extends { readonly name: string }>(
 /** The mildest of what holds these agents back in each of their markets, since that is how much they may still do. */
 export function holdOf(agents: readonly number[], desk: Desk, blocks: readonly Block[]): Hold | undefined {
   const holds = agents.flatMap((agent) =>
-    desk.agents.onBars.marketsOf(agent).map((market) => holdsAt(desk, blocks, { agent, market })),
+    desk.agents.onBars.marketsOf(agent).map((market) => {
+      // A pair opens nothing unless both of its legs can.
+      const pair = desk.path.risk.desk.hedges.of(agent, market);
+      const legs = pair === undefined ? [market] : [pair.lead, pair.hedge];
+      return legs.flatMap((leg) => holdsAt(desk, blocks, { agent, market: leg }));
+    }),
   );
   const gravest = holds.map((all) => HOLDS.find((hold) => all.includes(hold)));
   if (gravest.includes(undefined)) return undefined;

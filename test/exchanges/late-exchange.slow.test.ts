@@ -69,6 +69,7 @@ test("a desk starts with the exchange that answers, and takes the other in once 
   await spot.move(ETH, 3_030);
   await eventually(async () => expect(await fillsAt(spot, "buy")).toBe(1));
   expect(told()).toContain("BINANCE-USDM: the desk has started without it");
+  expect((await place.run("status", "--desk", "desk")).stdout).toMatch(/partly held back +BINANCE-USDM DOWN/);
 
   chats.telegram.type("/flatten");
   await eventually(() => expect(told()).toMatch(/\/confirm \d{4}/));
@@ -83,4 +84,7 @@ test("a desk starts with the exchange that answers, and takes the other in once 
   perp.exchange.server.keys.accept("default", key);
   await eventually(async () => expect([await fillsAt(perp, "buy"), await stopsAt(perp)]).toEqual([0.5, []]));
   expect(await fillsAt(perp, "sell")).toBe(0.5);
+  await command.stop();
+  // The tape replays. A backtest on candles must differ, since the stop trailed inside a candle.
+  expect((await place.run("parity", "desk/results")).stdout).toMatch(/epoch 2: no difference/);
 });

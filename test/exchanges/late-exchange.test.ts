@@ -4,6 +4,8 @@ import { defineAgent } from "../../src/agents/define-agent.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { limitUse } from "../../src/desk/risk/limit-use.ts";
 import { Side } from "../../src/model/side.ts";
+import { blocksOf } from "../../src/trading/desk-blocks.ts";
+import { holdOf } from "../../src/trading/strategy-holds.ts";
 import { type Call, PERP, type PairOptions, PairRig, SPOT } from "../hedges/pair-rig.ts";
 import { deskOf } from "./two-exchanges.ts";
 
@@ -42,6 +44,9 @@ test("a member decides at its next close, and its stop trails, while the other m
   expect([stopsOf(rig.accounts[X]), rig.alerts]).toEqual([[308_700], ["venueSilent"]]);
   call("X", (agent, eth) => agent.buy(eth, { qty: 0.5 })).run(60);
   expect([Math.round(rig.accounts[X].lots / 100), new Set(closes)]).toEqual([150, new Set("X")]);
+  // The stop that rests there is no second cause for alarm.
+  const blocks = blocksOf(rig.run(120).desk, rig.nowNs).map(({ name }) => name);
+  expect([rig.alerts, blocks]).toEqual([["venueSilent"], ["venueDown"]]);
 
   rig.join(Y).run(70);
   expect([rig.alerts, stopsOf(rig.accounts[Y]), rig.accounts[Y].orders.size]).toEqual([[], [330_000], 2]);
@@ -105,6 +110,7 @@ describe.each([
     const holds = rig.holds;
     rig.restartWithout(silent).run(30).call(buy(SPOT, {})).run(70);
     expect([rig.holds, rig.raised("unhedged")]).toEqual([holds, []]);
+    expect(holdOf([1], rig.desk, blocksOf(rig.desk, rig.nowNs))).toBe("waiting");
     rig.call((agent, spot) => agent.close(spot)).run(20);
     expect(rig.holds).toEqual(holds);
     expect(rig.join(silent).run(40).holds).toEqual([0, 0]);

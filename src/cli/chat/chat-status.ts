@@ -6,7 +6,7 @@ import { holdingText } from "../../live/desk/holdings-status.ts";
 import { moneyText, percentText, signed } from "../../runs/performance/figure-text.ts";
 import { withShownNames } from "../../runs/summary/shown-names.ts";
 import { memberStateText } from "../../runs/summary/swarm-summary.ts";
-import { isHeldBack } from "../operate/status-text.ts";
+import { heldBackText } from "../operate/status-text.ts";
 
 /** Of each kind of line. A phone shows no more, and Telegram takes a second for each 4,096 characters. */
 const LINES_MAX = 20;
@@ -68,13 +68,14 @@ export function isLong({ qty }: HoldingStatus): boolean {
   return !qty.startsWith("-");
 }
 
-function stateText({ kills, blocks }: DeskStatus): string {
+function stateText(status: DeskStatus): string {
+  const { kills } = status;
   const grades = new Set(kills.filter(({ scope }) => scope === "portfolio").map(({ grade }) => grade));
   if (grades.has("flatten")) return "stopped by a flatten";
   if (grades.has("halt")) return "halted";
   if (grades.has("reduceOnly")) return "paused";
   if (kills.length > 0) return "partly stopped";
-  return isHeldBack(blocks) ? "held back" : "trading";
+  return heldBackText(status) ?? "trading";
 }
 
 function firstOf(lines: readonly string[]): string[] {

@@ -48,7 +48,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
   ];
   const held = positionLines(status).map((line) => `  ${line}`);
   const text = [
-    `${styled("bold", `Desk ${status.title ?? name}`)}  ${tradingText(kills, blocks)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
+    `${styled("bold", `Desk ${status.title ?? name}`)}  ${tradingText({ ...status, blocks })}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
     `${styled("bold", amountText(profit, status))} ${asset}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...blockLines(blocks, desk),
@@ -150,15 +150,19 @@ function sessionText({ venue, isUp }: DeskStatus["sessions"][number], blocks: re
   return isUp ? styled("green", "up") : styled("red", "DOWN");
 }
 
-function tradingText(kills: readonly KillProgress[], blocks: readonly Block[]): string {
-  if (kills.length === 0) return isHeldBack(blocks) ? styled("yellow", "held back") : styled("green", "trading");
+function tradingText(status: DeskStatus): string {
+  const { kills } = status;
+  const heldBack = heldBackText(status);
+  if (kills.length === 0) return heldBack === undefined ? styled("green", "trading") : styled("yellow", heldBack);
   if (isPaused(kills)) return styled("yellow", "PAUSED");
   return styled("red", kills.some(({ scope }) => scope === "portfolio") ? "STOPPED" : "partly stopped");
 }
 
-/** Whether orders wait for a person or for a fault to pass. */
-export function isHeldBack(blocks: readonly Block[]): boolean {
-  return blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery");
+/** Undefined unless orders wait for a person or for a fault to pass. */
+export function heldBackText({ blocks, strategies }: DeskStatus): string | undefined {
+  if (!blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery")) return undefined;
+  const heldCount = strategies.filter(({ hold }) => hold !== undefined).length;
+  return heldCount > 0 && heldCount < strategies.length ? "partly held back" : "held back";
 }
 
 /** Whether the whole desk may only reduce, and nothing more is stopped. */

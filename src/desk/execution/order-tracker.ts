@@ -1,6 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { DeskListing } from "../model/listing.ts";
+import type { VenueHealth } from "../model/venue-health.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { ExecutionPolicy } from "./execution-policy.ts";
@@ -17,6 +18,7 @@ export interface OrderTrackerOptions {
   readonly host: ExecutionHost;
   readonly orders: Orders;
   readonly dispatcher: Dispatcher;
+  readonly health: readonly VenueHealth[];
 }
 
 /** Drives each order's state machine. An order in an unknown state is queried until the venue answers. */
@@ -113,8 +115,9 @@ export class OrderTracker {
   }
 
   query(order: OrderRecord): void {
-    const { host, policy } = this.#options;
-    order.queries++;
+    const { host, policy, health } = this.#options;
+    // An exchange that has not joined the desk has an alert of its own, so its queries count from when it joins.
+    order.queries = health[this.venueOf(order)].isAwaited ? 1 : order.queries + 1;
     order.query = 0;
     if (order.queries === policy.queriesUntilAlarm) {
       host.alarm({ kind: "orderUnknown", order: order.plan.number, queries: order.queries });

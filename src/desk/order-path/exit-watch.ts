@@ -76,7 +76,8 @@ export class ExitWatch {
     const [name, touch] = [side === Side.buy ? "ask" : "bid", touchTicks(this.#desk, exit)];
     const worstTicks = exitTicks(this.#desk, exit);
     if (worstTicks === undefined && this.#awaitsFirstQuote(exit)) return undefined;
-    if (worstTicks === undefined) this.#fail(exit, `there is no ${name}`);
+    const { isAwaited } = this.#desk.health[this.#desk.listing.markets[market].venue];
+    if (worstTicks === undefined) this.#fail(exit, isAwaited ? "its exchange does not answer" : `there is no ${name}`);
     else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)
       this.#fail(exit, `the best ${name} is beyond collarMax`);
     // A venue may have price limits that the desk does not know. The best price is the likeliest to pass them.

@@ -6,6 +6,7 @@ import type { KeptSessions } from "../../desk/journal/kept-sessions.ts";
 import { printable } from "../../core/printable.ts";
 import { type AccountFacts, ConnectorError, type InstrumentFilters } from "../../connectors/connector.ts";
 import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
+import { Side } from "../../model/side.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { AccountSnapshots } from "./account-snapshots.ts";
 import type { DeadManPolicy } from "./dead-man-switch.ts";
@@ -272,6 +273,8 @@ export class ExchangeLine {
         this.#isLate = false;
         tell({ kind: "joined" });
         this.#options.onJoined?.(facts);
+        // A feed that has failed so far is begun anew, or it would first sit out its longest pause.
+        for (const market of this.#markets.values()) if (market.bestTicks(Side.buy) === 0) market.readOn(undefined);
         this.#takeFilters(facts.instruments);
         return true;
       } catch (error) {
