@@ -79,7 +79,9 @@ test("moves that share an alert are added up, and a later one starts anew", () =
   for (const amount of [500, -200, 100]) moveCash(rig, amount);
   moveCash(rig.run(60), -50).run(60);
   const moves = rig.desk.monitor.alerts.ended.filter(({ kind }) => kind.name === "balanceMoved");
-  const lines = moves.map((alert) => alertLine(alertMessage("d", { atNs: 0, state: "resolved", alert }, new Date(0))));
+  const lines = moves.map((alert) =>
+    alertLine(alertMessage("d", { atNs: 0, state: "resolved", alert, to: { kind: "log" } }, new Date(0))),
+  );
   expect(lines[0]).toMatch(/is over: in 3 moves, 600.0+ USDT came into and 200.0+ USDT left/);
   expect([lines[1], moves[1].detail]).toEqual([
     expect.stringMatching(/is over$/),
