@@ -39,6 +39,8 @@ export interface OrderRequest extends IntentTerms {
 
 export interface Attempt {
   readonly isRepeat: boolean;
+  /** Without the rule `bounded-entries`, the order's bound waits here until the order leaves. */
+  readonly worstTicks?: Ticks | undefined;
 }
 
 /** @param name the agent's, for errors */

@@ -337,7 +337,7 @@ export const CHANGED_RULES = {
       needs: "instrument-kinds",
     },
   ),
-  "bounded-entries": explained(
+  "bounded-entries": kept(
     4,
     "a repeated entry and a hedge keep within the exchange's price band, and a neighbour's quotes stay away until the entry is done",
   ),

@@ -4,7 +4,7 @@ import type { Market } from "../../src/agents/market.ts";
 import type { AgentFactory, RunningAgent } from "../../src/agents/port.ts";
 import type { CandleQuestion } from "../../src/agents/strategy/candle-service.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
-import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
+import { AGENT_FILE, UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
 import { TroubledAccount } from "../positions/troubled-account.ts";
@@ -24,7 +24,7 @@ export const NOTIONAL_MIN = [5, 20];
 export type Call = (agent: RunningAgent, spot: Market, perp: Market) => unknown;
 export type Trouble = "outage" | "429" | "lostAnswers" | "lostFeed" | "thinBook" | "none";
 
-export interface PairOptions {
+export interface PairOptions extends Pick<UnattendedOptions, "rules"> {
   readonly limits?: Readonly<Record<string, number>>;
   /** The parts of the budget. */
   readonly cash?: readonly [spot: number, perp: number];
@@ -72,6 +72,7 @@ export class PairRig extends UnattendedDesk {
     super({
       kinds: ["spot", "contract"],
       scenario: pairScenario(options),
+      rules: options.rules,
       agent: options.agent ?? onBarsOf(strategy, { interval: "5s" }),
       serve: (question) =>
         "request" in (question as object)

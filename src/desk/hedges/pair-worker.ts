@@ -155,7 +155,6 @@ export class PairWorker {
     });
     if (outcome.kind === "denied") return this.#fail(gap, leg, `its order was denied as ${outcome.reason}`);
     const { plan } = outcome.order;
-    if (plan.cancelsOwn !== true) this.#host.path.met("bounded-entries");
     gap.closer = plan.qtyLots === step.lots ? { number: plan.number, sentNs: nowNs } : undefined;
   }
 

@@ -374,10 +374,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
       const isOwnOrder = plan.agent === this.#agent && plan.part === undefined;
       return isAgainst && !isOwnOrder && (!mayRest(plan) || isTaking(plan, risk.desk));
     });
-    if (isFacing) return true;
-    const wasCleared = this.#parts.way.wasClearedFor({ agent: this.#agent, market: number, side: Side[side] });
-    if (wasCleared) this.met("bounded-entries");
-    return wasCleared;
+    return isFacing || this.#parts.way.wasClearedFor({ agent: this.#agent, market: number, side: Side[side] });
   }
 
   endsPurchase(market: Market, orderId: number): boolean {

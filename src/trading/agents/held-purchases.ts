@@ -7,6 +7,7 @@ import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import { withBoundAsLimit, withBoundSetAside } from "./bounds-as-limits.ts";
 import type { DeskCopies } from "./desk-copies.ts";
 import { type Funded, type FundsHost, type Held, PurchaseFunds, isFitted, isPlain } from "./purchase-funds.ts";
 
@@ -36,6 +37,7 @@ export class HeldPurchases {
   readonly #host: PurchaseHost;
   readonly #funds: PurchaseFunds;
   readonly #servesInTurn: boolean;
+  readonly #keepsBounds: boolean;
   /** By agent and market. An order keeps its place behind an earlier one in its market. */
   readonly #held = new Map<string, Held[]>();
   /** By agent and order id: the timer at which it is given up, and what is to be done at its end. */
@@ -50,9 +52,11 @@ export class HeldPurchases {
     this.#host = host;
     this.#funds = new PurchaseFunds(desk, host);
     this.#servesInTurn = desk.options.rules?.["turns-for-cash"] ?? true;
+    this.#keepsBounds = desk.options.rules?.["bounded-entries"] ?? true;
   }
 
-  submit(agent: number, market: number, request: OrderRequest): void {
+  submit(agent: number, market: number, given: OrderRequest): void {
+    const request = this.#keepsBounds ? given : withBoundSetAside(given);
     const { reduceOnly, isTarget, side, orderId } = request;
     const reduces =
       reduceOnly === true ||
@@ -91,9 +95,9 @@ export class HeldPurchases {
       this.#host.reports.denied({ ...request, agent, market }, request.orderId, SALE_UNFINISHED);
   }
 
-  #send({ agent, market, request }: Held): void {
-    if (request.boundTicks !== undefined) this.#desk.record.met("bounded-entries");
-    this.#host.send(agent, market, request);
+  #send(held: Held): void {
+    const { agent, market, request } = held;
+    this.#host.send(agent, market, this.#keepsBounds ? request : withBoundAsLimit(this.#riskOf(agent), held));
   }
 
   onEnded(agent: number, orderId: number): void {
