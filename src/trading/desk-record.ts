@@ -1,7 +1,8 @@
 import type { DeskObserver } from "../desk/model/desk-observer.ts";
 import type { ExecutionReport } from "../desk/execution/algorithms/shortfall.ts";
 import type { ExecutionAlarm } from "../desk/model/alarm.ts";
-import { type OrderPlan, type OrderRecord, quoting } from "../desk/model/order-record.ts";
+import type { Holder } from "../desk/order-path/closing-orders.ts";
+import { type OrderRecord, quoting } from "../desk/model/order-record.ts";
 import type { OrderStatus } from "../desk/model/order-status.ts";
 import type { Intent } from "../desk/model/intent.ts";
 import type { IntentOutcome } from "../desk/model/intent-outcome.ts";
@@ -17,8 +18,6 @@ import { Listeners } from "../core/listeners.ts";
 import type { ExplainedRule } from "../core/changed-rules.ts";
 
 const NOTICES_MAX = 100;
-
-type Holder = Pick<OrderPlan, "agent" | "market">;
 
 export type OrderFeature =
   | "fillOrKill"

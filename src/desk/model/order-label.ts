@@ -51,7 +51,7 @@ export function isByDesk({ label }: { readonly label?: OrderLabel | undefined })
 }
 
 /** Of the orders by which a person closes a position. */
-export const BY_OPERATOR: OrderLabel = { orderId: 0, tag: "operator" };
+export const BY_OPERATOR: OrderLabel = closingLabel("operator");
 
 export function isByOperator({ label }: { readonly label?: OrderLabel | undefined }): boolean {
   return label?.orderId === BY_OPERATOR.orderId && label.tag === BY_OPERATOR.tag;

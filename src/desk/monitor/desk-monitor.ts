@@ -218,16 +218,15 @@ export class DeskMonitor implements DeskObserver {
   #lookAtLosses(scope: Scope): void {
     const { desk } = this.#dependencies.path.risk;
     for (const kind of LOSS_KINDS) {
-      const lossUnits = (): number => lossUse(desk, scope, kind)?.found ?? 0;
-      const most = lossUse(desk, scope, kind)?.limit;
-      if (most === undefined || lossUnits() < most * NEAR) continue;
-      const isReached = lossUnits() >= most;
-      const from = isReached ? most : most * NEAR;
+      const use = lossUse(desk, scope, kind);
+      if (use === undefined || use.found < use.limit * NEAR) continue;
+      const isReached = use.found >= use.limit;
+      const from = isReached ? use.limit : use.limit * NEAR;
       this.#raise({
         name: isReached ? "lossLimitReached" : "lossNearLimit",
         subject: `${scopeText(scope)} ${LOSS_LIMITS[kind].money}`,
-        detail: `${Math.floor((lossUnits() / Math.max(1, most)) * 100)} % of it`,
-        isOver: () => lossUnits() < from,
+        detail: `${Math.floor((use.found / Math.max(1, use.limit)) * 100)} % of it`,
+        isOver: () => (lossUse(desk, scope, kind)?.found ?? 0) < from,
       });
     }
   }
