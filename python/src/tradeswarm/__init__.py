@@ -1,5 +1,6 @@
 """Strategies, backtests and Gymnasium environments on the tradeswarm engine."""
 
+from importlib import import_module
 from typing import TYPE_CHECKING
 
 from .engine import EngineError, EngineNotFoundError, engine_command
@@ -20,16 +21,28 @@ if TYPE_CHECKING:
     from .backtesting import sweep as sweep
     from .backtesting import train as train
 else:
+    # These need pandas, which is optional and slow to import. So they are not in `__all__`, and load on first use.
+    _MODULE_BY_LAZY_NAME = {
+        "BacktestResult": ".backtesting",
+        "SweepResult": ".backtesting",
+        "TableStrategy": ".tables.strategy",
+        "TrainingResult": ".backtesting",
+        "backtest": ".backtesting",
+        "sweep": ".backtesting",
+        "train": ".backtesting",
+    }
 
     def __getattr__(name):
-        """Only backtests need pandas, which is optional and slow to import."""
-        if name not in ("backtest", "sweep", "train", "BacktestResult", "SweepResult", "TrainingResult"):
+        if name not in _MODULE_BY_LAZY_NAME:
             raise AttributeError(f"module 'tradeswarm' has no attribute {name!r}")
         try:
-            from . import backtesting
+            return getattr(import_module(_MODULE_BY_LAZY_NAME[name], __name__), name)
         except ModuleNotFoundError as error:
-            raise ImportError(f"tradeswarm.{name} needs {error.name}: pip install pandas cloudpickle") from error
-        return getattr(backtesting, name)
+            packages = "pandas" if name == "TableStrategy" else "pandas cloudpickle"
+            raise ImportError(f"tradeswarm.{name} needs {error.name}: pip install {packages}") from error
+
+    def __dir__():
+        return sorted({*globals(), *_MODULE_BY_LAZY_NAME})
 
 
 __all__ = [
