@@ -3,6 +3,7 @@ from typing import Any
 
 import numpy as np
 import pandas as pd
+import psutil
 
 # A busy machine must not make a handler late.
 QUICK: dict[str, Any] = {"check": False, "timeout": "10m"}
@@ -15,6 +16,13 @@ def in_cell(body: str, **variables: object) -> Any:
     names = {"__name__": "__main__", **variables}
     exec(compile(source, "/cells/1.py", "exec"), names)
     return names["Mine"]
+
+
+def engine_pids() -> tuple[int, ...]:
+    """The engines that this Python keeps."""
+    return tuple(
+        each.pid for each in psutil.Process().children() if "--for-notebook" in each.as_dict(["cmdline"], [])["cmdline"]
+    )
 
 
 def walk(rows: int, seed: int = 1, freq: str = "h") -> pd.DataFrame:

@@ -103,7 +103,7 @@ export const PARTS: readonly Part[] = [
     name: "languages",
     tier: "full",
     runs: [".ts", ".py"],
-    own: ["python/src", "src/runs/python", "src/agents/strategy/remote", "test/python"],
+    own: ["python/src", "src/cli/notebook", "src/runs/python", "src/agents/strategy/remote", "test/python"],
   },
   { name: "tools", tier: "full", own: ["bench", "soak", "scripts/soak", "scripts/lint", "oxlint.config.ts"] },
 

@@ -18,6 +18,8 @@ const AGENT_FILE = /\.(?:[cm]?[jt]s|py)$/;
 const DESK_PROCESS = /^--(?:terms|venue|standby|peer|paper)(?:=|$)/;
 const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
 const SETS_AGENTS = /^(?:--set=)?agents[=.[]/;
+/** The only argument of the engine that the Python package keeps for its calls. */
+const FOR_NOTEBOOK = "--for-notebook";
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
 /** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
@@ -33,6 +35,11 @@ export async function launch(args: readonly string[]): Promise<number> {
     const handover = openHandover();
     if (handover !== undefined) return supervise(args, handover, soleAgentOf(args));
     process.stderr.write("warning: TMPDIR is not writable, so an agent that cannot be interrupted ends the process\n");
+  }
+  if (args[0] === FOR_NOTEBOOK) {
+    await (await import("./notebook/serve-notebook.ts")).serveNotebook();
+    // What a strategy has left open must not keep the process alive.
+    process.exit(0);
   }
   keepPausesShort();
   return (await import("./main.ts")).main(args);
@@ -57,6 +64,7 @@ function needsSupervisor(args: readonly string[]): boolean {
 }
 
 function soleAgentOf([command = "", ...rest]: readonly string[]): string | undefined {
+  if (command === FOR_NOTEBOOK) return "the strategy";
   return SINGLE_AGENT.has(command) ? rest.find((arg) => AGENT_FILE.test(arg)) : undefined;
 }
 

@@ -12,11 +12,21 @@ import { warnOfRepeatedOptions } from "./shell/repeated-options.ts";
 
 /** Runs one command line. @returns the exit code */
 export async function main(args: readonly string[]): Promise<number> {
-  let exitCode: number = ExitCode.ok;
+  prepareProcess();
+  return runCommandLine(args);
+}
+
+/** What a process does once, however many commands it runs. */
+export function prepareProcess(): void {
   process.stdout.on("error", endWithReader);
   // A closed stderr must not abort the command.
   process.stderr.on("error", () => undefined);
   followProxySettings();
+}
+
+/** Runs one command line in a prepared process. @returns the exit code */
+export async function runCommandLine(args: readonly string[]): Promise<number> {
+  let exitCode: number = ExitCode.ok;
   const staging = args.some((arg) => arg.includes("s3://"))
     ? new (await import("./shell/staging.ts")).Staging()
     : undefined;

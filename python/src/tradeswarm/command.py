@@ -2,17 +2,15 @@
 
 import json
 import re
-import subprocess
 import sys
-import tempfile
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from datetime import date, timedelta
 from decimal import Decimal
 from typing import Any
 
-from .engine import EngineError, engine_command, engine_environment
+from .engine import EngineError
+from .kept_engine import KeptEngine, borrowed_engine
 
 Duration = str | timedelta
 
@@ -39,31 +37,15 @@ _QUESTION = "tradeswarm asks for series\n"
 def run_command(words: Sequence[str], options: Mapping[str, object], answer: Callable[[], str] | None = None) -> Any:
     """Return what the command prints as JSON. `answer` gives a line for each of its questions."""
     flags = [flag for name, value in options.items() for flag in _flags(name.replace("_", "-"), value)]
-    command = [*engine_command(), *words, "--json", *flags]
-    # A pickled class needs this very Python.
-    env = {**engine_environment(), "TRADESWARM_PYTHON": sys.executable, "TRADESWARM_LOG": "text", "NO_COLOR": "1"}
-    # Jupyter sets FORCE_COLOR, and Node warns if it meets both.
-    env.pop("FORCE_COLOR", None)
-    stdin = subprocess.DEVNULL if answer is None else subprocess.PIPE
-    with (
-        tempfile.TemporaryFile() as result,
-        subprocess.Popen(
-            command, stdin=stdin, stdout=result, stderr=subprocess.PIPE, env=env, encoding="utf-8"
-        ) as engine,
-    ):
-        try:
-            ending = _pass_on(_messages(engine, answer))
-        except BaseException:
-            engine.kill()
-            raise
-        if engine.wait() != 0:
-            message = ending.removeprefix("error: ").strip()
-            raise EngineError(message or f"the engine has ended with code {engine.returncode}")
-        if ending.startswith("error: "):
-            # The run has succeeded, so the strategy has printed this itself.
-            sys.stderr.write(ending)
-        result.seek(0)
-        return json.load(result)
+    with borrowed_engine([*words, "--json", *flags]) as engine:
+        last_words = _pass_on(_messages(engine, answer))
+        code, output = engine.code, engine.output
+    if code != 0:
+        raise EngineError(last_words.removeprefix("error: ").strip() or f"the engine has ended with code {code}")
+    if last_words.startswith("error: "):
+        # The run has succeeded, so the strategy has printed this itself.
+        sys.stderr.write(last_words)
+    return json.loads(output)
 
 
 def option_values(value: object) -> list[str]:
@@ -80,19 +62,14 @@ def duration_text(duration: timedelta) -> str:
     return next(f"{ms // size}{unit}" for unit, size in _UNITS_MS.items() if ms % size == 0)
 
 
-def _messages(engine: "subprocess.Popen[str]", answer: Callable[[], str] | None) -> Iterator[str]:
+def _messages(engine: KeptEngine, answer: Callable[[], str] | None) -> Iterator[str]:
     """The lines of the engine's stderr, without its questions. A question may follow a strategy's unfinished line."""
-    for line in engine.stderr or ():
-        if answer is None or engine.stdin is None or not line.endswith(_QUESTION):
+    for line in engine.lines():
+        if answer is None or not line.endswith(_QUESTION):
             yield line
             continue
         yield line.removesuffix(_QUESTION)
-        # An engine that has ended meanwhile says why in its next lines.
-        with suppress(BrokenPipeError):
-            print(answer(), file=engine.stdin, flush=True)
-    if engine.stdin is not None:
-        with suppress(BrokenPipeError):
-            engine.stdin.close()
+        engine.send({"input": answer()})
 
 
 def _pass_on(lines: Iterable[str]) -> str:

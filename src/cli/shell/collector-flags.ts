@@ -18,7 +18,7 @@ export function keepPausesShort(delayMs: number = DELAY_MS): void {
  * earlier run's objects, so they come only once the heap has 128 MiB. That saves a tenth of a sweep's time.
  */
 export function collectorFlagsFor(command: string): string[] {
-  return HAS_FLAGS && ["sweep", "stress"].includes(command) ? ["--initial-old-space-size=128"] : [];
+  return HAS_FLAGS && ["sweep", "stress", "--for-notebook"].includes(command) ? ["--initial-old-space-size=128"] : [];
 }
 
 /**

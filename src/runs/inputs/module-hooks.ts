@@ -1,4 +1,4 @@
-import type { LoadFnOutput, LoadHookSync } from "node:module";
+import type { LoadFnOutput, LoadHookSync, ResolveFnOutput, ResolveHookContext } from "node:module";
 import { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
 import { basename, extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -15,7 +15,7 @@ const ESM_SYNTAX = /^\s*(?:import|export)\s+(?!type\b|interface\b)/m;
 // An agent's file may be anywhere, even where no package is installed: `tradeswarm/…` is the program that runs it.
 registerHooks({
   resolve: (specifier, context, next) => {
-    if (!specifier.startsWith("tradeswarm/")) return next(specifier, context);
+    if (!specifier.startsWith("tradeswarm/")) return noteIfLasting(specifier, context, next(specifier, context));
     const exported = next(specifier, { ...context, parentURL: import.meta.url });
     if (!exported.url.endsWith(".js")) return exported;
     // In a checkout the exports lead to the sources, even if the bundle runs.
@@ -24,11 +24,29 @@ registerHooks({
 });
 
 let copies = 0;
+let importsUnderWay = 0;
+let hasLasting = false;
 const sharedCopies = new WeakMap<KeptCode, number>();
 /** By path, the last copy of an agent's file. Whether it has state is only asked once another copy is wanted. */
 const lastCopies = new Map<string, { readonly source: string; readonly module: unknown; isStateless?: boolean }>();
 /** By file, what was last made of its source. Parsing it again would take longer than a short run. */
 const prepared = new Map<string, { readonly source: string; readonly checked: string; stripped?: string }>();
+
+/** Whether users' code has imported a module of which no new copy can be made, such as a package. */
+export function hasLastingImports(): boolean {
+  return hasLasting;
+}
+
+function noteIfLasting(
+  specifier: string,
+  { parentURL = "" }: ResolveHookContext,
+  found: ResolveFnOutput,
+): ResolveFnOutput {
+  const [parent, query] = parentURL.split("?");
+  const isCopied = importsUnderWay > 0 && specifier.startsWith(".") && Boolean(query);
+  if (prepared.has(parent) && found.url.startsWith("file:") && !isCopied) hasLasting = true;
+  return found;
+}
 
 /** A `copy` for `importAgentFile` that nobody has used. */
 export function newCopy(): number {
@@ -63,6 +81,7 @@ async function importCopy(path: string, copy: number): Promise<unknown> {
   const number = copy === 0 && kept !== undefined ? sharedCopyOf(kept) : copy;
   const query = number === 0 ? "" : `?copy=${number}`;
   beginImport(query, kept);
+  if (copy === 0) hasLasting = true;
   const hooks = registerHooks({
     resolve: (specifier, context, next) => {
       const found = next(specifier, context);
@@ -78,9 +97,11 @@ async function importCopy(path: string, copy: number): Promise<unknown> {
       return { ...loaded, ...prepare(url, Buffer.from(source).toString(), loaded.format) };
     },
   });
+  importsUnderWay++;
   try {
     return (await import(pathToFileURL(kept === undefined ? path : realPathOf(original)).href + query)) as unknown;
   } finally {
+    importsUnderWay--;
     hooks.deregister();
   }
 }

@@ -6,7 +6,7 @@ import { ThreadChannel } from "./python-channel.ts";
 import type { PythonChannel, PythonMessage } from "./python-channel.ts";
 import { LOAD_MS_MAX, outputReader, WAKE_BYTE } from "./python-process.ts";
 import type { PythonCommand } from "./python-process.ts";
-import type { PipePaths } from "./python-thread.ts";
+import type { PipeMode, PipePaths } from "./python-thread.ts";
 
 const READ_BYTES = 65_536;
 
@@ -74,6 +74,10 @@ export class PipeChannel implements PythonChannel {
     if (this.#hasEnded) return this.#thread.receive();
     this.#read();
     return this.#messages.shift();
+  }
+
+  setMode(mode: PipeMode): void {
+    this.#thread.send(mode);
   }
 
   /** @param waitMs how long to wait for the process to end */

@@ -8,6 +8,11 @@ const IMPORT = /(?:^|:)[ \t]*(?:from[ \t]+([^\s]+)[ \t]+)?import\b[ \t]*(\([^()]
 const IMPORT_CALL = /\b(?:import_module|__import__)\(\s*["'](\.*\w[\w.]*)["']/g;
 const ADDS_FOLDER = /^[ \t]*sys\.path\.(?:insert|append)\(.*/gm;
 const MODEL = /\bModel\(\s*(?:[^()]{0,200}\bfile\s*=\s*)?["']([^"'\n]+\.(?:json|onnx))["']/g;
+/** A statement that is not indented, and so runs whenever its file does. */
+const OUTER_IMPORT = /^\uFEFF?(?:from[ \t]+\S+[ \t]+)?import\b[ \t]*(?:\([^()]*\)|.*)/gm;
+/** The file that stands for a notebook's class lists the packages of its pickle in this line. */
+const PICKLED_PACKAGES = /^used_packages = \[.*/m;
+const NAMES_TABLES = /^class .*\b(?:TableStrategy|IStrategy)\b/m;
 
 export function isPythonFile(path: string): boolean {
   return path.endsWith(".py");
@@ -29,6 +34,20 @@ export function pythonModulesOf(path: string): readonly string[] {
     }
   }
   return Array.from(found, sourceOf);
+}
+
+/** The dotted names that a strategy's files are sure to import. The last part of one may be a member and no module. */
+export function sureImportsOf(path: string): string[] {
+  const names = pythonModulesOf(path).flatMap((module) => {
+    const source = boundedFile(module, BytesMax.text).toString();
+    const pickled = PICKLED_PACKAGES.exec(source)?.[0].matchAll(/'([\w.]+)'/g) ?? [];
+    return [
+      ...importsOf(source.match(OUTER_IMPORT)?.join("\n") ?? ""),
+      ...Array.from(pickled, ([, name]) => name),
+      ...(NAMES_TABLES.test(source) ? ["tradeswarm.tables.strategy"] : []),
+    ];
+  });
+  return [...new Set(names)];
 }
 
 /** The model files that a strategy and its modules name. */

@@ -31,6 +31,8 @@ export interface PythonCommand {
   readonly program: string;
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  /** Where it starts, by default in this process's working directory. */
+  readonly folder?: string;
 }
 
 /** Keys may have any name, so the process gets only the variables that Python needs, and those that the user lists. */
@@ -59,12 +61,12 @@ export interface PythonListener {
 
 /** @param onEnd hears once why the process has ended, or has not started */
 export function spawnPython(
-  { program, args, env }: PythonCommand,
+  { program, args, env, folder }: PythonCommand,
   stdio: StdioOptions,
   onEnd: (failure: string) => void,
 ): ChildProcess {
   // In a group of its own, Ctrl-C does not end it before the desk has stopped.
-  const child = spawn(program, args, { env, stdio, detached: process.platform !== "win32" });
+  const child = spawn(program, args, { cwd: folder, env, stdio, detached: process.platform !== "win32" });
   let hasEnded = false;
   const end = (failure: string): void => {
     if (!hasEnded) onEnd(failure);

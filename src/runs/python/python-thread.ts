@@ -14,6 +14,9 @@ export interface ThreadJob {
   readonly bell: Int32Array;
 }
 
+/** Nobody reads from pipes that are set aside, so the thread need not look after them. */
+export type PipeMode = "in use" | "set aside";
+
 /** Named pipes, of which the waiting thread has the other ends. */
 export interface PipePaths {
   readonly requests: string;
@@ -39,10 +42,17 @@ function startOnPipes(job: ThreadJob, { requests, replies, isReading }: PipePath
   const output = openSync(replies, "w");
   const waker = openSync(replies, constants.O_WRONLY | constants.O_NONBLOCK);
   tell(job, "{}");
-  const timer = setInterval(() => {
+  const look = (): void => {
     if (Atomics.load(isReading, 0) === 1) wake(waker);
-  }, LOOK_MS);
+  };
+  let timer: NodeJS.Timeout | undefined = setInterval(look, LOOK_MS);
+  const setMode = (mode: PipeMode): void => {
+    clearInterval(timer);
+    timer = mode === "in use" ? setInterval(look, LOOK_MS) : undefined;
+  };
+  job.port.on("message", setMode);
   spawnPython(job.command, [input, output, output], (failure) => {
+    job.port.off("message", setMode);
     clearInterval(timer);
     // The reader gets to the end of the pipe, and then asks why.
     closeSync(waker);

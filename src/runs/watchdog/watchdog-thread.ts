@@ -18,6 +18,8 @@ export interface Subject {
   readonly isOnDesk?: boolean;
 }
 
+export type WatchdogMode = "watching" | "resting";
+
 export interface WatchdogData {
   readonly state: Int32Array;
   /** By how much the process may grow during one call. */
@@ -55,9 +57,13 @@ let lookedMs = 0;
 let seen = { call: 0, afterMs: 0, ms: 0, startBytes: 0, condemnedMs: 0 };
 let session: Session | undefined;
 let unwinder: Unwinder | undefined;
+let looking: NodeJS.Timeout | undefined = setInterval(look, LOOK_MS);
 
-parentPort?.on("message", (subject: Subject) => subjects.push(subject));
-setInterval(look, LOOK_MS);
+parentPort?.on("message", (message: Subject | WatchdogMode) => {
+  if (typeof message !== "string") return void subjects.push(message);
+  clearInterval(looking);
+  looking = message === "watching" ? setInterval(look, LOOK_MS) : undefined;
+});
 const supervisor = hasSupervisor ? new Socket({ fd: SUPERVISOR_FD }) : undefined;
 supervisor
   ?.on("data", () => (isInterrupted = true))

@@ -1,60 +1,107 @@
-"""Serves one backtest after another, each in a fresh copy of this process. It never imports the strategy itself."""
+"""Serves one backtest after another, each in a fresh copy of this process. It never imports a strategy itself.
 
-import gc
+Before each run the engine sends an order, a line of JSON with the strategy's `path`, the working `folder`, and the
+`libraries` to import ahead. The engine's side is src/runs/python/spare-python.ts.
+"""
+
+import importlib
+import json
 import os
 import select
 import signal
 import sys
 import threading
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
 
+from .libraries import Libraries
 from .pipe import GRACE_SECONDS, MARK
 from .process import serve
 
+_REPORT_BYTES_MAX = 4096
+"""A pipe takes this much without a reader."""
 
-def serve_runs(path: str) -> None:
+
+def serve_runs() -> None:
     """Return only in a copy, which then ends as any Python program does."""
-    # A collection would touch every object, and so make the system copy its page.
-    gc.freeze()
-    while _is_asked():
+    libraries = Libraries()
+    learned: list[str] = []
+    while (order := _next_order()) is not None:
+        if "path" not in order:
+            _say_ready()
+            continue
+        libraries.import_ahead([*order["libraries"], *learned])
         sys.stdout.flush()
         closed_reader, closed_writer = os.pipe()
         copy = os.fork()
         if copy == 0:
             os.close(closed_reader)
-            _serve_run(path, closed_writer)
+            if _serve_run(order, libraries):
+                _report_closing(closed_writer, libraries.imported_by_run())
             return
         os.close(closed_writer)
         _, status = os.waitpid(copy, 0)
-        was_closed = _has_data(closed_reader, timeout_ms=0)
+        report = os.read(closed_reader, _REPORT_BYTES_MAX) if _has_data(closed_reader) else b""
         os.close(closed_reader)
-        if not was_closed:
+        if not report:
             _end_like(status)
-        try:
-            os.write(1, MARK + b'{"isReady":true}\n')
-        except BrokenPipeError:
-            break
+        learned = report.decode().split()
+        _say_ready()
     os._exit(0)
 
 
-def _serve_run(path: str, closed_writer: int) -> None:
-    if not serve(path):
-        return
-    os.write(closed_writer, b".")
+def serve_one_run() -> None:
+    """For systems without a safe fork. An order without a path only names libraries, for a run that is yet to come."""
+    libraries = Libraries()
+    while (order := _next_order()) is not None:
+        if "path" in order:
+            _serve_run(order, libraries)
+            return
+        libraries.import_ahead(order["libraries"])
+        # Windows cannot remove a folder while a process is in it.
+        os.chdir(Path.cwd().anchor)
+
+
+def _serve_run(order: Any, libraries: Libraries) -> bool:
+    # By name, since the folder may have been removed and made anew.
+    os.chdir(order["folder"])
+    # The folders of `sys.path` may have got new files since the last run.
+    importlib.invalidate_caches()
+    libraries.prepare_run(Path(order["path"]))
+    return serve(order["path"])
+
+
+def _report_closing(closed_writer: int, imported: list[str]) -> None:
+    """Tell the parent that the run has ended well, and what to import ahead of the next one."""
+    os.write(closed_writer, " ".join(["", *imported, ""]).encode()[:_REPORT_BYTES_MAX])
     # A thread of the strategy's must not hold up the next run.
     timer = threading.Timer(GRACE_SECONDS, os._exit, [1])
     timer.daemon = True
     timer.start()
 
 
-def _is_asked() -> bool:
-    """Wait for a request and leave it unread. False once the engine has closed the pipe."""
-    return _has_data(0, timeout_ms=None)
+def _say_ready() -> None:
+    """After each run, and as the answer to an order without a path."""
+    with suppress(BrokenPipeError):
+        os.write(1, MARK + b'{"isReady":true}\n')
 
 
-def _has_data(file: int, timeout_ms: int | None) -> bool:
+def _next_order() -> Any:
+    """None once the engine has closed the pipe. It reads single bytes, because what follows is for the run."""
+    line = bytearray()
+    while not line.endswith(b"\n"):
+        byte = os.read(0, 1)
+        if not byte:
+            return None
+        line += byte
+    return json.loads(line)
+
+
+def _has_data(file: int) -> bool:
     poll = select.poll()
     poll.register(file, select.POLLIN)
-    return any(events & select.POLLIN for _, events in poll.poll(timeout_ms))
+    return any(events & select.POLLIN for _, events in poll.poll(0))
 
 
 def _end_like(status: int) -> None:

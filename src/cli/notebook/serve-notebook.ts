@@ -1,0 +1,68 @@
+// The engine's side of python/src/tradeswarm/kept_engine.py: one process runs a notebook's commands, one after another.
+import { on } from "node:events";
+import { flushCompileCache } from "node:module";
+import { extname, parse } from "node:path";
+import { PassThrough, Writable } from "node:stream";
+import { Worker } from "node:worker_threads";
+import { sharedCompileCache } from "../../runs/compile-cache.ts";
+import { betweenCommands, keepSparesForLater } from "../../runs/python/spare-python.ts";
+import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
+import { setWatchdog } from "../../runs/watchdog/watched-call.ts";
+import { prepareProcess, runCommandLine } from "../main.ts";
+import { Leftovers } from "./leftovers.ts";
+import type { Command, Request } from "./requests-thread.ts";
+
+/** Begins a line of stderr that is meant for Python, and not for its user. */
+const MARK = "\0tradeswarm\0";
+
+/** Returns once Python has gone, or a command has left something that the next one could notice. */
+export async function serveNotebook(): Promise<void> {
+  prepareProcess();
+  keepSparesForLater();
+  const requests = new Worker(new URL(`./requests-thread${extname(import.meta.url)}`, import.meta.url), {
+    execArgv: [],
+    env: { NODE_COMPILE_CACHE: sharedCompileCache() },
+  });
+  let input = new PassThrough();
+  requests.on("message", (request: Request | null) => {
+    if (request !== null && "input" in request) input.write(`${request.input}\n`);
+  });
+  for await (const [request] of on(requests, "message") as AsyncIterable<[Request | null]>) {
+    if (request === null) return;
+    if ("input" in request) continue;
+    await tell({ hasBegun: true });
+    input = new PassThrough();
+    const leftovers = await Leftovers.watch();
+    const ending = await run(request, input);
+    const isLast = await leftovers.exist();
+    await tell({ ...ending, isLast });
+    if (isLast) return;
+    // Node would write it at the exit, which an interrupted cell does not allow.
+    flushCompileCache();
+  }
+}
+
+async function run({ args, folder }: Command, input: PassThrough): Promise<{ code: number; output: string }> {
+  const chunks: Buffer[] = [];
+  const output = new Writable({
+    write: (chunk: Buffer, _encoding, done): void => {
+      chunks.push(chunk);
+      done();
+    },
+  });
+  Object.defineProperty(process, "stdin", { value: input, configurable: true });
+  Object.defineProperty(process, "stdout", { value: output, configurable: true });
+  process.chdir(folder);
+  JOB_COUNTS.fill(0);
+  setWatchdog("watching");
+  const code = await runCommandLine(args);
+  setWatchdog("resting");
+  betweenCommands();
+  // Windows cannot remove a folder while a process is in it.
+  process.chdir(parse(folder).root);
+  return { code, output: Buffer.concat(chunks).toString() };
+}
+
+function tell(news: object): Promise<unknown> {
+  return new Promise((resolve) => process.stderr.write(`${MARK}${JSON.stringify(news)}\n`, resolve));
+}
