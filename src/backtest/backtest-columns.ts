@@ -9,6 +9,7 @@ import type {
   OwnTexts,
 } from "../agents/strategy/own-column.ts";
 import { memberColumnOf } from "../agents/strategy/member-columns.ts";
+import type { StrategyPort } from "../agents/strategy/strategy-port.ts";
 import { UserError } from "../core/errors.ts";
 import { namesText } from "../core/names-text.ts";
 import { plural } from "../runs/performance/figure-text.ts";
@@ -17,7 +18,14 @@ import { intervalText, timeText } from "../data/bar-time.ts";
 import type { Bars, BarSource } from "../data/bar-types.ts";
 import { isSpareColumn, isVendorColumn } from "../data/own/further-table.ts";
 import { furtherNames } from "../data/own/further-values.ts";
-import { columnNames, extraNames, extraTables, loadColumns, marketColumn } from "../data/own/market-columns.ts";
+import {
+  columnNames,
+  extraNames,
+  extraTables,
+  loadColumns,
+  marketColumn,
+  numericNames,
+} from "../data/own/market-columns.ts";
 import { ownFinding } from "./extra-data.ts";
 import { withBareSymbol } from "./venues/venue-names.ts";
 import { holdsText } from "../data/own/table-texts.ts";
@@ -29,6 +37,8 @@ export interface ColumnOptions {
   /** The user's own data as a session has recorded it, in place of the files'. */
   readonly openColumn?: OpenColumn | undefined;
   readonly openTexts?: OpenTexts | undefined;
+  /** The names of the numbers that `openColumn` has. */
+  readonly recordedColumns?: readonly string[] | undefined;
   /** Moves a column's values to the days that they have in another history. */
   readonly moveColumn?: ((column: OwnColumn, symbol: string, name: string) => OwnColumn) | undefined;
   readonly moveTexts?: ((texts: OwnTexts, symbol: string) => OwnTexts) | undefined;
@@ -46,6 +56,7 @@ export class BacktestColumns {
   readonly #watch: Watch;
   readonly #opened = new Map<string, WatchedColumn>();
   readonly #recorded: OpenColumn | undefined;
+  readonly #recordedNames: readonly string[] | undefined;
   readonly #moveColumn: ColumnOptions["moveColumn"];
   readonly #plottedColumn: ColumnOptions["plottedColumn"];
 
@@ -54,6 +65,7 @@ export class BacktestColumns {
     this.#textOptions = options;
     this.#plottedColumn = plottedColumn;
     this.#recorded = openColumn;
+    this.#recordedNames = options.recordedColumns;
     this.#moveColumn = moveColumn;
     this.#sources = series.flatMap(({ source }) => source ?? []);
     // A benchmark's file may repeat a traded symbol.
@@ -81,6 +93,26 @@ export class BacktestColumns {
   /** Whether a column of a swarm's member has never had a value. */
   get lacksPlot(): boolean {
     return [...this.#opened.values()].some((column) => this.isOfMember(column.request.name) && isEmpty(column));
+  }
+
+  /** See `StrategyPort.listColumns`. A column that cannot be read is left out with a notice, since it may be unused. */
+  numericNames(words: readonly string[], port: Pick<StrategyPort, "notice">): readonly string[] {
+    if (this.#recorded !== undefined) return this.#recordedNames ?? [];
+    const extra = extraNames(this.#sources);
+    const tables = this.#sources.flatMap((source) => [...(source.further?.values() ?? [])]);
+    const wanted = this.#names.filter(
+      (name) => extra.includes(name) || words.includes(name) || !isSpareColumn(name, tables),
+    );
+    return numericNames(this.#sources, wanted).filter((name) => {
+      try {
+        for (const source of this.#bySymbol.values()) marketColumn(withBareSymbol(source), name);
+        return true;
+      } catch (error) {
+        if (!(error instanceof UserError) || words.includes(name)) throw error;
+        port.notice(`the candles of the table lack the column ${name}: ${error.message}`);
+        return false;
+      }
+    });
   }
 
   /** Opens columns before the start, where reading a long file counts against no handler's time. @throws {UserError} */

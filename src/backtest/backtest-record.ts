@@ -1,6 +1,7 @@
 // What a backtest takes, and what it gives.
 import type { AgentAccount } from "../agents/agent-account.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
+import type { ComputedTables } from "./backtest-tables.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
 import type { CandleTrader } from "./settings.ts";
@@ -18,6 +19,8 @@ export interface BacktestOptions extends StageOptions {
   readonly askModel?: AskModel | undefined;
   /** In place of the columns that came with the bars. */
   readonly openColumn?: OpenColumn | undefined;
+  /** Receives the tables of the strategy, or of each member that is one. */
+  readonly onTables?: ((tables: ComputedTables) => void) | undefined;
   /** For a swarm with `traders`. It comes with the inputs, so that other backtests need not load the AI trader. */
   readonly castingOf?: ((trader: CandleTrader) => Pick<BacktestOptions, "cast" | "accountOf">) | undefined;
   /** Makes `agent.desk.account` for the agent of `cast`. */

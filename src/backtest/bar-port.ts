@@ -159,6 +159,8 @@ export class BarPort implements StrategyPort {
   canShort?: (market: Market) => boolean;
   openColumn: StrategyPort["openColumn"];
   openTexts: StrategyPort["openTexts"];
+  listColumns: StrategyPort["listColumns"] = (_words, onNames) => onNames([]);
+  table: StrategyPort["table"];
   openAdvice: StrategyPort["openAdvice"];
   onWarm: StrategyPort["onWarm"];
   barsAhead: StrategyPort["barsAhead"];
@@ -301,11 +303,16 @@ export class BarPort implements StrategyPort {
   ratesOf(market: Market): RateCursor | undefined {
     const known = this.#rates.get(market);
     if (known !== undefined || this.#rates.has(market)) return known;
-    const { funding, payments } = this.#options;
-    const paid = fundingOf(funding, this.nameOf(market));
-    const cursor = paid && new RateCursor(paid, fundingOf(payments, this.nameOf(market)));
+    const cursor = this.newRatesOf(market);
     this.#rates.set(market, cursor);
     return cursor;
+  }
+
+  /** The same rates, for a reader that goes through the bars by itself. */
+  newRatesOf(market: Market): RateCursor | undefined {
+    const { funding, payments } = this.#options;
+    const paid = fundingOf(funding, this.nameOf(market));
+    return paid && new RateCursor(paid, fundingOf(payments, this.nameOf(market)));
   }
 
   hasBarsBefore(market: Market, timeMs: number): boolean {

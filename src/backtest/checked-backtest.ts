@@ -1,11 +1,13 @@
 import { resolve } from "node:path";
 import { loadFreshAgent } from "../runs/inputs/agent-modules.ts";
+import { keepTables } from "../runs/python/kept-tables.ts";
 import { beginJob } from "../runs/watchdog/job-size.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { Luck } from "./luck/luck.ts";
 import { withConsole } from "./agent-console.ts";
 import { type RecordedAnswer, ofServices, serviceFindings } from "./answers.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
+import type { ComputedTables } from "./backtest-tables.ts";
 import { budgetOf, UNBUDGETED_CANDLES_MAX } from "./checks/budget.ts";
 import type { SpareThread } from "./checks/spare-thread.ts";
 import { checksOf, reversedBars, unambiguousFindings } from "./checks/rerun-checks.ts";
@@ -79,6 +81,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const paid = job.isChecked && job.isCostConfirmed !== true ? unrecordedModelOf(file) : undefined;
   const isChecked = job.isChecked && paid === undefined;
   beginJob([inputs.bars, ...inputs.others]);
+  using _ = keepTables();
   await using spare = isChecked ? await spareThreadFor(job) : undefined;
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
@@ -89,9 +92,11 @@ async function run(job: Job): Promise<CheckedBacktest> {
   };
   const options = { ...settings, ...inputs, onProgress };
   const tape = new OrderTape();
+  const tables: ComputedTables[] = [];
+  const listeners = { onCommand: tape.onCommand, onDivided: job.onDivided, onDecision: job.onDecision };
   const { record, answers } = await withConsole(job.keepsConsole === true ? "unchanged" : "stderr", () =>
     runWithServices(
-      { ...options, plots: "columns", onCommand: tape.onCommand, onDivided: job.onDivided, onDecision: job.onDecision },
+      { ...options, ...listeners, plots: "columns", onTables: (each) => void tables.push(each) },
       inputs.services,
     ),
   );
@@ -120,6 +125,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
     returnWith: spare && ((change) => spare.returnWith(change)),
     isThorough,
     budget: isChecked && !isThorough ? budgetOf(record, [inputs.bars, ...inputs.others]) : undefined,
+    tables,
     outsideTests,
     unseen: isChecked ? unseenDataOf(file) : undefined,
     hasAnswers: ofServices(answers).length > 0,

@@ -93,6 +93,8 @@ export interface BacktestOptions extends GivenSettings, ColumnOptions, VenueSign
   readonly isCompared?: boolean | undefined;
   /** Has the venue take every row, and each series be computed at its bar. It must change nothing but the speed. */
   readonly staysAwake?: boolean | undefined;
+  /** Has a table's function get a desk's window at each close, in place of all bars at once. */
+  readonly hasTableWindows?: boolean | undefined;
   /** Multiplies all fees. */
   readonly feeScale?: number | undefined;
   /** Asks which of the changed rules the run has met. */

@@ -17,6 +17,7 @@ import type { VenueSummary } from "./venues/backtest-venues.ts";
 import { attachMeters, makerTrackOf } from "./maker-track.ts";
 import { BookPortfolio } from "./books/book-portfolio.ts";
 import { declaresBooks } from "./books/staged-books.ts";
+import { computeTables } from "./backtest-tables.ts";
 import { BarAdvice } from "./advice/bar-advice.ts";
 
 export interface Started {
@@ -29,7 +30,7 @@ export interface Started {
 }
 
 /** Opens the accounts, and gives the agents their past. @throws {UserError} */
-export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
+export function start(stage: Stage, { accountOf, openColumn, onTables }: BacktestOptions): Started {
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
   // A fault in a column of text shows before any agent runs.
   for (const request of stage.agents.flatMap(({ texts = [] }) => texts)) stage.columns.openTexts(request);
@@ -42,6 +43,7 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
     host.port.openAdvice = () => advice.portOf(host);
     host.port.openColumn = openColumn ?? stage.columns.open;
     host.port.openTexts = stage.columns.openTexts;
+    host.port.listColumns = (words, onNames) => onNames(stage.columns.numericNames(words, host.port));
     host.port.barsAhead = (market) => rowsAhead.get(market);
   }
   const onBooks = stage.bookPeriod && new BookPortfolio(sleeves, stage);
@@ -49,6 +51,8 @@ export function start(stage: Stage, { accountOf, openColumn }: BacktestOptions):
   const portfolio = isAlone || onBooks !== undefined ? undefined : new Portfolio(sleeves, stage);
   const account = accountOf?.(stage, sleeves);
   if (account !== undefined) sleeves[0].host.desk = { ...sleeves[0].host.desk, account };
+  const tables = computeTables(stage, sleeves);
+  if (tables !== undefined) onTables?.(tables);
   for (const agent of new Set(sleeves.map(({ host }) => host.agent))) {
     stage.options.onAgent?.(agent);
     agent.handlers.onStart?.(agent);

@@ -4,7 +4,7 @@ import { modulesOf } from "../runs/inputs/agent-modules.ts";
 import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 
 const SOURCE_FILE = /\.(?:[cm]?[jt]s|py)$/;
-const FUNDING_FIELD = /(?:\.|[{,]\s*)funding(?:Rate|_rate|Paid|_paid)\b/;
+const FUNDING_FIELD = /(?:\.|[{,]\s*|\[["'])funding(?:Rate|_rate|Paid|_paid)\b/;
 
 interface StrategySource {
   readonly path: string;

@@ -1,6 +1,6 @@
 import type { Bar } from "../agents/bar.ts";
 import type { RateCursor } from "../agents/strategy/paid-rates.ts";
-import type { QuietBars } from "../agents/strategy/strategy-port.ts";
+import type { QuietBars, SkippedBars } from "../agents/strategy/strategy-port.ts";
 import { MARK_NUMBERS } from "../runs/performance/track-recorder.ts";
 import type { BarChunk } from "../data/bar-types.ts";
 import { type Row, type BarCursor, barOfRow, closeOfRow } from "./bar-cursor.ts";
@@ -76,6 +76,25 @@ export class Stretch implements QuietBars {
     ticker.closeTicks = ticker.ticksOf(bar.close);
     const due = this.#isDelayed ? this.#delay(bar) : bar;
     return this.#rates === undefined ? due : this.#rates.withRate(due);
+  }
+
+  skip(untilMs: number): SkippedBars | undefined {
+    if (this.#isDelayed) return undefined;
+    const { chunk, intervalMs } = this.#cursor;
+    const ticker = this.#ticker;
+    const { market } = ticker;
+    const entryMs = this.#host.agent.strategy?.trades.openIn(market)?.entryMs ?? Infinity;
+    // The close at which an exit changes with its age is played as any other.
+    const agedMs = entryMs + this.#sleeve.desk.venue.orders.exits.plan.nextAgeMs;
+    const first = this.#row;
+    const end = ticker.endOfSleep(chunk, first, intervalMs, Math.min(untilMs + 1, agedMs, this.#stage.toMs));
+    if (end === first) return undefined;
+    const { high, low, close } = rangeOf(chunk, first, end);
+    const closeMs = closeOfRow(chunk, end - 1, intervalMs);
+    this.#row = end;
+    ticker.setClock(closeMs);
+    ticker.closeTicks = ticker.ticksOf(close);
+    return { market, openMs: chunk.openMs[first], closeMs, high, low, count: end - first };
   }
 
   #delay(closed: Bar): Bar {

@@ -4,7 +4,8 @@ import { DAY_MS } from "../core/bar-interval.ts";
 import { stepsPerUnit } from "../core/decimal.ts";
 import { type Nanos, NS_PER_MINUTE, type Ticks } from "../core/units.ts";
 import type { QuietBand } from "./bars/quiet-band.ts";
-import type { Row } from "./bar-cursor.ts";
+import type { BarChunk } from "../data/bar-types.ts";
+import { closeOfRow, type Row } from "./bar-cursor.ts";
 
 /** A longer pause in the rows of a market that is held gets a note. */
 export const STALE_MS: number = 10 * DAY_MS;
@@ -85,6 +86,23 @@ export class Ticker {
     const lowPrice = this.#lowPrice;
     const highPrice = this.#highPrice;
     return isInTime && low >= lowPrice && open >= lowPrice && high <= highPrice && open <= highPrice;
+  }
+
+  /** The first row from `first` on that it cannot sleep through, or that closes at `untilMs` or later. */
+  endOfSleep(chunk: BarChunk, first: number, intervalMs: number, untilMs: number): number {
+    const { openMs, open, high, low } = chunk;
+    const lowPrice = this.#lowPrice;
+    const highPrice = this.#highPrice;
+    const beforeMs = Math.min(untilMs, this.#wakeMs);
+    let closedMs = this.nowMs;
+    let row = first;
+    for (; row < openMs.length && openMs[row] - closedMs <= STALE_MS; row++) {
+      closedMs = closeOfRow(chunk, row, intervalMs);
+      const isInBand =
+        low[row] >= lowPrice && open[row] >= lowPrice && high[row] <= highPrice && open[row] <= highPrice;
+      if (closedMs >= beforeMs || !isInBand) break;
+    }
+    return row;
   }
 
   /** Whether it has no orders, and only a long pause would wake it. */

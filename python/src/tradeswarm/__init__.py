@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from .backtesting import backtest as backtest
     from .backtesting import sweep as sweep
     from .backtesting import train as train
+    from .tables.strategy import TableStrategy as TableStrategy
 else:
     # These need pandas, which is optional and slow to import. So they are not in `__all__`, and load on first use.
     _MODULE_BY_LAZY_NAME = {

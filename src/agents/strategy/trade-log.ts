@@ -6,6 +6,9 @@ import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
 import { marketSavedAs } from "./plain-numbers.ts";
 
+/** What an open trade learns from a bar. */
+export type BarSpan = Pick<Bar, "market" | "openMs" | "closeMs" | "high" | "low">;
+
 /** A change of a position. Money is in the account's currency. */
 export interface TradeStep {
   readonly market: Market;
@@ -154,10 +157,12 @@ export class TradeLog {
     });
   }
 
-  onBar(bar: Bar): void {
+  /** @param count of the bars that it spans */
+  onBar(bar: BarSpan, count = 1): void {
     const trade = this.openIn(bar.market);
     if (trade === undefined || bar.closeMs <= trade.seenMs) return;
     addBar(trade, bar);
+    trade.barsHeld += count - 1;
     this.hasChanges = true;
   }
 
@@ -221,7 +226,7 @@ function addForeign(trade: OpenTrade, worth: number, rate: number): void {
   trade.foreign = { received: before.received + worth / rate, worth: before.worth + worth };
 }
 
-function addBar(trade: OpenTrade, { openMs, closeMs, high, low }: Bar): void {
+function addBar(trade: OpenTrade, { openMs, closeMs, high, low }: BarSpan): void {
   // After a night or a weekend, the bar of the entry opens later than the last one closed.
   if (trade.barsHeld++ === 0) trade.entryMs = Math.max(trade.entryMs, openMs);
   trade.bestPrice = trade.qty > 0 ? Math.max(trade.bestPrice, high) : Math.min(trade.bestPrice, low);

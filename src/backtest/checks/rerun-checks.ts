@@ -5,6 +5,7 @@ import type { Finding, TrackRecord } from "../../runs/performance/track-record.t
 import { checkLookAhead } from "./look-ahead.ts";
 import type { Check, CheckOutcome } from "./check.ts";
 import { type CheckSubject, unfinishedCheck, type WholeChange } from "./subject.ts";
+import { checkTables, joinedOutcome, type TableVerdict } from "./table-checks.ts";
 import { checkWarmUp } from "./warm-up.ts";
 import { withLatency } from "../layers/market-layers.ts";
 import { isOfMaker } from "./harder-markets.ts";
@@ -13,6 +14,8 @@ const AMBIGUOUS_BARS = "ambiguous bars";
 
 /** Undefined if the check has nothing to say. */
 type Outcome = Promise<Omit<Finding, "check"> | undefined>;
+
+type Judge = (subject: CheckSubject) => Outcome;
 
 /** The findings of all checks that run the backtest again. */
 export async function rerunChecks(subject: CheckSubject): Promise<Finding[]> {
@@ -30,9 +33,10 @@ export function checksOf(subject: CheckSubject): Check[] {
   if (record.fills.length === 0) return [];
   // A maker's inventory always depends on when it began, and it has the check of its latency in place of the delay.
   const isTaker = !isOfMaker(record);
+  const withTables = tableJudge(subject);
   const all = [
-    { name: "look-ahead", judge: checkLookAhead, applies: true },
-    { name: "warm-up", judge: checkWarmUp, applies: isTaker },
+    { name: "look-ahead", judge: withTables("lookAhead", checkLookAhead), applies: true },
+    { name: "warm-up", judge: withTables("warmUp", checkWarmUp), applies: isTaker },
     // The report has its own estimate of the fee at which the profit is gone.
     { name: "fees", judge: checkFees, applies: isThorough === true && record.costs.fees > 0 },
     { name: "delay", judge: checkDelay, applies: isTaker },
@@ -41,6 +45,19 @@ export function checksOf(subject: CheckSubject): Check[] {
   return all
     .filter(({ applies }) => applies)
     .map(({ name, judge }) => ({ name, run: () => outcomeOf(name, judge(subject)) }));
+}
+
+/** Puts the checks of tables in place of a check's reruns. A swarm that also has members with handlers gets both. */
+function tableJudge(subject: CheckSubject): (name: keyof TableVerdict, byReruns: Judge) => Judge {
+  const { tables = [], record, isThorough, outsideTests } = subject;
+  const isAllTables = tables.length === (record.members?.length ?? 1);
+  let verdict: TableVerdict | undefined;
+  return (name, byReruns) => async () => {
+    if (tables.length === 0) return byReruns(subject);
+    verdict ??= checkTables(tables, { isThorough, outsideTests, isNamed: record.members !== undefined });
+    const ofReruns = isAllTables ? undefined : await byReruns(subject);
+    return ofReruns === undefined ? verdict[name] : joinedOutcome([verdict[name], ofReruns]);
+  };
 }
 
 /** A run without ambiguous bars passes that check without a rerun. */

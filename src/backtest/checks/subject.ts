@@ -1,3 +1,4 @@
+import type { ComputedTables } from "../backtest-tables.ts";
 import type { Checkpoint } from "../order-tape.ts";
 import type { BacktestOptions, BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
@@ -22,6 +23,8 @@ export interface CheckSubject {
   readonly unseen?: UnseenData | undefined;
   /** Whether services have answered the agent. */
   readonly hasAnswers?: boolean;
+  /** Those of the strategy, or of the members that are tables. */
+  readonly tables?: readonly ComputedTables[];
   readonly outsideTests?: readonly OutsideTest[];
   /** Must load the agent anew, so that it keeps nothing and reads its files again. */
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;

@@ -331,6 +331,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openers: Opene
     shownFunding: fundingOfBars(series, nameOf),
     shownPayments: fundingOfBars(series, nameOf, "fundingPaid"),
     volumeShare: 0,
+    hasTableWindows: true,
     advice: spec.advice,
     givenAdvice: ({ symbol, adviser, closeMs }) =>
       (group.find(({ traded }) => traded.includes(symbol)) ?? group[0]).advice.next(adviser, closeMs),

@@ -10,11 +10,14 @@ import type { TextRow } from "../../desk/model/entries/own-texts-entry.ts";
 export interface Openers {
   readonly openColumn: OpenColumn;
   readonly openTexts: OpenTexts;
+  readonly recordedColumns: readonly string[];
 }
 
 /** The user's own data as it arrived over all epochs of a session, with the rows that the desk has since forgotten. */
 export class SessionColumns {
   readonly #columns = new Map<string, AsOfColumn>();
+  /** By agent. */
+  readonly #names = new Map<string, Set<string>>();
   readonly #texts = new Map<string, TextRow[]>();
 
   /** Call it for each epoch in order, before the desk starts. */
@@ -30,7 +33,8 @@ export class SessionColumns {
       agents.flatMap((agent) => this.#columns.get(seriesId({ agent, name, symbol })) ?? []).at(0) ?? new AsOfColumn();
     const openTexts: OpenTexts = ({ name, market: { symbol } }) =>
       new AsOfTexts(agents.flatMap((agent) => this.#texts.get(seriesId({ agent, name, symbol })) ?? []));
-    return { openColumn, openTexts };
+    const recordedColumns = [...new Set(agents.flatMap((agent) => [...(this.#names.get(agent) ?? [])]))];
+    return { openColumn, openTexts, recordedColumns };
   }
 
   #take(entry: DeskEntry): void {
@@ -43,5 +47,6 @@ export class SessionColumns {
     const column = this.#columns.get(seriesId(entry)) ?? new AsOfColumn();
     column.add(datedValues(entry.rows));
     this.#columns.set(seriesId(entry), column);
+    this.#names.set(entry.agent, (this.#names.get(entry.agent) ?? new Set<string>()).add(entry.name));
   }
 }

@@ -77,7 +77,8 @@ export class Portfolio {
     this.#pairs = new BarPairs(this.holdings, this.#account);
     this.#worstPrices = new WorstPrices(this.#account.all, stage.incidents);
     this.#hasCopies = joinCopies(this.holdings, this.#account, stage);
-    const isRemote = remoteOf(stage.options.agent) !== undefined && stage.options.staysAwake !== true;
+    const remote = remoteOf(stage.options.agent);
+    const isRemote = remote !== undefined && remote.tables() === undefined && stage.options.staysAwake !== true;
     this.#round = this.#hasCopies && isRemote ? new Round(stage.settings.delayBars > 0) : undefined;
     this.#weights = new WeightLog(this.holdings, this.#account);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);

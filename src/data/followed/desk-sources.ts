@@ -2,9 +2,9 @@ import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import { columnsOnDesk, type ReadColumn } from "../../runs/inputs/bar-desks.ts";
+import { columnsOnDesk, hasTableOnDesk, type ReadColumn } from "../../runs/inputs/bar-desks.ts";
 import { type LoadedFiles, loadFiles } from "../../runs/inputs/load-files.ts";
-import { type HistoryQuestion, ownDataService } from "../../trading/own-data/own-data-service.ts";
+import { type HistoryQuestion, type NamesQuestion, ownDataService } from "../../trading/own-data/own-data-service.ts";
 import { originMsOf } from "../../world/scenario/origin-of.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { delayMsOf } from "../own/extra-files.ts";
@@ -39,12 +39,15 @@ export async function loadRunFiles(
   for (const desk of scenario.desks.filter(({ remote }) => !remote)) {
     const files = await filesOf(desk, scenarioFile);
     for (const file of files) await file.readFinished();
-    refuseFaults(files, await columnsOnDesk(scenario, desk.name, scenarioFile));
+    await checkReaders(files, { scenario, desk, scenarioFile });
     if (files.length === 0) continue;
     // A recording may bring its own date.
     const endMs = dataPath === undefined ? originMsOf(scenario) + scenario.duration / NS_PER_MILLISECOND : Infinity;
     const answers = new SeriesAnswers(files, endMs);
-    services[ownDataService(desk.name)] = (question) => answers.history(question as HistoryQuestion);
+    services[ownDataService(desk.name)] = (given) => {
+      const question = given as HistoryQuestion | NamesQuestion;
+      return question.kind === "names" ? answers.names(question) : answers.history(question);
+    };
   }
   return { ...loaded, services };
 }
@@ -54,13 +57,12 @@ export async function loadRunFiles(
  * @throws {UserError} if a file is broken, or a column has no source
  */
 export async function checkSources(scenario: Scenario, desk: DeskSpec, scenarioFile: string): Promise<void> {
-  const columns = await columnsOnDesk(scenario, desk.name, scenarioFile);
   const files = await filesOf(desk, scenarioFile);
   for (const file of files) {
     await file.refresh();
     if (file.problem !== undefined) await sleep(SECOND_LOOK_MS).then(() => file.refresh());
   }
-  refuseFaults(files, columns);
+  await checkReaders(files, { scenario, desk, scenarioFile });
 }
 
 /** The readers of tables are loaded only for a desk that has files. */
@@ -70,7 +72,15 @@ async function filesOf(desk: DeskSpec, scenarioFile: string): Promise<SeriesFile
   return sourcesOf(desk, scenarioFile).map((source) => new module.SeriesFile(source));
 }
 
-function refuseFaults(files: readonly SeriesFile[], columns: readonly ReadColumn[]): void {
+interface Readers {
+  readonly scenario: Scenario;
+  readonly desk: DeskSpec;
+  readonly scenarioFile: string;
+}
+
+/** @throws {UserError} if a file is broken, or a column has no source */
+async function checkReaders(files: readonly SeriesFile[], { scenario, desk, scenarioFile }: Readers): Promise<void> {
+  const columns = await columnsOnDesk(scenario, desk.name, scenarioFile);
   const faults = new Set([
     ...files.flatMap(({ problem }) => problem ?? []),
     ...columns.flatMap((column) => faultOf(files, column) ?? []),
@@ -79,7 +89,7 @@ function refuseFaults(files: readonly SeriesFile[], columns: readonly ReadColumn
     fault.replace(/--extra-data$/, "$&, or in a scenario as the desk's extraData"),
   );
   if (lines.length > 0) throw new UserError(lines.join("\n"));
-  if (files.length > 0 && columns.length === 0)
+  if (files.length > 0 && columns.length === 0 && !(await hasTableOnDesk(scenario, desk.name, scenarioFile)))
     process.stderr.write(
       "warning: no strategy reads the extra data: declare a series with indicators.column, or text with indicators.texts\n",
     );

@@ -1,7 +1,7 @@
 /** The process that follows a desk's files of own data. Its argument lists them, as JSON. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { HistoryQuestion, NewsQuestion } from "../../trading/own-data/own-data-service.ts";
+import type { HistoryQuestion, NamesQuestion, NewsQuestion } from "../../trading/own-data/own-data-service.ts";
 import { SeriesAnswers } from "./series-answers.ts";
 import { SeriesFile, type SeriesSource } from "./series-file.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
@@ -10,7 +10,7 @@ avoidCompilerFault();
 
 export interface FollowerRequest {
   readonly number: number;
-  readonly question: HistoryQuestion | NewsQuestion;
+  readonly question: HistoryQuestion | NamesQuestion | NewsQuestion;
 }
 
 const LOOK_MS = 50;
@@ -25,10 +25,11 @@ async function refresh(): Promise<void> {
   for (const file of files) await file.refresh();
 }
 
-async function answerTo(question: HistoryQuestion | NewsQuestion): Promise<unknown> {
+async function answerTo(question: FollowerRequest["question"]): Promise<unknown> {
   const askedMs = performance.now();
   await firstRead;
   if (question.kind === "history") return answers.history(question);
+  if (question.kind === "names") return answers.names(question);
   for (let { added } = question; ; added = []) {
     const waitedMs = Math.floor(performance.now() - askedMs);
     const news = answers.news({ kind: "news", added, nowMs: question.nowMs + waitedMs });

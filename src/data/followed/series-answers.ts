@@ -3,6 +3,7 @@ import { ROWS_A_PAGE, TEXTS_A_PAGE } from "../../trading/own-data/own-data-servi
 import type {
   HistoryAnswer,
   HistoryQuestion,
+  NamesQuestion,
   NewsAnswer,
   NewsQuestion,
   SeriesName,
@@ -57,6 +58,14 @@ export class SeriesAnswers {
     if (hasMore) this.#histories.set(key, report);
     else this.#histories.delete(key);
     return { ...report, rows: rows.slice(offset, end), ...(texts && { texts: texts.slice(offset, end) }), hasMore };
+  }
+
+  names({ known }: NamesQuestion): string[] {
+    const columns = this.#files.flatMap(({ tables }) => tables.flatMap((table) => [...table.columns]));
+    const isWanted = ([name, { fault }]: (typeof columns)[number]): boolean =>
+      fault === undefined || known.includes(name);
+    const lost = this.#files.some(({ problem }) => problem !== undefined) ? known : [];
+    return [...new Set([...columns.filter(isWanted).map(([name]) => name), ...lost])];
   }
 
   news({ added, nowMs }: NewsQuestion): NewsAnswer {

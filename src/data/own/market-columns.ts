@@ -28,12 +28,13 @@ export function numericExtraNames(sources: readonly BarSource[]): string[] {
   return [...new Set(columns.filter(([, column]) => isNumeric(column)).map(([name]) => name))];
 }
 
-/** All columns that hold numbers. It reads those of the candles. @throws {UserError} */
-export function numericNames(sources: readonly BarSource[]): string[] {
-  loadColumns(sources, columnNames(sources));
+/** Those of these columns that hold numbers. It reads those of the candles. @throws {UserError} */
+export function numericNames(sources: readonly BarSource[], among: readonly string[] = columnNames(sources)): string[] {
+  if (among.length === 0) return [];
+  loadColumns(sources, among);
   const tables = new Set(sources.flatMap(({ further }) => [...(further?.values() ?? [])]));
   const besidePrices = [...tables].flatMap(({ names, loaded }) => names.filter((name) => isNumeric(loaded.get(name))));
-  return [...new Set([...numericExtraNames(sources), ...besidePrices])];
+  return [...new Set([...numericExtraNames(sources), ...besidePrices])].filter((name) => among.includes(name));
 }
 
 /** A headline may happen to be a number, and a figure may be damaged, so the majority decides. */

@@ -157,12 +157,19 @@ export class PositionPlan {
 
   /** Whether a take-profit steps or a time limit ends by this age. */
   changesAt(ageMs: number): boolean {
+    return ageMs >= this.nextAgeMs;
+  }
+
+  /** The least age at which either happens. */
+  get nextAgeMs(): number {
+    let nextMs = Infinity;
     for (const { exits, fired } of this.slices) {
       if (fired !== undefined) continue;
-      if (ageMs >= (exits.holdMs ?? Infinity)) return true;
-      if (exits.gains?.some((step) => step.ageMs > this.#state.ageMs && step.ageMs <= ageMs) === true) return true;
+      nextMs = Math.min(nextMs, exits.holdMs ?? Infinity);
+      if (exits.gains === undefined) continue;
+      for (const { ageMs } of exits.gains) if (ageMs > this.#state.ageMs) nextMs = Math.min(nextMs, ageMs);
     }
-    return false;
+    return nextMs;
   }
 
   age(ageMs: number): void {

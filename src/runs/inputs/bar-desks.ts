@@ -82,6 +82,18 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
   );
 }
 
+/** A table gets all columns of numbers, and declares none. */
+export async function hasTableOnDesk(scenario: Scenario, desk: string, file: string): Promise<boolean> {
+  const groups = scenario.agents.filter((group) => group.desk === desk && isPythonFile(group.file));
+  for (const path of new Set(groups.map((group) => resolve(dirname(file), group.file)))) {
+    const remote = remoteOf(await loadFreshAgent(path));
+    const isTable = remote?.tables() !== undefined;
+    remote?.close();
+    if (isTable) return true;
+  }
+  return false;
+}
+
 function traderColumns(scenario: Scenario, desk: string): ReadColumn[] {
   return scenario.population
     .filter((group) => group.desk === desk)

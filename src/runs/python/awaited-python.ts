@@ -24,15 +24,26 @@ export class AwaitedPython {
   /** Whether it has ended all that it was asked to do, without a failure. */
   #isIdle = false;
   #isClosed = false;
+  /** The error if the present request takes too long. */
+  #lateText = "";
 
   constructor(path: string) {
     this.#process = processFor(path);
   }
 
-  /** @throws {UserError} with Python's traceback, or with why the process has ended */
-  ask(request: RemoteRequest): unknown {
+  /** Whether it could take another request. */
+  get isIdle(): boolean {
+    return this.#isIdle && !this.#isClosed;
+  }
+
+  /**
+   * @param limitMs for a request that no watchdog times
+   * @throws {UserError} with Python's traceback, or with why the process has ended
+   */
+  ask(request: RemoteRequest, limitMs: number = request.kind === "load" ? LOAD_MS_MAX : Infinity): unknown {
     if (this.#isClosed) throw new UserError("its Python process has been closed");
-    const untilMs = request.kind === "load" ? performance.now() + LOAD_MS_MAX : Infinity;
+    const untilMs = performance.now() + limitMs;
+    this.#lateText = `its ${request.kind === "load" ? "import" : "function"} did not end within ${limitMs / 1000} s`;
     this.#isIdle = false;
     if (request.kind !== "next") this.#process.channel.send(lineOf(request));
     let reply = this.#nextReply(untilMs);
@@ -69,7 +80,7 @@ export class AwaitedPython {
       if (typeof message === "string") return message;
       if (message !== undefined) showPrinted(message[0]);
     }
-    throw new UserError(`its import did not end within ${LOAD_MS_MAX / 1000} s`);
+    throw new UserError(this.#lateText);
   }
 }
 

@@ -1,17 +1,20 @@
 import { defineAgent } from "../../agents/define-agent.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { withModels } from "../../agents/models/with-models.ts";
-import type { AgentFactory } from "../../agents/port.ts";
+import type { AgentFactory, RunningAgent } from "../../agents/port.ts";
 import { makeRequest, onlyTalks } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { Loaded, Made, Progress, Remote, RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { StrategyProxy } from "../../agents/strategy/remote/strategy-proxy.ts";
 import { TurnQueue } from "../../agents/strategy/remote/turn-queue.ts";
+import { TableProxy } from "../../agents/strategy/tables/table-proxy.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { loadModels } from "../inputs/agent-models.ts";
 import { AwaitedPython, PYTHON_FILES } from "./awaited-python.ts";
+import { releaseTables, takeKeptTables } from "./kept-tables.ts";
 import { pythonModelsOf } from "./python-modules.ts";
 import { pythonService } from "./python-service.ts";
+import { PythonTables } from "./python-tables.ts";
 import { viewOf } from "../code/kept-code.ts";
 import { loadAdvisers } from "../inputs/load-advisers.ts";
 
@@ -23,15 +26,18 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
   const plansOf = modelReader(path);
   const start = (): LoadedFile => (running ??= load(path, plansOf));
   const proxied = defineAgent((setup) => {
-    const { python, loaded, started, turns } = start();
+    const { python, loaded, started, turns, tables } = start();
+    if (tables !== undefined) {
+      const table = new TableProxy(setup, tables.made(setup.parameters));
+      return table.handlers(loaded, (agent, first) => converse(python, table, agent, first));
+    }
     const made = python.ask(makeRequest(setup)) as Made;
     isTalker = onlyTalks(loaded, made);
     const proxy = new StrategyProxy(setup, loaded, made);
     proxy.shared = { turns, isAlone: () => started.size === 1 };
     return proxy.handlers(loaded, (agent, first) => {
       if (first["name"] === "start") started.add(proxy);
-      let request: RemoteRequest | undefined = first;
-      while (request !== undefined) request = proxy.proceed(agent, python.ask(request) as Progress);
+      converse(python, proxy, agent, first);
     });
   });
   const create: AgentFactory = (setup) => withModels(proxied, plansOf(start().loaded))(setup);
@@ -40,8 +46,12 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
     plansOf,
     settingsOf,
     onlyTalks: () => isTalker,
+    loaded: () => start().loaded,
+    tables: () => start().tables,
     close: () => {
-      running?.python.close();
+      // A process whose files were cut off for a check serves no other run.
+      if (running?.tables === undefined || running.cutsFiles) running?.python.close();
+      else releaseTables(path, running.tables);
       running = undefined;
     },
   };
@@ -51,6 +61,17 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
     hasOnBars: { get: () => start().loaded.handlers.includes("onBars") },
   });
   return { create, services: { [remote.service]: pythonService(path) } };
+}
+
+/** Runs a handler to its end. */
+function converse(
+  python: AwaitedPython,
+  proxy: StrategyProxy | TableProxy,
+  agent: RunningAgent,
+  first: RemoteRequest,
+): void {
+  let request: RemoteRequest | undefined = first;
+  while (request !== undefined) request = proxy.proceed(agent, python.ask(request) as Progress);
 }
 
 function settingsOf({ bars, advisers }: Loaded): Loaded["bars"] {
@@ -91,16 +112,22 @@ interface LoadedFile {
   /** The strategies that run in the process. */
   readonly started: Set<StrategyProxy>;
   readonly turns: TurnQueue;
+  readonly cutsFiles: boolean;
+  /** Set if the strategy is a table. */
+  readonly tables: PythonTables | undefined;
 }
 
 function load(path: string, readModels: Remote["plansOf"]): LoadedFile {
+  const cutsFiles = PYTHON_FILES.read !== undefined;
+  const shared = { cutsFiles, started: new Set<StrategyProxy>(), turns: new TurnQueue() };
+  const kept = cutsFiles ? undefined : takeKeptTables(path);
+  if (kept !== undefined) return { ...shared, python: kept.python, loaded: kept.loaded, tables: kept };
   const python = new AwaitedPython(path);
   try {
-    const cutsFiles = PYTHON_FILES.read !== undefined;
     const loaded = python.ask({ kind: "load", cutsFiles, offersStretches: true }) as Loaded;
     readModels(loaded);
     settingsOf(loaded);
-    return { python, loaded, started: new Set(), turns: new TurnQueue() };
+    return { ...shared, python, loaded, tables: loaded.table && new PythonTables(python, loaded) };
   } catch (error) {
     python.close();
     throw new UserError(`${path} cannot be loaded: ${messageOf(error)}`);

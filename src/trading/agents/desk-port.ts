@@ -217,6 +217,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   readonly openTexts: OpenTexts = (request) => this.#parts.ownData.openTexts(this.#made.name, request);
 
+  listColumns(_words: readonly string[], onNames: (names: readonly string[]) => void): void {
+    const run = this.#parts.inLife();
+    this.#parts.ownData.listColumns(this.#made.name, (names) => run(() => onNames(names)));
+  }
+
   follow(request: BarRequest, listener: BarListener): void {
     const { desk, ownData, bars, account, inLife } = this.#parts;
     if (!ownData.isReadBy(this.#made.name)) return this.#followBars(request, listener);

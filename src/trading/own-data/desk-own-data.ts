@@ -1,12 +1,19 @@
 import { unknownColumn } from "../../agents/own-data/column-names.ts";
 import type { ColumnRequest, OwnColumn, OwnTexts, TextsRequest } from "../../agents/strategy/own-column.ts";
-import { NS_PER_SECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import type { OwnDataEntry, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
 import type { DeskQuestions } from "../agents/desk-questions.ts";
 import { DeskSeries } from "./desk-series.ts";
 import { ownDataService } from "./own-data-service.ts";
-import type { HistoryAnswer, HistoryQuestion, NewsAnswer, NewsQuestion, SeriesReport } from "./own-data-service.ts";
+import type {
+  HistoryAnswer,
+  HistoryQuestion,
+  NamesQuestion,
+  NewsAnswer,
+  NewsQuestion,
+  SeriesReport,
+} from "./own-data-service.ts";
 import { seriesId, SeriesMemory } from "./series-memory.ts";
 import { type SeriesStanding, SeriesWatch, standingOf } from "./series-watch.ts";
 import { DeskTexts } from "./desk-texts.ts";
@@ -97,6 +104,20 @@ export class DeskOwnData {
     all.set(id, series);
     if (staleAfterMs !== undefined) series.staleAfterMs = Math.min(staleAfterMs, series.staleAfterMs ?? Infinity);
     return series;
+  }
+
+  /** Names the columns of the desk's files that hold numbers. If those are slow or lost, the agent keeps the ones that it had. */
+  listColumns(agent: string, onNames: (names: readonly string[]) => void): void {
+    const { options, timers } = this.#desk;
+    if (options.ownData === undefined) return void timers.after(0, () => onNames([]));
+    const known = this.memory.namesOf(agent);
+    let isAnswered = false;
+    const answerOnce = (names: readonly string[]): void => {
+      if (!isAnswered) onNames(names);
+      isAnswered = true;
+    };
+    this.#ask({ kind: "names", known }, (answer, fault) => answerOnce(fault === null ? (answer as string[]) : known));
+    if (known.length > 0) timers.after(PATIENCE_MS * NS_PER_MILLISECOND, () => answerOnce(known));
   }
 
   isReadBy(agent: string): boolean {
@@ -214,7 +235,10 @@ export class DeskOwnData {
     if (this.#desk.options.ownData === "followed") this.#desk.timers.after(RETRY_NS, run);
   }
 
-  #ask(question: HistoryQuestion | NewsQuestion, onAnswer: (answer: unknown, fault: string | null) => void): void {
+  #ask(
+    question: HistoryQuestion | NamesQuestion | NewsQuestion,
+    onAnswer: (answer: unknown, fault: string | null) => void,
+  ): void {
     const service = ownDataService(this.#desk.options.name);
     this.#questions.ask(service, question, { latencyNs: 0 }, ({ answer, error }) => onAnswer(answer, error ?? null));
   }

@@ -26,6 +26,13 @@ export interface HistoryQuestion extends SeriesName {
   readonly offset: number;
 }
 
+/** For the names of the columns that hold numbers. The answer is a list of them. */
+export interface NamesQuestion {
+  readonly kind: "names";
+  /** Those that the strategy has had before. A fault in a file does not take them away. */
+  readonly known: readonly string[];
+}
+
 /** For what has changed since the last such question. The answer waits a moment if nothing has. */
 export interface NewsQuestion {
   readonly kind: "news";

@@ -31,6 +31,14 @@ export class SeriesMemory implements DurableStage {
     return kept;
   }
 
+  /** The columns whose history an agent has had. */
+  namesOf(agent: string): string[] {
+    const own = [...this.#kept.values()].filter(
+      ({ key, settledFromMs }) => key.agent === agent && settledFromMs < Infinity,
+    );
+    return [...new Set(own.map(({ key }) => key.name))];
+  }
+
   follow(entry: DeskEntry): void {
     if (entry.kind !== "ownDataKept") return;
     const kept = this.of(entry);

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from .advisers import Advice, advisers_of
-from .base import Strategy
+from .base import Strategy, is_table
 from .events import message_of, note_of, quote_of, signal_of
 from .link import Link
 from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_strategy, settings_of
@@ -30,6 +30,8 @@ def serve(path: str) -> bool:
 
             cut_files(pipe)
         kind = load_strategy(Path(path))
+        if is_table(kind):
+            return _serve_table(kind, pipe)
         handlers = [camel(name) for name in handlers_of(kind)]
         if "onBars" in handlers and "onBar" in handlers:
             handlers.remove("onBar")  # One event serves both.
@@ -59,6 +61,18 @@ def serve(path: str) -> bool:
     finally:
         # After `sys.exit` in a handler, the engine must get as far as that bar.
         pipe.release()
+    return False
+
+
+def _serve_table(kind: Any, pipe: Pipe) -> bool:
+    from ..tables.serve import TableServer
+
+    server = TableServer(kind)
+    pipe.send({"version": _VERSION, **server.declarations()})
+    while request := pipe.receive():
+        if request["kind"] == "close":
+            return True
+        pipe.send(server.answer(request))
     return False
 
 

@@ -15,6 +15,8 @@ import { LaggingView } from "./lagging-view.ts";
 import { makeRequest, onlyTalks, RemoteFailure, soundReply } from "./remote-protocol.ts";
 import type { Loaded, Made, Progress, Remote, RemoteQuestion, RemoteRequest } from "./remote-protocol.ts";
 import { StrategyProxy } from "./strategy-proxy.ts";
+import { TableProxy } from "../tables/table-proxy.ts";
+import { TABLE_MS_MAX } from "../tables/table-source.ts";
 import type { UniverseOptions } from "../universe.ts";
 import { chooseMarkets } from "../market-choice.ts";
 import type { Market } from "../../market.ts";
@@ -103,9 +105,11 @@ class RemoteLife {
       const { setup, venues } = this.#parts;
       this.#backlog.onLoaded(loaded);
       const { whole, ofCopy } = chooseMarkets(loaded.bars, setup, { venues });
-      this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (made) =>
-        this.#run(loaded, made as Made),
-      );
+      this.#ask(makeRequest(loaded.handlers.includes("onBars") ? whole : ofCopy), (answer) => {
+        const made = answer as Made;
+        if (made.table === undefined) this.#run(loaded, made);
+        else this.#listColumns(made.table.words, (ownColumns) => this.#run(loaded, made, ownColumns));
+      });
     });
   }
 
@@ -117,6 +121,12 @@ class RemoteLife {
       if (isExit) this.#untoldExits.shift();
       this.#running?.strategy.handle(handler, report);
     });
+  }
+
+  /** The desk's answer takes its turn as one of Python's would. */
+  #listColumns(words: readonly string[], onNames: (names: readonly string[]) => void): void {
+    this.#waitFor((reply) => onNames((reply as { names: readonly string[] }).names));
+    this.#member.host.port.listColumns(words, (names) => this.onAnswer({ question: 0, answer: { names } }));
   }
 
   onAnswer({ answer, error }: Answer): void {
@@ -143,15 +153,16 @@ class RemoteLife {
     return this.#onReply !== undefined;
   }
 
-  #run(loaded: Loaded, made: Made): void {
-    let proxy: StrategyProxy;
+  #run(loaded: Loaded, made: Made, ownColumns?: readonly string[]): void {
+    let proxy: StrategyProxy | TableProxy;
     let beganNs = 0;
     const isTalker = onlyTalks(loaded, made);
     const create = defineAgent((setup) => {
-      proxy = new StrategyProxy(setup, loaded, made);
+      proxy = made.table ? new TableProxy(setup, made.table, ownColumns) : new StrategyProxy(setup, loaded, made);
       const handlers = proxy.handlers(loaded, (agent, request) => {
         this.#handlerBeganNs = agent.nowNs;
-        beganNs = request["name"] === "bars" && !agent.isWarmingUp ? agent.nowNs : Infinity;
+        const isOfClose = request["name"] === "bars" || request.kind === "window";
+        beganNs = isOfClose && !agent.isWarmingUp ? agent.nowNs : Infinity;
         if (request["name"] === "start" && (isTalker || intervalMs > PING_MS)) this.#pingLater();
         this.#converse(request);
       });
@@ -167,7 +178,7 @@ class RemoteLife {
       };
     });
     const migrate = (state: unknown, version: number): unknown => {
-      proxy.migratesFrom = version;
+      if (proxy instanceof StrategyProxy) proxy.migratesFrom = version;
       return state;
     };
     const bars = {
@@ -184,6 +195,7 @@ class RemoteLife {
     this.#running = { strategy, handlers: declared.handlers };
     this.#member.layer = this.#member.strategy = strategy;
     strategy.start();
+    if (made.table !== undefined && intervalMs > PING_MS) this.#pingLater();
     if (strategy.advisers !== undefined)
       strategy.advisers.arrive = (event) => this.#view.arrive(strategy.universe.markets, event);
     if (strategy.books !== undefined)
@@ -212,10 +224,15 @@ class RemoteLife {
 
   #ask(request: RemoteRequest, onReply: (reply: unknown) => void): void {
     const { remote, timeoutNs } = this.#parts;
-    const timeoutMs = timeoutNs === undefined ? TIMEOUT_MS : timeoutNs / NS_PER_MILLISECOND;
+    const usualMs = request.kind === "window" ? TABLE_MS_MAX : TIMEOUT_MS;
+    const timeoutMs = timeoutNs === undefined ? usualMs : timeoutNs / NS_PER_MILLISECOND;
     const question: RemoteQuestion = { agent: this.#member.name, timeoutMs, request };
     // In simulated time a handler takes none, so that a seed always gives the same run.
     this.#member.ask(remote.service, question, { latencyNs: 0 });
+    this.#waitFor(onReply);
+  }
+
+  #waitFor(onReply: (reply: unknown) => void): void {
     this.#onReply = onReply;
     this.#view.turns.isPaused = true;
   }

@@ -8,14 +8,19 @@ import type { BarSettings } from "../bar-settings.ts";
 import type { Indicators } from "../indicators/declare-indicators.ts";
 import { priceOf, qtyOf } from "../plain-numbers.ts";
 import type { Market } from "../../market.ts";
+import type { SignalRow, WeightRow } from "../tables/follow-row.ts";
+import type { MadeTable, TableSource } from "../tables/table-source.ts";
 import type { SeriesName } from "./remote-series.ts";
 
 /** Replies are stored in journals and tapes. */
 const VERSION = 1;
 
+/** Only a backtest sends any but `window`. */
+type TableRequest = "window" | "candles" | "signals" | "weights" | "check";
+
 export interface RemoteRequest {
   /** Only a backtest sends `turns`. `next` is never sent: it stands for a turn that the other side has had. See turn-queue.ts. */
-  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping" | "turns" | "next";
+  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping" | "turns" | "next" | TableRequest;
   /** Of the turns. They travel as base64. */
   readonly numbers?: Float64Array;
   readonly [field: string]: unknown;
@@ -45,12 +50,15 @@ export interface Loaded {
   readonly advisers?: unknown;
   /** Set if `load` has offered stretches, and the other side knows them. */
   readonly takesStretches?: boolean;
+  /** Set if it is a table. `declared` is what a file that was written for another program says beyond that. */
+  readonly table?: { readonly declared: unknown };
 }
 
 /** The reply to `make`. */
 export interface Made {
   readonly instance: number;
   readonly indicators: readonly { name: keyof Indicators; given: unknown[]; options: object; place: string }[];
+  readonly table?: MadeTable;
 }
 
 export type LevelRow = readonly [price: number, qty: number];
@@ -65,7 +73,7 @@ export interface StatedLadder {
   readonly tolerance: string | null;
 }
 
-/** The reply to `event`, a turn, `series` and `result`. */
+/** The reply to `event`, a turn, `series`, `result` and `window`. */
 export interface Progress {
   /** What the function of a series has returned. */
   readonly computed?: number | null;
@@ -79,6 +87,10 @@ export interface Progress {
   readonly plots?: readonly (readonly [name: string, value: number | null])[];
   /** The crossings that the other side has worked out itself in a turn, with what it has found. */
   readonly crossings?: readonly (readonly [name: SeriesName, question: string, term: unknown, found: boolean])[];
+  /** The last row of a table's window. A portfolio has `weights`, unless that row changes nothing. */
+  readonly row?: SignalRow;
+  readonly weights?: WeightRow;
+  readonly notice?: string;
 }
 
 /** Marks a factory whose handlers wait for another process. A desk must not wait, and asks the service instead. */
@@ -90,6 +102,10 @@ export interface Remote {
   readonly settingsOf: (loaded: Loaded) => BarSettings;
   /** Whether the agent that the factory has made last only talks. See `onlyTalks`. */
   readonly onlyTalks: () => boolean;
+  /** The reply to `load`. It starts the process, as `tables` does. @throws {UserError} */
+  readonly loaded: () => Loaded;
+  /** Undefined unless the strategy is a table. @throws {UserError} */
+  readonly tables: () => TableSource | undefined;
   /** Ends the process of the factory's agents. */
   readonly close: () => void;
 }

@@ -1,0 +1,1 @@
+"""Strategies that are a function from candles to signals or weights."""

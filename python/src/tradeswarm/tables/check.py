@@ -1,0 +1,257 @@
+"""Asks a table what a desk would ask it: the last row of a window must be that row of the whole table."""
+
+import math
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import zip_longest
+from typing import NamedTuple
+
+import numpy as np
+import pandas as pd
+
+from ..series.columns import Columns, differences, silence
+from ..series.cuts import rows_to_cut_after
+from ..series.outside_data import files_read, variables_with_data
+from .candles import Candles, Cut, MarketRows, Numbers
+from .decisions import Decisions, decisions_of
+from .table import Table
+
+SECONDS_MAX = 20.0
+_WINDOWS = 300
+_WINDOWS_OF_A_SYMBOL_MIN = 2
+_WINDOWS_OF_WEIGHTS_MIN = 40
+_THOROUGH_TIMES = 10
+_BEGINNINGS = (0.23, 0.41, 0.62, 0.83)
+"""Where the frames end of which every row is compared, as shares of the traded rows."""
+_SYMBOLS_WITH_BEGINNINGS = 3
+_STRAYS_TRACED_MAX = 20
+"""Each costs a call on all rows up to it."""
+_LEAK_TOLERANCE = 1e-6
+_WINDOW_TOLERANCE = 1e-3
+"""A smoothed price or weight never quite forgets where its window began."""
+_ROUNDING_SHARE = 0.05
+"""Of a column's usual step. The rolling skew and kurtosis of pandas 2 are rounded by the mean of all rows."""
+_NAMES_MAX = 5
+
+
+class Subject(NamedTuple):
+    candles: Candles
+    first_ms: float
+    """The opening of the first bar in the period."""
+
+
+def check_table(
+    table: Table, subjects: Sequence[Subject], own_columns: Sequence[str], *, is_thorough: bool
+) -> dict[str, object]:
+    """The outcomes for look-ahead and for the warm-up, as the engine's TableOutcomes."""
+    trial = _Trial(table, len(subjects), _THOROUGH_TIMES if is_thorough else 1)
+    deadline = time.monotonic() + (math.inf if is_thorough else SECONDS_MAX)
+    is_cut_short = False
+    with silence(), files_read() as files:
+        # Its `__init__` may read files too.
+        trial.table = Table(table.kind, table.parameters)
+        # The symbols take turns, so that all are tested if time runs out.
+        for _ in zip_longest(*[trial.steps(subject, at) for at, subject in enumerate(subjects)]):
+            is_cut_short = time.monotonic() > deadline
+            if trial.leak is not None or is_cut_short:
+                break
+        used = [] if trial.leak is not None else _used_among(own_columns, trial.table, subjects)
+
+    covered = ""
+    if is_cut_short and trial.windows < trial.planned:
+        covered = f" It stopped after {SECONDS_MAX:g} s, at {trial.windows} of {trial.planned}: --check lets it finish."
+    outside = [*_variables_with_data(trial.table), *dict.fromkeys(files)]
+    outcomes = {"lookAhead": trial.look_ahead(outside), "warmUp": trial.warm_up()}
+    told = {
+        name: {"severity": severity, "sentence": sentence + ("" if trial.leak else covered)}
+        for name, (severity, sentence) in outcomes.items()
+    }
+    return {**told, "usedColumns": used}
+
+
+class _Trial:
+    def __init__(self, table: Table, subjects: int, times: int) -> None:
+        self.table = table
+        self.leak: str | None = None
+        self.leaking_columns: dict[str, str] = {}
+        """By name: an example."""
+        self.strays: list[str] = []
+        """The decisions that a desk would have made differently."""
+        self.failure: str | None = None
+        self.windows = 0
+        self.planned = 0
+        self._subjects = subjects
+        self._times = times
+
+    def steps(self, subject: Subject, place: int) -> Iterator[None]:
+        """Test one symbol, or all for weights, and pause after each call."""
+        candles = subject.candles
+        warm_up = self.table.strategy.bars.warm_up or 0
+        first_row = max(warm_up, int(np.searchsorted(candles.open_ms, subject.first_ms)))
+        if first_row >= len(candles) - 1:
+            return
+        whole = decisions_of(self.table, candles, candles.whole)
+        rows = self._rows_to_try(candles, whole, first_row)
+        self.planned += len(rows)
+        for share in _BEGINNINGS if place < _SYMBOLS_WITH_BEGINNINGS * self._times else ():
+            last_row = first_row + int(share * (len(candles) - first_row))
+            cut = self._compare_beginning(candles, whole, first_row, last_row)
+            if cut is not None and not candles.is_wide:
+                self._compare_other_columns(candles, whole, cut, last_row)
+            yield
+        for row in rows:
+            self._compare_window(candles, whole, first_row, row)
+            yield
+
+    def look_ahead(self, outside: Sequence[str]) -> tuple[str, str]:
+        if self.leak is not None:
+            return "critical", self.leak
+        if self.leaking_columns:
+            name, example = next(iter(self.leaking_columns.items()))
+            others = list(self.leaking_columns)[1:]
+            also = f" The same goes for {_names(others)}." if others else ""
+            unchanged = f"No decision changed on {self.windows} cut frames, but make sure that none depends on it."
+            return "warning", f"The column {name} looks ahead: {example}.{also} {unchanged}"
+        if outside:
+            advice = "give any series with --extra-data"
+            return "not checked", f"Look-ahead could not be checked in the data from {_names(outside)}: {advice}."
+        if self.failure is not None or self.windows == 0:
+            reason = "too few of its rows were tried" if self.failure is None else f"it fails {self.failure}"
+            return "not checked", f"Look-ahead could not be checked in the table: {reason}."
+        return "passed", f"No decision changed on {self.windows} cut frames."
+
+    def warm_up(self) -> tuple[str, str]:
+        seen = f"With the last {self.table.window} bars, as on paper and live,"
+        if self.leak is not None:
+            return "not checked", "The warm-up was not checked, because the table looks ahead or acts at random."
+        if self.strays:
+            found = f"{len(self.strays)} of {self.windows} decisions differ, such as {self.strays[0]}"
+            return "warning", f"{seen} {found}: raise bars.history, and count nothing from the frame's first row."
+        if self.failure is not None:
+            return "warning", f"The table fails {self.failure}, as it would on paper and live: raise bars.history."
+        if self.windows == 0:
+            return "not checked", "The warm-up was not checked: too few of the table's rows were tried."
+        return "passed", f"{seen} all {self.windows} decisions that were tried are the same."
+
+    def _rows_to_try(self, candles: Candles, whole: Decisions, first_row: int) -> list[int]:
+        if candles.is_wide:
+            count = max(_WINDOWS_OF_WEIGHTS_MIN, _WINDOWS // len(candles.symbols))
+        else:
+            count = max(_WINDOWS_OF_A_SYMBOL_MIN, _WINDOWS // self._subjects)
+        closes = pd.DataFrame(candles.whole.frame["close"]).iloc[first_row:, :1]
+        events: Columns = {name: values[first_row:] for name, values in whole.events().items()}
+        # In order, so that a frame that is adjusted for the same splits serves several.
+        rows = [first_row + row for row in rows_to_cut_after(closes, events, self._times * count)]
+        return sorted(rows) if any(market.adjustments for market in candles.markets) else rows
+
+    def _compare_window(self, candles: Candles, whole: Decisions, first_row: int, row: int) -> None:
+        start = max(0, row + 1 - self.table.window)
+        window = self._decisions(candles, candles.cut(start, row + 1))
+        if window is None:
+            return
+        self.windows += 1
+        difference = window.first_difference(whole, row, _WINDOW_TOLERANCE)
+        if difference is None:
+            return
+        if len(self.strays) < _STRAYS_TRACED_MAX:
+            self._compare_beginning(candles, whole, first_row, row)
+        self.strays.append(f"{difference.what} at {candles.index[row]}")
+
+    def _compare_beginning(self, candles: Candles, whole: Decisions, first_row: int, last_row: int) -> Decisions | None:
+        """Compute all rows up to one. They must not depend on those that follow."""
+        cut = self._decisions(candles, candles.cut(0, last_row + 1))
+        difference = None if cut is None else cut.first_difference(whole, first_row, _LEAK_TOLERANCE)
+        if difference is None or self.leak is not None:
+            return cut
+        again = decisions_of(self.table, candles, candles.cut(0, len(candles)))
+        if unsteady := again.first_difference(whole, first_row, _LEAK_TOLERANCE):
+            place = f"{unsteady.what} at {candles.index[unsteady.row]}"
+            self.leak = f"A second call changed {place}: seed what is random, and keep nothing between calls."
+            return cut
+        self.leak = (
+            f"The table looks ahead: {difference.what} at {candles.index[difference.row]} is {difference.whole}, "
+            f"but {difference.cut} without the rows after {candles.index[last_row]}."
+        )
+        if any(market.adjustments for market in candles.markets):
+            self.leak += (
+                " Later splits and dividends change earlier prices, so a rule on a price's level does that too."
+            )
+        return cut
+
+    def _compare_other_columns(self, candles: Candles, whole: Decisions, cut: Decisions, last_row: int) -> None:
+        """A small leak seldom turns a flag, but shows at once in the numbers that are returned beside the flags."""
+        if candles.markets[0].adjustments:
+            cut = self._decisions(candles, candles.cut(0, last_row + 1, is_adjusted_to_end=True)) or whole
+        for name, values in cut.other_columns.items():
+            if name in self.leaking_columns or name not in whole.other_columns:
+                continue
+            full = whole.other_columns[name]
+            rows = np.flatnonzero(differences(values, full[: len(values)]) & ~_is_rounding(values, full))
+            if len(rows) > 0:
+                row = rows[-1]
+                self.leaking_columns[name] = (
+                    f"for {candles.symbols[0]} at {candles.index[row]} it is {full[row]:.10g}, "
+                    f"but {values[row]:.10g} without the rows after {candles.index[last_row]}"
+                )
+
+    def _decisions(self, candles: Candles, cut: Cut) -> Decisions | None:
+        """None if the function fails. It may need some rows to begin with, but a desk's window must do."""
+        try:
+            return decisions_of(self.table, candles, cut)
+        except Exception as error:
+            if len(cut.frame) >= self.table.window and self.failure is None:
+                self.failure = f"on the {len(cut.frame)} bars up to {cut.frame.index[-1]}, with {error!r:.200}"
+            return None
+
+
+def _is_rounding(values: Numbers, full: Numbers) -> "np.typing.NDArray[np.bool_]":
+    usual_step = float(np.nanmedian(np.abs(np.diff(full))))
+    return np.abs(values - full[: len(values)]) < _ROUNDING_SHARE * usual_step
+
+
+def _used_among(own_columns: Sequence[str], table: Table, subjects: Sequence[Subject]) -> list[str]:
+    """The columns that a decision depends on. One that the code never touches cannot bring in the future."""
+    used = []
+    for name in own_columns:
+        holders = (
+            each.candles for each in subjects if any(_has_values(market, name) for market in each.candles.markets)
+        )
+        candles = next(holders, None)
+        if candles is not None and _depends_on(name, table, candles):
+            used.append(name)
+    return used
+
+
+def _has_values(market: MarketRows, name: str) -> bool:
+    return name in market.names and not np.isnan(market.numbers[1 + market.names.index(name)]).all()
+
+
+def _depends_on(name: str, table: Table, candles: Candles) -> bool:
+    whole = decisions_of(table, candles, candles.whole)
+    random = np.random.default_rng(0)
+    for is_blank in (True, False):
+        markets = [replace(market, numbers=market.numbers.copy()) for market in candles.markets]
+        for market in markets:
+            market.numbers[1 + market.names.index(name)] = (
+                np.nan if is_blank else random.normal(size=len(market.open_ms))
+            )
+        changed = Candles(markets, is_wide=candles.is_wide)
+        try:
+            if decisions_of(table, changed, changed.whole).first_difference(whole, 0, _LEAK_TOLERANCE):
+                return True
+        except Exception:
+            return True
+    return False
+
+
+def _variables_with_data(table: Table) -> list[str]:
+    """A parameter may be a number with many digits, which elsewhere would pass for a computed one."""
+    attributes = {name: value for name, value in vars(table.strategy).items() if not isinstance(value, int | float)}
+    own = [f"self.{name}" for name, value in attributes.items() if variables_with_data(value)]
+    return [*variables_with_data(table.kind), *own]
+
+
+def _names(names: Sequence[str]) -> str:
+    more = f" and {len(names) - _NAMES_MAX} more" if len(names) > _NAMES_MAX else ""
+    return ", ".join(names[:_NAMES_MAX]) + more

@@ -1,0 +1,153 @@
+"""Answers the engine's requests for a table. Its side is src/runs/python/python-tables.ts, and table-proxy.ts."""
+
+import json
+import math
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from ..strategy.loading import settings_of
+from ..strategy.pipe import camel
+from .candles import Adjustment, Candles, MarketRows, Numbers
+from .signals import Signals
+from .strategy import TableStrategy
+from .table import Table, check_class, has_weights
+
+_PLOTS_MAX = 100
+_PLOT_NAME_CHARS_MAX = 100
+
+
+class TableServer:
+    def __init__(self, kind: type[TableStrategy]) -> None:
+        check_class(kind)
+        self._kind = kind
+        self._last_table: tuple[str, Table] | None = None
+        """With its parameters as JSON."""
+        self._markets: dict[str, MarketRows] = {}
+        """By symbol: all bars of a backtest."""
+        self._windows: dict[str, MarketRows] = {}
+        """By symbol: the last bars of a desk."""
+        self._candles: dict[tuple[str, ...], Candles] = {}
+        self._window_symbols: dict[str, None] = {}
+        """Those of the window whose pages are arriving."""
+
+    def declarations(self) -> dict[str, object]:
+        kind = self._kind
+        handlers = ["onBars" if has_weights(kind) else "onBar"]
+        return {"bars": settings_of(kind), "handlers": handlers, "table": {"declared": kind._declared()}}
+
+    def answer(self, request: Any) -> dict[str, object]:
+        if request["kind"] == "ping":
+            return {}
+        if request["kind"] == "candles":
+            return self._take_candles(request)
+        table = self._table(request["parameters"])
+        match request["kind"]:
+            case "make":
+                return {"instance": 0, "indicators": [], "table": table.description()}
+            case "window":
+                return self._last_row(table, request)
+            case "signals":
+                return self._all_signals(table, request)
+            case "weights":
+                return self._all_weights(table, request)
+        return self._check(table, request)
+
+    def _table(self, parameters: dict[str, object]) -> Table:
+        text = json.dumps(parameters)
+        if self._last_table is None or self._last_table[0] != text:
+            self._last_table = (text, Table(self._kind, parameters))
+        return self._last_table[1]
+
+    def _take_candles(self, request: Any) -> dict[str, object]:
+        numbers = np.fromfile(request["file"])
+        for market in request["markets"]:
+            names = market["columns"]
+            own, numbers = np.split(numbers, [(len(names) + 1) * market["count"]])
+            adjustments = [Adjustment(**each) for each in market["adjustments"]]
+            rows = MarketRows(_attrs_of(market), names, own.reshape(len(names) + 1, market["count"]), adjustments)
+            self._markets[market["symbol"]] = rows
+            self._candles = {key: each for key, each in self._candles.items() if market["symbol"] not in key}
+        return {}
+
+    def _candles_of(self, symbols: list[str]) -> Candles:
+        key = tuple(symbols)
+        if key not in self._candles:
+            self._candles[key] = Candles([self._markets[each] for each in symbols], is_wide=has_weights(self._kind))
+        return self._candles[key]
+
+    def _all_signals(self, table: Table, request: Any) -> dict[str, object]:
+        candles = self._candles_of([request["symbol"]])
+        signals = table.signals(candles, candles.whole)
+        tags = list(signals.tags())
+        plots, notice = _plots_of(table, signals) if request["hasPlots"] else ({}, {})
+        with Path(request["file"]).open("wb") as file:
+            for column in (*signals.prices.values(), *(codes for _, _, codes in tags), *plots.values(), signals.flags):
+                file.write(np.ascontiguousarray(column).data)
+        named_tags = [(camel(name), texts) for name, texts, _ in tags]
+        return {"prices": [camel(name) for name in signals.prices], "tags": named_tags, "plots": list(plots), **notice}
+
+    def _all_weights(self, table: Table, request: Any) -> dict[str, object]:
+        candles = self._candles_of(request["symbols"])
+        weights = table.weights(candles, candles.whole)
+        has_weights = ~np.isnan(weights[:, 0])
+        np.concatenate([candles.open_ms[has_weights], weights[has_weights].ravel()]).tofile(request["file"])
+        return {}
+
+    def _check(self, table: Table, request: Any) -> dict[str, object]:
+        from .check import Subject, check_table
+
+        first_ms = [math.inf if each is None else each for each in request["firstMs"]]
+        if table.has_weights:
+            subjects = [Subject(self._candles_of(request["symbols"]), min(first_ms))]
+        else:
+            subjects = [
+                Subject(self._candles_of([each]), ms) for each, ms in zip(request["symbols"], first_ms, strict=True)
+            ]
+        return check_table(table, subjects, request["ownColumns"], is_thorough=request["isThorough"])
+
+    def _last_row(self, table: Table, request: Any) -> dict[str, object]:
+        """Take a page of new bars. After the last page, compute the window."""
+        names = request["columns"]
+        for part in request["parts"]:
+            symbol = part["symbol"]
+            numbers = np.array(part["rows"], float).reshape(-1, len(names) + 1).T
+            if not part["isFirst"]:
+                numbers = np.hstack([self._windows[symbol].numbers, numbers])[:, -table.window :]
+            self._windows[symbol] = MarketRows(_attrs_of(part), names, np.ascontiguousarray(numbers))
+            self._window_symbols[symbol] = None
+        if not request["isWhole"]:
+            return {}
+
+        candles = Candles([self._windows[symbol] for symbol in self._window_symbols], is_wide=table.has_weights)
+        self._window_symbols = {}
+        window = candles.cut(max(0, len(candles) - table.window), len(candles))
+        if not table.has_weights:
+            return _last_signals(table, table.signals(candles, window))
+        weights = table.weights(candles, window)[-1].tolist()
+        held = {symbol: weight for symbol, weight in zip(candles.symbols, weights, strict=True) if weight != 0}
+        return {} if math.isnan(weights[0]) else {"weights": held}
+
+
+def _attrs_of(market: Any) -> dict[str, str]:
+    return {name: market[name] for name in ("symbol", "base", "quote")}
+
+
+def _last_signals(table: Table, signals: Signals) -> dict[str, object]:
+    row: dict[str, object] = {"flags": int(signals.flags[-1])}
+    row |= {camel(name): float(prices[-1]) for name, prices in signals.prices.items() if math.isfinite(prices[-1])}
+    row |= {camel(name): texts[int(codes[-1])] for name, texts, codes in signals.tags() if codes[-1] >= 0}
+    plots, notice = _plots_of(table, signals)
+    last_values = [(name, float(values[-1]) if math.isfinite(values[-1]) else None) for name, values in plots.items()]
+    return {"row": row, **({"plots": last_values} if plots else {}), **notice}
+
+
+def _plots_of(table: Table, signals: Signals) -> tuple[dict[str, Numbers], dict[str, str]]:
+    """The columns to plot, and the notice about those that are left out."""
+    wanted = {name: values for name, values in signals.others() if table.strategy._is_plotted(name)}
+    names = [name for name in wanted if len(name) <= _PLOT_NAME_CHARS_MAX][:_PLOTS_MAX]
+    if len(names) == len(wanted):
+        return wanted, {}
+    notice = f"only {len(names)} of the table's {len(wanted)} further columns are plotted: return fewer"
+    return {name: wanted[name] for name in names}, {"notice": notice}

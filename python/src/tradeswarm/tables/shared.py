@@ -1,0 +1,44 @@
+"""Keeps what a table has computed with `shared`, for the next variant of a sweep."""
+
+import copy
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+import pandas as pd
+
+_BYTES_MAX = 256 * 2**20
+
+
+class SharedColumns:
+    """The results for one frame. When they take too much room, those that were used longest ago go."""
+
+    def __init__(self, frame: pd.DataFrame) -> None:
+        self._frame = frame
+        self._results: dict[object, Any] = {}
+        self._bytes = 0
+
+    def call(self, function: Callable[..., Any], given: Sequence[object], options: Mapping[str, object]) -> Any:
+        # 1, 1.0 and True are equal, and a function may tell them apart.
+        key = (function, tuple((each, type(each)) for each in (*given, *options.values())), tuple(options))
+        try:
+            is_known = key in self._results
+        except TypeError:
+            raise TypeError('shared: expected names of columns, such as "close", and plain values') from None
+        if is_known:
+            result = self._results.pop(key)
+        else:
+            result = function(*map(self._argument, given), **{name: self._argument(options[name]) for name in options})
+            self._bytes += _bytes_of(result)
+        self._results[key] = result
+        while self._bytes > _BYTES_MAX:
+            self._bytes -= _bytes_of(self._results.pop(next(iter(self._results))))
+        # The strategy may write into it.
+        return copy.deepcopy(result)
+
+    def _argument(self, given: object) -> object:
+        return self._frame[given].copy() if isinstance(given, str) and given in self._frame else given
+
+
+def _bytes_of(result: Any) -> int:
+    parts = result if isinstance(result, tuple | list) else [result]
+    return sum(8 * int(getattr(part, "size", 1)) for part in parts)

@@ -1,0 +1,69 @@
+"""Finds the names in a table's code, by which the engine knows whether it reads funding or a vendor's columns."""
+
+import sys
+from functools import cache
+from pathlib import Path
+from types import CodeType, FunctionType, ModuleType
+
+from ..strategy.cut_files import is_library
+
+_WORD_CHARS_MAX = 200
+_ITEMS_MAX = 1_000
+"""A longer list is data, and names no columns."""
+
+
+@cache
+def words_of(kind: type) -> frozenset[str]:
+    """The attributes and short texts in a class, and in the user's functions, classes and variables that it reaches."""
+    words: set[str] = set()
+    seen: set[int] = set()
+    pending: list[object] = [kind]
+    while pending:
+        value = pending.pop()
+        if id(value) in seen:
+            continue
+        seen.add(id(value))
+        if isinstance(value, str):
+            # A text may be an expression for `eval` or `query`.
+            words.update([value, *_identifiers(value)] if len(value) <= _WORD_CHARS_MAX else [])
+        elif isinstance(value, FunctionType) and _is_users(value.__module__):
+            pending += _parts_of_function(value)
+        elif isinstance(value, type):
+            pending += [part for each in value.__mro__ if _is_users(each.__module__) for part in vars(each).values()]
+        elif isinstance(value, staticmethod | classmethod):
+            pending.append(value.__func__)
+        elif isinstance(value, list | tuple | set | frozenset | dict) and len(value) <= _ITEMS_MAX:
+            pending += [*value, *(value.values() if isinstance(value, dict) else [])]
+        elif isinstance(wrapped := getattr(value, "__dict__", {}).get("__wrapped__"), FunctionType):
+            pending.append(wrapped)
+    return frozenset(words)
+
+
+def _parts_of_function(function: FunctionType) -> list[object]:
+    names: list[str] = []
+    parts: list[object] = [function.__defaults__, function.__kwdefaults__]
+    codes = [function.__code__]
+    for code in codes:
+        names += code.co_names
+        parts += code.co_consts
+        codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]
+    variables = [function.__globals__[name] for name in names if name in function.__globals__]
+    modules = [vars(each) for each in variables if isinstance(each, ModuleType) and _is_users(each.__name__)]
+    parts += [module[name] for module in modules for name in names if name in module]
+    for cell in function.__closure__ or ():
+        try:
+            parts.append(cell.cell_contents)
+        except ValueError:
+            continue
+    return [*names, *parts, *variables]
+
+
+def _identifiers(text: str) -> list[str]:
+    return "".join(letter if letter.isalnum() or letter == "_" else " " for letter in text).split()
+
+
+def _is_users(module: str | None) -> bool:
+    if module is None or module.partition(".")[0] in (*sys.stdlib_module_names, "tradeswarm"):
+        return False
+    file = getattr(sys.modules.get(module), "__file__", None)
+    return module == "__main__" or file is None or not is_library(Path(file))

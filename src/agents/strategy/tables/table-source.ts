@@ -1,0 +1,55 @@
+// A strategy as a table is a function from candles to rows of signals or weights. The function is in Python, in
+// python/src/tradeswarm/tables/, and what its rows mean is decided in this folder.
+import type { PlainExits } from "../../new-order.ts";
+import type { TradeOptions } from "../strategy-calls.ts";
+import type { Candles, SignalTable, WeightTable } from "./table-rows.ts";
+
+/** How long one call of the function may take. Its first one may import or compile. */
+export const TABLE_MS_MAX = 120_000;
+
+/** What a table's class says about all of its orders. */
+export interface TableTerms {
+  readonly size: Pick<TradeOptions, "qty" | "value" | "equity" | "risk">;
+  readonly exits?: PlainExits;
+  readonly exitsOnlyInProfit: boolean;
+  /** That of `target`. */
+  readonly tolerance: number;
+}
+
+/** What the reply to `make` says of a table. */
+export interface MadeTable {
+  readonly terms: TableTerms;
+  /** The names and short texts in its code and parameters. Some columns are made only if they are among them. */
+  readonly words: readonly string[];
+}
+
+/** The tables of one backtest, or of one member of a swarm, as their checks need them. */
+export interface TableJob {
+  readonly parameters: unknown;
+  readonly candles: readonly Candles[];
+  /** Rows that close by this time are not traded. */
+  readonly startMs: number;
+  /** The columns that were made beforehand, in which no cut can find a leak. */
+  readonly ownColumns: readonly string[];
+}
+
+export interface TableOutcome {
+  readonly severity: "critical" | "warning" | "not checked" | "passed";
+  readonly sentence: string;
+}
+
+export interface TableOutcomes {
+  readonly lookAhead: TableOutcome;
+  readonly warmUp: TableOutcome;
+  /** Those of the job's own columns on which a decision depends. */
+  readonly usedColumns: readonly string[];
+}
+
+/** The function of a table's file, for a backtest. Each call waits for Python. @throws {UserError} if that fails */
+export interface TableSource {
+  made(parameters: unknown): MadeTable;
+  signals(parameters: unknown, candles: Candles, options: { readonly hasPlots: boolean }): SignalTable;
+  weights(parameters: unknown, candles: readonly Candles[]): WeightTable;
+  /** Computes the tables again on what a desk would see. */
+  check(job: TableJob, options: { readonly isThorough: boolean }): TableOutcomes;
+}

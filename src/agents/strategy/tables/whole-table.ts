@@ -1,0 +1,135 @@
+// In a backtest, a table is computed once. These follow it bar by bar, with no round trip to Python.
+import { assert } from "../../../core/assert.ts";
+import { firstFrom } from "../../../core/first-from.ts";
+import type { Bar } from "../../bar.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import type { RunningAgent } from "../../port.ts";
+import { flagsFor, followRow, type SignalRow } from "./follow-row.ts";
+import type { Candles, SignalTable, TagColumn, WeightTable, WholeTable } from "./table-rows.ts";
+import type { TableTerms } from "./table-source.ts";
+
+/** Days and months differ in length by up to this share, which the last row of a series does not show. */
+const LENGTH_SLACK = 0.1;
+
+interface Followed extends WholeTable {
+  readonly terms: TableTerms;
+}
+
+export interface TableFollower {
+  onClose(agent: RunningAgent, bars: readonly Bar[]): void;
+}
+
+export function followerOf(whole: WholeTable, terms: TableTerms, hosted: HostedAgent): TableFollower {
+  const table = { ...whole, terms };
+  const { rows } = table;
+  return "flags" in rows ? new SignalFollower(table, rows, hosted) : new WeightFollower(table, rows);
+}
+
+export function signalRowOf(table: SignalTable, row: number): SignalRow {
+  return {
+    flags: table.flags[row],
+    stopPrice: priceAt(table.stopPrice, row),
+    profitPrice: priceAt(table.profitPrice, row),
+    enterTag: tagAt(table.enterTag, row),
+    exitTag: tagAt(table.exitTag, row),
+  };
+}
+
+class SignalFollower implements TableFollower {
+  readonly #table: Followed;
+  readonly #signals: SignalTable;
+  readonly #candles: Candles;
+  readonly #hosted: HostedAgent;
+  #row = 0;
+  /** The first row that is still to be plotted; undefined before the first decision. */
+  #unplottedRow: number | undefined;
+  /** The next row that has one of the sought flags, or else the last. */
+  #nextRow = 0;
+  #soughtFlags = 0;
+
+  constructor(table: Followed, signals: SignalTable, hosted: HostedAgent) {
+    this.#table = table;
+    this.#signals = signals;
+    this.#candles = table.candles[0];
+    this.#hosted = hosted;
+    if (signals.notice !== undefined) hosted.host.port.notice(signals.notice);
+  }
+
+  onClose(agent: RunningAgent, [bar]: readonly Bar[]): void {
+    if (agent.isWarmingUp) return;
+    const { market, openMs } = this.#candles;
+    while (openMs[this.#row] < bar.openMs) this.#row++;
+    assert(openMs[this.#row] === bar.openMs, "each bar has its row");
+    if (this.#signals.plots.size > 0) this.#plotUpTo(agent);
+    const sought = flagsFor(this.#hosted.position(market));
+    if ((this.#signals.flags[this.#row] & sought) !== 0)
+      followRow(agent, { market, row: signalRowOf(this.#signals, this.#row), terms: this.#table.terms });
+    if (!this.#table.maySkip) return;
+    if (sought !== this.#soughtFlags || this.#nextRow <= this.#row) this.#seek(sought);
+    this.#hosted.layer?.skipUntil(openMs[this.#nextRow]);
+  }
+
+  #seek(soughtFlags: number): void {
+    const { flags } = this.#signals;
+    // The last row is never skipped, so that all are plotted.
+    const last = flags.length - 1;
+    let next = Math.min(this.#row + 1, last);
+    while (next < last && (flags[next] & soughtFlags) === 0) next++;
+    this.#soughtFlags = soughtFlags;
+    this.#nextRow = next;
+  }
+
+  /** Plots the present row, after those that were skipped. */
+  #plotUpTo(agent: RunningAgent): void {
+    const { port } = this.#hosted.host;
+    const { plots } = this.#signals;
+    const firstRow = this.#table.maySkip ? (this.#unplottedRow ?? this.#row) : this.#row;
+    for (let row = firstRow; row < this.#row; row++)
+      for (const [name, values] of plots)
+        if (Number.isFinite(values[row])) port.plot(name, this.#candles.closeMs[row], values[row]);
+    for (const [name, values] of plots) agent.plot(name, values[this.#row]);
+    this.#unplottedRow = this.#row + 1;
+  }
+}
+
+class WeightFollower implements TableFollower {
+  readonly #table: Followed;
+  readonly #rows: WeightTable;
+  /** The first row that has been neither traded nor passed. */
+  #row = 0;
+
+  constructor(table: Followed, rows: WeightTable) {
+    this.#table = table;
+    this.#rows = rows;
+  }
+
+  onClose(agent: RunningAgent, bars: readonly Bar[]): void {
+    const { openMs, weights } = this.#rows;
+    const { candles, terms } = this.#table;
+    if (this.#row === openMs.length || !bars.some((bar) => bar.openMs >= openMs[this.#row])) return;
+    let latestMs = -Infinity;
+    for (const bar of bars) latestMs = Math.max(latestMs, bar.openMs);
+    const firstRow = this.#row;
+    while (openMs[this.#row] <= latestMs && this.#hasClosed(openMs[this.#row], bars[0].closeMs)) this.#row++;
+    if (this.#row === firstRow || agent.isWarmingUp) return;
+    const first = (this.#row - 1) * candles.length;
+    const held = candles.map(({ symbol }, at) => [symbol, weights[first + at]] as const);
+    agent.target(Object.fromEntries(held.filter(([, weight]) => weight !== 0)), { tolerance: terms.tolerance });
+  }
+
+  /** Whether all bars up to a row have closed by a time. Where markets keep other hours, some may still be open. */
+  #hasClosed(rowMs: number, nowMs: number): boolean {
+    return this.#table.candles.every(({ openMs, closeMs }) => {
+      const row = firstFrom(openMs, rowMs + 1) - 1;
+      return row < 0 || closeMs[row] - LENGTH_SLACK * (closeMs[row] - openMs[row]) <= nowMs;
+    });
+  }
+}
+
+function priceAt(prices: Float64Array | undefined, row: number): number | undefined {
+  return prices === undefined || Number.isNaN(prices[row]) ? undefined : prices[row];
+}
+
+function tagAt(column: TagColumn | undefined, row: number): string | undefined {
+  return column === undefined || column.codes[row] < 0 ? undefined : column.texts[column.codes[row]];
+}

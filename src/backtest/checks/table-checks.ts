@@ -1,0 +1,58 @@
+// A table is checked by computing it again on what a desk would see, which needs no rerun.
+import { assert } from "../../core/assert.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import type { ComputedTables } from "../backtest-tables.ts";
+import { makingText } from "../extra-data.ts";
+import type { OutsideTest } from "./outside-tests.ts";
+
+/** The worst first. */
+const SEVERITIES = ["critical", "warning", "not checked", "note", "passed"] as const;
+
+type Outcome = Omit<Finding, "check">;
+
+export type TableVerdict = Readonly<Record<"lookAhead" | "warmUp", Outcome>>;
+
+interface TableCheckOptions {
+  readonly isThorough?: boolean | undefined;
+  /** Whether the sentences name the table, as they must in a swarm. */
+  readonly isNamed?: boolean | undefined;
+  readonly outsideTests?: readonly OutsideTest[] | undefined;
+}
+
+/** @param all the tables of a run that has ended, as `onTables` has given them @throws {UserError} */
+export function checkTables(all: readonly ComputedTables[], options: TableCheckOptions = {}): TableVerdict {
+  const verdicts = all.map((tables) => verdictOn(tables, options));
+  return {
+    lookAhead: joinedOutcome(verdicts.map(({ lookAhead }) => lookAhead)),
+    warmUp: joinedOutcome(verdicts.map(({ warmUp }) => warmUp)),
+  };
+}
+
+/** The worst severity, with the sentences of all that have not passed, or else of all. */
+export function joinedOutcome(outcomes: readonly Outcome[]): Outcome {
+  const ranked = SEVERITIES.flatMap((severity) => outcomes.filter((each) => each.severity === severity));
+  const failed = ranked.filter(({ severity }) => severity !== "passed");
+  const told = failed.length > 0 ? failed : ranked;
+  return { severity: ranked[0].severity, sentence: told.map(({ sentence }) => sentence).join(" ") };
+}
+
+function verdictOn(
+  tables: ComputedTables,
+  { isThorough = false, isNamed, outsideTests = [] }: TableCheckOptions,
+): TableVerdict {
+  const { remote, name } = tables;
+  const tested = new Set(outsideTests.flatMap(({ columns }) => columns));
+  const job = { ...tables, ownColumns: tables.ownColumns.filter((column) => !tested.has(column)) };
+  const source = remote.tables();
+  assert(source !== undefined, "the file is still a table");
+  try {
+    const { lookAhead, warmUp, usedColumns } = source.check(job, { isThorough });
+    const ofColumns =
+      usedColumns.length === 0 ? [] : [{ severity: "not checked", sentence: makingText(usedColumns) } as const];
+    const named = (outcome: Outcome): Outcome =>
+      isNamed === true ? { ...outcome, sentence: `${name}: ${outcome.sentence}` } : outcome;
+    return { lookAhead: named(joinedOutcome([lookAhead, ...ofColumns])), warmUp: named(warmUp) };
+  } finally {
+    remote.close();
+  }
+}
