@@ -8,15 +8,14 @@ import signal
 import subprocess
 import sys
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 import psutil
 import pytest
-from notebook_parts import QUICK, engine_pids, in_cell, walk
+from notebook_parts import QUICK, engine_pids, has_ended, hashes_of, in_cell, wait_until, walk
 
 from tradeswarm import EngineError, backtest, engine_command, sweep
 from tradeswarm.kept_engine import end_kept_engine
@@ -46,18 +45,7 @@ def bought(strategy: Any, data: Any = CANDLES, **options: Any) -> float:
     return float(backtest(strategy, data, **{**QUICK, **options}).fills["qty"].iloc[0])
 
 
-def wait_until(condition: Callable[[], bool]) -> None:
-    while not condition():
-        time.sleep(0.02)
-
-
 def have_ended(processes: list[psutil.Process]) -> bool:
-    def has_ended(process: psutil.Process) -> bool:
-        try:
-            return bool(process.status() == psutil.STATUS_ZOMBIE)
-        except psutil.NoSuchProcess:
-            return True
-
     return all(map(has_ended, processes))
 
 
@@ -129,6 +117,7 @@ def test_failures_rules_and_checks_leave_nothing_behind(capsys: pytest.CaptureFi
     last = backtest(talker, CANDLES, timeout="10m")
     assert capsys.readouterr().err == "buying\n"
     assert {**last.summary, "run": ""} == {**first.summary, "run": ""}
+    assert hashes_of(last.run) == hashes_of(first.run)
     assert engine_pids() == engine
 
 

@@ -9,6 +9,7 @@ import os
 import pickle
 import re
 import sys
+from collections.abc import Sized
 from dataclasses import replace
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
@@ -44,7 +45,9 @@ def strategy_path(strategy: StrategySource, folder: Path, *, has_models: bool = 
     if isinstance(strategy, str | os.PathLike):
         return Path(strategy).absolute()
     if not (isinstance(strategy, type) and issubclass(strategy, Strategy)):
-        raise TypeError(f"strategy: expected a class that derives from Strategy, or a file, found {strategy!r}")
+        found = type(strategy).__name__ if isinstance(strategy, Sized) else f"{strategy!r:.100}"
+        expected = "a class that derives from Strategy or TableStrategy, a file, or a Series or frame of weights"
+        raise TypeError(f"strategy: expected {expected}, found {found}")
     try:
         content, packages = _pickled(strategy)
         pickled = store(folder, "class.pickle", content)

@@ -9,15 +9,26 @@ from datetime import date
 from pathlib import Path
 from typing import Any
 
+import pandas as pd
+
 from .advice import with_model_flags
 from .backtest_inputs import StrategySource, model_paths, strategy_path
 from .command import Duration, run_command
-from .frames import Data, with_files
-from .results import BacktestResult, SweepResult, TrainingResult, backtest_result, sweep_result, training_result
+from .frames import Data, Table, with_files
+from .results import (
+    BacktestResult,
+    Respell,
+    SweepResult,
+    TrainingResult,
+    backtest_result,
+    sweep_result,
+    training_result,
+)
 from .series.columns import SeriesFunction
 from .series.learned import check_columns, record_columns
 from .series.look_ahead import Outcome, check_variables
 from .series.supply import supply_series
+from .spelling import with_python_names, with_python_options
 from .storage import inputs_folder
 from .strategy.pipe import plain
 from .strategy.state import check_json
@@ -26,7 +37,7 @@ __all__ = ["BacktestResult", "SweepResult", "TrainingResult", "backtest", "sweep
 
 
 def backtest(
-    strategy: StrategySource | Sequence[StrategySource],
+    strategy: "StrategySource | Sequence[StrategySource] | Table",
     data: Data,
     *,
     parameters: Mapping[str, object] | None = None,
@@ -42,6 +53,8 @@ def backtest(
     Args:
         strategy: a class, which may be defined in a notebook's cell, or a .py or .ts file. A swarm is a list of
             them, whose members are named after the classes and files, or a YAML file with `members`.
+            A Series or a frame holds finished weights by the candles' times, with a column for each symbol. Each row
+            is traded at the next opening. Such weights cannot be checked for look-ahead.
         data: a frame of candles, a dict of frames by symbol, or paths. A frame has its opening times in its index or
             in a column, and its columns are recognised like those of a file. "sample:pattern" and "sample:random"
             name the made-up samples.
@@ -64,7 +77,8 @@ def backtest(
     """
     own = {"data": data, "series": series, "from": start, "to": end, "runs": Path(runs).absolute()}
     settings = _settings(parameters or {}, options.pop("set", None))
-    return backtest_result(_run("backtest", strategy, {"weight": weights, **own, **options, "set": settings}, runs))
+    summary = _run("backtest", strategy, {"weight": weights, **own, **options, "set": settings}, runs)
+    return backtest_result(summary, _spelling_for(strategy))
 
 
 def sweep(
@@ -115,7 +129,8 @@ def sweep(
         "cache": not any(isinstance(each, type) for each in _listed(strategy)),
     }
     settings = _settings(fixed, options.pop("set", None))
-    return sweep_result(_run("sweep", strategy, {"weight": weights, **own, **options, "set": settings}, runs), fixed)
+    summary = _run("sweep", strategy, {"weight": weights, **own, **options, "set": settings}, runs)
+    return sweep_result(summary, fixed, _spelling_for(strategy))
 
 
 def train(
@@ -141,7 +156,14 @@ def train(
     if out is None:
         out = Path(runs, "models", f"model-{uuid.uuid4().hex[:8]}.{'onnx' if options.get('onnx') else 'json'}")
     own = {"data": data, "series": series, "from": start, "to": end, "ahead": ahead, "out": out}
-    return training_result(_run("train", strategy, {**own, **options}, runs))
+    return training_result(_run("train", strategy, {**own, **options}, runs), _spelling_for(strategy))
+
+
+def _spelling_for(strategy: object) -> Respell:
+    """Advice on a strategy's own code is in its language."""
+    parts = strategy if isinstance(strategy, list | tuple) else [strategy]
+    files = [Path(each) for each in parts if isinstance(each, str | os.PathLike)]
+    return with_python_names if all(file.suffix == ".py" for file in files) else with_python_options
 
 
 def _listed(strategy: StrategySource | Sequence[StrategySource]) -> list[StrategySource]:
@@ -149,12 +171,14 @@ def _listed(strategy: StrategySource | Sequence[StrategySource]) -> list[Strateg
         return [strategy]
     if not strategy:
         raise ValueError("strategy: expected classes or files, found an empty list")
+    if any(isinstance(each, pd.Series | pd.DataFrame) for each in strategy):
+        raise TypeError("strategy: a swarm's members are classes or files: give finished weights alone, as one frame")
     return list(strategy)
 
 
 def _run(
     command: str,
-    strategy: StrategySource | Sequence[StrategySource] | None,
+    strategy: "StrategySource | Sequence[StrategySource] | Table | None",
     options: dict[str, Any],
     runs: str | os.PathLike[str],
 ) -> Any:
@@ -162,6 +186,15 @@ def _run(
     series = options.pop("series")
     stored = with_files(with_model_flags(options), folder)
     is_training = command == "train"
+    tests: list[str] = []
+    if isinstance(strategy, pd.Series | pd.DataFrame):
+        if command != "backtest" or series is not None:
+            refuser = "series=" if command == "backtest" else command
+            raise TypeError(f"strategy: {refuser} needs a class or a file, such as a TableStrategy, and not weights")
+        from .given_weights import NOT_CHECKED, class_of_weights
+
+        strategy = class_of_weights(strategy, stored, options["data"])
+        tests.append(_test_text(NOT_CHECKED, coversVariables=True))
     strategies = [] if strategy is None else _listed(strategy)
     if is_training and len(strategies) > 1:
         raise TypeError("strategy: expected one class or file, since a model learns from one strategy's features")
@@ -169,7 +202,6 @@ def _run(
     files = [str(strategy_path(each, folder, has_models=not is_training)) for each in strategies]
     supply = None if series is None else supply_series(series, stored, options["data"], folder)
 
-    tests: list[str] = []
     if supply is not None:
         stored.update(supply.options)
         first, *others = supply.outcomes

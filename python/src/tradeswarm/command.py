@@ -11,6 +11,7 @@ from typing import Any
 
 from .engine import EngineError
 from .kept_engine import KeptEngine, borrowed_engine
+from .spelling import with_python_options
 
 Duration = str | timedelta
 
@@ -30,6 +31,7 @@ _BY_VENUE = (
 )
 _UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
 _PROGRESS = re.compile(r"  [ \d]{3} %  ")
+_NOTICES = ("warning: ", "note: ")
 _ERROR_LINES_MAX = 200
 _QUESTION = "tradeswarm asks for series\n"
 
@@ -41,7 +43,8 @@ def run_command(words: Sequence[str], options: Mapping[str, object], answer: Cal
         last_words = _pass_on(_messages(engine, answer))
         code, output = engine.code, engine.output
     if code != 0:
-        raise EngineError(last_words.removeprefix("error: ").strip() or f"the engine has ended with code {code}")
+        message = with_python_options(last_words.removeprefix("error: ").strip())
+        raise EngineError(message or f"the engine has ended with code {code}")
     if last_words.startswith("error: "):
         # The run has succeeded, so the strategy has printed this itself.
         sys.stderr.write(last_words)
@@ -89,7 +92,7 @@ def _pass_on(lines: Iterable[str]) -> str:
         elif error:
             error.append(line)
         else:
-            sys.stderr.write(line)
+            sys.stderr.write(with_python_options(line) if line.startswith(_NOTICES) else line)
             shown.append(line)
     return "".join(error or shown)
 

@@ -9,6 +9,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+FINDING_LISTS = ("doubts", "otherDoubts", "notes", "passed")
+"""The parts of an overview that hold findings, the heaviest first."""
 _COLOURS = {"critical": "#e5484d", "warning": "#c77700", "passed": "#2f9e63"}
 _CALM = ("passed", "note")
 _STORED = re.compile(r"\S*[/\\]\.inputs[/\\]\w{16}[/\\]")
@@ -146,7 +148,7 @@ def _labels(overview: Mapping[str, Any]) -> list[str]:
 
 
 def _shown_and_folded(overview: Mapping[str, Any]) -> tuple[pd.DataFrame, pd.DataFrame]:
-    rows = [each for name in ("doubts", "otherDoubts", "notes", "passed") for each in overview[name]]
+    rows = [each for name in FINDING_LISTS for each in overview[name]]
     findings = pd.DataFrame(rows, columns=["check", "severity", "sentence"], dtype=str)
     are_shown = (findings.index < len(overview["doubts"])) | _are_asked_for(findings)
     return findings[are_shown], findings[~are_shown]

@@ -19,7 +19,7 @@ Source: TypeAlias = "Table | Mapping[str, Table] | str | os.PathLike[str]"
 Data: TypeAlias = "Source | Sequence[Source]"
 
 _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
-_AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
+AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
 _FULL_NAME = re.compile(r".+@[A-Za-z][\w-]*")
 _SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
 
@@ -33,7 +33,7 @@ def with_files(options: Mapping[str, Any], folder: Path) -> dict[str, Any]:
             stored[name] = str(store(folder, "instruments.yaml", _instruments(value)))
         elif name in _OPTIONS and value is not None:
             paths = list(_paths(name, value, name, folder))
-            is_by_venue = name == "funding" and len(paths) > 1 and all(map(_AT_VENUE.match, paths))
+            is_by_venue = name == "funding" and len(paths) > 1 and all(map(AT_VENUE.match, paths))
             is_single = name in ("funding", "benchmark") and not is_by_venue
             if is_single and len(paths) != 1:
                 raise ValueError(f"{name}: expected one table, found {len(paths)}")
@@ -63,7 +63,8 @@ def _warn_of_opening_times(options: Mapping[str, Any]) -> None:
         if not is_stated and any(times.equals(each.index[-len(times) :]) for each in tables_in(options.get("data"))):
             warnings.warn(
                 "extra_data has the candles' opening times, and each row counts from its time. If its values are known "
-                "only at the close, make them a column of the candles, or use series= or extra_delay=.",
+                "only at the close, make them a column of the candles, compute them in a TableStrategy, "
+                "or use extra_delay=.",
                 stacklevel=5,
             )
 

@@ -1,16 +1,22 @@
 """What `backtest`, `sweep` and `train` return."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
 from . import display
 from .advice import questions_frame
+
+if TYPE_CHECKING:
+    from matplotlib.figure import Figure
+
+Respell = Callable[[str], str]
+"""Spells a sentence of the engine's for Python."""
 
 _TEXTS = ("agent", "instrument", "member", "name", "tag", "exitReason")
 _VARIANTS_SHOWN = 5
@@ -90,6 +96,12 @@ class BacktestResult:
     def by_side(self) -> pd.DataFrame:
         return self._groups("bySide")
 
+    def plot(self) -> "Figure":
+        """Draw the equity beside buying and holding, the drawdown and the trades. It needs matplotlib."""
+        from .figures import backtest_figure
+
+        return backtest_figure(self)
+
     def _groups(self, name: str) -> pd.DataFrame:
         groups = self.summary["tradeGroups"]
         frame = pd.DataFrame(groups[name], columns=list(groups["open"])).set_index("name")
@@ -112,6 +124,14 @@ class BacktestResult:
             parts = [display.curve(self.equity["equity"]), *tables]
             return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
         return display.overview_page(self.overview, tables, self.run / "report.html")
+
+    def _held(self) -> "pd.Series[float] | None":
+        """The equity of buying and holding."""
+        prices = self.equity["price"].astype(float) if "price" in self.equity else None
+        if prices is None or prices.isna().all():
+            return None
+        held: pd.Series[float] = self.equity["equity"].iloc[0] * prices / prices.dropna().iloc[0]
+        return held
 
     def _tables(self) -> list[pd.DataFrame]:
         members = self.members.filter(_MEMBER_COLUMNS_SHOWN)
@@ -137,20 +157,36 @@ class SweepResult:
         """Where all variants start, as `backtest` takes it. None unless a warm-up has moved that."""
         return self.summary.get("from")
 
+    def plot(self) -> "Figure":
+        """Draw the scores by parameter, and the best variant beside buying and holding. It needs matplotlib."""
+        from .figures import sweep_figure
+
+        return sweep_figure(self)
+
     def __repr__(self) -> str:
-        return display.text(self._leaders().to_string(), self.findings, self.run / "report.html")
+        lines = [f"{label}: {value}" for label, value in self._headline().items()]
+        return display.text("\n".join([*lines, self._leaders().to_string()]), self.findings, self.run / "report.html")
 
     def _repr_html_(self) -> str:
         figures = {
+            **self._headline(),
             "Variants": str(len(self.variants)),
             "Deflated Sharpe": display.figure(self.summary["deflatedSharpe"], ".1%"),
             "Chance of overfitting": display.figure(self.summary["overfitting"], ".1%"),
         }
         if walk := self.summary["walkForward"]:
             figures["Sharpe, walked forward"] = display.figure(walk["sharpe"], ".2f")
-        curve = display.curve(self.best.equity["equity"], "Equity of the best variant")
+        curve = display.curve(self.best.equity["equity"], "Equity of the best variant", self.best._held())
         parts = [display.figures(figures), display.table(self._leaders()), curve]
         return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
+
+    def _headline(self) -> dict[str, str]:
+        overview = self.best.overview
+        return {
+            **({} if overview is None else {"Verdict": overview["verdict"]["text"]}),
+            "Best return": display.figure(self.best.performance["total_return"], "+.1%"),
+            "Buy and hold": display.figure(self.best.benchmark.get("total_return"), "+.1%"),
+        }
 
     def _leaders(self) -> pd.DataFrame:
         return self.variants[["score", "total_return", "sharpe", "max_drawdown", "trades"]].head(_VARIANTS_SHOWN)
@@ -172,6 +208,12 @@ class TrainingResult:
     summary: dict[str, Any]
     """All that `tradeswarm train --json` prints."""
 
+    def plot(self) -> "Figure":
+        """Draw the scores of the model and its baselines, and its calibration. It needs matplotlib."""
+        from .figures import training_figure
+
+        return training_figure(self)
+
     def __repr__(self) -> str:
         return display.text(f"{self.scores.to_string()}\nVerdict: {self.verdict}", self.findings, self.report)
 
@@ -186,7 +228,7 @@ class TrainingResult:
         return display.page(self.model.name, parts, self.findings, self.report)
 
 
-def backtest_result(summary: dict[str, Any]) -> BacktestResult:
+def backtest_result(summary: dict[str, Any], respell: Respell) -> BacktestResult:
     run = Path(summary["run"])
     performance = pd.Series(summary["performance"], dtype=object)
     return BacktestResult(
@@ -195,14 +237,14 @@ def backtest_result(summary: dict[str, Any]) -> BacktestResult:
         trades=_table(run / "trades.csv"),
         fills=_table(run / "fills.csv"),
         plots=_plots(run / "plots.csv"),
-        findings=_findings(summary),
+        findings=_findings(summary, respell),
         summary=summary,
         run=run,
-        overview=json.loads((run / "performance.json").read_bytes()).get("summary"),
+        overview=_overview(run, respell),
     )
 
 
-def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepResult:
+def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object], respell: Respell) -> SweepResult:
     run = Path(summary["run"])
     variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
     varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
@@ -210,22 +252,22 @@ def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepR
     of_best |= {name: summary[name] for name in ("members", "maker", "advisers") if name in summary}
     return SweepResult(
         parameters={**fixed, **summary["best"]["parameters"]},
-        best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}),
+        best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}, respell),
         variants=variants if varied.empty else variants.set_index([varied[name] for name in varied.columns]),
         folds=_records([_fold(each) for each in (summary["walkForward"] or {}).get("folds", [])]),
-        findings=_findings(summary),
+        findings=_findings(summary, respell),
         summary=summary,
         run=run,
     )
 
 
-def training_result(summary: dict[str, Any]) -> TrainingResult:
+def training_result(summary: dict[str, Any], respell: Respell) -> TrainingResult:
     return TrainingResult(
         verdict=summary["verdict"],
         scores=_records([_scores(each) for each in (summary, *summary["baselines"])]).set_index("model"),
         features=_records(summary["features"]).set_index("name").rename_axis("feature"),
         calibration=_records(summary["calibration"]),
-        findings=_findings(summary),
+        findings=_findings(summary, respell),
         unseen_from=pd.Timestamp(summary["unseenFrom"]),
         model=Path(summary["files"]["model"]).absolute(),
         report=Path(summary["files"]["report"]).absolute(),
@@ -268,8 +310,19 @@ def _scores(judged: dict[str, Any]) -> dict[str, object]:
     return {"score": score["value"], "low": score["low"], "high": score["high"], **others}
 
 
-def _findings(summary: dict[str, Any]) -> pd.DataFrame:
-    return pd.DataFrame(summary["findings"], columns=["check", "severity", "sentence"])
+def _findings(summary: dict[str, Any], respell: Respell) -> pd.DataFrame:
+    return pd.DataFrame(_respelt(summary["findings"], respell), columns=["check", "severity", "sentence"])
+
+
+def _overview(run: Path, respell: Respell) -> dict[str, Any] | None:
+    overview: dict[str, Any] | None = json.loads((run / "performance.json").read_bytes()).get("summary")
+    if overview is None:
+        return None
+    return {**overview, **{name: _respelt(overview[name], respell) for name in display.FINDING_LISTS}}
+
+
+def _respelt(findings: list[dict[str, str]], respell: Respell) -> list[dict[str, str]]:
+    return [{**finding, "sentence": respell(finding["sentence"])} for finding in findings]
 
 
 def _records(rows: list[dict[str, Any]]) -> pd.DataFrame:

@@ -29,6 +29,8 @@ class Candles:
     """The columns of the frame that may have been computed from later data."""
     faults: list[str]
     """Why other columns of the data are not in the frame."""
+    time_zone: str = "UTC"
+    """That of the market's trading days."""
 
 
 def read_candles(options: Mapping[str, Any], data: object) -> list[Candles]:
@@ -52,7 +54,7 @@ def _candles(market: dict[str, Any], given: "pd.DataFrame | pd.Series[Any]", tim
     frame = pd.DataFrame(dict(zip(names, values, strict=True)), index)
     frame.attrs["symbol"] = market["symbol"]
     times = pd.DataFrame({"timestamp": _time_texts(open_ms), "known_at": _time_texts(close_ms)})
-    return Candles(market["symbol"], frame, times, market["madeByUser"], market["faults"])
+    return Candles(market["symbol"], frame, times, market["madeByUser"], market["faults"], market["timeZone"])
 
 
 def _price_names(given: "pd.DataFrame | pd.Series[Any]") -> list[str]:

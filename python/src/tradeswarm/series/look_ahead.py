@@ -64,7 +64,7 @@ def check_variables(strategy: type) -> Outcome:
         return Outcome(
             "not checked",
             f"Look-ahead could not be checked in the data that {strategy.__name__} takes from {_names(variables)}: "
-            "compute series with series=, or give them as extra_data.",
+            "compute such series in a TableStrategy, or give them as extra_data.",
         )
     return Outcome("passed", f"The variables of {strategy.__name__} hold no series.")
 
