@@ -21,6 +21,7 @@ import { modelFindings } from "./model-findings.ts";
 import { divisionText, type VenueSummary } from "./venues/backtest-venues.ts";
 import { declaresBooks } from "./books/staged-books.ts";
 import { limitsText } from "./ticks/order-rate.ts";
+import { differenceFindings, freqtradeFileOf } from "../runs/freqtrade/declared.ts";
 import { madeUpOf } from "../data/made-up.ts";
 
 export interface BacktestCounts {
@@ -92,6 +93,7 @@ export function describeBacktest(
     findings: [
       ...findings,
       ...ruleFindings(settings.rules),
+      ...freqtradeFindings(backtest),
       ...backtest.stage.columns.findings(),
       ...findingsOfData(backtest, holes),
       ...holes,
@@ -118,6 +120,12 @@ function ruleFindings(rules: Rules): Finding[] {
   if (off.length === 0) return [];
   const sentence = `These results follow earlier rules, without ${off.join(", ")}. Leave out --rules to get today's.`;
   return [{ check: "rules", severity: "warning", sentence }];
+}
+
+function freqtradeFindings({ stage: { options, settings, barMs }, traded }: Backtest): Finding[] {
+  // A limit of "none" is no number.
+  const positionsMax = Math.min(traded.length, Number(settings.limits["positionsMax"]) || Infinity);
+  return differenceFindings(freqtradeFileOf(options.agent), { parameters: settings.parameters, positionsMax, barMs });
 }
 
 function assumptionsOf({

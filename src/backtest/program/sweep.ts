@@ -7,7 +7,7 @@ import { checkRequest, type LuckRequest } from "../luck/luck-request.ts";
 import { judgeSweep } from "../sweep/judge-sweep.ts";
 import { checkSearch, runsOfSearch, runSweep } from "../sweep/run-sweep.ts";
 import type { SweepPlan } from "../sweep/run-sweep.ts";
-import { parseSpace } from "../sweep/space.ts";
+import { chooseSearch } from "../declared-search.ts";
 import type { Value } from "../sweep/space.ts";
 import { storeSweep, sweepSummary } from "../sweep/sweep-output.ts";
 import type { SweepSummary } from "../sweep/sweep-output.ts";
@@ -29,8 +29,8 @@ export interface SweepCall
         "search" | "trials" | "seeds" | "objective" | "walkForward" | "workers" | "cache" | "signal" | "onProgress"
       >
     > {
-  /** Each parameter's values: a list, or a range such as "5..50:5". */
-  readonly vary: Readonly<Record<string, readonly Value[] | string>>;
+  /** Each parameter's values: a list, or a range such as "5..50:5". Without it, a Freqtrade file's own ranges. */
+  readonly vary?: Readonly<Record<string, readonly Value[] | string>>;
   /** Such as "fast<slow". */
   readonly where?: string | readonly string[];
 }
@@ -74,12 +74,14 @@ async function runSweepCall(options: SweepCall): Promise<SweepResult> {
   const { file, swarm } = prepared;
   await using advice = await openAdvice({ ...prepared, request: options, runs: options.runs });
   const { inputs, settings } = advice ?? prepared;
-  const { where = [], search = "grid", seeds = 1, objective = "sharpe", cache = true, trials = 100 } = options;
+  const { where = [], seeds = 1, objective = "sharpe", cache = true, trials = 100 } = options;
   const vary = Object.entries({ ...options.vary }).map(([name, values]) =>
     typeof values === "string" ? `${name}=${values}` : { name, values: [...new Set(values)] },
   );
-  const space = parseSpace({ vary, where: [where].flat() });
-  checkSearch({ ...options, search, seeds }, space, Object.keys(settings.parameters));
+  const fixed = Object.keys(settings.parameters);
+  const asked = { file, vary, where: [where].flat(), search: options.search, trials: options.trials, fixed };
+  const { space, search } = await chooseSearch(asked);
+  checkSearch({ ...options, search, seeds }, space, fixed);
   if (swarm !== undefined) checkSweptSwarm(swarm, space);
   checkRequest(options, { file, inputs, runs: runsOfSearch({ space, search, trials, seeds }), option: CONFIRM_COST });
   const runs = options.runs ?? mkdtempSync(join(tmpdir(), "tradeswarm-sweep-"));

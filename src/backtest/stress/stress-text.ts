@@ -1,3 +1,4 @@
+import { FREQTRADE } from "../../runs/freqtrade/declared.ts";
 import { HOUR_MS, intervalText } from "../../core/bar-interval.ts";
 import { LOSS_LIMITS } from "../../desk/model/limits.ts";
 import { amountText, moneyText, percentText, plural, signed, spanText } from "../../runs/performance/figure-text.ts";
@@ -107,7 +108,9 @@ export function stressFindings(stress: CandleStress): Finding[] {
     const causes = "It may depend on price levels or slow signals, have met a limit, or need more --cash";
     add("warning", "idle", `${counts}, so they understate its risk. ${causes}.`);
   }
-  found.push(...(record.findings ?? []).filter(({ severity }) => KEPT_SEVERITIES.has(severity)));
+  found.push(
+    ...(record.findings ?? []).filter(({ severity, check }) => KEPT_SEVERITIES.has(severity) || check === FREQTRADE),
+  );
   found.push(...derivedColumnFindings(record.ownColumns, OWN_DATA));
   if (redrawn.metOwnLimits > 0)
     add(

@@ -9,6 +9,7 @@ import { resultsText, screenText, wrap } from "../../runs/report/results/results
 import { reportTableText } from "../shell/table-text.ts";
 import { styled } from "../shell/terminal.ts";
 import type { DataNotices } from "./data-notices.ts";
+import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { luckLines } from "./luck-text.ts";
 
 /** The verdict must wait for the checks, which take several times as long as the run. This line need not. */
@@ -21,13 +22,15 @@ export function uncheckedLine({ performance: { totalReturn, maxDrawdown, sharpe 
 /** The summary, and then what was asked for. It ends with an empty line. */
 export function backtestText(checked: CheckedBacktest, results: Results, notices: DataNotices): string {
   const { record, layers, harderMarkets = [], against = [], luck } = checked;
-  const summary = summaryOf(results);
+  const { verdict } = summaryOf(results);
+  const summary = { ...summaryOf({ ...results, findings: withoutFreqtrade(results.findings) }), verdict };
   const doubts = notices.withoutRepeats({ findings: summary.doubts }).findings;
   const isUntold = ({ sentence }: { readonly sentence: string }): boolean =>
     doubts.every((doubt) => doubt.sentence !== sentence);
   const ofHarderMarkets = harderMarkets.map((row) => harderMarketLine(row));
   const paragraphs = [
     resultsText(results, { ...summary, doubts }).replace(/^Verdict: .*/m, (line) => styled("bold", line)),
+    freqtradeText(results.findings),
     ofHarderMarkets.length === 0 ? "" : screenText([HARDER_MARKETS_HEAD, ...ofHarderMarkets]),
     layers === undefined ? "" : screenText(layersText(layers).split("\n")),
     ...(record.advisers === undefined ? [] : (record.tables ?? [])).map((table) => reportTableText(table)),

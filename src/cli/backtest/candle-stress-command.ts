@@ -23,6 +23,7 @@ import { createTerminal, styled } from "../shell/terminal.ts";
 import { logInstruments, periodWarnings, warningsOf } from "./backtest-command.ts";
 import { isYamlOrJson, payingMemberOf, requestOfFlags } from "./backtest-options.ts";
 import { DataNotices } from "./data-notices.ts";
+import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { marketModelOf } from "./market-options.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
@@ -153,7 +154,8 @@ function stressText(stress: CandleStress, findings: readonly Finding[]): string 
   const paragraphs = [
     record.madeUp === undefined ? [] : wrap(record.madeUp, COLUMNS),
     [styled("bold", headline), ...[...details, ...drawings].flatMap((line) => indented(line))],
-    findings.flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`)),
+    withoutFreqtrade(findings).flatMap(({ severity, sentence }) => indented(`${severity}: ${sentence}`)),
+    [freqtradeText(findings)].filter((text) => text !== ""),
     ...stressTables(stress).map(({ title, remark = "", ...content }) => [
       styled("bold", title),
       ...indented(remark),

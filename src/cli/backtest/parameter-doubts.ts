@@ -1,6 +1,9 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import { withoutComments } from "../../runs/code/without-comments.ts";
 
+/** Such a file also takes settings that it never mentions, and its loader checks each name and value. */
+const IS_FREQTRADES = /^[ \t]*(?:(?:from|import) freqtrade\b|def populate_(?:entry|buy)_trend\()/m;
+
 /** What looks wrong about the values of `--set`, judged by the text of a strategy and its imports. @param member its name in a swarm */
 export function parameterDoubts(
   parameters: Readonly<Record<string, unknown>>,
@@ -8,7 +11,7 @@ export function parameterDoubts(
   file: string,
   member?: string,
 ): string[] {
-  if (Object.keys(parameters).length === 0) return [];
+  if (Object.keys(parameters).length === 0 || IS_FREQTRADES.test(source)) return [];
   const code = withoutComments(source);
   const words = new Set(code.match(/[\w$]+/g));
   return Object.entries(parameters).flatMap(([name, value]) => {

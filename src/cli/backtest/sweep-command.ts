@@ -5,7 +5,7 @@ import { checkSweptSwarm } from "../../backtest/asked-swarm.ts";
 import { loadInputs } from "../../backtest/backtest-inputs.ts";
 import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.ts";
 import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
-import { parseSpace } from "../../backtest/sweep/space.ts";
+import { chooseSearch } from "../../backtest/declared-search.ts";
 import { storeSweep } from "../../backtest/sweep/sweep-output.ts";
 import { rankingRows, sweepHeadline, sweepSubtitle } from "../../backtest/sweep/sweep-tables.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -27,6 +27,7 @@ import { fileOfList } from "../../runs/inputs/swarm-list.ts";
 import { memberLines } from "../../runs/report/results/member-panels.ts";
 import { withUsualFees } from "../../backtest/books/usual-fees.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
+import { freqtradeText, withoutFreqtrade } from "./freqtrade-text.ts";
 import { openAdvisers } from "./open-advisers.ts";
 
 /** The options with a value that belong to the search. */
@@ -50,7 +51,9 @@ export interface SweepCommandOptions
     LuckRequest,
     MarketFlags,
     PythonFlags,
-    Pick<SweepPlan, "search" | "seeds" | "objective" | "walkForward" | "runs" | "cache"> {
+    Pick<SweepPlan, "seeds" | "objective" | "walkForward" | "runs" | "cache"> {
+  /** Undefined unless the command line names one. */
+  readonly search: SweepPlan["search"] | undefined;
   readonly vary: readonly string[];
   readonly where: readonly string[];
   readonly trials?: number;
@@ -67,11 +70,13 @@ export async function sweepCommand(
 ): Promise<number> {
   const file = fileOfList(files, options.runs);
   const { settings: given, sources, swarm } = await requestOfFlags(file, options);
-  const space = parseSpace(options);
-  checkSearch(options, space, Object.keys(given.parameters));
+  const fixed = Object.keys(given.parameters);
+  const { space, search, remarks } = await withConsole("stderr", () => chooseSearch({ ...options, file, fixed }));
+  checkSearch({ ...options, search }, space, fixed);
   if (swarm !== undefined) checkSweptSwarm(swarm, space);
   const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
+  for (const remark of remarks) terminal.log(remark);
   const bar = new ProgressBar(terminal);
   const withBook = { ...sources, readsBook: readsBook(options) };
   const code = codeFiles(file);
@@ -84,7 +89,7 @@ export async function sweepCommand(
   const { inputs, settings } = advice ?? unadvised;
   const notices = new DataNotices(terminal, options);
   notices.beforeRun(inputs, inputs.warnings);
-  const plan = { ...options, space, trials: options.trials ?? 100 };
+  const plan = { ...options, space, search, trials: options.trials ?? 100 };
   checkRequest(options, { file, inputs, runs: runsOfSearch(plan), option: CONFIRM_COST });
   try {
     const job = { sources: withBook, inputs, settings, bar };
@@ -119,7 +124,7 @@ function backtestOfBest({ variants, start }: JudgedSweep, args: readonly string[
 }
 
 function sweepText(sweep: JudgedSweep): string {
-  const doubts = withoutLuck(sweep.results).findings.filter(
+  const doubts = withoutFreqtrade(withoutLuck(sweep.results).findings).filter(
     ({ severity, check }) => check === "history" || (severity !== "note" && severity !== "passed"),
   );
   const { members } = sweep.results;
@@ -135,6 +140,7 @@ function sweepText(sweep: JudgedSweep): string {
     ...(members === undefined
       ? []
       : [["The best variant's members", ...memberLines(members, sweep.best.startingCash)].join("\n").trimEnd()]),
+    ...[freqtradeText(sweep.results.findings)].filter((text) => text !== ""),
     doubts
       .filter(
         ({ check }, at) =>

@@ -53,7 +53,7 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
     .addOption(sharedOption("weight"))
     .option(
       "--vary <parameter=values>",
-      "a parameter, or a scenario's field, with a range (5..50), a step (5..50:5) or a list (5,10,20); may be repeated",
+      "a parameter, or a scenario's field, with a range (5..50), a step (5..50:5) or a list (5,10,20); may be repeated. A Freqtrade file's parameter needs only its name (default: all that it declares)",
       collect,
       [],
     )
@@ -98,7 +98,9 @@ export function addSweepCommand(command: Command, exitWith: (code: number) => vo
       throw new UserError("--measure is for a scenario: a strategy's variants are ranked by --objective");
     const { sweepCommand } = await import("./sweep-command.ts");
     const { seeds = 1 } = command.opts<Partial<SweepCommandOptions>>();
-    exitWith(await sweepCommand(files, { ...withDefaultData(command.opts<SweepCommandOptions>()), seeds }, args));
+    const options = withDefaultData(command.opts<SweepCommandOptions>());
+    const search = command.getOptionValueSource("search") === "default" ? undefined : options.search;
+    exitWith(await sweepCommand(files, { ...options, seeds, search }, args));
   });
 }
 

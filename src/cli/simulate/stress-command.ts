@@ -22,6 +22,8 @@ import { createTerminal, styled } from "../shell/terminal.ts";
 import { readMarket, scenarioInMarket } from "../trade/market-scenario.ts";
 import { planOf } from "../trade/exchange-options.ts";
 import { argsOf } from "../shell/plan-options.ts";
+import { freqtradeText } from "../backtest/freqtrade-text.ts";
+import { differencesIn } from "../trade/freqtrade-differences.ts";
 import { openStrategy } from "../trade/strategy-commands.ts";
 import type { StrategyFlags } from "../trade/strategy-options.ts";
 import { costText } from "./contest-flight.ts";
@@ -66,6 +68,8 @@ export async function stressCommand(file: string, options: StressCommandOptions)
       "the days on a twin share no cache or cap, so advisers can ask no model there: use --data, or one day with run --market",
     );
   terminal.log(lines.join("\n"));
+  const differences = await differencesIn(scenario, file);
+  if (differences.length > 0) terminal.log(freqtradeText(differences));
   if ((strategy.swarm?.opened ?? [strategy]).some(({ advisers }) => advisers !== undefined))
     terminal.log("warning: no model is asked, so the advisers always answer with otherwise");
   if (strategy.intervalMs !== undefined)

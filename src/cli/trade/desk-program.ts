@@ -123,6 +123,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
       "--confirm <account>",
       "required to start: the file's name without its extension, swarm for a list of files, or the desk's name in the scenario",
     )
+    .option("--accept-differences", "trade a Freqtrade file although its orders or exits differ from Freqtrade's")
     .addOption(sharedOption("desk", "folder for the desk's journal and state (default: desks/ACCOUNT)"))
     .addOption(sharedOption("dashboardPort"))
     .option("--no-dashboard", "do not start the dashboard, which saves a process")

@@ -29,6 +29,8 @@ import { hasOwnExchanges } from "./cash-division.ts";
 import { checkRestart, earlierDeskWarnings } from "./changed-exchanges.ts";
 import { checkNamedExchanges, planOf, withExchangeFlags } from "./exchange-options.ts";
 import { withOneLeverage } from "./desk-leverage.ts";
+import { freqtradeText } from "../backtest/freqtrade-text.ts";
+import { differencesIn } from "./freqtrade-differences.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 
 const SCENARIO_FILE = "scenario.yaml";
@@ -69,6 +71,8 @@ export async function runStrategyCommand(files: readonly string[], parsed: RunCo
   if (options.printScenario === true) return print(yaml);
   terminal.log(lines.join("\n"));
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");
+  const differences = await differencesIn(scenario, files[0]);
+  if (differences.length > 0) terminal.log(freqtradeText(differences));
   const { runCommand } = await import("../simulate/run-command.ts");
   const { seed = scenario.seed } = options;
   const args = [...files.slice(1), ...argsOf(planOf(options), "run")];
@@ -136,6 +140,7 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
     "--desk",
     folder.path,
     ...(mode === "live" ? [`--confirm=${name}`, "--results", results] : []),
+    ...(options.acceptDifferences === true ? ["--accept-differences"] : []),
   ];
   const text = `# To continue the same desk from this file: ${commandLine(again)}\n${yaml}`;
   const made = {

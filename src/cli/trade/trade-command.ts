@@ -1,5 +1,5 @@
 import { isLocal } from "../../connectors/local.ts";
-import { ExitCode } from "../../core/errors.ts";
+import { ExitCode, UserError } from "../../core/errors.ts";
 import { WATCHER } from "../../desk/monitor/kill-switch.ts";
 import { checkChats } from "../../live/alerts/chat-services.ts";
 import { type DeskFolder, replaceFile } from "../../live/desk/desk-folder.ts";
@@ -22,12 +22,15 @@ import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { attendDesks } from "./attend-desks.ts";
 import { checkFirstStart } from "./extra-data.ts";
+import { differencesIn, refuseDifferences } from "./freqtrade-differences.ts";
+import { freqtradeText } from "../backtest/freqtrade-text.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
 import { keepTerms } from "./kept-terms.ts";
 import { loadBus } from "./live-services.ts";
 import { chatsOfDesk, type SettledPlan, settlePlan } from "./settle-terms.ts";
 import { isScenarioFile } from "./strategy-options.ts";
 import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
-import { type Mode, planOfScenario, type TradeOptions } from "./trade-plan.ts";
+import { type Mode, planOfScenario, type TradeOptions, type TradePlan } from "./trade-plan.ts";
 import { checkListeners, listenerTerms } from "../chat/chat-listener.ts";
 import { tryChats } from "./try-chats.ts";
 import { keyWarnings } from "./start-code.ts";
@@ -47,6 +50,8 @@ interface Start extends SettledPlan {
   readonly file: string;
   readonly options: TradeOptions;
   readonly advised: readonly AdvisedGroup[];
+  /** Of the Freqtrade files on its desks. */
+  readonly differences: readonly Finding[];
 }
 
 /** `tradeswarm paper` and `tradeswarm live`, with a strategy's file, a swarm or a scenario. @returns the exit code */
@@ -59,11 +64,37 @@ export async function tradeCommand(mode: Mode, files: readonly string[], options
     process.stdout.write(plan.made.text);
     return ExitCode.ok;
   }
+  const differences = await checkedDifferences(mode, plan, file, options);
   const settled = await settlePlan(plan, { ...options, cash: plan.made?.cash ?? options.cash });
-  const start: Start = { ...settled, mode, file, options, advised: await checkedAdvisers(settled, file, options) };
+  const advised = await checkedAdvisers(settled, file, options);
+  const start: Start = { ...settled, mode, file, options, advised, differences };
   checkChats(start.desks.flatMap(({ spec }) => chatsOfDesk(spec)));
   checkListeners(start.desks.map(({ spec }) => spec));
   return tradesHere(start) ? tradeInThisProcess(start) : tradeInOwnProcesses(start);
+}
+
+/** @throws {UserError} if a live desk would trade otherwise than Freqtrade, and the user has not accepted that */
+async function checkedDifferences(
+  mode: Mode,
+  { scenario, desks }: TradePlan,
+  file: string,
+  { paper, acceptDifferences }: TradeOptions,
+): Promise<Finding[]> {
+  const needsConsent = mode === "live" && paper !== true && acceptDifferences !== true;
+  const names = desks.map(({ spec }) => spec.name);
+  try {
+    const differences = await differencesIn(scenario, file, names);
+    if (needsConsent) refuseDifferences(file, differences);
+    if (acceptDifferences === true && differences.every(({ severity }) => severity !== "warning"))
+      process.stderr.write(
+        "warning: --accept-differences is not needed, since no Freqtrade file trades otherwise here\n",
+      );
+    return differences;
+  } catch (error) {
+    if (needsConsent || !(error instanceof UserError)) throw error;
+    // The desk may hold positions, and reports a file that cannot be loaded itself.
+    return [];
+  }
 }
 
 /** @throws {UserError} */
@@ -181,6 +212,7 @@ function announce(start: Start): string {
     ...listenerTerms(desk.spec).map((terms) => termLine("", terms)),
   ]);
   terminal.log(lines.join("\n"));
+  if (start.differences.length > 0) terminal.log(freqtradeText(start.differences));
   const warnings = desks.flatMap((desk) => [...accountWarnings(scenario, desk), ...desk.warnings]);
   warnings.push(...(made?.warnings ?? []), ...keyWarnings(start.code));
   // A served market runs them itself.
@@ -199,6 +231,8 @@ function announce(start: Start): string {
   const where = made === undefined ? `: ${scenario.name}` : ` at ${made.place}`;
   // The terms of several desks would leave no room for the desks.
   const head = desks.length === 1 ? [...lines, ...warnings.map((warning) => `warning: ${warning}`)] : [];
+  const changed = start.differences.filter(({ severity }) => severity === "warning");
+  if (head.length > 0 && changed.length > 0) head.push(freqtradeText(changed));
   return [`${isLive ? "LIVE" : "On paper"}${where}`, ...head].join("\n");
 }
 

@@ -17,6 +17,7 @@ export type Mode = "paper" | "live";
 /** The options of `paper` and `live`. */
 export interface TradeOptions extends StrategyFlags, LiveCommandOptions {
   readonly wholeAccount?: boolean | undefined;
+  readonly acceptDifferences?: boolean | undefined;
   readonly fresh?: boolean | undefined;
   readonly desks?: string | undefined;
   readonly runs?: string | undefined;

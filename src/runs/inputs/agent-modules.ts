@@ -13,6 +13,7 @@ import { standingFor } from "../../agents/parameters/use-in-source.ts";
 import { onBarsOf, settingsOfExports, withAdvisers } from "../../agents/strategy/declared-agent.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { withModels } from "../../agents/models/with-models.ts";
+import { hyperoptFilesOf } from "../freqtrade/hyperopt-file.ts";
 import { isPythonFile, pythonModelsOf, pythonModulesOf } from "../python/python-modules.ts";
 import { sourceOf, viewOf } from "../code/kept-code.ts";
 import { scriptModulesOf } from "../code/script-modules.ts";
@@ -151,7 +152,7 @@ async function loadFreshFile(path: string): Promise<AgentModule> {
  */
 export function modulesOf(path: string): readonly string[] {
   if (isSwarmFile(path)) return [...new Set([sourceOf(path), ...readSwarmFile(path).members.flatMap(filesOf)])];
-  if (isPythonFile(path)) return [...pythonModulesOf(path), ...pythonModelsOf(path)];
+  if (isPythonFile(path)) return [...pythonModulesOf(path), ...pythonModelsOf(path), ...hyperoptFilesOf(path)];
   const view = viewOf(path);
   return [...new Set([...scriptModulesOf(view).map(view.sourceOf), ...modelsOf(path)])];
 }

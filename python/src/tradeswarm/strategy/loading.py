@@ -8,6 +8,8 @@ import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ..freqtrade import stand_in
+from ..freqtrade.choice import freqtrade_strategy_in
 from .advisers import advisers_of
 from .base import Strategy
 from .books import Books
@@ -36,8 +38,11 @@ def load_strategy(path: Path) -> type[Strategy]:
     spec = importlib.util.spec_from_file_location(name, path)
     assert spec is not None
     module = sys.modules[name] = importlib.util.module_from_spec(spec)
-    exec(compile(source.read_bytes(), source, "exec"), vars(module))
-    found = {each for each in vars(module).values() if Strategy in _bases(each)}
+    with stand_in.installed(source):
+        exec(compile(source.read_bytes(), source, "exec"), vars(module))
+        found = {each for each in vars(module).values() if Strategy in _bases(each)}
+        if not found and (table := freqtrade_strategy_in(module, path, source)):
+            return table
     own = {each for each in found if each.__module__ == name} or found
     leaves: list[type[Strategy]] = [each for each in own if not any(each in _bases(other) for other in own)]
     if len(leaves) != 1:
@@ -57,6 +62,10 @@ def handlers_of(kind: type[Strategy]) -> list[str]:
 
 
 def check_parameters(kind: type[Strategy], parameters: Mapping[str, object]) -> None:
+    if hasattr(kind, "_parameter_names"):
+        names = kind._parameter_names()
+        for name in sorted(parameters.keys() - set(names)):
+            raise TypeError(f"{kind.__name__} has no parameter {name}{_hint(name, names)}")
     known = {} if kind.__init__ is object.__init__ else inspect.signature(kind.__init__).parameters
     takes_any = any(each.kind is each.VAR_KEYWORD for each in known.values())
     for name, value in parameters.items():

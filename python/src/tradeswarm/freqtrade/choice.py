@@ -1,0 +1,23 @@
+"""Finds a Freqtrade strategy among the names of a file."""
+
+from pathlib import Path
+from types import ModuleType
+
+from ..strategy.base import Strategy
+from .interface import IStrategy
+
+
+def freqtrade_strategy_in(module: ModuleType, path: Path, source: Path) -> type[Strategy] | None:
+    """Freqtrade is told the class by name. Here it is the one that is named like the file, or else the last heir."""
+    found = {each for each in vars(module).values() if isinstance(each, type) and IStrategy in each.__mro__[1:]}
+    own = {each for each in found if each.__module__ == module.__name__} or found
+    if not own:
+        return None
+    leaves = [each for each in own if not any(each in other.__mro__[1:] for other in own)]
+    chosen = [each for each in own if each.__name__ == path.stem] or leaves
+    if len(chosen) > 1:
+        names = " and ".join(sorted(each.__name__ for each in chosen))
+        raise TypeError(f"expected one class that derives from IStrategy, or one named {path.stem}, found {names}")
+    from .table import table_of
+
+    return table_of(chosen[0], source, sorted(each.__name__ for each in leaves if each is not chosen[0]))
