@@ -41,6 +41,7 @@ jobs:
           - tools
           - package
           - wheel
+          - freqtrade
           - chain
           - fleet
           - browser

@@ -120,6 +120,12 @@ export const PARTS: readonly Part[] = [
     own: [...PACKAGING, "scripts/build-wheel.ts", "python/src/tradeswarm/engine.py"],
   },
   {
+    name: "freqtrade",
+    tier: "full",
+    runs: [".py"],
+    own: ["python/src/tradeswarm/freqtrade", "src/runs/freqtrade", "test/freqtrade"],
+  },
+  {
     name: "chain",
     tier: "full",
     own: ["src/chain", "src/connectors/ethereum", "src/cli/ethereum", "contracts", "test/contracts", "test/ethereum"],
