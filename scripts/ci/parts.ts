@@ -123,7 +123,13 @@ export const PARTS: readonly Part[] = [
     name: "freqtrade",
     tier: "full",
     runs: [".py"],
-    own: ["python/src/tradeswarm/freqtrade", "src/runs/freqtrade", "test/freqtrade"],
+    own: [
+      "python/src/tradeswarm/freqtrade",
+      "src/runs/freqtrade",
+      "src/backtest/declared-search.ts",
+      "src/cli/trade/freqtrade-differences.ts",
+      "test/freqtrade",
+    ],
   },
   {
     name: "chain",
