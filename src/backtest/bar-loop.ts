@@ -338,6 +338,11 @@ export class BarLoop {
     this.#host.onBar(bar, this.#lane);
   }
 
+  /** In place of `closeIfDue`, for a caller that decides for the agent. Each row must be a bar. */
+  dropBar(): void {
+    this.#whole = undefined;
+  }
+
   /** Tells the agent what has happened in its bar, if that has ended by this time, and keeps the bar back. */
   reportIfDue(timeMs: number): void {
     if (timeMs < this.barEndMs || !this.#host.hasNews) return;

@@ -8,7 +8,8 @@ import type { Distribution, ReportTable } from "../../runs/report/table.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";
 import { inParallel, type Lane, Lanes, type Workers } from "../sweep/lanes.ts";
-import { endOfData, openInputs, type RunAnswer, type RunSummary } from "../sweep/run-variant.ts";
+import { endOfData, openInputs, type RunSummary } from "../sweep/run-variant.ts";
+import { FAULT_FINDING, ShortCutWatch } from "../sweep/short-cut/short-cut-watch.ts";
 import {
   type Achieved,
   isAsGood,
@@ -16,6 +17,7 @@ import {
   type Luck,
   luckFinding,
   type LuckOutcome,
+  type LuckTest,
   mostlyHolds,
   testLuck,
 } from "./luck.ts";
@@ -38,17 +40,24 @@ export async function withLuck<Checked extends CheckedBacktest>(
   await using lanes = new Lanes(workers);
   const { series } = workers;
   const real = openInputs(workers.inputs);
+  const watch = new ShortCutWatch();
   let done = 0;
   const runOn = async (recipe: HistoryRecipe, lane: Lane): Promise<LuckOutcome> => {
-    const run = async (history: HistoryRecipe): Promise<LuckOutcome> =>
-      outcomeOf(await lane.run({ parameters: {}, seed, history }));
+    const run = async (history: HistoryRecipe): Promise<LuckOutcome> => {
+      // There is no winner to run again, so the first history is run both ways.
+      const shortCut = watch.askFor("number" in history ? history.number - 1 : 0);
+      const answer = await lane.run({ parameters: {}, seed, history, shortCut });
+      if ("failure" in answer) return answer;
+      watch.onRun(answer);
+      return achievedIn(answer);
+    };
     const outcome = await (series?.runOn(real, recipe, run) ?? run(recipe));
-    workers.onProgress?.(++done, histories);
+    workers.onProgress?.(Math.min(++done, histories), histories);
     return outcome;
   };
   const trials =
     runs === undefined ? undefined : { log: { runs, data: workers.inputs.sha256 }, repeated: [trialOf(record)] };
-  const luck = await testLuck({
+  const test: LuckTest = {
     subject: "strategy",
     scoreName: "Sharpe ratio",
     real: achievedIn({ performance: performanceOf(record) }),
@@ -61,8 +70,13 @@ export async function withLuck<Checked extends CheckedBacktest>(
     lanes: lanes.all.length,
     withPremises: (counted) => withPremises(counted, { record, real, series, trials }),
     runAll: (recipes) => inParallel(lanes.all, recipes, runOn),
-  });
-  const findings = [...luckFindings(luck, record.ownColumns), ...(record.findings ?? [])];
+  };
+  const luck = await watch.runSoundly(() => testLuck(test));
+  const findings = [
+    ...luckFindings(luck, record.ownColumns),
+    ...(watch.hasFault ? [FAULT_FINDING] : []),
+    ...(record.findings ?? []),
+  ];
   const tables = [...(record.tables ?? []), ...luckTables(luck)];
   return { ...checked, luck, record: { ...record, findings, tables } };
 }
@@ -130,10 +144,6 @@ export function derivedColumnFindings(names: readonly string[] = [], check = LUC
   if (names.length === 0) return [];
   const sentence = `The other histories keep the real values of ${namesText(names)}. A series that was computed from prices does not fit their prices: compute it in the strategy instead.`;
   return [{ check, severity: "not checked", sentence }];
-}
-
-function outcomeOf(answer: RunAnswer): LuckOutcome {
-  return "failure" in answer ? answer : achievedIn(answer);
 }
 
 function achievedIn({ performance }: Pick<RunSummary, "performance">): Achieved {

@@ -12,6 +12,7 @@ import { luckFindings } from "../luck/backtest-luck.ts";
 import { WORST_PRICES } from "../portfolio/margin-breach.ts";
 import { SCORE_NAMES, type Sweep } from "./run-sweep.ts";
 import { parametersText, sizeOf } from "./space.ts";
+import { FAULT_FINDING } from "./short-cut/short-cut-watch.ts";
 import { isOfMaker } from "../checks/harder-markets.ts";
 
 export interface JudgedSweep extends Sweep {
@@ -31,7 +32,13 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
     variants.map(({ runs }) => runs[0].trial),
   );
   const findings = withOutsideTests(
-    [...objectiveFindings(sweep), ...searchFindings(sweep), ...(best.findings ?? []), ...marginFindings(sweep)],
+    [
+      ...tableFindings(sweep),
+      ...objectiveFindings(sweep),
+      ...searchFindings(sweep),
+      ...(best.findings ?? []),
+      ...marginFindings(sweep),
+    ],
     outsideTests,
   );
   const results = resultsOf({ ...best, trials, findings });
@@ -50,6 +57,14 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
 /** Nobody has years of order books. */
 export function unseenDataAdvice({ plan }: Pick<Sweep, "plan">): string {
   return plan.inputs.book === undefined ? "add --walk-forward 365:90" : "backtest the best on another recording";
+}
+
+function* tableFindings({ tableVerdict, hasShortCutFault }: Sweep): Generator<Finding> {
+  if (tableVerdict !== undefined) {
+    yield { check: "look-ahead", ...tableVerdict.lookAhead };
+    yield { check: "warm-up", ...tableVerdict.warmUp };
+  }
+  if (hasShortCutFault === true) yield FAULT_FINDING;
 }
 
 function* objectiveFindings({ plan, objective, variants, windowsByReturn }: Sweep): Generator<Finding> {
@@ -82,7 +97,8 @@ function* marginFindings({ variants, best, walkForward }: Sweep): Generator<Find
   yield { check: WORST_PRICES, severity: role === undefined ? "warning" : "critical", sentence };
 }
 
-function* searchFindings({ plan, variants, failures, walkForward, start, best, luck }: Sweep): Generator<Finding> {
+function* searchFindings(sweep: Sweep): Generator<Finding> {
+  const { plan, variants, failures, walkForward, start, best, luck } = sweep;
   const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
   if (luck !== undefined) yield* luckFindings(luck, best.ownColumns);
   const trading = variants.find(({ runs }) => runs[0].fills > 0);
@@ -145,9 +161,14 @@ function* searchFindings({ plan, variants, failures, walkForward, start, best, l
       };
     }
   }
-  yield {
-    check: "reruns",
-    severity: "not checked",
-    sentence: `Look-ahead, ${isOfMaker(best) ? "latency and queue" : "warm-up and delay"} were not checked: run backtest on the best variant.`,
-  };
+  const sentence = `${uncheckedText(sweep)} not checked: run backtest on the best variant.`;
+  yield { check: "reruns", severity: "not checked", sentence };
+}
+
+function uncheckedText({ best, tableVerdict }: Sweep): string {
+  if (tableVerdict === undefined)
+    return `Look-ahead, ${isOfMaker(best) ? "latency and queue" : "warm-up and delay"} were`;
+  return best.members === undefined
+    ? "Delay was"
+    : "Delay, and the look-ahead and warm-up of members with handlers, were";
 }

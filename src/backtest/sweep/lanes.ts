@@ -1,3 +1,4 @@
+import { keepTables } from "../../runs/python/kept-tables.ts";
 import type { SeriesSupply } from "../luck/series-supply.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
@@ -25,6 +26,8 @@ export class Lanes implements AsyncDisposable {
   readonly all: readonly Lane[];
   readonly #onProgress: Workers["onProgress"];
   readonly #closing = new AbortController();
+  /** For the lanes that run on this thread. */
+  readonly #keptTables = keepTables();
 
   constructor({ inputs, workers, remote, signal, onProgress, askModel }: Workers) {
     const ended = AbortSignal.any([this.#closing.signal, signal ?? this.#closing.signal]);
@@ -44,6 +47,7 @@ export class Lanes implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#closing.abort();
+    this.#keptTables[Symbol.dispose]();
     await Promise.all(this.all.map(async (lane) => lane.close?.()));
   }
 }

@@ -20,6 +20,7 @@ import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 type FileInputs = SweepInputs & { readonly agentPath: string };
 
 const CHECKSUM_BYTES = 32;
+const FAULT_FILE = "short-cut-fault";
 
 /** Finished runs, one file each, named by all that decides them: the agent's code and ours, bars, settings and seed. */
 export class RunCache {
@@ -74,6 +75,16 @@ export class RunCache {
     return readChecked(this.#pathOf(task)) as RunSummary | undefined;
   }
 
+  /** Whether the short cut has given a wrong result with these inputs. None of its runs here can then be trusted. */
+  get hasFault(): boolean {
+    return existsSync(join(this.#folder, FAULT_FILE));
+  }
+
+  /** @throws {UserError} as `write` does */
+  writeFault(): void {
+    this.#write(join(this.#folder, FAULT_FILE), undefined);
+  }
+
   readWarmUp(task: WarmUpTask): WarmUpSummary | undefined {
     return readChecked(this.#warmUpPathOf(task)) as WarmUpSummary | undefined;
   }
@@ -88,7 +99,7 @@ export class RunCache {
     this.#write(this.#warmUpPathOf(task), summary);
   }
 
-  #write(path: string, summary: RunSummary | WarmUpSummary): void {
+  #write(path: string, summary: RunSummary | WarmUpSummary | undefined): void {
     const { agentPath } = this.#inputs;
     if (this.#agentFiles.some(hasChanged)) throw new UserError(`${agentPath} changed during the sweep: start it again`);
     const body = serialize(summary);

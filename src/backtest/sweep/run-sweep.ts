@@ -9,10 +9,12 @@ import { withPremises } from "../luck/premises.ts";
 import { inParallel, type Lane, Lanes } from "./lanes.ts";
 import { endOfData, factsOf, openInputs } from "./run-variant.ts";
 import { parametersText, RUNS_MAX, type Space } from "./space.ts";
-import { type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
+import { type Crew, type FailedRun, type SweepPlan, SweepRunner, type Variant } from "./sweep-runner.ts";
 import { joinFolds, type Objective, type WalkForward } from "./walk-forward.ts";
 import type { WalkedRecord } from "./walked-record.ts";
 import { chooseByWindow } from "./ranking.ts";
+import type { TableVerdict } from "../checks/table-checks.ts";
+import { countWays, type ShortCutCounts, ShortCutWatch } from "./short-cut/short-cut-watch.ts";
 
 export type { SweepPlan, Variant } from "./sweep-runner.ts";
 
@@ -42,6 +44,12 @@ export interface Sweep {
   readonly best: BacktestRecord;
   readonly walkForward: WalkForward | undefined;
   readonly luck?: Luck;
+  /** Set if the strategy is a table. */
+  readonly shortCut?: ShortCutCounts | undefined;
+  /** Whether the short cut has given a wrong result, so that the sweep did without it. */
+  readonly hasShortCutFault?: boolean;
+  /** Of the best variant, if it is a table or a swarm with one. */
+  readonly tableVerdict?: TableVerdict | undefined;
 }
 
 /** Searches an agent's parameters. The result does not depend on the threads or on what was cached. @throws {UserError} */
@@ -51,7 +59,13 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   const spanMs = Math.max(...series.map(({ lastMs }) => lastMs)) - Math.min(...series.map(({ firstMs }) => firstMs));
   if (spanMs < (plan.walkForward?.trainDays ?? 0) * DAY_MS) throw tooShort(plan);
   await using lanes = new Lanes(plan);
-  const runner = new SweepRunner(plan, lanes.all);
+  const watch = new ShortCutWatch();
+  const sweep = await watch.runSoundly(() => sweepWith(plan, { lanes: lanes.all, watch }));
+  return { ...sweep, hasShortCutFault: watch.hasFault };
+}
+
+async function sweepWith(plan: SweepPlan, crew: Crew): Promise<Sweep> {
+  const runner = new SweepRunner(plan, crew);
   await runner.search();
   await runner.fallBackOnReturns();
   const { objective, outcomes, start, failures, ranked: variants } = runner;
@@ -59,13 +73,24 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
   if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
   if (variants.length === 0) throw new UserError(allFailedText(failures));
-  const best = await runner.recordOfBest();
+  const { record: best, tableVerdict } = await runner.rerunOfBest();
   const walkForward = await walkForwardOf(plan, runner, () => openInputs(plan.inputs), best);
   if (plan.walkForward !== undefined && walkForward === undefined) throw tooShort(plan);
   const windowsByReturn = chooseByWindow(runner.variants).filter(({ isByReturn }) => isByReturn).length;
-  const counts = { runs, cached, repeated: runner.repeated };
-  const sweep = { plan, objective, windowsByReturn, variants, failures, ...counts, start, best, walkForward };
-  return plan.luck === undefined ? sweep : { ...sweep, luck: await luckOf(sweep, plan.luck, lanes.all) };
+  const counts = { runs, cached, repeated: runner.repeated, shortCut: countWays(runner.variants) };
+  const sweep = {
+    plan,
+    objective,
+    windowsByReturn,
+    variants,
+    failures,
+    ...counts,
+    start,
+    best,
+    walkForward,
+    tableVerdict,
+  };
+  return plan.luck === undefined ? sweep : { ...sweep, luck: await luckOf(sweep, plan.luck, crew) };
 }
 
 /** How many backtests a search takes on one history, at most. */
@@ -98,14 +123,14 @@ async function walkForwardOf(
 }
 
 /** Repeats the whole search on each history, because the best of many variants is lucky more often than any one of them. */
-function luckOf(sweep: Sweep, histories: number, lanes: readonly Lane[]): Promise<Luck> {
+function luckOf(sweep: Sweep, histories: number, { lanes, watch }: Crew): Promise<Luck> {
   const { plan, objective, start, best } = sweep;
   const real = openInputs(plan.inputs);
   const total = histories * sweep.runs;
   let done = 0;
   const onProgress = (): void => plan.onProgress?.(Math.min(++done, total), total);
   const searchOn = async (history: HistoryRecipe, own: readonly Lane[]): Promise<LuckOutcome> => {
-    const runner = new SweepRunner({ ...plan, onProgress }, own, { history, start, objective });
+    const runner = new SweepRunner({ ...plan, onProgress }, { lanes: own, watch }, { history, start, objective });
     await runner.search();
     if (runner.ranked.length === 0) return { failure: allFailedText(runner.failures) };
     return achievedBy(runner.ranked[0], await walkForwardOf(plan, runner, () => otherHistory(real, history)));

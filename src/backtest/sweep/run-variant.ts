@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
@@ -8,7 +9,7 @@ import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { EquityPath } from "../../runs/performance/equity-path.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import type { Performance } from "../../runs/performance/performance.ts";
-import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { trialOf } from "../../runs/performance/trials.ts";
 import type { Trial } from "../../runs/performance/trials.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
@@ -28,6 +29,12 @@ import type { LateStart } from "../fair-start.ts";
 import { packWalked } from "./walked-record.ts";
 import { UNREAD, type WholeChange } from "../checks/subject.ts";
 import { ModelStop } from "../model-stop.ts";
+import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import type { ComputedTables } from "../backtest-tables.ts";
+import { checkTables, type TableVerdict } from "../checks/table-checks.ts";
+import { closeProcesses } from "../close-processes.ts";
+import { type Obstacle, takeShortCut } from "./short-cut/short-cut.ts";
+import { COMPARED, FAULTY, type ShortCutAsk, type Way } from "./short-cut/short-cut-watch.ts";
 
 /** What all runs of a sweep share. */
 export interface SweepInputs {
@@ -62,6 +69,10 @@ export interface RunTask {
   readonly isReported?: boolean;
   /** Those of an earlier run of this task, since a service may answer otherwise each time. */
   readonly answers?: string | undefined;
+  /** For a table. The short cut gives only figures, and no record. */
+  readonly shortCut?: ShortCutAsk;
+  /** Whether the answer has `tableVerdict`. */
+  readonly checksTables?: boolean;
 }
 
 export interface RunSummary {
@@ -81,6 +92,10 @@ export interface RunSummary {
   readonly probed?: Probed;
   /** What services have answered, packed. */
   readonly answers?: string;
+  /** Set for a table, if the task has `shortCut`. */
+  readonly way?: Way | undefined;
+  /** Set if the strategy, or a member of the swarm, is a table. */
+  readonly tableVerdict?: TableVerdict;
 }
 
 export interface Failure {
@@ -137,18 +152,63 @@ export async function runVariant(
   load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
 ): Promise<RunAnswer> {
   try {
-    let answers: RecordedAnswer[] = [];
-    const summary = await runTask(task, shared, async (variant) => {
-      const { create: agent, services } = await load();
-      const ended = await runWithServices(withAgent(variant, agent, task), services, unpacked(task.answers));
-      answers = ofServices(ended.answers);
-      return ended.record;
-    });
-    return answers.length === 0 ? summary : { ...summary, answers: packed(answers) };
+    const variant = beginVariant(task, shared);
+    const { create: agent, services } = await load();
+    const options = withAgent(variant, agent, task);
+    const short = tryShortCut(task, options);
+    if (short !== undefined && "trial" in short && task.shortCut === "take") {
+      closeProcesses(agent);
+      return { ...short, way: "short" };
+    }
+
+    const tables: ComputedTables[] = [];
+    const listeners = task.checksTables === true && { onTables: (each: ComputedTables) => void tables.push(each) };
+    const ended = await runWithServices({ ...options, ...listeners }, services, unpacked(task.answers));
+    const summary = answerOf(task, variant, ended.record);
+    const answers = ofServices(ended.answers);
+    return {
+      ...summary,
+      ...(answers.length > 0 && { answers: packed(answers) }),
+      ...(short && { way: { whole: reasonForWhole(short, summary) } }),
+      ...(tables.length > 0 && { tableVerdict: verdictOn(tables, { isNamed: ended.record.members !== undefined }) }),
+    };
   } catch (error) {
     if (error instanceof ModelStop) throw error;
     if (error instanceof UserError) return failureOf(error);
     throw error;
+  }
+}
+
+/** @returns undefined unless the task offers the short cut to a table. Its process stays open, unless this throws. */
+function tryShortCut(task: RunTask, options: BacktestOptions): RunSummary | Obstacle | undefined {
+  const source = task.shortCut && remoteOf(options.agent)?.tables();
+  if (source === undefined) return undefined;
+  if (task.shortCut === "faulty") return { obstacle: FAULTY };
+  try {
+    const record = takeShortCut(options, source);
+    return "obstacle" in record ? record : figuresOf(task, options, record);
+  } catch (error) {
+    closeProcesses(options.agent);
+    throw error;
+  }
+}
+
+function reasonForWhole(short: RunSummary | Obstacle, whole: RunSummary): string {
+  if ("obstacle" in short) return short.obstacle;
+  // The trial has the hash of the daily equity.
+  const compared = ["trial", "performance", "fills", "lateStart"] as const;
+  return compared.every((name) => isDeepStrictEqual(short[name], whole[name])) ? COMPARED : FAULTY;
+}
+
+/** A check that fails must not cost the sweep its result. */
+function verdictOn(tables: readonly ComputedTables[], options: { readonly isNamed: boolean }): TableVerdict {
+  try {
+    return checkTables(tables, options);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    const sentence = `The check of the best variant's table failed: ${error.message.split("\n")[0]}`;
+    const outcome = { severity: "not checked", sentence } as const;
+    return { lookAhead: outcome, warmUp: outcome };
   }
 }
 
@@ -198,27 +258,36 @@ export async function runTask(
   shared: SharedOptions,
   run: (variant: SharedOptions) => Promise<BacktestRecord>,
 ): Promise<RunSummary> {
-  const { probe, needsRecord = false, isReported = false, mayBeWalked = false } = task;
   const variant = beginVariant(task, shared);
+  return answerOf(task, variant, await run(variant));
+}
+
+function answerOf(task: RunTask, variant: SharedOptions, record: BacktestRecord): RunSummary {
+  const { probe, needsRecord = false, isReported = false } = task;
   const path = variant.equityPath;
-  const record = await run(variant);
   const summary = {
-    performance: performanceOf(record),
-    trial: trialOf(record),
-    fills: record.fills.length,
-    lateStart: record.warmUp && { fromMs: record.startMs, from: record.warmUp.from },
-    cashGrowth: record.daily.cashGrowth && Float64Array.from(record.daily.cashGrowth),
-    lacksHistory: rulesOf(shared)["fair-start"]
-      ? record.warmUp !== undefined
-      : record.findings?.some(({ check }) => check === "history") === true,
-    equity: Float64Array.from(record.daily.equity),
+    ...figuresOf(task, variant, record),
     ...(record.marginBreachMs !== undefined && { marginBreachMs: record.marginBreachMs }),
-    ...(mayBeWalked && { walked: packWalked(record) }),
     ...(probe && path && { probed: probeRun(probe, record, path, variant) }),
   };
   if (!needsRecord) return summary;
   const unread = { trades: [], openTrades: [], curve: record.daily, weights: undefined };
   return { ...summary, record: isReported ? record : { ...record, ...unread } };
+}
+
+function figuresOf({ mayBeWalked = false }: RunTask, variant: SharedOptions, record: TrackRecord): RunSummary {
+  return {
+    performance: performanceOf(record),
+    trial: trialOf(record),
+    fills: record.fills.length,
+    lateStart: record.warmUp && { fromMs: record.startMs, from: record.warmUp.from },
+    cashGrowth: record.daily.cashGrowth && Float64Array.from(record.daily.cashGrowth),
+    lacksHistory: rulesOf(variant)["fair-start"]
+      ? record.warmUp !== undefined
+      : record.findings?.some(({ check }) => check === "history") === true,
+    equity: Float64Array.from(record.daily.equity),
+    ...(mayBeWalked && { walked: packWalked(record) }),
+  };
 }
 
 /** The variants of a search come one after the other, and share their history with its indicators. */

@@ -19,7 +19,7 @@ type Row = Pick<Variant, "parameters" | "score" | "spread" | "performance">;
 /** What `sweep --json` prints. */
 export interface SweepSummary extends Pick<
   JudgedSweep,
-  "runs" | "cached" | "trials" | "deflatedSharpe" | "overfitting" | "failures" | "luck"
+  "runs" | "cached" | "trials" | "deflatedSharpe" | "overfitting" | "failures" | "luck" | "shortCut"
 > {
   /** Set if the prices are made up: one sentence on how. */
   readonly madeUp?: string;
@@ -79,6 +79,7 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
     objective,
     runs,
     cached,
+    ...(sweep.shortCut && { shortCut: sweep.shortCut }),
     trials,
     deflatedSharpe,
     overfitting,

@@ -7,7 +7,8 @@ import type { BacktestRecord } from "../run-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";
 import { inParallel, type Lane, type Workers } from "./lanes.ts";
 import { RunCache } from "./run-cache.ts";
-import { endOfData, factsOf, type RunTask } from "./run-variant.ts";
+import { endOfData, factsOf, type RunSummary, type RunTask } from "./run-variant.ts";
+import type { ShortCutWatch, Way } from "./short-cut/short-cut-watch.ts";
 import { SEARCHES } from "./searches.ts";
 import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "./space.ts";
 import { type Objective, trainingScores, type Windows } from "./walk-forward.ts";
@@ -52,9 +53,17 @@ export interface SweepRun extends RunTask {
   readonly isCached: boolean;
   readonly training: readonly Scored[];
   readonly walked?: Uint8Array | undefined;
+  readonly way?: Way | undefined;
 }
 export type FailedRun = RunTask & { readonly failure: string };
 type Outcome = SweepRun | FailedRun;
+type Rerun = Pick<RunSummary, "tableVerdict"> & { readonly record: BacktestRecord };
+
+/** What the searches of one sweep share. */
+export interface Crew {
+  readonly lanes: readonly Lane[];
+  readonly watch: ShortCutWatch;
+}
 
 /** One choice of parameters, with a run for each seed. */
 export interface Variant extends Pick<RunTask, "parameters"> {
@@ -85,15 +94,18 @@ export class SweepRunner {
   #alignmentsLeft = ALIGNMENTS_MAX;
   #done = 0;
   #total = 0;
+  /** Of the last run that was handed out. The searches on other histories count from different numbers. */
+  #runNumber: number;
   readonly #plan: SweepPlan;
   readonly #cache: RunCache | undefined;
   readonly #lanes: readonly Lane[];
+  readonly #watch: ShortCutWatch;
   readonly #history: Pick<RunTask, "history">;
 
   /** @param other a history in place of the real one. Its runs are not cached, as they would fill the disk. */
   constructor(
     plan: SweepPlan,
-    lanes: readonly Lane[],
+    { lanes, watch }: Crew,
     other?: { history: HistoryRecipe; start: Start | undefined; objective: Objective },
   ) {
     const { agentPath } = plan.inputs;
@@ -101,6 +113,10 @@ export class SweepRunner {
     this.#plan = plan;
     this.#cache = isCached ? new RunCache(plan.runs, { ...plan.inputs, agentPath }) : undefined;
     this.#lanes = lanes;
+    this.#watch = watch;
+    this.#runNumber = other !== undefined && "number" in other.history ? other.history.number : 0;
+    if (watch.hasFault) this.#cache?.writeFault();
+    else watch.hasFault = plan.cache && this.#cache?.hasFault === true;
     this.#history = other === undefined ? {} : { history: other.history };
     this.start = other?.start;
     this.objective = other?.objective ?? plan.objective;
@@ -184,7 +200,7 @@ export class SweepRunner {
       ask: (task, lane) => this.#askWarmUp(task, lane),
       onFailure: (at, { failure }) => void this.#early.set(points[at], { parameters: variants[at], seed, failure }),
       runWhole: async (at, lane) => {
-        const outcome = await this.#run({ parameters: variants[at], seed }, lane);
+        const outcome = await this.#run({ parameters: variants[at], seed }, lane, at + 1);
         this.#early.set(points[at], outcome);
         return outcome;
       },
@@ -236,9 +252,11 @@ export class SweepRunner {
     const dropped = points.flatMap((point) => this.#outcomes.get(point) ?? []);
     this.#done -= dropped.length;
     this.repeated += dropped.filter((outcome) => "trial" in outcome && !outcome.isCached).length;
+    const firstNumber = this.#runNumber + 1;
+    this.#runNumber += tasks.length;
     const outcomes = await inParallel(this.#lanes, [...tasks.entries()], async ([at, task], lane) => {
       const early = at % seeds === 0 ? this.#takeEarly(points[at / seeds]) : undefined;
-      const outcome = early ?? (await this.#run(task, lane));
+      const outcome = early ?? (await this.#run(task, lane, firstNumber + at));
       this.#done++;
       onProgress?.(this.#done, this.#total);
       return outcome;
@@ -262,19 +280,21 @@ export class SweepRunner {
     return undefined;
   }
 
-  recordOfBest(): Promise<BacktestRecord> {
+  /** Runs it with the whole engine, and checks it if it is a table. */
+  rerunOfBest(): Promise<Rerun> {
     return this.#runAgain(this.ranked[0], this.#lanes[0], { isReported: true });
   }
 
   walkedRecordsOf(variants: readonly Variant[]): Promise<WalkedRecord[]> {
     return inParallel(this.#lanes, variants, async (variant, lane) => {
       const [{ walked }] = variant.runs;
-      return walked === undefined ? this.#runAgain(variant, lane, { isReported: false }) : unpackWalked(walked);
+      if (walked !== undefined) return unpackWalked(walked);
+      return (await this.#runAgain(variant, lane, { isReported: false })).record;
     });
   }
 
   /** Runs a variant for its trades, which also shows whether its result repeats. */
-  async #runAgain(variant: Variant, lane: Lane, { isReported }: { isReported: boolean }): Promise<BacktestRecord> {
+  async #runAgain(variant: Variant, lane: Lane, { isReported }: { isReported: boolean }): Promise<Rerun> {
     const [first] = variant.runs;
     const { parameters, seed, fromMs, trial, answers = this.#cache?.read(first)?.answers } = first;
     const answer = await lane.run({
@@ -285,26 +305,34 @@ export class SweepRunner {
       ...(answers !== undefined && { answers }),
       needsRecord: true,
       isReported,
+      ...(isReported && { checksTables: true }),
+      // Both ways then get the same table, so that a fault of the short cut is told from one of the strategy.
+      ...(first.way === "short" && { shortCut: "compare" }),
     });
     if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
-    if (answer.trial.id !== trial.id) {
+    this.#watch.onRun(answer);
+    const isVoid = first.way === "short" && this.#watch.hasFault;
+    if (answer.trial.id !== trial.id && !isVoid) {
       throw new UserError(
         `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, keep nothing on globalThis, and use --no-cache after changing a package or file that the agent reads`,
       );
     }
     assert(answer.record !== undefined, "the record was asked for");
-    return answer.record;
+    return { record: answer.record, ...(answer.tableVerdict && { tableVerdict: answer.tableVerdict }) };
   }
 
-  async #run(task: RunTask, lane: Lane): Promise<Outcome> {
+  async #run(task: RunTask, lane: Lane, number: number): Promise<Outcome> {
     const { cache, walkForward, objective, inputs } = this.#plan;
     // Advisers have their own cache, whose answers must count towards the cap.
-    const known = cache && this.#plan.askModel === undefined ? this.#cache?.read(task) : undefined;
+    const stored = cache && this.#plan.askModel === undefined ? this.#cache?.read(task) : undefined;
+    const known = stored?.way === "short" && this.#watch.hasFault ? undefined : stored;
     const mayBeWalked =
       walkForward !== undefined && task.seed === inputs.settings.seed && this.#walkedBytes < WALKED_BYTES_MAX;
-    const answer = known ?? (await lane.run(mayBeWalked ? { ...task, mayBeWalked } : task));
+    const shortCut = this.#watch.askFor(number);
+    const answer = known ?? (await lane.run({ ...task, shortCut, ...(mayBeWalked && { mayBeWalked }) }));
     if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
     const { walked, ...summary } = answer;
+    this.#watch.onRun(summary);
     this.#walkedBytes += walked?.byteLength ?? 0;
     if (known === undefined) this.#cache?.write(task, summary);
     const { performance, trial, fills, equity, cashGrowth, lateStart, lacksHistory = false } = summary;
@@ -317,6 +345,7 @@ export class SweepRunner {
       marginBreachMs: summary.marginBreachMs,
       lateStart,
       walked,
+      way: summary.way,
       ...(this.#cache === undefined && answer.answers !== undefined && { answers: answer.answers }),
       isCached: known !== undefined,
       training: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),

@@ -4,6 +4,7 @@ import { mean, quantile } from "../../core/statistics/descriptive.ts";
 import { csvRow } from "../../runs/report/results/csv-file.ts";
 import { type JudgedSweep, unseenDataAdvice } from "./judge-sweep.ts";
 import type { Sweep } from "./run-sweep.ts";
+import { wholeRunsRow } from "./short-cut/short-cut-watch.ts";
 import { parametersText } from "./space.ts";
 
 export const FIGURES = {
@@ -59,6 +60,7 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
         ? unseenDataAdvice(sweep)
         : `${numberText(walkForward.inSampleSharpe)} in training; return ${gain(walkForward.totalReturn)}`,
     ],
+    ...(sweep.shortCut === undefined ? [] : [wholeRunsRow(sweep.shortCut)]),
   ];
 }
 

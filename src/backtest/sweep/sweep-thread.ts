@@ -7,6 +7,7 @@ import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
 import { isStateless } from "../../runs/inputs/stateless-module.ts";
+import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { strategyFilesOf } from "../../runs/inputs/swarm-list.ts";
 import {
   bufferBytesOf,
@@ -81,7 +82,8 @@ export class SweepThread {
   }
 
   async #ask<Answer>(task: RunTask | WarmUpTask): Promise<Answer | Failure> {
-    if (++this.#runs % RUNS_PER_WORKER === 0 || this.#worker?.threadId === -1) await this.close();
+    const isFull = ++this.#runs % RUNS_PER_WORKER === 0 && !isPythonFile(this.#inputs.agentPath ?? "");
+    if (isFull || this.#worker?.threadId === -1) await this.close();
     this.#signal.throwIfAborted();
     const lost = new AbortController();
     const signal = AbortSignal.any([this.#signal, lost.signal]);

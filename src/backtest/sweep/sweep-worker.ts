@@ -1,6 +1,7 @@
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { type AgentModule, loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
+import { keepTables } from "../../runs/python/kept-tables.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
 import { openInputs, runVariant } from "./run-variant.ts";
@@ -26,6 +27,8 @@ parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies 
 const { inputs, modelPort } = workerData as WorkerData;
 const { agentPath = "" } = inputs;
 const shared = { ...openInputs(inputs), askModel: modelPort && askThrough(modelPort) };
+// A thread serves one job. When it ends, the pipes of a table's process close, and that ends too.
+keepTables();
 // What an agent logs would be repeated for every run.
 for (const stream of [process.stdout, process.stderr]) stream.write = (): boolean => true;
 parentPort?.on("message", (task: RunTask | WarmUpTask) => {
