@@ -74,7 +74,7 @@ def test_both_languages_run_in_an_empty_folder(machine: Machine) -> None:
     machine.run("tradeswarm data import days.csv")
     assert "1096" in machine.run("tradeswarm data sql 'SELECT count(*) FROM days'")
     machine.run("tradeswarm new strategy dip")
-    machine.run("tradeswarm new strategy dip --python")
+    machine.run("tradeswarm new strategy dip --python --from dip")
     options = "--data days.parquet --interval 1d --no-check --timeout 10m --json --quiet"
     in_typescript = json.loads(machine.run(f"tradeswarm backtest dip.ts {options}"))
     in_python = json.loads(machine.run(f"tradeswarm backtest dip.py {options}"))

@@ -23,8 +23,8 @@ export const PARTS: readonly Part[] = [
   { name: "simulated", tier: "landing" },
   // `npm start`, its replay, and `npm run examples`.
   { name: "examples", tier: "landing", runs: [] },
-  // The Python package, with its linter and type checker.
-  { name: "python", tier: "landing", runs: [".py"] },
+  // The Python package, with its linter and type checker, and strategies that need pandas.
+  { name: "python", tier: "landing", runs: [".ts", ".py"] },
   // Money in real processes, and one case of each command.
   { name: "processes", tier: "landing" },
   // The connectors' contracts, and orders at the stand-ins for exchanges.

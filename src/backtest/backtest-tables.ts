@@ -33,6 +33,10 @@ export function computeTables(stage: Stage, sleeves: readonly Sleeve[]): Compute
   const hosts = [...new Set(sleeves.map(({ host }) => host))];
   const wanted = { words, ownColumns: stage.columns.numericNames(words, hosts[0].port) };
   const isInSwarm = options.plottedColumn !== undefined;
+  const toMs = Math.min(
+    stage.toMs,
+    Math.max(...sleeves.map(({ terms: { bars } }) => bars.lastMs + Math.max(1, bars.intervalMs))),
+  );
   const all: Candles[] = [];
   for (const [at, { port, agent }] of hosts.entries()) {
     const { universe, markets } = stage.agents[at];
@@ -41,7 +45,7 @@ export function computeTables(stage: Stage, sleeves: readonly Sleeve[]): Compute
     const candles = (hasWeights ? universe.markets : markets.slice(0, 1)).map((market) => ({
       market,
       symbol: universe.nameOf(market),
-      ...columnsOf(market, { stage, port, wanted }),
+      ...columnsOf(market, { stage, port, wanted, toMs }),
     }));
     const rows = named(agent.name, () =>
       hasWeights
@@ -60,11 +64,13 @@ export function computeTables(stage: Stage, sleeves: readonly Sleeve[]): Compute
 interface Reading {
   readonly stage: Stage;
   readonly port: BarPort;
+  /** The end of the last row of any market. */
+  readonly toMs: number;
   readonly wanted: Parameters<typeof furtherColumnsOf>[2];
 }
 
-function columnsOf(market: Market, { stage, port, wanted }: Reading): Omit<Candles, "market" | "symbol"> {
-  const prices = wholePrices(port.laneAsItIs(market).terms, market, stage);
+function columnsOf(market: Market, { stage, port, wanted, toMs }: Reading): Omit<Candles, "market" | "symbol"> {
+  const prices = wholePrices(port.laneAsItIs(market).terms, market, { barMs: stage.barMs, toMs });
   const further = furtherColumnsOf(market, port, wanted);
   if (further.length === 0) return prices;
 

@@ -12,7 +12,7 @@ export type WholePrices = Pick<Candles, "openMs" | "closeMs" | "columns" | "adju
 
 interface Wanted {
   readonly barMs: number;
-  /** Rows that open at this time or later are left out. */
+  /** The end of the run. A bar is closed if its time is over by then, even if its last rows are missing. */
   readonly toMs: number;
 }
 
@@ -26,9 +26,8 @@ const known = new WeakMap<MarketTerms, Wanted & { readonly prices: WholePrices }
 export function wholePrices(terms: MarketTerms, market: Market, { barMs, toMs }: Wanted): WholePrices {
   const last = known.get(terms);
   if (last?.barMs === barMs && last.toMs === toMs) return last.prices;
-  const endMs = Math.min(toMs, terms.bars.lastMs + 1);
   const isRowABar = barMs === terms.bars.intervalMs && terms.actions.length === 0;
-  const { columns, adjustments } = isRowABar ? copiedRows(terms, endMs) : gatheredRows(terms, market, barMs, endMs);
+  const { columns, adjustments } = isRowABar ? copiedRows(terms, toMs) : gatheredRows(terms, market, { barMs, toMs });
   const { openMs, closeMs, ...ofPrices } = columns;
   const prices = { openMs, closeMs, adjustments, columns: new Map(Object.entries(ofPrices)) };
   known.set(terms, { barMs, toMs, prices });
@@ -39,7 +38,8 @@ interface Read extends Pick<Candles, "adjustments"> {
   readonly columns: Columns;
 }
 
-function copiedRows({ bars }: MarketTerms, endMs: number): Read {
+function copiedRows({ bars }: MarketTerms, toMs: number): Read {
+  const endMs = Math.min(toMs, bars.lastMs + 1);
   const all = withAllRows(bars);
   let count = 0;
   for (const { openMs } of all.chunks()) {
@@ -63,7 +63,8 @@ function copiedRows({ bars }: MarketTerms, endMs: number): Read {
   return { columns, adjustments: [] };
 }
 
-function gatheredRows({ bars, actions, periodOf }: MarketTerms, market: Market, barMs: number, endMs: number): Read {
+function gatheredRows({ bars, actions, periodOf }: MarketTerms, market: Market, { barMs, toMs }: Wanted): Read {
+  const endMs = Math.min(toMs, bars.lastMs + 1);
   const closed: Bar[] = [];
   const adjustments: Candles["adjustments"][number][] = [];
   const keep = (bar: Bar): void => void closed.push(bar);
@@ -81,7 +82,7 @@ function gatheredRows({ bars, actions, periodOf }: MarketTerms, market: Market, 
     if (gatherer === undefined) keep(bar);
     else gatherer.add(bar);
   }
-  gatherer?.closeBy(endMs);
+  gatherer?.closeBy(toMs);
   return { columns: columnsOf((name) => Float64Array.from(closed, (bar) => bar[name])), adjustments };
 }
 

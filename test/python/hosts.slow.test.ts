@@ -1,9 +1,7 @@
 // Real Python processes, in a backtest and on a live desk in simulated time, where each answer takes 40 ms.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { messageOf } from "../../src/agents/guard/isolation.ts";
-import { remoteOf, type RemoteQuestion, type RemoteRequest } from "../../src/agents/strategy/remote/remote-protocol.ts";
-import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
+import { remoteOf, type RemoteRequest } from "../../src/agents/strategy/remote/remote-protocol.ts";
 import { pythonAgent } from "../../src/runs/python/python-agent.ts";
 import { pythonService } from "../../src/runs/python/python-service.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
@@ -14,6 +12,7 @@ import type { Prices } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { tradesOfBacktest, tradesOfDesk } from "../strategies/copies.ts";
 import { failuresOf } from "../strategies/script.ts";
+import { type PythonDesk, pythonDesk } from "./python-desk.ts";
 import { everyCall } from "./every-call.ts";
 import { everyExit, EXIT_PRICES } from "./every-exit.ts";
 import { everySeries, SERIES_PRICES } from "./every-series.ts";
@@ -41,30 +40,8 @@ function strategy(name: string, body: string): string {
   return place.file(place.write(`${name}.py`, `import os\nfrom tradeswarm import *\nclass S(Strategy):\n${body}\n`));
 }
 
-function onDesk(
-  path: string,
-  options: CandleDeskOptions = {},
-  prices: Prices = PRICES,
-): { rig: CandleDesk; asked: RemoteRequest[] } {
-  const asked: RemoteRequest[] = [];
-  const pythons = new Map<string, AwaitedPython>();
-  onTestFinished(() => {
-    for (const python of pythons.values()) python.close();
-  });
-  const serve = (question: unknown): unknown => {
-    const { agent, request } = question as RemoteQuestion;
-    asked.push(request);
-    if (request.kind === "load") {
-      pythons.get(agent)?.close();
-      pythons.set(agent, new AwaitedPython(path));
-    }
-    try {
-      return pythons.get(agent)?.ask(request);
-    } catch (error) {
-      return { failure: messageOf(error) };
-    }
-  };
-  return { rig: new CandleDesk(pythonAgent(path).create, prices, { ...options, serve }).start(), asked };
+function onDesk(path: string, options: CandleDeskOptions = {}, prices: Prices = PRICES): PythonDesk {
+  return pythonDesk(path, prices, options);
 }
 
 const outcomeOf = (rig: CandleDesk) => ({

@@ -7,6 +7,7 @@ import { pythonCommand } from "../../runs/python/python-process.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import {
   agentTemplate,
+  isTableTemplate,
   scenarioTemplate,
   MAKER_EXCHANGES,
   STRATEGY_SYMBOLS,
@@ -25,15 +26,19 @@ const EXAMPLES = join(import.meta.dirname, "../../../examples");
 const NAME_A_MODEL = "Name its language model with --model. Without one, each answer is the adviser's otherwise.";
 const ON_A_SAMPLE = "Without --data, a backtest runs on made-up sample candles.";
 const PYTHON_START_MS_MAX = 30_000;
+const FINDS_PANDAS = "from importlib.util import find_spec\nsys.exit(find_spec('pandas') is None)";
 const REGISTER_URL = pathToFileURL(join(PACKAGE_ROOT, "bin", "register.js")).href;
 
 /** `tradeswarm new strategy` @returns the exit code */
-export function newStrategyCommand(path: string, template = "dip", extension: "ts" | "py" = "ts"): number {
+export function newStrategyCommand(path: string, from?: string, extension: "ts" | "py" = "ts"): number {
+  const template = from ?? (extension === "py" ? "dip_table" : "dip");
+  if (isTableTemplate(template) && /\.m?ts$/.test(path))
+    throw new UserError(`--from: a table is written in Python, and ${path} names a file in TypeScript`);
   const symbols = STRATEGY_SYMBOLS[template];
   const example = join(import.meta.dirname, `../../../examples/strategies/${template}.${extension}`);
   if (!existsSync(example))
     throw new UserError(
-      `--from: expected dip, rotation, carry, ladder, hedged-maker or headlines in Python, found ${template}`,
+      `--from: expected dip_table, rotation_table, dip, rotation, carry, ladder, hedged-maker or headlines in Python, found ${template}`,
     );
   const source = boundedFile(example, BytesMax.note).toString();
   const [setting = "", sign = ""] = /interval(: |=)"\w+"/.exec(source) ?? [];
@@ -51,12 +56,18 @@ export function newStrategyCommand(path: string, template = "dip", extension: "t
     createTerminal({}).out(`Wrote ${shellWord(file)}. A backtest needs ${need}.${ofModel}\n${steps.join("\n")}`);
     return ExitCode.ok;
   }
-  const other =
-    template === "ai"
-      ? "\nIt asks a model for one word at each bar. For an AI trader with tools: tradeswarm new trader NAME"
-      : "";
+  const other = noteOn(template);
   createTerminal({}).out(`Wrote ${shellWord(file)}. ${ON_A_SAMPLE}${ofModel}${other}\n${nextStep(["backtest", file])}`);
   return ExitCode.ok;
+}
+
+/** A further line about a template, if it needs one. */
+function noteOn(template: string): string {
+  if (template === "ai")
+    return "\nIt asks a model for one word at each bar. For an AI trader with tools: tradeswarm new trader NAME";
+  if (!isTableTemplate(template)) return "";
+  const need = runsInPython(FINDS_PANDAS) ? "" : "\nIt needs Python with pandas: pip install pandas";
+  return `${need}\nIt is a table of decisions. For handlers, which also see the account: --from ${template.replace("_table", "")}`;
 }
 
 /** No command downloads news, so this template comes with made-up data. @returns the exit code */
@@ -79,7 +90,7 @@ function writeWithNews(path: string, extension: string, strategy: string): numbe
 
 /** `tradeswarm new swarm` @returns the exit code */
 export function newSwarmCommand(path: string): number {
-  const usesPython = hasPython();
+  const usesPython = runsInPython("");
   const connors = usesPython ? "connors.py" : "connors.ts";
   const members = ["turtle.ts", "faber.ts", "carver.ts", connors];
   const exampleOf = (file: string): string => boundedFile(join(SWARM_EXAMPLE, file), BytesMax.note).toString();
@@ -101,8 +112,8 @@ export function newSwarmCommand(path: string): number {
   return ExitCode.ok;
 }
 
-function hasPython(): boolean {
-  const { program, args, env } = pythonCommand("", process.env, "");
+function runsInPython(script: string): boolean {
+  const { program, args, env } = pythonCommand("", process.env, script);
   return spawnSync(program, args, { env, stdio: "ignore", timeout: PYTHON_START_MS_MAX }).status === 0;
 }
 

@@ -1,10 +1,14 @@
 import { deskNameOf } from "../trade/desk-name.ts";
 
+const COINS = ["BTCUSDT", "ETHUSDT", "BNBUSDT", "SOLUSDT", "XRPUSDT", "ADAUSDT"];
+
 /** The templates of `new strategy`, which are files of examples/strategies/, and what to try each on. */
 export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   dip: ["BTCUSDT"],
+  dip_table: ["BTCUSDT"],
   pairs: ["BTCUSDT", "ETHUSDT"],
-  rotation: ["BTCUSDT", "ETHUSDT", "BNBUSDT", "SOLUSDT", "XRPUSDT", "ADAUSDT"],
+  rotation: COINS,
+  rotation_table: COINS,
   grid: ["BTCUSDT"],
   carry: ["BTCUSDT"],
   ladder: ["BTCUSDT"],
@@ -14,6 +18,11 @@ export const STRATEGY_SYMBOLS: Readonly<Record<string, readonly string[]>> = {
   "tuned-maker": ["BTCUSDT"],
   debate: ["BTCUSDT"],
 };
+
+/** A table is a function on a pandas frame, so it exists only in Python. */
+export function isTableTemplate(template: string | undefined): boolean {
+  return template?.endsWith("_table") === true;
+}
 
 /** The templates on order books, and the exchanges to record for each. */
 export const MAKER_EXCHANGES: Readonly<Partial<Record<string, readonly string[]>>> = {

@@ -4,6 +4,7 @@ import { firstFrom } from "../../../core/first-from.ts";
 import type { Bar } from "../../bar.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { RunningAgent } from "../../port.ts";
+import { unixMsOf } from "../strategy-port.ts";
 import { flagsFor, followRow, type SignalRow } from "./follow-row.ts";
 import type { Candles, SignalTable, TagColumn, WeightTable, WholeTable } from "./table-rows.ts";
 import type { TableTerms } from "./table-source.ts";
@@ -59,14 +60,28 @@ class SignalFollower implements TableFollower {
     if (agent.isWarmingUp) return;
     const { market, openMs } = this.#candles;
     while (openMs[this.#row] < bar.openMs) this.#row++;
+    // The data has ended within this bar, so nothing could be traded after it.
+    if (this.#row === openMs.length) return;
     assert(openMs[this.#row] === bar.openMs, "each bar has its row");
     if (this.#signals.plots.size > 0) this.#plotUpTo(agent);
     const sought = flagsFor(this.#hosted.position(market));
     if ((this.#signals.flags[this.#row] & sought) !== 0)
-      followRow(agent, { market, row: signalRowOf(this.#signals, this.#row), terms: this.#table.terms });
+      followRow(agent, { market, row: this.#presentRow(), terms: this.#table.terms });
     if (!this.#table.maySkip) return;
     if (sought !== this.#soughtFlags || this.#nextRow <= this.#row) this.#seek(sought);
     this.#hosted.layer?.skipUntil(openMs[this.#nextRow]);
+  }
+
+  /** A delayed bar comes restated for the splits since its close, and so must its prices. */
+  #presentRow(): SignalRow {
+    const { adjustments, openMs } = this.#candles;
+    let row = signalRowOf(this.#signals, this.#row);
+    for (const { row: firstAfter, factor, shift } of adjustments) {
+      if (firstAfter <= this.#row || !(openMs[firstAfter] < unixMsOf(this.#hosted.host))) continue;
+      const [stopPrice, profitPrice] = [row.stopPrice, row.profitPrice].map((price) => price && price * factor + shift);
+      row = { ...row, stopPrice, profitPrice };
+    }
+    return row;
   }
 
   #seek(soughtFlags: number): void {
@@ -110,7 +125,9 @@ class WeightFollower implements TableFollower {
     let latestMs = -Infinity;
     for (const bar of bars) latestMs = Math.max(latestMs, bar.openMs);
     const firstRow = this.#row;
-    while (openMs[this.#row] <= latestMs && this.#hasClosed(openMs[this.#row], bars[0].closeMs)) this.#row++;
+    // The bar in which a period begins counts as past.
+    const nowMs = agent.isWarmingUp ? Infinity : bars[0].closeMs;
+    while (openMs[this.#row] <= latestMs && this.#hasClosed(openMs[this.#row], nowMs)) this.#row++;
     if (this.#row === firstRow || agent.isWarmingUp) return;
     const first = (this.#row - 1) * candles.length;
     const held = candles.map(({ symbol }, at) => [symbol, weights[first + at]] as const);

@@ -1,0 +1,162 @@
+"""The checks of a table find leaks and long memories, and name the column."""
+
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+import talib
+
+from tradeswarm import Bars, TableStrategy
+from tradeswarm.tables import check
+from tradeswarm.tables.candles import Adjustment, Candles, MarketRows
+from tradeswarm.tables.check import Subject, check_table
+from tradeswarm.tables.table import Table
+
+HOUR_MS = 3_600_000
+ROWS = 3_000
+Function = Callable[[Any], Any]
+
+
+def market(symbol: str = "A", *, split_row: int | None = None) -> MarketRows:
+    random = np.random.default_rng(ord(symbol))
+    close = 100 * np.exp(np.cumsum(random.normal(0, 0.01, ROWS)))
+    if split_row is not None:
+        close[split_row:] /= 4
+    columns = [close * random.uniform(0.995, 1.005, ROWS), close * 1.01, close * 0.99, close, np.ones(ROWS)]
+    numbers = np.array([1_704_067_200_000 + HOUR_MS * np.arange(ROWS), *columns, random.normal(size=ROWS)])
+    adjustments = [] if split_row is None else [Adjustment(split_row, 0.25, 0, 4)]
+    return MarketRows({"symbol": symbol}, ["open", "high", "low", "close", "volume", "mood"], numbers, adjustments)
+
+
+def checked(function: Function, markets: Sequence[MarketRows] = (), *, method: str = "signals", **settings: Any) -> Any:
+    kind = type("S", (TableStrategy,), {method: lambda _, candles: function(candles), **settings})
+    markets = markets or [market()]
+    groups = [markets] if method == "weights" else [[each] for each in markets]
+    subjects = [Subject(Candles(group, is_wide=method == "weights"), 0) for group in groups]
+    return check_table(Table(kind, {}), subjects, ["mood"], is_thorough=False)
+
+
+def severities(outcomes: Any) -> tuple[str, str]:
+    return outcomes["lookAhead"]["severity"], outcomes["warmUp"]["severity"]
+
+
+def crossing(candles: pd.DataFrame) -> dict[str, Any]:
+    rsi = talib.RSI(candles.close.to_numpy(), 14)
+    mean = candles.close.rolling(50).mean()
+    stop = candles.close - 2 * talib.ATR(candles.high.to_numpy(), candles.low.to_numpy(), candles.close.to_numpy(), 14)
+    return {"enter_long": rsi < 35, "exit_long": candles.close > mean, "stop_price": stop, "rsi": rsi, "mean": mean}
+
+
+def test_an_honest_table_passes() -> None:
+    outcomes = checked(crossing)
+    assert outcomes["lookAhead"] == {"severity": "passed", "sentence": "No decision changed on 300 cut frames."}
+    assert outcomes["warmUp"]["severity"] == "passed"
+    assert outcomes["usedColumns"] == []
+
+
+@pytest.mark.parametrize(
+    ("column", "leak"),
+    [
+        ("enter_long", lambda c: c.close.shift(-1) > c.close),
+        ("enter_long", lambda c: c.close.shift(-1) > 1.031 * c.close),
+        ("exit_long", lambda c: c.close > c.close.rolling(21, center=True).mean()),
+        ("enter_short", lambda c: c.close > c.close.mean()),
+        ("exit_short", lambda c: (c.close - c.close.min()) / (c.close.max() - c.close.min()) > 0.6),
+        ("enter_long", lambda c: c.close < c.close.resample("1D").last().reindex(c.index, method="ffill")),
+        ("enter_long", lambda c: c.close < c.close.where(c.index.hour == 23).bfill()),
+        ("stop_price", lambda c: c.low.shift(-1) * 0.99),
+    ],
+)
+def test_a_leak_is_critical_and_its_column_is_named(column: str, leak: Function) -> None:
+    outcomes = checked(lambda candles: {**crossing(candles), column: leak(candles)})
+    assert severities(outcomes) == ("critical", "not checked")
+    assert f"The table looks ahead: {column} of A at 2024-" in outcomes["lookAhead"]["sentence"]
+
+
+def test_a_leak_in_one_of_many_symbols_is_found() -> None:
+    def leak(candles: pd.DataFrame) -> dict[str, Any]:
+        return {"enter_long": candles.close.shift(-(candles.attrs["symbol"] == "F")) > 1.02 * candles.open}
+
+    assert "enter_long of F" in checked(leak, [market(each) for each in "ABCDEFG"])["lookAhead"]["sentence"]
+
+
+def test_a_leak_that_turns_no_flag_is_a_warning() -> None:
+    outcomes = checked(lambda candles: {**crossing(candles), "scaled": candles.close / candles.close.std()})
+    assert severities(outcomes) == ("warning", "passed")
+    assert outcomes["lookAhead"]["sentence"].startswith("The column scaled looks ahead: for A at 2024-")
+
+
+@pytest.mark.parametrize(
+    "memory",
+    [
+        lambda c: c.close > c.close.rolling(700).mean(),
+        lambda c: c.close > c.close.ewm(span=900).mean(),
+        lambda c: c.close >= 0.9 * c.close.cummax(),
+    ],
+)
+def test_a_long_memory_is_a_warning_that_a_longer_history_ends(memory: Function) -> None:
+    outcomes = checked(lambda candles: {"enter_long": False, "exit_long": memory(candles)})
+    assert severities(outcomes) == ("passed", "warning")
+    assert "exit_long of A at 2024-" in outcomes["warmUp"]["sentence"]
+    assert "raise bars.history" in outcomes["warmUp"]["sentence"]
+    longer = checked(lambda candles: {"enter_long": memory(candles)}, bars=Bars(history=ROWS))
+    assert severities(longer) == ("passed", "passed")
+
+
+def test_a_function_that_needs_more_rows_than_a_desk_has_is_named() -> None:
+    outcomes = checked(lambda candles: {"enter_long": candles.close > candles.close.iloc[600]})
+    assert outcomes["warmUp"]["severity"] == "warning"
+    assert "fails on the 500 bars up to" in outcomes["warmUp"]["sentence"]
+
+
+def test_chance_is_not_taken_for_foresight() -> None:
+    random = np.random.default_rng(1)
+    outcomes = checked(lambda candles: {"enter_long": random.uniform(size=len(candles)) < 0.1})
+    assert outcomes["lookAhead"]["sentence"].startswith("A second call changed enter_long of A")
+
+
+def test_a_split_changes_a_rule_on_levels_and_no_other() -> None:
+    split = [market(split_row=2_000)]
+    assert severities(checked(crossing, split)) == ("passed", "passed")
+    outcomes = checked(lambda candles: {"enter_long": candles.close < 60}, split)
+    assert outcomes["lookAhead"]["severity"] == "critical"
+    assert "Later splits" in outcomes["lookAhead"]["sentence"]
+
+
+def test_weights_are_checked_alike() -> None:
+    def ranked(closes: pd.DataFrame) -> pd.DataFrame:
+        return (closes.pct_change(20).rank(axis=1) > 2) * 0.4
+
+    def outcomes_of(function: Function) -> Any:
+        return checked(function, [market(each) for each in "ABCD"], method="weights")
+
+    assert severities(outcomes_of(lambda c: ranked(c.close)[c.index.hour == 0])) == ("passed", "passed")
+    assert "the weight of " in outcomes_of(lambda c: ranked(c.close).shift(-1))["lookAhead"]["sentence"]
+    assert severities(outcomes_of(lambda c: ranked(c.close).groupby(c.index.date).tail(1)))[0] == "critical"
+    assert severities(outcomes_of(lambda c: ranked(c.close).iloc[::24])) == ("passed", "warning")
+
+
+def test_data_from_elsewhere_is_not_checked() -> None:
+    tomorrow = Candles([market()], is_wide=False).whole.frame.close.shift(-1)
+    outcomes = checked(lambda candles: {"enter_long": tomorrow.reindex(candles.index) > candles.close})
+    assert outcomes["lookAhead"]["severity"] == "not checked"
+    assert "tomorrow" in outcomes["lookAhead"]["sentence"]
+
+    def reading(strategy: Any) -> None:
+        strategy.level = float(Path("level.csv").read_text())
+
+    Path("level.csv").write_text("100")
+    assert "level.csv" in checked(crossing, __init__=reading)["lookAhead"]["sentence"]
+
+
+def test_an_own_column_is_named_only_if_a_decision_depends_on_it() -> None:
+    assert checked(lambda candles: {"enter_long": candles.mood > 1})["usedColumns"] == ["mood"]
+
+
+def test_a_slow_check_says_what_it_has_covered(monkeypatch: pytest.MonkeyPatch) -> None:
+    seconds = iter(range(10_000))
+    monkeypatch.setattr(f"{check.__name__}.time.monotonic", lambda: next(seconds))
+    assert "It stopped after 20 s, at 17 of 300: --check lets it finish." in checked(crossing)["lookAhead"]["sentence"]

@@ -1,0 +1,171 @@
+"""Strategies as tables, through the engine: what they get, and what is refused."""
+
+import json
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import tradeswarm
+from tradeswarm import EngineError, TableStrategy, engine_command
+
+TIMES = pd.date_range("2024-01-01", periods=600, freq="1h", tz="UTC", name="time")
+CLOSES = np.round(100 * np.exp(np.cumsum(np.random.default_rng(1).normal(0, 0.01, len(TIMES)))), 2)
+CANDLES = (
+    pd.DataFrame(
+        {"open": np.roll(CLOSES, 1), "high": CLOSES * 1.1, "low": CLOSES * 0.9, "close": CLOSES, "volume": 1e6}, TIMES
+    )
+    .iloc[1:]
+    .round(2)
+)
+RISING = "c.close > c.open"
+
+
+def table(body: str, name: str = "mine") -> str:
+    head = "import numpy as np, pandas as pd\nfrom tradeswarm import Bars, Books, Exits, TableStrategy\n"
+    Path(f"{name}.py").write_text(f"{head}class Mine(TableStrategy):\n    {body}\n")
+    return f"{name}.py"
+
+
+def signals(columns: str, settings: str = "pass") -> str:
+    return f"{settings}\n    def signals(self, c): return {columns}"
+
+
+def weights(frame: str, settings: str = "pass") -> str:
+    return f"{settings}\n    def weights(self, c): return {frame}"
+
+
+def finding(result: Any, check: str | list[str]) -> Any:
+    return result.findings.set_index("check").loc[check]
+
+
+def test_the_function_gets_all_rows_up_to_the_end_of_the_period(capfd: pytest.CaptureFixture[str]) -> None:
+    shown = "print('got', c.index[0], c.index[-1], list(c), c.attrs['symbol'], c.attrs['quote'])"
+    file = table(signals(f"{shown} or {{'enter_long': {RISING}, 'exit_long': ~({RISING})}}"))
+    result = tradeswarm.backtest(file, {"BTCUSDT": CANDLES}, start="2024-01-10", end="2024-01-20")
+    got = [line for line in capfd.readouterr().err.splitlines() if line.startswith("got")]
+    columns = ["open", "high", "low", "close", "volume"]
+    assert got == [f"got 2024-01-01 01:00:00+00:00 2024-01-19 23:00:00+00:00 {columns} BTCUSDT USDT"]
+    assert set(result.trades["exit_reason"]) == {"signal"}
+    assert list(finding(result, ["look-ahead", "warm-up"])["severity"]) == ["passed", "passed"]
+
+
+def test_own_columns_come_as_they_were_known_and_are_plotted() -> None:
+    mood = pd.DataFrame({"date": ["2024-01-05", "2024-01-10"], "mood": [1.0, -1.0], "close": 5.0, "note": "text"})
+    returned = "{'enter_long': c.mood > 0, 'exit_long': c.mood < 0, 'seen': c.mood + c.extra_close + c.score}"
+    candles = CANDLES.assign(score=10.0, unused=2.0)
+    result = tradeswarm.backtest(table(signals(returned)), candles, extra_data=mood)
+    assert [str(each) for each in result.fills["time"]] == ["2024-01-06 00:00:00+00:00", "2024-01-11 00:00:00+00:00"]
+    assert sorted(set(pd.read_csv(result.run / "plots.csv")["value"])) == [14, 16]
+    assert "making of mood: " in finding(result, "look-ahead")["sentence"]
+
+
+def test_a_member_of_a_swarm_plots_for_the_others_and_is_checked_by_its_name() -> None:
+    table(
+        signals("{'enter_long': c.close.shift(-1) > c.close, 'up': c.close > c.open}"),
+        "seer",
+    )
+    Path("reader.py").write_text(
+        "from tradeswarm import Strategy\nclass R(Strategy):\n"
+        "    def __init__(self): self.up = self.indicators.column('seer.up')\n"
+        "    def on_bar(self, bar):\n"
+        "        assert self.up.value == (bar.close > bar.open)\n"
+        "        if not self.holding(self.market).qty: self.buy(self.market, qty=1)\n"
+    )
+    result = tradeswarm.backtest(["seer.py", "reader.py"], CANDLES)
+    assert finding(result, "look-ahead")["sentence"].startswith("seer: The table looks ahead")
+
+
+def test_shared_columns_are_computed_once_and_cannot_be_spoilt(capfd: pytest.CaptureFixture[str]) -> None:
+    file = table(
+        "def __init__(self, level=1.0): self.level = level\n"
+        "    def signals(self, c):\n"
+        "        mean = self.shared(slow_mean, 'close', 20)\n"
+        "        mean *= self.level\n"
+        "        return {'enter_long': c.close > mean, 'exit_long': c.close < mean}\n"
+        "def slow_mean(close, length):\n"
+        "    if len(close) == 599: open('calls', 'a').write('.')\n"
+        "    return close.rolling(length).mean()"
+    )
+    search = tradeswarm.sweep(file, CANDLES, vary={"level": [1.0, 1.01, 1.02, 1.03, 1.04, 1.05]}, workers=1)
+    assert len(Path("calls").read_text()) <= 2
+    alone = tradeswarm.backtest(file, CANDLES, parameters={"level": 1.05}, check=False)
+    assert search.variants.query("level == 1.05")["trades"].item() == alone.performance["trades"] > 0
+
+
+@pytest.mark.parametrize(
+    ("body", "message"),
+    [
+        ("pass", "Mine: expected a method signals or weights, found neither"),
+        (signals("{}", weights("c")), "found both"),
+        (signals("{}", "def on_fill(self, fill): pass"), "a table has no handlers, found on_fill"),
+        (signals("{}", "books = Books(every='1s')"), "a table reads candles, and no order books"),
+        (signals("{}", "bars = Bars(watch=['B'])"), "a table has no bars.watch"),
+        (signals("{}", "def __init__(self): self.bars = Bars(warm_up=5)"), "bars counts only in the class"),
+        (signals("self.holding('A')"), "a TableStrategy has only its candles"),
+        (signals("None"), "expected a dict or a frame of columns.*found nothing"),
+        (signals(f"{{'exit_long': {RISING}}}"), "expected a column enter_long or enter_short, found exit_long"),
+        (signals(f"{{'enter_long': True, 'exit_lng': {RISING}}}"), "no signal exit_lng; did you mean exit_long"),
+        (signals(f"{{'entries': {RISING}}}"), "no signal entries; did you mean enter_long"),
+        (signals("{'enter_long': True, 'stop_loss': c.low}"), "no signal stop_loss; did you mean stop_price"),
+        (signals("{'enter_long': np.ones(5)}"), r"enter_long has the shape \(5,\), but the candles have 599 rows"),
+        (signals(f"{{'enter_long': ({RISING}).iloc[2:]}}"), "enter_long has no row for 2024-01-01 01:00"),
+        (signals(f"{{'enter_long': ({RISING}).shift(freq='1min')}}"), "the candles lack, for 2024-01-01 01:01"),
+        (signals("{'enter_long': np.where(c.index.day == 3, -1, 1)}"), "enter_long: .* found -1 at 2024-01-03 00:00"),
+        (signals("{'enter_long': np.where(c.index.day == 1, 'yes', 'no')}"), "found 'yes' at 2024-01-01 01:00"),
+        (signals("{'enter_long': True, 'stop_price': c.close / 0}"), "stop_price: .* found inf at 2024-01-01 01:00"),
+        (signals("{}", "size = '25%'"), "size: expected a dict"),
+        (signals("{}", "size = {'equity': 0.25}"), 'size.equity: expected a per cent as text, such as "25%"'),
+        (signals("{}", "size = {'qty': 1, 'value': 5}"), "found qty and value"),
+        (signals("{}", "exits = {'stop_los': '2%'}"), "stop_los.*stop_loss"),
+        (signals("{}", "exits = Exits(stop_loss=0.02)"), "exits.stop_loss: expected a per cent as text"),
+        (signals("{}", "tolerance = 0.1"), "tolerance is for a table with weights"),
+        (weights("c.close", "size = {'qty': 1}"), "size is for a table with signals"),
+        (weights("c.close.rename(columns={'A': 'B'})"), "the candles have no symbol B"),
+        (weights("(0 * c.close).resample('1D').last()"), "no candle opens at 2024-01-01 00:00"),
+        (weights("(0 * c.close).tz_localize(None)"), "expected the candles' times, in UTC"),
+        (weights("c.close / 0"), "found inf for A at 2024-01-01 01:00"),
+    ],
+)
+def test_a_mistake_is_named(body: str, message: str) -> None:
+    with pytest.raises(EngineError, match=message):
+        tradeswarm.backtest(table(body), {"A": CANDLES})
+
+
+def test_odd_but_sound_columns_are_taken() -> None:
+    class Odd(TableStrategy):
+        def __init__(self, form: str) -> None:
+            self.form = form
+
+        def signals(self, candles: pd.DataFrame) -> Any:
+            rising = candles.close > candles.open
+            candles.loc[rising, "enter_long"] = 1
+            forms = {
+                "plain": rising,
+                "list": rising.tolist(),
+                "nullable": rising.astype("boolean").mask(~rising),
+                "objects": rising.astype(object).where(rising, None),
+                "counted": rising.reset_index(drop=True),
+                "written": candles["enter_long"],
+            }
+            return {"enter_long": forms[self.form], "exit_long": ~rising, "long": candles.close, "note": "text"}
+
+    forms = ["plain", "list", "nullable", "objects", "counted", "written"]
+    trades = tradeswarm.sweep(Odd, CANDLES, vary={"form": forms}).variants["trades"]
+    assert len(trades) == len(forms)
+    assert set(trades) == {trades.iloc[0]}
+    assert trades.iloc[0] > 100
+
+
+def test_the_command_ends_with_code_2_for_a_mistake_and_replays_a_sound_table() -> None:
+    def run(*words: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run([*engine_command(), *words], capture_output=True, text=True, check=False)
+
+    CANDLES.to_csv("A.csv")
+    assert run("backtest", table(signals("{'enter_long': 2}")), "--data", "A.csv").returncode == 2
+    sound = table(signals(f"{{'enter_long': {RISING}, 'exit_long': ~({RISING})}}"))
+    folder = json.loads(run("backtest", sound, "--data", "A.csv", "--json").stdout)["run"]
+    assert run("replay", folder).stdout.startswith("equal")
