@@ -1,5 +1,7 @@
 """Frames in place of files."""
 
+import shutil
+from pathlib import Path
 from typing import Any
 
 import pandas as pd
@@ -7,6 +9,7 @@ import pytest
 from notebook_parts import QUICK, in_cell, walk
 
 from tradeswarm import backtest
+from tradeswarm.frames import with_files
 
 FLAT = pd.Series(100.0, pd.date_range("2024-01-01", periods=10))
 RATES = pd.DataFrame({"BTC/USDT": 0.01, "ETH/USDT": 0.03}, FLAT.index[4:6])
@@ -64,3 +67,18 @@ def test_a_benchmark_is_a_series() -> None:
 def test_bad_input_is_named(options: dict[str, Any], message: str) -> None:
     with pytest.raises((TypeError, ValueError), match=message):
         profit(FLAT, **options)
+
+
+def test_a_frame_is_stored_anew_after_any_change(tmp_path: Path) -> None:
+    def stored(frame: pd.DataFrame) -> str:
+        return Path(with_files({"data": {"A": frame}}, tmp_path / "inputs")["data"][0]).read_text()
+
+    candles = walk(3)
+    texts = [stored(candles), stored(candles.tz_convert("Asia/Tokyo")), stored(candles.rename(columns=str.upper))]
+    notes: list[Any] = ["a", "b", 1, True, [1, "a", None], [True, "a", None]]
+    texts += [stored(candles.assign(note=each)) for each in notes]
+    candles.iloc[1, 1] = 7
+    texts += [stored(candles), stored(candles.shift(freq="1h"))]
+    assert len(set(texts)) == len(texts)
+    shutil.rmtree(tmp_path / "inputs")
+    assert stored(walk(3)) == texts[0]

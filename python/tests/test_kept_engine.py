@@ -29,6 +29,11 @@ export default defineAgent(({{ market }}) => {{
   return {{ onBar(agent) {{ if (!hasBought) agent.buy(market, {{ qty: {qty} }}); hasBought = true; }} }};
 }});
 """
+TABLE = """import size, tradeswarm
+class C(tradeswarm.TableStrategy):
+    size = {"qty": size.QTY}
+    def signals(self, candles): return {"enter_long": candles.close > 0}
+"""
 HANGS = """
  def on_bar(self, bar):
   open('hanging', 'w').close()
@@ -60,8 +65,9 @@ def test_edits_of_files_modules_and_data_are_seen() -> None:
         Path("size.ts").write_text(f"export const QTY = {qty};")
         Path("b.ts").write_text(IN_TYPESCRIPT.format(top="", qty=qty))
         Path("b.py").write_text(f"from tradeswarm import Strategy\nclass B(Strategy):{BUYS.format(qty)}")
+        Path("c.py").write_text(TABLE)
         (CANDLES * qty).to_csv("DATA.csv", index_label="time")
-        for file in ("a.py", "a.ts", "b.py", "b.ts"):
+        for file in ("a.py", "a.ts", "b.py", "b.ts", "c.py"):
             fill = backtest(file, "DATA.csv", **QUICK).fills.iloc[0]
             assert (fill["qty"], fill["price"]) == (qty, pytest.approx(qty * CANDLES["open"].iloc[1]))
             engines.add(engine_pids())

@@ -5,7 +5,7 @@ import type { ResultFigures, Results } from "../runs/performance/results.ts";
 import type { Costs, TrackRecord } from "../runs/performance/track-record.ts";
 import { type ResultSummary, summaryOf } from "../runs/performance/result-summary.ts";
 import { countTrials, trialOf } from "../runs/performance/trials.ts";
-import { writeReport, writeResults } from "../runs/report/results/write-results.ts";
+import { writeAllTables, writeReport } from "../runs/report/results/write-results.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import type { DataSources } from "./backtest-data.ts";
 import type { BacktestInputs } from "./backtest-inputs.ts";
@@ -94,6 +94,8 @@ interface Storing extends Pick<BacktestManifest, "command" | "code" | "settings"
   readonly started: Date;
   readonly sources: DataSources;
   readonly inputs: BacktestInputs;
+  /** Whether only `complete` writes the report, because nobody would open it sooner. */
+  readonly isReportLate?: boolean;
 }
 
 export interface StoredBacktest {
@@ -140,7 +142,8 @@ export function storeBacktest(checked: CheckedBacktest, storing: Storing): Store
     trials,
     assumptions: [...(later.record.assumptions ?? []), ["Command", command]],
   });
-  const results = writeResults(run, reported(checked));
+  const results = writeAllTables(run, reported(checked));
+  if (storing.isReportLate !== true) writeReport(run, results);
   writePerformance(directory, checked, results);
   const complete = (later: CheckedBacktest): Results => {
     const completed = resultsOf(reported(later));

@@ -1,5 +1,6 @@
 """Turns frames into files. An option that takes a file takes a frame or a Series, a dict of them, or a list."""
 
+import hashlib
 import json
 import os
 import re
@@ -9,6 +10,7 @@ from datetime import date
 from pathlib import Path
 from typing import Any, TypeAlias
 
+import numpy as np
 import pandas as pd
 
 from .storage import store, store_together
@@ -22,6 +24,8 @@ _OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
 AT_VENUE = re.compile(r"[A-Za-z][\w-]*=")
 _FULL_NAME = re.compile(r".+@[A-Za-z][\w-]*")
 _SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
+_files: dict[tuple[Path, str, bytes | None], Path] = {}
+"""The frames that have been stored, by folder, name and digest."""
 
 
 def with_files(options: Mapping[str, Any], folder: Path) -> dict[str, Any]:
@@ -84,13 +88,13 @@ def _paths(option: str, value: Any, place: str, folder: Path) -> Iterator[str]:
         for venue, tables in by_venue.items():
             yield from (f"{venue}={path}" for path in _paths(option, tables, place, folder))
     elif _is_table(value) or (isinstance(value, Mapping) and value):
-        files = [
-            (re.sub(r"[^\w.=^-]", "_", name)[:60] + ".csv", _csv(frame)) for name, frame in _named(option, value, place)
+        frames = [
+            (re.sub(r"[^\w.=^-]", "_", name)[:60] + ".csv", frame) for name, frame in _named(option, value, place)
         ]
         if option == "funding":
-            yield str(store_together(folder, dict(files)))
+            yield str(store_together(folder, {name: _csv(frame) for name, frame in frames}))
         else:
-            yield from (str(store(folder, name, content)) for name, content in files)
+            yield from (str(_stored(folder, name, frame)) for name, frame in frames)
     else:
         raise TypeError(
             f"{place}: expected a frame, frames by symbol or paths, found {type(value).__name__} without them"
@@ -201,6 +205,33 @@ def _funding_by_symbol(frame: pd.DataFrame) -> Iterator[tuple[str, pd.DataFrame]
     else:
         for symbol, rates in frame.items():
             yield str(symbol), rates.dropna().to_frame("funding_rate").assign(symbol=str(symbol))
+
+
+def _stored(folder: Path, name: str, frame: pd.DataFrame) -> Path:
+    """To write a frame as text takes longer than to backtest it, so the file of an equal frame serves again."""
+    digest = _digest_of(frame)
+    path = _files.get((folder, name, digest))
+    if path is None or not path.exists():
+        path = store(folder, name, _csv(frame))
+        if digest is not None:
+            _files[folder, name, digest] = path
+    return path
+
+
+def _digest_of(frame: pd.DataFrame) -> bytes | None:
+    """Equal for frames with the same text. None for one with objects, since 1 and True would count as equal."""
+    parts: list[Any] = [frame.index, *(column for _, column in frame.items())]
+    digest = hashlib.sha256(repr([frame.index.names, list(frame.columns), [each.dtype for each in parts]]).encode())
+    for part in parts:
+        if isinstance(part.dtype, pd.DatetimeTZDtype):
+            digest.update(pd.DatetimeIndex(part).tz_convert(None).to_numpy().tobytes())
+        elif isinstance(part.dtype, np.dtype) and part.dtype != object:
+            digest.update(part.to_numpy().tobytes())
+        elif pd.api.types.infer_dtype(part, skipna=False) == "string":
+            digest.update(repr(part.tolist()).encode())
+        else:
+            return None
+    return digest.digest()
 
 
 def _csv(frame: pd.DataFrame) -> bytes:

@@ -52,7 +52,7 @@ def _class_holding(times: Any, symbols: list[str], numbers: Any) -> type[TableSt
             self.tolerance = tolerance
 
         def weights(self, candles: pd.DataFrame) -> pd.DataFrame:
-            opening = candles.index.values
+            opening = pd.DatetimeIndex(candles.index).tz_convert(None).to_numpy()
             kept = (times >= opening[0]) & (times <= opening[-1]) if len(opening) else slice(0)
             return pd.DataFrame(numbers[kept], pd.DatetimeIndex(times[kept], tz="UTC"), symbols)
 

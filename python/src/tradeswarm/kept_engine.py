@@ -94,6 +94,7 @@ class KeptEngine:
 
     def end(self) -> None:
         """Let an idle process end by itself, and kill one that is in the middle of a command."""
+        self.is_usable = False
         self._requests.close()
         if self.code is not None:
             with suppress(subprocess.TimeoutExpired):

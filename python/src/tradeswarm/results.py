@@ -19,6 +19,7 @@ Respell = Callable[[str], str]
 """Spells a sentence of the engine's for Python."""
 
 _TEXTS = ("agent", "instrument", "member", "name", "tag", "exitReason")
+_GUARDED = r"^'([=+\-@\t\r])"
 _VARIANTS_SHOWN = 5
 _MEMBER_COLUMNS_SHOWN = ["weight", "profit", "return", "drawdown", "costs", "correlation", "without_sharpe"]
 
@@ -336,12 +337,19 @@ def _table(path: Path) -> pd.DataFrame:
     for column in table.columns:
         if column in _TEXTS:
             # The files put an apostrophe before what a spreadsheet would run as a formula.
-            table[column] = table[column].fillna("").str.replace(r"^'([=+\-@\t\r])", r"\1", regex=True)
+            texts = table[column].fillna("")
+            table[column] = texts.str.replace(_GUARDED, r"\1", regex=True) if "'" in "".join(texts.unique()) else texts
         elif column.lower().endswith("time"):
-            table[column] = pd.to_datetime(table[column], utc=True, format="ISO8601")
+            table[column] = _times_in_utc(table[column])
         elif column.endswith("Day"):
-            table[column] = pd.to_datetime(table[column], format="ISO8601")
+            table[column] = pd.to_datetime(table[column], format="ISO8601", cache=False)
     return table.set_axis(_snake(table.columns), axis="columns")
+
+
+def _times_in_utc(texts: "pd.Series[Any]") -> pd.DatetimeIndex:
+    """pandas reads a time several times faster without its zone."""
+    naive = [text.removesuffix("Z") if isinstance(text, str) else text for text in texts.tolist()]
+    return pd.to_datetime(naive, utc=True, format="ISO8601", cache=False)
 
 
 def _plots(path: Path) -> pd.DataFrame:

@@ -30,7 +30,7 @@ import { marketModelOf, readsBook, type MarketFlags } from "./market-options.ts"
 import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request.ts";
 import { CONFIRM_COST } from "./luck-options.ts";
 import { openFleet } from "./open-fleet.ts";
-import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
+import { isFromPython, outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { DataNotices } from "./data-notices.ts";
 import { parameterDoubts } from "./parameter-doubts.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
@@ -118,6 +118,7 @@ export async function backtestCommand(
     );
     const isTold = options.json !== true && !terminal.isQuiet;
     const storing = { runs: options.runs, started, command: commandLine(args), code, sources, inputs, settings };
+    const isReportLate = checks.isChecked && isFromPython(options);
     const show = (share: number, text: string): void => bar.update(share, text);
     using checking = new DisposableStack();
     let kept: { readonly stored: StoredBacktest; readonly ctrlC: CtrlC } | undefined;
@@ -126,7 +127,7 @@ export async function backtestCommand(
       // A reader such as `head` leaves early, and the report is still completed.
       process.stdout.on(READER_GONE, goOn);
       checking.defer(() => process.stdout.off(READER_GONE, goOn));
-      const stored = storeBacktest(withUnfinished(sofar, options), storing);
+      const stored = storeBacktest(withUnfinished(sofar, options), { ...storing, isReportLate });
       advice?.storeDecisions(stored.directory.path);
       bar.clear();
       const { record } = sofar;

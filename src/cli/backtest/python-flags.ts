@@ -20,6 +20,11 @@ export function addPythonFlags(command: Command): Command {
     );
 }
 
+/** Python gives `--no-notes` with each call, and shows nothing of a run before the command has ended. */
+export function isFromPython({ notes }: PythonFlags): boolean {
+  return notes === false;
+}
+
 /** @throws {UserError} */
 export async function outsideTestsOf({ lookAheadTest }: PythonFlags): Promise<OutsideTest[] | undefined> {
   if (lookAheadTest === undefined) return undefined;

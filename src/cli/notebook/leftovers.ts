@@ -5,26 +5,29 @@ import { SAFEPOINT } from "../../runs/watchdog/safepoints.ts";
 
 /** Node never frees a module, and keeps much of what a large job has taken. */
 const RESIDENT_BYTES_MAX = Math.min(768 * 2 ** 20, MEMORY_BYTES / 2);
+/** Nobody can collect the exit codes of the processes that a sweep's thread has started, so they stay in the system's table. */
+const THREADS_MAX = 100;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** The global variables that the program and its packages add when they are first needed. */
 const OWN_GLOBALS = new Set([SAFEPOINT, "__zod_globalConfig", "__zod_globalRegistry"]);
 /** What would call code later. Requests that are under way, such as a write, end by themselves. */
 const LASTING_RESOURCE = /^(?:Timeout|Immediate|TCP\w+Wrap|UDPWrap|ProcessWrap|FSEventWrap|StatWatcher)$/;
 
-/** Finds what a command has left in the process that a fresh one would not have. The next command then gets a new one. */
+/** Finds what commands have left in the process that a fresh one would not have. The next command then gets a new one. */
 export class Leftovers {
-  readonly #before = stateOfProcess();
+  readonly #atStart = stateOfProcess();
+  #threads = 0;
 
-  static async watch(): Promise<Leftovers> {
-    await setImmediate();
-    return new Leftovers();
+  constructor() {
+    process.on("worker", () => this.#threads++);
   }
 
   async exist(): Promise<boolean> {
     // Handles that the command has closed are gone after one turn of the event loop.
     await setImmediate();
-    const isChanged = stateOfProcess().some((part, at) => part !== this.#before[at]);
-    return isChanged || hasLastingImports() || process.memoryUsage.rss() > RESIDENT_BYTES_MAX;
+    const isChanged = stateOfProcess().some((part, at) => part !== this.#atStart[at]);
+    const isWorn = this.#threads > THREADS_MAX || process.memoryUsage.rss() > RESIDENT_BYTES_MAX;
+    return isChanged || isWorn || hasLastingImports();
   }
 }
 

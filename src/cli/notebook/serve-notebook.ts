@@ -23,6 +23,7 @@ export async function serveNotebook(): Promise<void> {
     execArgv: [],
     env: { NODE_COMPILE_CACHE: sharedCompileCache() },
   });
+  const leftovers = new Leftovers();
   let input = new PassThrough();
   requests.on("message", (request: Request | null) => {
     if (request !== null && "input" in request) input.write(`${request.input}\n`);
@@ -32,7 +33,6 @@ export async function serveNotebook(): Promise<void> {
     if ("input" in request) continue;
     await tell({ hasBegun: true });
     input = new PassThrough();
-    const leftovers = await Leftovers.watch();
     const ending = await run(request, input);
     const isLast = await leftovers.exist();
     await tell({ ...ending, isLast });

@@ -39,11 +39,17 @@ type RareCells = { readonly [Name in keyof typeof RARE_COLUMNS]?: number | undef
 
 /** Writes report.html and the CSV files into an existing folder. `resultsText` prints what it returns. */
 export function writeResults(folder: string, record: TrackRecord): Results {
+  const results = writeAllTables(folder, record);
+  writeReport(folder, results);
+  return results;
+}
+
+/** As `writeResults`, without the report. */
+export function writeAllTables(folder: string, record: TrackRecord): Results {
   const results = resultsOf(record);
   writeResultTables(folder, record);
   if (record.weights !== undefined)
     writePortfolioTables(folder, results.portfolio, record.weights, new RecordDays(record));
-  writeReport(folder, results);
   return results;
 }
 
