@@ -153,6 +153,8 @@ def _present_setup() -> _Setup:
     env = {**engine_environment(), "TRADESWARM_PYTHON": sys.executable, "TRADESWARM_LOG": "text", "NO_COLOR": "1"}
     # Jupyter sets FORCE_COLOR, and Node warns if it meets both.
     env.pop("FORCE_COLOR", None)
+    # It changes with each test of a user's suite, and each would get a new engine.
+    env.pop("PYTEST_CURRENT_TEST", None)
     node, launcher = map(Path, command)
     build = [node, launcher, launcher.parents[1] / "package.json", launcher.parents[1] / "dist" / "sources.json"]
     packages = [Path(folder) for folder in sys.path if Path(folder).name in _PACKAGE_FOLDERS]
