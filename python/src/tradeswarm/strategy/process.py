@@ -30,7 +30,7 @@ def serve(path: str) -> bool:
 
             cut_files(pipe)
         kind = load_strategy(Path(path))
-        if is_table(kind):
+        if is_table(kind) and not load.get("isForTraining"):
             return _serve_table(kind, pipe)
         handlers = [camel(name) for name in handlers_of(kind)]
         if "onBars" in handlers and "onBar" in handlers:

@@ -43,31 +43,27 @@ class MarketRows:
         times: Numbers = self.numbers[0]
         return times
 
-    def adjusted(self, until_ms: float) -> Numbers:
-        """The columns as they read after all actions up to the bar that opens at this time."""
-        columns = self.numbers[1:]
-        actions = self._adjustments_until(until_ms)
+    def adjusted(self, first_row: int, end_row: int, until_ms: float) -> Numbers:
+        """The columns of these rows as they read after all actions up to the bar that opens at this time."""
+        columns = self.numbers[1:, first_row:end_row]
+        actions = self._adjustments_between(first_row, until_ms)
         if actions:
             columns = columns.copy()
         for row, factor, shift, split in actions:
-            columns[_PRICE_COLUMNS, :row] = columns[_PRICE_COLUMNS, :row] * factor + shift
-            columns[_VOLUME_COLUMN, :row] *= split
+            earlier = columns[:, : row - first_row]
+            earlier[_PRICE_COLUMNS] = earlier[_PRICE_COLUMNS] * factor + shift
+            earlier[_VOLUME_COLUMN] *= split
         return columns
 
     def as_traded(self, prices: Numbers, first_row: int, until_ms: float) -> Numbers:
         """Undo `adjusted` for prices of the rows from `first_row` on."""
-        for row, factor, shift, _ in reversed(self._adjustments_until(until_ms)):
-            if row > first_row:
-                prices = np.concatenate([(prices[: row - first_row] - shift) / factor, prices[row - first_row :]])
+        for row, factor, shift, _ in reversed(self._adjustments_between(first_row, until_ms)):
+            prices = np.concatenate([(prices[: row - first_row] - shift) / factor, prices[row - first_row :]])
         return prices
 
-    def actions_until(self, until_ms: float) -> int:
-        return len(self._adjustments_until(until_ms))
-
-    def _adjustments_until(self, until_ms: float) -> list[Adjustment]:
-        return [
-            each for each in self.adjustments if each.row < len(self.open_ms) and self.open_ms[each.row] <= until_ms
-        ]
+    def _adjustments_between(self, first_row: int, until_ms: float) -> list[Adjustment]:
+        end_row = int(np.searchsorted(self.open_ms, until_ms, "right")) if self.adjustments else 0
+        return [each for each in self.adjustments if first_row < each.row < end_row]
 
 
 class Cut(NamedTuple):
@@ -96,35 +92,47 @@ class Candles:
             self.open_ms = np.unique(np.concatenate([market.open_ms for market in markets]))
         nanoseconds = (self.open_ms.astype(np.int64) * 1_000_000).view("datetime64[ns]")
         self.index = pd.DatetimeIndex(nanoseconds, name="time").tz_localize("UTC")
-        self._last_frame: tuple[int, pd.DataFrame] | None = None
-        """With the number of actions that it is adjusted for."""
+        self.is_adjusted = any(market.adjustments for market in markets)
 
     def __len__(self) -> int:
         return len(self.open_ms)
 
     @cached_property
     def whole(self) -> Cut:
-        return self.cut(0, len(self))
+        return self._new_cut(0, len(self))
 
-    def cut(self, first_row: int, end_row: int, *, is_adjusted_to_end: bool = False) -> Cut:
+    def cut(self, first_row: int, end_row: int) -> Cut:
         """These rows as a desk would have had them at the close of the last."""
-        until_ms = float(self.open_ms[-1 if is_adjusted_to_end else end_row - 1]) if len(self) else 0.0
-        actions = sum(market.actions_until(until_ms) for market in self.markets if market.adjustments)
-        if self._last_frame is None or self._last_frame[0] != actions:
-            self._last_frame = (actions, self._frame(until_ms))
-        frame = self._last_frame[1].iloc[first_row:end_row]
+        return self._new_cut(first_row, end_row) if self.is_adjusted else self.part_of_whole(first_row, end_row)
+
+    def part_of_whole(self, first_row: int, end_row: int) -> Cut:
+        """These rows with the prices that they have after all splits."""
+        frame = self.whole.frame.iloc[first_row:end_row]
+        return Cut(frame, first_row, self.whole.until_ms, SharedColumns(frame))
+
+    def _new_cut(self, first_row: int, end_row: int) -> Cut:
+        times = self.open_ms[first_row:end_row]
+        until_ms = float(times[-1]) if len(times) else 0.0
+        first = self.markets[0]
+        if self.is_wide:
+            values = self._side_by_side(times, until_ms)
+            columns: Any = pd.MultiIndex.from_product([list(first.names), self.symbols])
+        else:
+            values = first.adjusted(first_row, end_row, until_ms)
+            columns = list(first.names)
+        frame = pd.DataFrame(values.T, self.index[first_row:end_row], columns, copy=False)
+        if not self.is_wide:
+            frame.attrs.update(first.attrs.items())
         return Cut(frame, first_row, until_ms, SharedColumns(frame))
 
-    def _frame(self, until_ms: float) -> pd.DataFrame:
-        first = self.markets[0]
-        if not self.is_wide:
-            frame = pd.DataFrame(first.adjusted(until_ms).T, self.index, list(first.names), copy=False)
-            frame.attrs.update(first.attrs.items())
-            return frame
-        values = np.full((len(first.names), len(self.markets), len(self)), np.nan)
-        for at, market in enumerate(self.markets):
-            is_full = len(market.open_ms) == len(self)
-            rows: Any = slice(None) if is_full else np.searchsorted(self.open_ms, market.open_ms)
-            values[:, at][:, rows] = market.adjusted(until_ms)
-        columns = pd.MultiIndex.from_product([list(first.names), self.symbols])
-        return pd.DataFrame(values.reshape(len(columns), len(self)).T, self.index, columns, copy=False)
+    def _side_by_side(self, times: Numbers, until_ms: float) -> Numbers:
+        """Column by column, and within each market by market."""
+        names = self.markets[0].names
+        values = np.full((len(names), len(self.markets), len(times)), np.nan)
+        for at, market in enumerate(self.markets if len(times) else []):
+            first_row = int(np.searchsorted(market.open_ms, times[0]))
+            end_row = int(np.searchsorted(market.open_ms, until_ms, "right"))
+            is_full = end_row - first_row == len(times)
+            rows: Any = slice(None) if is_full else np.searchsorted(times, market.open_ms[first_row:end_row])
+            values[:, at][:, rows] = market.adjusted(first_row, end_row, until_ms)
+        return values.reshape(len(names) * len(self.markets), len(times))

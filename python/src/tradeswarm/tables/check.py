@@ -141,9 +141,7 @@ class _Trial:
             count = max(_WINDOWS_OF_A_SYMBOL_MIN, _WINDOWS // self._subjects)
         closes = pd.DataFrame(candles.whole.frame["close"]).iloc[first_row:, :1]
         events: Columns = {name: values[first_row:] for name, values in whole.events().items()}
-        # In order, so that a frame that is adjusted for the same splits serves several.
-        rows = [first_row + row for row in rows_to_cut_after(closes, events, self._times * count)]
-        return sorted(rows) if any(market.adjustments for market in candles.markets) else rows
+        return [first_row + row for row in rows_to_cut_after(closes, events, self._times * count)]
 
     def _compare_window(self, candles: Candles, whole: Decisions, first_row: int, row: int) -> None:
         start = max(0, row + 1 - self.table.window)
@@ -164,7 +162,7 @@ class _Trial:
         difference = None if cut is None else cut.first_difference(whole, first_row, _LEAK_TOLERANCE)
         if difference is None or self.leak is not None:
             return cut
-        again = decisions_of(self.table, candles, candles.cut(0, len(candles)))
+        again = decisions_of(self.table, candles, candles.part_of_whole(0, len(candles)))
         if unsteady := again.first_difference(whole, first_row, _LEAK_TOLERANCE):
             place = f"{unsteady.what} at {candles.index[unsteady.row]}"
             self.leak = f"A second call changed {place}: seed what is random, and keep nothing between calls."
@@ -173,7 +171,7 @@ class _Trial:
             f"The table looks ahead: {difference.what} at {candles.index[difference.row]} is {difference.whole}, "
             f"but {difference.cut} without the rows after {candles.index[last_row]}."
         )
-        if any(market.adjustments for market in candles.markets):
+        if candles.is_adjusted:
             self.leak += (
                 " Later splits and dividends change earlier prices, so a rule on a price's level does that too."
             )
@@ -181,8 +179,8 @@ class _Trial:
 
     def _compare_other_columns(self, candles: Candles, whole: Decisions, cut: Decisions, last_row: int) -> None:
         """A small leak seldom turns a flag, but shows at once in the numbers that are returned beside the flags."""
-        if candles.markets[0].adjustments:
-            cut = self._decisions(candles, candles.cut(0, last_row + 1, is_adjusted_to_end=True)) or whole
+        if candles.is_adjusted:
+            cut = self._decisions(candles, candles.part_of_whole(0, last_row + 1)) or whole
         for name, values in cut.other_columns.items():
             if name in self.leaking_columns or name not in whole.other_columns:
                 continue
