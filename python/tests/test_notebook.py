@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pandas as pd
@@ -34,6 +35,12 @@ def test_calls_share_an_engine_and_equal_a_fresh_command() -> None:
 
     pd.testing.assert_frame_equal(given.equity, edited.equity)
     assert edited.findings.set_index("check")["severity"]["look-ahead"] == "passed"
+    assert given.overview is not None
+    # Heavier doubts must not push it out of sight.
+    doubted = replace(
+        given, overview={**given.overview, "doubts": [], "otherDoubts": given.findings.to_dict("records")}
+    )
+    assert "Look-ahead cannot be checked" in repr(doubted)
     unfolded = given._repr_html_().partition("<details>")[0]
     assert "Look-ahead cannot be checked in weights that were computed beforehand" in unfolded
     assert given.summary["verdict"]["text"] in unfolded

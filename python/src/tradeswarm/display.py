@@ -159,9 +159,10 @@ def _are_shown(findings: pd.DataFrame) -> "pd.Series[bool]":
 
 
 def _are_asked_for(findings: pd.DataFrame) -> "pd.Series[bool]":
-    """The verdict on luck, and the rules by which the user's own data counts."""
+    """The verdict on luck, the rules by which the user's own data counts, and a look-ahead that is not checked."""
     is_of_function = findings["sentence"].str.contains(_STORED.pattern + r"series\.csv: ")
-    return (findings["check"] == "luck") | ((findings["check"] == "own data") & ~is_of_function)
+    is_unchecked = (findings["check"] == "look-ahead") & (findings["severity"] == "not checked")
+    return is_unchecked | (findings["check"] == "luck") | ((findings["check"] == "own data") & ~is_of_function)
 
 
 def _findings(findings: pd.DataFrame) -> str:
