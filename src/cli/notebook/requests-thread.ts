@@ -1,7 +1,7 @@
 // Reads a notebook's requests. As a thread, it also notices the end of Python while the engine computes.
 import { Socket } from "node:net";
-import { createInterface } from "node:readline";
 import { parentPort } from "node:worker_threads";
+import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 
 export interface Command {
   readonly args: readonly string[];
@@ -15,12 +15,7 @@ export type Request = Command | { readonly input: string };
 /** An idle engine ends by itself within this time. */
 const GRACE_MS = 500;
 
-// An error also closes the pipe.
-const pipe = new Socket({ fd: 0, writable: false }).on("error", () => undefined);
-createInterface(pipe)
-  .on("line", (line) => parentPort?.postMessage(JSON.parse(line), []))
-  .on("error", () => undefined);
-pipe.on("close", () => {
-  parentPort?.postMessage(null, []);
-  setTimeout(() => process.kill(process.pid, "SIGKILL"), GRACE_MS);
-});
+for await (const line of boundedLines(new Socket({ fd: 0, writable: false }), BytesMax.state, "Python's requests"))
+  parentPort?.postMessage(JSON.parse(line), []);
+parentPort?.postMessage(null, []);
+setTimeout(() => process.kill(process.pid, "SIGKILL"), GRACE_MS);
