@@ -5,14 +5,20 @@ import type { AgentFactory } from "../../src/agents/port.ts";
 import { OrderTape } from "../../src/backtest/order-tape.ts";
 import { type BacktestOptions, runBacktest } from "../../src/backtest/run-backtest.ts";
 import { Stretch } from "../../src/backtest/stretch.ts";
-import { HOUR_MS } from "../../src/core/bar-interval.ts";
+import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
+import { RandomStream } from "../../src/core/random.ts";
+import type { Bars } from "../../src/data/bar-types.ts";
 import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
 import { keepTables } from "../../src/runs/python/kept-tables.ts";
 import { pythonAgent } from "../../src/runs/python/python-agent.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { randomBacktest } from "../../src/testing/random-backtest.ts";
+import { randomBars } from "../../src/testing/random-history.ts";
+import { barsOf } from "../../src/testing/scripted-backtest.ts";
+import { Workplace } from "../e2e/command-line.ts";
 import { signalsByHandlers, signalSettings, weightsByHandlers } from "./random-tables.ts";
 
+const place = new Workplace();
 const SEEDS = Array.from({ length: extent({ suite: 100, soak: 5_000 }) }, (_, seed) => seed);
 /** A window at each close costs a call of pandas for each bar. */
 const WINDOWS_EVERY = 31;
@@ -85,4 +91,36 @@ test("quiet bars reach neither Python nor the strategy, unless it must stay awak
   skips.mockClear();
   expect(outcomeOf({ ...options, agent: tableIn("random_signals.py"), staysAwake: true }).record).toEqual(record);
   expect(skips).not.toHaveBeenCalled();
+});
+
+test("a symbol that returns to the universe is entered again, although it has left without an exit row", () => {
+  const random = RandomStream.named(1, "tables", "universe");
+  const shape = { intervalMs: DAY_MS, rows: 200, step: 0.01, isRagged: false, hasActions: false, offsetMs: 0 };
+  const [bars, ...others] = ["S0", "S1"].map((symbol) => randomBars(random, { symbol, ...shape }));
+  const entries = { rates: [0.3, 0, 0, 0], size: { qty: 1 }, exits: null, has_prices: false, plots: false };
+  const options = {
+    bars,
+    others,
+    parameters: { ...signalSettings(1, DAY_MS), ...entries },
+    instruments: [{ S0: { inUniverse: ["2024-01-01..2024-02-15", "2024-04-01..2024-12-31"] } }],
+  };
+  const { record } = outcomeOf({ ...options, agent: tableIn("random_signals.py") });
+  expect(record.fills.filter(({ instrument }) => instrument === "S0")).toHaveLength(3);
+  expect(record).toEqual(outcomeOf({ ...options, agent: signalsByHandlers }).record);
+});
+
+test("a row of weights waits for the bars that opened before it, and are still open", () => {
+  const barsAt = (symbol: string, hours: readonly (readonly [open: number, close: number])[]): Bars => {
+    const plain = barsOf(hours.map(() => [100, 100, 100, 100, 1e6]), 4 * HOUR_MS);
+    const [openMs, closeMs] = [0, 1].map((at) => Float64Array.from(hours, (each) => each[at] * HOUR_MS));
+    const [chunk] = plain.chunks();
+    const span = { firstMs: openMs[0], lastMs: openMs[hours.length - 1] };
+    return { ...plain, symbol, ...span, chunks: () => [{ ...chunk, openMs, closeMs }] };
+  };
+  const text = "from tradeswarm import TableStrategy\nclass S(TableStrategy):\n def weights(self, c): return c.close[['B']].iloc[1:2] / 1000";
+  const agent = pythonAgent(place.file(place.write("waiting.py", text))).create;
+  const long = barsAt("A", [[0, 4], [4, 8], [8, 12]]);
+  const short = barsAt("B", [[1, 2], [2, 3], [3, 4], [4, 8], [8, 12]]);
+  const { record } = outcomeOf({ agent, bars: long, others: [short] });
+  expect(record.fills.map(({ timeMs }) => timeMs / HOUR_MS)).toEqual([4]);
 });

@@ -1,5 +1,5 @@
 // Tables in real Python processes, on a live desk in simulated time.
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { pythonAgent } from "../../src/runs/python/python-agent.ts";
 import type { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import { BAR_MS, inBacktest, type Prices, START_MS } from "../../src/testing/strategy-hosts.ts";
@@ -153,4 +153,11 @@ test("a bad row fails the strategy with its column and time, and the stop stays"
   expect(failuresOf(rig)).toEqual([
     expect.stringMatching(/exit_long: expected true, .* found 2 at 2024-02-29 09:00:08/),
   ]);
+});
+
+test("a missed exit outlasts an entry that is still on its way at the next decision", () => {
+  const { rig } = pythonDesk(scripted({ enter_long: [1], exit_long: [2] }), FLAT, CONTRACT);
+  // The entry is lost on its way. The desk looks for it for ten seconds, and then sends it again.
+  vi.spyOn(rig.accounts[0], "serve").mockReturnValueOnce(undefined);
+  expect(away(rig, 1, 3).runTo().trades.flat()).toEqual(["4: buy 5", "5: sell 5"]);
 });
