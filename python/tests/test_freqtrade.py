@@ -214,3 +214,14 @@ def test_qtpylib_asks_for_technical_once_it_is_used(monkeypatch: pytest.MonkeyPa
     for imports in (old_import, "from technical import qtpylib"):
         with pytest.raises(TypeError, match="pip install technical"):
             load("cross = qtpylib.crossed_above", imports)
+
+
+def test_a_strategy_with_handlers_keeps_an_installed_freqtrade(monkeypatch: pytest.MonkeyPatch) -> None:
+    Path("site/freqtrade").mkdir(parents=True)
+    Path("site/freqtrade/__init__.py").write_text("def anything(): return 7")
+    monkeypatch.setenv("PYTHONPATH", str(Path("site").absolute()))
+    Path("own.py").write_text(
+        "import freqtrade\nfrom tradeswarm import Strategy\nclass Own(Strategy):\n"
+        "    def on_bar(self, bar): self.buy(self.market, qty=freqtrade.anything())"
+    )
+    assert backtest("own.py", walk(3), check=False).fills["qty"].iloc[0] == 7

@@ -1,7 +1,9 @@
 """Strategies as tables, through the engine: what they get, and what is refused."""
 
 import json
+import os
 import subprocess
+import venv
 from pathlib import Path
 from typing import Any
 
@@ -102,6 +104,7 @@ def test_shared_columns_are_computed_once_and_cannot_be_spoilt(capfd: pytest.Cap
         ("pass", "Mine: expected a method signals or weights, found neither"),
         (signals("{}", weights("c")), "found both"),
         (signals("{}", "def on_fill(self, fill): pass"), "a table has no handlers, found on_fill"),
+        (signals("{}", "bars = '1h'"), "bars: expected settings such as"),
         (signals("{}", "books = Books(every='1s')"), "a table reads candles, and no order books"),
         (signals("{}", "bars = Bars(watch=['B'])"), "a table has no bars.watch"),
         (signals("{}", "def __init__(self): self.bars = Bars(warm_up=5)"), "bars counts only in the class"),
@@ -133,6 +136,21 @@ def test_shared_columns_are_computed_once_and_cannot_be_spoilt(capfd: pytest.Cap
 def test_a_mistake_is_named(body: str, message: str) -> None:
     with pytest.raises(EngineError, match=message):
         tradeswarm.backtest(table(body), {"A": CANDLES})
+
+
+def test_an_exit_signal_that_a_time_limit_has_overtaken_is_no_doubt() -> None:
+    returned = "{'enter_long': c.index.hour == 0, 'exit_long': c.index.hour == 2}"
+    result = tradeswarm.backtest(table(signals(returned, "exits = Exits(hold_max='2h')")), CANDLES, check=False)
+    assert "reducingOnly" in finding(result, "orders")["sentence"]
+    assert finding(result, "orders")["severity"] == "note"
+
+
+def test_a_python_without_pandas_is_told_to_install_it() -> None:
+    venv.create("bare")
+    Path("mine.py").write_text("from tradeswarm import *\nclass S(TableStrategy):\n    def signals(self, c): pass")
+    env = {**os.environ, "TRADESWARM_PYTHON": str(Path("bare/bin/python").absolute())}
+    ended = subprocess.run([*engine_command(), "backtest", "mine.py"], capture_output=True, text=True, env=env)
+    assert (ended.returncode, "pip install pandas" in ended.stderr) == (2, True)
 
 
 def test_odd_but_sound_columns_are_taken() -> None:

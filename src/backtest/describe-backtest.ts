@@ -22,6 +22,7 @@ import { divisionText, type VenueSummary } from "./venues/backtest-venues.ts";
 import { declaresBooks } from "./books/staged-books.ts";
 import { limitsText } from "./ticks/order-rate.ts";
 import { differenceFindings, freqtradeFileOf } from "../runs/freqtrade/declared.ts";
+import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { madeUpOf } from "../data/made-up.ts";
 
 export interface BacktestCounts {
@@ -244,7 +245,8 @@ function dataRows(series: readonly BarFacts[]): [string, string][] {
   ]);
 }
 
-function* orderFindings({ record, counts, venues, stage: { settings, incidents } }: Backtest): Iterable<Finding> {
+function* orderFindings({ record, counts, venues, stage }: Backtest): Iterable<Finding> {
+  const { settings, incidents, options } = stage;
   if (counts.isLiquidated) {
     const sentence = `The account was liquidated by ${timeText(record.endMs)}, which ended the run: use a stop or less leverage.`;
     yield { check: "liquidation", severity: "critical", sentence };
@@ -264,8 +266,10 @@ function* orderFindings({ record, counts, venues, stage: { settings, incidents }
     venues.length === 0 ? HINTS : { ...HINTS, freeBalance: VENUE_HINT, insufficientFunds: VENUE_HINT };
   const hint = [...new Set(refusals.map(([reason]) => hints[reason] ?? other))].join("; ");
   // Now and then a stop closes the position just before the strategy's own order would, or the price reaches a quote on its way.
+  // A table cannot see its stops, so there it is no mistake however often it happens.
+  const countMax = remoteOf(options.agent)?.tables() === undefined ? counts.orders / 20 : Infinity;
   const isHarmless = refusals.every(
-    ([reason, count]) => (reason === "reducingOnly" || reason === "postOnlyWouldTrade") && count <= counts.orders / 20,
+    ([reason, count]) => (reason === "reducingOnly" || reason === "postOnlyWouldTrade") && count <= countMax,
   );
   const severity = isHarmless ? "note" : "warning";
   yield {

@@ -32,7 +32,9 @@ function tableIn(file: string): AgentFactory {
 function outcomeOf(options: BacktestOptions) {
   const tape = new OrderTape();
   const record = runBacktest({ ...options, timeoutMs: 600_000, onCommand: tape.onCommand });
-  return { seed: options.seed, orders: tape.digest, record };
+  // An exit signal that finds the position closed is never a table's fault.
+  const findings = record.findings?.map((each) => (each.check === "orders" ? each.sentence : each));
+  return { seed: options.seed, orders: tape.digest, record: { ...record, findings } };
 }
 
 function signalOptions(seed: number): BacktestOptions {
@@ -111,16 +113,30 @@ test("a symbol that returns to the universe is entered again, although it has le
 
 test("a row of weights waits for the bars that opened before it, and are still open", () => {
   const barsAt = (symbol: string, hours: readonly (readonly [open: number, close: number])[]): Bars => {
-    const plain = barsOf(hours.map(() => [100, 100, 100, 100, 1e6]), 4 * HOUR_MS);
+    const plain = barsOf(
+      hours.map(() => [100, 100, 100, 100, 1e6]),
+      4 * HOUR_MS,
+    );
     const [openMs, closeMs] = [0, 1].map((at) => Float64Array.from(hours, (each) => each[at] * HOUR_MS));
     const [chunk] = plain.chunks();
     const span = { firstMs: openMs[0], lastMs: openMs[hours.length - 1] };
     return { ...plain, symbol, ...span, chunks: () => [{ ...chunk, openMs, closeMs }] };
   };
-  const text = "from tradeswarm import TableStrategy\nclass S(TableStrategy):\n def weights(self, c): return c.close[['B']].iloc[1:2] / 1000";
+  const text =
+    "from tradeswarm import TableStrategy\nclass S(TableStrategy):\n def weights(self, c): return c.close[['B']].iloc[1:2] / 1000";
   const agent = pythonAgent(place.file(place.write("waiting.py", text))).create;
-  const long = barsAt("A", [[0, 4], [4, 8], [8, 12]]);
-  const short = barsAt("B", [[1, 2], [2, 3], [3, 4], [4, 8], [8, 12]]);
+  const long = barsAt("A", [
+    [0, 4],
+    [4, 8],
+    [8, 12],
+  ]);
+  const short = barsAt("B", [
+    [1, 2],
+    [2, 3],
+    [3, 4],
+    [4, 8],
+    [8, 12],
+  ]);
   const { record } = outcomeOf({ agent, bars: long, others: [short] });
   expect(record.fills.map(({ timeMs }) => timeMs / HOUR_MS)).toEqual([4]);
 });

@@ -17,7 +17,7 @@ let files = 0;
 /** `step` numbers the closes, from 1 for the first after the start. */
 function table(method: "signals" | "weights", body: string, settings = ""): string {
   const text = `import pandas as pd
-from tradeswarm import Bars, Exits, TableStrategy
+from tradeswarm import *
 class S(TableStrategy):
     bars = Bars(history=4)
     ${settings}

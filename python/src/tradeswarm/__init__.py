@@ -12,6 +12,7 @@ from .strategy.indicator import Indicator
 from .strategy.models import Model
 from .strategy.texts import KnownText, Texts
 from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent, Target, Trade
+from .tables.strategy import TableStrategy
 
 if TYPE_CHECKING:
     from .backtesting import BacktestResult as BacktestResult
@@ -20,30 +21,20 @@ if TYPE_CHECKING:
     from .backtesting import backtest as backtest
     from .backtesting import sweep as sweep
     from .backtesting import train as train
-    from .tables.strategy import TableStrategy as TableStrategy
 else:
     # These need pandas, which is optional and slow to import. So they are not in `__all__`, and load on first use.
-    _MODULE_BY_LAZY_NAME = {
-        "BacktestResult": ".backtesting",
-        "SweepResult": ".backtesting",
-        "TableStrategy": ".tables.strategy",
-        "TrainingResult": ".backtesting",
-        "backtest": ".backtesting",
-        "sweep": ".backtesting",
-        "train": ".backtesting",
-    }
+    _LAZY_NAMES = ("BacktestResult", "SweepResult", "TrainingResult", "backtest", "sweep", "train")
 
     def __getattr__(name):
-        if name not in _MODULE_BY_LAZY_NAME:
+        if name not in _LAZY_NAMES:
             raise AttributeError(f"module 'tradeswarm' has no attribute {name!r}")
         try:
-            return getattr(import_module(_MODULE_BY_LAZY_NAME[name], __name__), name)
+            return getattr(import_module(".backtesting", __name__), name)
         except ModuleNotFoundError as error:
-            packages = "pandas" if name == "TableStrategy" else "pandas cloudpickle"
-            raise ImportError(f"tradeswarm.{name} needs {error.name}: pip install {packages}") from error
+            raise ImportError(f"tradeswarm.{name} needs {error.name}: pip install pandas cloudpickle") from error
 
     def __dir__():
-        return sorted({*globals(), *_MODULE_BY_LAZY_NAME})
+        return sorted({*globals(), *_LAZY_NAMES})
 
 
 __all__ = [
@@ -70,6 +61,7 @@ __all__ = [
     "Quote",
     "Signal",
     "Strategy",
+    "TableStrategy",
     "Target",
     "Texts",
     "Trade",

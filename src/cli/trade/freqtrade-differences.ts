@@ -13,8 +13,8 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 
 type Group = Scenario["agents"][number];
 
-/** Code that names Freqtrade, or that does not name this package and so has its base class from elsewhere. */
-const MAY_BE_FREQTRADES = /freqtrade|^(?![^]*tradeswarm)/;
+/** Code that names Freqtrade, or that does not import this package and so has its base class from elsewhere. */
+const MAY_BE_FREQTRADES = /freqtrade|^(?![^]*(?:from|import) tradeswarm)/;
 
 /**
  * Each sentence begins with its file's name if the scenario has several files.

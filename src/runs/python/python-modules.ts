@@ -12,7 +12,7 @@ const MODEL = /\bModel\(\s*(?:[^()]{0,200}\bfile\s*=\s*)?["']([^"'\n]+\.(?:json|
 const OUTER_IMPORT = /^\uFEFF?(?:from[ \t]+\S+[ \t]+)?import\b[ \t]*(?:\([^()]*\)|.*)/gm;
 /** The file that stands for a notebook's class lists the packages of its pickle in this line. */
 const PICKLED_PACKAGES = /^used_packages = \[.*/m;
-const NAMES_TABLES = /^class .*\b(?:TableStrategy|IStrategy)\b/m;
+const NAMES_TABLES = /^class .*\b(?:TableStrategy|IStrategy)\b|'tradeswarm\.tables\.strategy'/m;
 
 export function isPythonFile(path: string): boolean {
   return path.endsWith(".py");
@@ -44,7 +44,7 @@ export function sureImportsOf(path: string): string[] {
     return [
       ...importsOf(source.match(OUTER_IMPORT)?.join("\n") ?? ""),
       ...Array.from(pickled, ([, name]) => name),
-      ...(NAMES_TABLES.test(source) ? ["tradeswarm.tables.strategy"] : []),
+      ...(NAMES_TABLES.test(source) ? ["tradeswarm.tables.serve"] : []),
     ];
   });
   return [...new Set(names)];

@@ -1,11 +1,13 @@
 """Answers each import of `freqtrade`, whether or not that package is installed."""
 
 import importlib
+import re
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
 from importlib.machinery import ModuleSpec
+from importlib.util import find_spec
 from pathlib import Path
 from types import ModuleType
 from typing import NoReturn
@@ -13,6 +15,7 @@ from typing import NoReturn
 from . import interface, parameters, timeframes
 from .refusals import NEEDS_HANDLERS, OTHER_CANDLES, absent, refuse
 
+_IS_OURS = re.compile(rb"^(?:from|import|# Written by) tradeswarm\b", re.MULTILINE)
 _QTPYLIB = "freqtrade.vendor.qtpylib.indicators"
 _PACKAGES = {"technical": "technical", "talib": "TA-Lib", "pandas_ta": "ft-pandas-ta", "pandas": "pandas"}
 """What comes with Freqtrade, so that its users have never had to install it, by the name that they import."""
@@ -58,7 +61,7 @@ _FINDER = _Finder()
 @contextmanager
 def installed(source: Path) -> Iterator[None]:
     """For the loading of any strategy's file. The stand-in stays, since a method may import later."""
-    if _FINDER not in sys.meta_path:
+    if _FINDER not in sys.meta_path and not _keeps_real_package(source):
         for name in [name for name in sys.modules if name.partition(".")[0] == "freqtrade"]:
             del sys.modules[name]
         sys.meta_path.insert(0, _FINDER)
@@ -68,6 +71,11 @@ def installed(source: Path) -> Iterator[None]:
         if error.name in _PACKAGES and ("freqtrade" in sys.modules or b"freqtrade" in source.read_bytes()):
             raise TypeError(_lack_of(error.name)) from None
         raise
+
+
+def _keeps_real_package(source: Path) -> bool:
+    """A strategy that was written for tradeswarm may use any part of an installed Freqtrade."""
+    return _IS_OURS.search(source.read_bytes()) is not None and find_spec("freqtrade") is not None
 
 
 def _lack_of(name: str) -> str:

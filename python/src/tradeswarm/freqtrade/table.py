@@ -26,6 +26,7 @@ class FreqtradeTable(TableStrategy):
     _changed_as_written: ClassVar[set[str]]
     _passed_over: ClassVar[list[str]]
     _refuses_near_misses = False
+    _history_setting = "startup_candle_count"
 
     def __init__(self, **parameters: object) -> None:
         self._configured = self._as_written.variant(parameters)

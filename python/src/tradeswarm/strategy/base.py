@@ -433,9 +433,3 @@ class Strategy:
         if purpose not in link.streams:
             link.streams[purpose] = Random(link.call("seed", purpose))
         return link.streams[purpose]
-
-
-def is_table(kind: type[Strategy]) -> bool:
-    """Whether it derives from TableStrategy, whose module needs pandas, and so is not imported here."""
-    tables = sys.modules.get("tradeswarm.tables.strategy")
-    return tables is not None and issubclass(kind, tables.TableStrategy)

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ..freqtrade import stand_in
 from ..freqtrade.choice import freqtrade_strategy_in
+from ..tables.strategy import TableStrategy
 from .advisers import advisers_of
 from .base import Strategy
 from .books import Books
@@ -48,7 +49,9 @@ def load_strategy(path: Path) -> type[Strategy]:
     if len(leaves) != 1:
         names = " and ".join(sorted(each.__name__ for each in leaves)) or "none"
         raise TypeError(f"expected one class that derives from tradeswarm.Strategy, found {names}")
-    _check_class(leaves[0])
+    # A table has rules of its own, which need pandas.
+    if not issubclass(leaves[0], TableStrategy):
+        _check_class(leaves[0])
     return leaves[0]
 
 

@@ -1,11 +1,14 @@
 """The process that the engine starts for a strategy's file."""
 
+import sys
 import traceback
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
+from ..tables.strategy import TableStrategy
 from .advisers import Advice, advisers_of
-from .base import Strategy, is_table
+from .base import Strategy
 from .events import message_of, note_of, quote_of, signal_of
 from .link import Link
 from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_strategy, settings_of
@@ -30,7 +33,7 @@ def serve(path: str) -> bool:
 
             cut_files(pipe)
         kind = load_strategy(Path(path))
-        if is_table(kind) and not load.get("isForTraining"):
+        if issubclass(kind, TableStrategy) and not load.get("isForTraining"):
             return _serve_table(kind, pipe)
         handlers = [camel(name) for name in handlers_of(kind)]
         if "onBars" in handlers and "onBar" in handlers:
@@ -64,7 +67,9 @@ def serve(path: str) -> bool:
     return False
 
 
-def _serve_table(kind: Any, pipe: Pipe) -> bool:
+def _serve_table(kind: type[TableStrategy], pipe: Pipe) -> bool:
+    if find_spec("pandas") is None:
+        raise ImportError(f"a TableStrategy needs pandas, which {sys.executable} lacks: pip install pandas")
     from ..tables.serve import TableServer
 
     server = TableServer(kind)
@@ -156,6 +161,8 @@ def _describe(error: Exception) -> str:
     summary = f"{type(error).__name__}: {error}".splitlines()[0]
     if isinstance(error, AttributeError) and error.name in ("forecast", "predict") and type(error.obj) in (str, dict):
         summary += '; declare a model as models = {"up": tradeswarm.Model("up.onnx")}'
+    if isinstance(error, ModuleNotFoundError) and error.name == "pandas":
+        summary += f"; install it with {sys.executable} -m pip install pandas"
     if isinstance(error, AttributeError) and isinstance(error.obj, Bar):
         summary += f'; for a column of your data, declare self.indicators.column("{error.name}") in __init__'
     return f"{summary[:500]}\n{text}"

@@ -123,13 +123,14 @@ class _Trial:
 
     def warm_up(self) -> tuple[str, str]:
         seen = f"With the last {self.table.window} bars, as on paper and live,"
+        advice = f"raise {self.table.strategy._history_setting}"
         if self.leak is not None:
             return "not checked", "The warm-up was not checked, because the table looks ahead or acts at random."
         if self.strays:
             found = f"{len(self.strays)} of {self.windows} decisions differ, such as {self.strays[0]}"
-            return "warning", f"{seen} {found}: raise bars.history, and count nothing from the frame's first row."
+            return "warning", f"{seen} {found}: {advice}, and count nothing from the frame's first row."
         if self.failure is not None:
-            return "warning", f"The table fails {self.failure}, as it would on paper and live: raise bars.history."
+            return "warning", f"The table fails {self.failure}, as it would on paper and live: {advice}."
         if self.windows == 0:
             return "not checked", "The warm-up was not checked: too few of the table's rows were tried."
         return "passed", f"{seen} all {self.windows} decisions that were tried are the same."

@@ -1,11 +1,13 @@
-"""The class that a strategy as a table derives from."""
+"""The class that a strategy as a table derives from. It imports no pandas, so that every strategy can import it."""
 
 from collections.abc import Callable, Mapping
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from ..strategy.base import Strategy
 from ..strategy.values import Exits
-from .shared import SharedColumns
+
+if TYPE_CHECKING:
+    from .shared import SharedColumns
 
 
 class TableStrategy(Strategy):
@@ -30,10 +32,9 @@ class TableStrategy(Strategy):
 
     _refuses_near_misses: ClassVar[bool] = True
     """Whether a column such as `exit_lng` is taken for a mistake."""
-    _shared_columns: SharedColumns
-
-    def on_start(self) -> None:
-        """A table has no handlers."""
+    _history_setting: ClassVar[str] = "bars.history"
+    """What its user raises to get a longer window."""
+    _shared_columns: "SharedColumns"
 
     def shared(self, function: Callable[..., Any], *given: object, **options: object) -> Any:
         """Call a function once for all variants of a sweep, as in `self.shared(talib.SMA, "close", 20)`.

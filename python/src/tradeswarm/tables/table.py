@@ -3,11 +3,13 @@
 from collections.abc import Mapping
 from typing import Any
 
+from ..strategy.advisers import advisers_of
 from ..strategy.books import Books
 from ..strategy.loading import check_parameters, handlers_of
 from ..strategy.models import models_of
 from ..strategy.pipe import fields
 from ..strategy.state import check_json
+from ..strategy.values import Bars
 from .candles import Candles, Cut, Numbers
 from .signals import Signals
 from .strategy import TableStrategy
@@ -77,8 +79,12 @@ def check_class(kind: type[TableStrategy]) -> None:
     functions = [each for each in ("signals", "weights") if callable(getattr(kind, each, None))]
     if len(functions) != 1:
         raise TypeError(f"{name}: expected a method signals or weights, found {'both' if functions else 'neither'}")
-    if handlers := [each for each in handlers_of(kind) if getattr(kind, each) is not getattr(TableStrategy, each)]:
+    if not isinstance(kind.bars, Bars):
+        raise TypeError(f'bars: expected settings such as Bars(interval="1h"), found {kind.bars!r}')
+    if handlers := handlers_of(kind):
         raise TypeError(f"{name}: a table has no handlers, found {handlers[0]}: {_NEEDS_HANDLERS}")
+    if advisers_of(kind):
+        raise TypeError(f"{name}: a table has no advisers: {_NEEDS_HANDLERS}")
     if models_of(kind):
         raise TypeError(f"{name}: a table has no engine's models: load yours in __init__, or {_NEEDS_HANDLERS}")
     if isinstance(kind.books, Books):
