@@ -4,6 +4,7 @@ import { benchHftbacktest } from "./backtest/hftbacktest-speed.ts";
 import { benchCommands } from "./backtest/commands.ts";
 import { benchSameTrades } from "./backtest/same-trades.ts";
 import { benchPython } from "./backtest/python-speed.ts";
+import { benchTables } from "./backtest/table-speed.ts";
 import { benchVectorbt } from "./backtest/vectorbt-speed.ts";
 import { benchDeskJournal } from "./desk-journal.ts";
 import { benchExchange } from "./exchange/exchange.ts";
@@ -60,6 +61,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   backtest: ({ say }) => benchBacktest(say),
   "same-trades": ({ say }) => benchSameTrades(say),
   python: ({ say }) => benchPython(say),
+  tables: ({ say }) => benchTables(say),
   vectorbt: ({ say }) => benchVectorbt(say),
   hftbacktest: ({ say }) => benchHftbacktest(say),
   ladder: ({ say, data }) => benchLadder(say, data),

@@ -23,7 +23,7 @@ interface Job {
   readonly write: (folder: string) => void;
 }
 
-interface Run {
+export interface Run {
   /** Of CPU time, in all processes. */
   readonly seconds: number;
   readonly trades: number;
@@ -97,7 +97,7 @@ function ownRun({ file }: Job, data: string, runs: string): Run {
 }
 
 /** @throws {Error} unless it closes as many trades as we do, and makes the same profit to the cent */
-function peerRun(name: string, data: string, ours: Run): Run | undefined {
+export function peerRun(name: string, data: string, ours: Run): Run | undefined {
   const theirs = python(["python/peer_cross.py", name, data]) as Run | undefined;
   if (theirs === undefined) return undefined;
   ok(

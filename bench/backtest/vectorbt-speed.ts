@@ -16,7 +16,7 @@ const DAYS = 2_520;
 const FAST_LENGTHS = 25;
 const bench = "beside vectorbt";
 
-interface Variant {
+export interface Variant {
   readonly parameters?: { readonly fast?: number; readonly slow?: number };
   readonly performance: Performance;
 }
@@ -69,7 +69,7 @@ export function benchVectorbt(
 function jobRows(job: Job, turns: number): BenchRow[] {
   const pairs = Array.from({ length: turns }, () => {
     const ours = ownRun(job);
-    return { ours, theirs: peerRun(job, ours.variants) };
+    return { ours, theirs: vectorbtRun(job.data, ours.variants) };
   });
   const row = (field: "seconds" | "mib", unit: string): BenchRow => {
     const { value, range } = spreadOf(pairs.map(({ ours }) => ours[field]));
@@ -110,7 +110,7 @@ function ownRun({ args, data }: Job): Cost & { variants: readonly Variant[] } {
 }
 
 /** @throws {Error} unless each variant has the same number of trades, and the same fees and profit to the cent */
-function peerRun({ data }: Job, variants: readonly Variant[]): Omit<Cost, "clockSeconds"> | undefined {
+export function vectorbtRun(data: string, variants: readonly Variant[]): Omit<Cost, "clockSeconds"> | undefined {
   const lengths = variants.map(({ parameters: { fast = 20, slow = 50 } = {} }) => [fast, slow]);
   const peer = python(["sma_cross.py", "vectorbt", data], JSON.stringify(lengths)) as
     | (Omit<Cost, "clockSeconds"> & { results: number[][] })

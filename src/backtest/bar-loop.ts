@@ -134,17 +134,24 @@ export class BarLoop {
 
   /** Trades at a row's opening. */
   open(row: Row): void {
-    const { bars, books, desk, lane } = this.#parts;
+    const { bars, books, desk } = this.#parts;
     const { ticker } = this;
     this.advanceTo(row.openMs);
     const pauseMs = ticker.nowMs - ticker.closedMs;
     if (pauseMs > STALE_MS && desk.account.lots !== 0 && !this.#hasRested()) desk.note("stale");
-    const ticks = this.#inTicks(row);
-    ticks.isAuction =
-      lane.terms.hasSessions && (bars.intervalMs >= DAY_MS || pauseMs >= BREAK_MS) && bars.hasClosesOnly !== true;
+    const ticks = this.barAtVenue(row, pauseMs);
     if (books.hasCarry) books.accrue(ticker.nowMs, ticks.open);
     if (row.openMs === bars.settledMs) this.#settle(ticks.open);
     this.trade(ticks, row.volume, row.side);
+  }
+
+  /** A row as the venue gets it. It is valid until the next. @param pauseMs since the end of the row before it */
+  barAtVenue(row: Row, pauseMs: number): TickBar {
+    const { bars, lane } = this.#parts;
+    const ticks = this.#inTicks(row);
+    ticks.isAuction =
+      lane.terms.hasSessions && (bars.intervalMs >= DAY_MS || pauseMs >= BREAK_MS) && bars.hasClosesOnly !== true;
+    return ticks;
   }
 
   /** The exchange delists the market as this row opens, which is its last. */
@@ -338,11 +345,6 @@ export class BarLoop {
     this.#host.onBar(bar, this.#lane);
   }
 
-  /** In place of `closeIfDue`, for a caller that decides for the agent. Each row must be a bar. */
-  dropBar(): void {
-    this.#whole = undefined;
-  }
-
   /** Tells the agent what has happened in its bar, if that has ended by this time, and keeps the bar back. */
   reportIfDue(timeMs: number): void {
     if (timeMs < this.barEndMs || !this.#host.hasNews) return;
@@ -370,6 +372,6 @@ export class BarLoop {
   }
 }
 
-function isTraded({ high, low }: Pick<TickBar, "high" | "low">, volume: number): boolean {
+export function isTraded({ high, low }: Pick<TickBar, "high" | "low">, volume: number): boolean {
   return volume !== 0 || high > low;
 }

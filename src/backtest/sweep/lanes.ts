@@ -4,8 +4,12 @@ import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
 import type { AskModel } from "../answers.ts";
 
+/** A batch should take about this long. Its runs show as progress, and reach the cache, only at its end. */
+const BATCH_MS = 200;
+const BATCH_RUNS_MAX = 32;
+
 /** Where a backtest runs: on a thread or on another machine. Only a sweep asks about warm-ups. */
-export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "askWarmUp" | "close">>;
+export type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "runBatch" | "askWarmUp" | "close">>;
 
 /** Who runs a command's many backtests. */
 export interface Workers {
@@ -50,6 +54,29 @@ export class Lanes implements AsyncDisposable {
     this.#keptTables[Symbol.dispose]();
     await Promise.all(this.all.map(async (lane) => lane.close?.()));
   }
+}
+
+/** Like `inParallel`, but a lane whose work is quick takes more items at a time, while `mayBatch` says so. */
+export async function inBatches<Item, Result>(
+  lanes: readonly Lane[],
+  items: readonly Item[],
+  { work, mayBatch }: { work: (batch: Item[], lane: Lane) => Promise<Result[]>; mayBatch: () => boolean },
+): Promise<Result[]> {
+  const results = new Array<Result>(items.length);
+  let next = 0;
+  await Promise.all(
+    lanes.map(async (lane) => {
+      for (let size = 1; next < items.length;) {
+        const [first, startMs] = [next, performance.now()];
+        next += size;
+        const done = await work(items.slice(first, next), lane);
+        for (const [at, result] of done.entries()) results[first + at] = result;
+        const fitting = Math.floor((size * BATCH_MS) / (performance.now() - startMs));
+        size = lane.runBatch !== undefined && mayBatch() ? Math.max(1, Math.min(fitting, 2 * size, BATCH_RUNS_MAX)) : 1;
+      }
+    }),
+  );
+  return results;
 }
 
 /** Each lane takes the next item once it is free. The results have the items' order. */

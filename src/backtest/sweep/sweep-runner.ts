@@ -5,9 +5,9 @@ import type { Performance } from "../../runs/performance/performance.ts";
 import type { Trial } from "../../runs/performance/trials.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import type { HistoryRecipe } from "../histories/other-history.ts";
-import { inParallel, type Lane, type Workers } from "./lanes.ts";
+import { inBatches, inParallel, type Lane, type Workers } from "./lanes.ts";
 import { RunCache } from "./run-cache.ts";
-import { endOfData, factsOf, type RunSummary, type RunTask } from "./run-variant.ts";
+import { endOfData, factsOf, type RunAnswer, type RunSummary, type RunTask } from "./run-variant.ts";
 import type { ShortCutWatch, Way } from "./short-cut/short-cut-watch.ts";
 import { SEARCHES } from "./searches.ts";
 import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "./space.ts";
@@ -58,6 +58,13 @@ export interface SweepRun extends RunTask {
 export type FailedRun = RunTask & { readonly failure: string };
 type Outcome = SweepRun | FailedRun;
 type Rerun = Pick<RunSummary, "tableVerdict"> & { readonly record: BacktestRecord };
+
+interface DueRun {
+  readonly task: RunTask;
+  /** See `ShortCutWatch.askFor`. */
+  readonly number: number;
+  readonly known: Outcome | undefined;
+}
 
 /** What the searches of one sweep share. */
 export interface Crew {
@@ -116,7 +123,7 @@ export class SweepRunner {
     this.#watch = watch;
     this.#runNumber = other !== undefined && "number" in other.history ? other.history.number : 0;
     if (watch.hasFault) this.#cache?.writeFault();
-    else watch.hasFault = plan.cache && this.#cache?.hasFault === true;
+    else if (plan.cache && this.#cache?.hasFault === true) watch.onFault();
     this.#history = other === undefined ? {} : { history: other.history };
     this.start = other?.start;
     this.objective = other?.objective ?? plan.objective;
@@ -200,7 +207,8 @@ export class SweepRunner {
       ask: (task, lane) => this.#askWarmUp(task, lane),
       onFailure: (at, { failure }) => void this.#early.set(points[at], { parameters: variants[at], seed, failure }),
       runWhole: async (at, lane) => {
-        const outcome = await this.#run({ parameters: variants[at], seed }, lane, at + 1);
+        const task = { parameters: variants[at], seed };
+        const [outcome] = await this.#runUnknown([{ task, number: at + 1, known: this.#cachedOutcomeOf(task) }], lane);
         this.#early.set(points[at], outcome);
         return outcome;
       },
@@ -254,13 +262,16 @@ export class SweepRunner {
     this.repeated += dropped.filter((outcome) => "trial" in outcome && !outcome.isCached).length;
     const firstNumber = this.#runNumber + 1;
     this.#runNumber += tasks.length;
-    const outcomes = await inParallel(this.#lanes, [...tasks.entries()], async ([at, task], lane) => {
-      const early = at % seeds === 0 ? this.#takeEarly(points[at / seeds]) : undefined;
-      const outcome = early ?? (await this.#run(task, lane, firstNumber + at));
-      this.#done++;
-      onProgress?.(this.#done, this.#total);
-      return outcome;
-    });
+    const work = async (batch: [number, RunTask][], lane: Lane): Promise<Outcome[]> => {
+      const runs = batch.map(([at, task]) => {
+        const early = at % seeds === 0 ? this.#takeEarly(points[at / seeds]) : undefined;
+        return { task, number: firstNumber + at, known: early ?? this.#cachedOutcomeOf(task) };
+      });
+      const done = await this.#runUnknown(runs, lane);
+      for (const _ of done) onProgress?.(++this.#done, this.#total);
+      return done;
+    };
+    const outcomes = await inBatches(this.#lanes, [...tasks.entries()], { work, mayBatch: () => this.#watch.isTaken });
     for (const [at, point] of points.entries()) this.#outcomes.set(point, outcomes.slice(at * seeds, (at + 1) * seeds));
     this.#delayStartFor(outcomes);
   }
@@ -321,20 +332,36 @@ export class SweepRunner {
     return { record: answer.record, ...(answer.tableVerdict && { tableVerdict: answer.tableVerdict }) };
   }
 
-  async #run(task: RunTask, lane: Lane, number: number): Promise<Outcome> {
-    const { cache, walkForward, objective, inputs } = this.#plan;
+  #cachedOutcomeOf(task: RunTask): Outcome | undefined {
     // Advisers have their own cache, whose answers must count towards the cap.
-    const stored = cache && this.#plan.askModel === undefined ? this.#cache?.read(task) : undefined;
-    const known = stored?.way === "short" && this.#watch.hasFault ? undefined : stored;
-    const mayBeWalked =
-      walkForward !== undefined && task.seed === inputs.settings.seed && this.#walkedBytes < WALKED_BYTES_MAX;
-    const shortCut = this.#watch.askFor(number);
-    const answer = known ?? (await lane.run({ ...task, shortCut, ...(mayBeWalked && { mayBeWalked }) }));
+    const stored = this.#plan.cache && this.#plan.askModel === undefined ? this.#cache?.read(task) : undefined;
+    if (stored === undefined || (stored.way === "short" && this.#watch.hasFault)) return undefined;
+    return this.#outcomeOf(task, stored, { isCached: true });
+  }
+
+  /** @returns the outcomes of all */
+  async #runUnknown(runs: readonly DueRun[], lane: Lane): Promise<Outcome[]> {
+    const { walkForward, inputs } = this.#plan;
+    const tasks = runs.flatMap(({ task, number, known }) => {
+      const mayBeWalked =
+        walkForward !== undefined && task.seed === inputs.settings.seed && this.#walkedBytes < WALKED_BYTES_MAX;
+      return known ? [] : { ...task, shortCut: this.#watch.askFor(number), ...(mayBeWalked && { mayBeWalked }) };
+    });
+    const answers = await (tasks.length > 1 && lane.runBatch
+      ? lane.runBatch(tasks)
+      : Promise.all(tasks.map((task) => lane.run(task))));
+    let at = 0;
+    return runs.map(({ task, known }) => known ?? this.#outcomeOf(task, answers[at++], { isCached: false }));
+  }
+
+  /** Also keeps a new answer in the cache. */
+  #outcomeOf(task: RunTask, answer: RunAnswer, { isCached }: { readonly isCached: boolean }): Outcome {
+    const { walkForward, objective } = this.#plan;
     if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
     const { walked, ...summary } = answer;
     this.#watch.onRun(summary);
     this.#walkedBytes += walked?.byteLength ?? 0;
-    if (known === undefined) this.#cache?.write(task, summary);
+    if (!isCached) this.#cache?.write(task, summary);
     const { performance, trial, fills, equity, cashGrowth, lateStart, lacksHistory = false } = summary;
     return {
       ...task,
@@ -347,7 +374,7 @@ export class SweepRunner {
       walked,
       way: summary.way,
       ...(this.#cache === undefined && answer.answers !== undefined && { answers: answer.answers }),
-      isCached: known !== undefined,
+      isCached,
       training: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
     };
   }

@@ -25,7 +25,7 @@ import { WatchWord } from "../../runs/watchdog/watch-state.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { Failure, RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { parametersText } from "./space.ts";
-import type { Watched, WorkerData, WorkerMessage } from "./sweep-worker.ts";
+import type { Watched, WorkerData, WorkerMessage, WorkerTask } from "./sweep-worker.ts";
 import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";
 import { serveModel } from "../advice/model-channel.ts";
 import type { AskModel } from "../answers.ts";
@@ -76,12 +76,22 @@ export class SweepThread {
     return this.#ask(task);
   }
 
+  /** For runs that take hardly longer than a message. @throws {UserError} as `run` does */
+  async runBatch(tasks: RunTask[]): Promise<RunAnswer[]> {
+    const answered = await this.#ask<RunAnswer[]>(tasks);
+    if (Array.isArray(answered)) return answered;
+    // One of them has cost the thread, and only that one may fail for it.
+    const answers: RunAnswer[] = [];
+    for (const task of tasks) answers.push(await this.run(task));
+    return answers;
+  }
+
   /** @throws {UserError} as `run` does */
   askWarmUp(task: WarmUpTask): Promise<WarmUpAnswer> {
     return this.#ask(task);
   }
 
-  async #ask<Answer>(task: RunTask | WarmUpTask): Promise<Answer | Failure> {
+  async #ask<Answer>(task: WorkerTask): Promise<Answer | Failure> {
     const isFull = ++this.#runs % RUNS_PER_WORKER === 0 && !isPythonFile(this.#inputs.agentPath ?? "");
     if (isFull || this.#worker?.threadId === -1) await this.close();
     this.#signal.throwIfAborted();
@@ -105,6 +115,7 @@ export class SweepThread {
       const reason = lost.signal.aborted ? String(lost.signal.reason) : messageOf(error);
       await this.close();
       this.#signal.throwIfAborted();
+      if (Array.isArray(task)) return { failure: reason };
       if (isHeapFull && fillsHeap(size, this.#heapBytes)) return await this.#runWithMoreMemory(task, size);
       const failure = `${this.#inputs.name} failed: ${isHeapFull ? hoardingText(size, this.#heapBytes) : reason}`;
       // The variants of such a task are then asked one by one.

@@ -21,7 +21,8 @@ export interface Watched {
 }
 
 /** The first message is `Watched`, and each later one answers a task. */
-export type WorkerMessage = Watched | RunAnswer | WarmUpAnswer;
+export type WorkerMessage = Watched | RunAnswer | RunAnswer[] | WarmUpAnswer;
+export type WorkerTask = RunTask | RunTask[] | WarmUpTask;
 
 parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies Watched);
 const { inputs, modelPort } = workerData as WorkerData;
@@ -31,11 +32,18 @@ const shared = { ...openInputs(inputs), askModel: modelPort && askThrough(modelP
 keepTables();
 // What an agent logs would be repeated for every run.
 for (const stream of [process.stdout, process.stderr]) stream.write = (): boolean => true;
-parentPort?.on("message", (task: RunTask | WarmUpTask) => {
-  const load = (): Promise<AgentModule> => loadFreshModule(agentPath);
-  if (isWarmUpTask(task)) void answerWarmUp(task, shared, load).then((answer) => parentPort?.postMessage(answer));
+const load = (): Promise<AgentModule> => loadFreshModule(agentPath);
+parentPort?.on("message", (task: WorkerTask) => {
+  if (Array.isArray(task)) void runBatch(task);
+  else if (isWarmUpTask(task)) void answerWarmUp(task, shared, load).then((answer) => parentPort?.postMessage(answer));
   else void runVariant(task, shared, load).then(post);
 });
+
+async function runBatch(tasks: readonly RunTask[]): Promise<void> {
+  const answers: RunAnswer[] = [];
+  for (const task of tasks) answers.push(await runVariant(task, shared, load));
+  parentPort?.postMessage(answers, []);
+}
 
 function post(answer: RunAnswer): void {
   const plots = "failure" in answer ? undefined : answer.record?.plotColumns;

@@ -1,5 +1,6 @@
 // What a sweep asks about its variants before it runs them.
 import type { AgentFactory } from "../../agents/port.ts";
+import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
 import { closeProcesses } from "../close-processes.ts";
 import { declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../warm-up-probe.ts";
@@ -28,10 +29,11 @@ export async function answerWarmUp(
     try {
       if ("startOf" in task)
         return probeStart({ ...beginVariant({ parameters: task.startOf, seed, fromMs }, shared), agent });
-      const needs = task.needsOf.map((parameters) =>
-        declaredNeeds({ ...beginVariant({ parameters, seed }, shared), agent }),
-      );
-      return { needs };
+      const needsOf = (parameters: RunTask["parameters"]): WarmUpNeeds =>
+        declaredNeeds({ ...beginVariant({ parameters, seed }, shared), agent });
+      // A table states its warm-up in its class, for all variants.
+      const ofTable = remoteOf(agent)?.tables() && needsOf(task.needsOf[0]);
+      return { needs: task.needsOf.map((parameters) => ofTable ?? needsOf(parameters)) };
     } finally {
       closeProcesses(agent);
     }

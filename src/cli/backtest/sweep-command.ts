@@ -145,7 +145,16 @@ function sweepText(sweep: JudgedSweep): string {
       .filter(
         ({ check }, at) =>
           at < 2 ||
-          ["history", "failures", "objective", "advisers", "contamination", OWN_DATA, WORST_PRICES].includes(check),
+          [
+            "history",
+            "failures",
+            "short cut",
+            "objective",
+            "advisers",
+            "contamination",
+            OWN_DATA,
+            WORST_PRICES,
+          ].includes(check),
       )
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
       .join("\n"),

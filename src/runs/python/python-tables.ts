@@ -1,5 +1,6 @@
 // A backtest's way to the function of a table. The other side is python/src/tradeswarm/tables/serve.py.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { closeSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -134,10 +135,11 @@ function signalTableOf({ prices, tags, plots, notice }: SignalsReply, bytes: Buf
 
 /** Columns travel in a file, since as text they would take longer than the function. */
 function withScratchFile<Result>(use: (file: string) => Result): Result {
-  const folder = mkdtempSync(join(tmpdir(), "tradeswarm-table-"));
+  const file = join(tmpdir(), `tradeswarm-table-${randomUUID()}`);
+  closeSync(openSync(file, "wx", 0o600));
   try {
-    return use(join(folder, "columns"));
+    return use(file);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(file, { force: true });
   }
 }

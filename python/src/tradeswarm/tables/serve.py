@@ -82,7 +82,8 @@ class TableServer:
         signals = table.signals(candles, candles.whole)
         tags = list(signals.tags())
         plots, notice = _plots_of(table, signals) if request["hasPlots"] else ({}, {})
-        with Path(request["file"]).open("wb") as file:
+        # The file is empty. To truncate it would make some systems write it to the disk at once.
+        with Path(request["file"]).open("ab") as file:
             for column in (*signals.prices.values(), *(codes for _, _, codes in tags), *plots.values(), signals.flags):
                 file.write(np.ascontiguousarray(column).data)
         named_tags = [(camel(name), texts) for name, texts, _ in tags]

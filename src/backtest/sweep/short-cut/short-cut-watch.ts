@@ -31,6 +31,8 @@ export interface ShortCutCounts {
 export class ShortCutWatch {
   /** Whether the short cut and the whole engine have disagreed. */
   hasFault = false;
+  /** Whether any run has taken it. */
+  isTaken = false;
 
   /** @param number of a run, in an order that does not depend on the threads */
   askFor(number: number): ShortCutAsk {
@@ -39,14 +41,19 @@ export class ShortCutWatch {
   }
 
   onRun({ way }: Run): void {
+    this.isTaken ||= way === "short";
     this.hasFault ||= typeof way === "object" && way.whole === FAULTY;
   }
 
-  /** Does the work again, with the whole engine alone, if it has shown a fault. */
+  /** An earlier job with the same inputs has found one. */
+  onFault(): void {
+    this.hasFault = true;
+  }
+
+  /** Does the work again, with the whole engine alone, if it has used a short cut that has shown a fault. */
   async runSoundly<Result>(work: () => Promise<Result>): Promise<Result> {
-    const hadFault = this.hasFault;
     const result = await work();
-    return this.hasFault === hadFault ? result : work();
+    return this.hasFault && this.isTaken ? work() : result;
   }
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { RISK_CHECKS } from "../../../desk/risk/checks.ts";
 import { extent } from "../../../testing/extent.ts";
 import { randomTableRun } from "../../../testing/random-table-run.ts";
 import { type RunAnswer, type RunTask, runVariant } from "../run-variant.ts";
@@ -34,4 +35,12 @@ test("all that a sweep keeps of a random table's run is the same by the short cu
   expect(totals.taken / SEEDS.length).toBeGreaterThan(0.4);
   expect(totals.fills / totals.taken).toBeGreaterThan(20);
   expect(reasons.size).toBeGreaterThan(5);
+});
+
+test("the risk stage has no check without a limit that BareDesk has not been compared with", () => {
+  const imitated = ["invalidIntent", "reducingOnly", "freeBalance"];
+  const idleInBacktests = `duplicateIntent intentExpired tradingHalted venueOut reconciling outsideWindow flattening hedgeOnly
+    hedgeWaits feedDegraded staleReference dailyLoss drawdown budget hedgeRoom hedgeDepth lotStep minNotional selfCross`;
+  const withoutLimits = RISK_CHECKS.filter(({ limits }) => limits === undefined).map(({ reason }) => reason);
+  expect([...imitated, ...idleInBacktests.split(/\s+/)]).toEqual(expect.arrayContaining(withoutLimits));
 });

@@ -1,26 +1,23 @@
-// Plays a table of signals on one market with the engine's own loop, desk, venue, account and books. It leaves out the
-// strategy layer, the guard and the report, and gives up wherever one of those might have a say.
+// Plays a table of signals on one market with the engine's own venue, exits, account and books. It leaves out the strategy
+// layer, the guard, the risk stage and the reports, and gives up wherever one of those might have a say.
 import { remoteOf } from "../../../agents/strategy/remote/remote-protocol.ts";
 import { RunningStrategy } from "../../../agents/strategy/running-strategy.ts";
 import { flagsFor } from "../../../agents/strategy/tables/follow-row.ts";
-import type { Candles, SignalTable } from "../../../agents/strategy/tables/table-rows.ts";
 import type { TableSource } from "../../../agents/strategy/tables/table-source.ts";
 import { assert } from "../../../core/assert.ts";
 import { firstFrom } from "../../../core/first-from.ts";
 import type { TrackRecord } from "../../../runs/performance/track-record.ts";
-import { MARK_NUMBERS } from "../../../runs/performance/track-recorder.ts";
 import type { BacktestOptions } from "../../backtest-record.ts";
-import { BarCursor, closeOfRow } from "../../bar-cursor.ts";
+import { BarCursor } from "../../bar-cursor.ts";
 import type { Sleeve } from "../../sleeve.ts";
 import { speltAsBars } from "../../spellings.ts";
 import { type Stage, stageOf } from "../../stage.ts";
 import { start } from "../../started-backtest.ts";
+import { BareDesk, LIQUIDATION } from "./bare-desk.ts";
 import { obstacleInOptions, obstacleInTable, obstacleOnStage } from "./known-cases.ts";
+import { type PeriodRows, periodRowsOf } from "./period-rows.ts";
+import { QuietMarks } from "./quiet-marks.ts";
 import { TableTrader } from "./table-trader.ts";
-
-const MARKS_MAX = 256;
-/** On their way to the record. The only instrument has no lead price. */
-const MARKS = new Float64Array(MARK_NUMBERS * MARKS_MAX).fill(NaN);
 
 /** Why the whole engine must run. */
 export interface Obstacle {
@@ -28,8 +25,8 @@ export interface Obstacle {
 }
 
 /**
- * The record lacks the run-up and drawdown of each trade, the tags of closes, and all that describes the backtest. So it is
- * good only for a `RunSummary`. The caller must close the strategy's process.
+ * The record has no true run-up and drawdown of each trade, tags of closes, curve or drawdown of the benchmark. So it
+ * is good only for a `RunSummary`. The caller must close the strategy's process.
  * @throws {UserError} as the whole engine would
  */
 export function takeShortCut(options: BacktestOptions, source: TableSource): TrackRecord | Obstacle {
@@ -47,13 +44,17 @@ export function takeShortCut(options: BacktestOptions, source: TableSource): Tra
   const { name, settings, venues } = stage;
   const { terms } = source.made(settings.parameters);
   const cursor = new BarCursor(sleeve.terms.bars, stage.fromMs);
-  const obstacle =
-    obstacleInTable(table.rows, terms) ??
-    playWarmUp(sleeve, cursor, stage) ??
-    playRows(
-      { sleeve, cursor, stage, candles: table.candles[0], signals: table.rows },
-      new TableTrader(sleeve, table.rows, terms),
-    );
+  const ofStart = obstacleInTable(table.rows, terms) ?? playWarmUp(sleeve, cursor, stage);
+  if (ofStart !== undefined) return { obstacle: ofStart };
+
+  const rows = periodRowsOf(table.candles[0], sleeve.terms.bars, stage.calendar);
+  const desk = new BareDesk(sleeve);
+  const trader = new TableTrader({ sleeve, desk, closes: rows.close, signals: table.rows, terms });
+  const marks = new QuietMarks(rows, sleeve, stage.recorder);
+  const obstacle = playRows(
+    { rows, flags: table.rows.flags, desk, trader, marks },
+    firstFrom(rows.openMs, cursor.openMs),
+  );
   if (obstacle !== undefined) return { obstacle };
   const instrument = sleeve.terms.bars.symbol;
   return stage.recorder.finish({ name, mode: "backtest", instrument, venues, warmUp: fairStart.warmUp });
@@ -72,64 +73,39 @@ function playWarmUp({ loop, host }: Sleeve, cursor: BarCursor, { toMs }: Stage):
 }
 
 interface Play {
-  readonly sleeve: Sleeve;
-  readonly cursor: BarCursor;
-  readonly stage: Stage;
-  readonly candles: Candles;
-  readonly signals: SignalTable;
+  readonly rows: PeriodRows;
+  readonly flags: Uint8Array;
+  readonly desk: BareDesk;
+  readonly trader: TableTrader;
+  readonly marks: QuietMarks;
 }
 
 /** @returns why it has given up; undefined at the end of the period */
-function playRows(play: Play, trader: TableTrader): string | undefined {
-  const { sleeve, cursor, stage, candles } = play;
-  const { loop, lane } = sleeve;
-  const { ticker } = loop;
-  const { flags } = play.signals;
-  let row = firstFrom(candles.openMs, cursor.openMs);
-  // The next row that has one of the sought flags, or else the end of the table.
-  let [soughtFlags, flaggedRow] = [0, 0];
-  while (cursor.openMs < stage.toMs) {
-    if (soughtFlags !== flagsFor(lane.lots) || flaggedRow < row) {
-      soughtFlags = flagsFor(lane.lots);
-      for (flaggedRow = row; flaggedRow < flags.length && (flags[flaggedRow] & soughtFlags) === 0;) flaggedRow++;
+function playRows({ rows, flags, desk, trader, marks }: Play, firstRow: number): string | undefined {
+  let soughtFlags = 0;
+  let flaggedRow = 0;
+  for (let row = firstRow; row < flags.length && desk.obstacle === undefined;) {
+    if (soughtFlags !== flagsFor(desk.lots) || flaggedRow < row) {
+      soughtFlags = flagsFor(desk.lots);
+      flaggedRow = nextFlagged(flags, row, soughtFlags);
     }
-    const decidesMs = flaggedRow < flags.length ? candles.closeMs[flaggedRow] : stage.toMs;
-    const end = ticker.endOfSleep(cursor.chunk, cursor.row, cursor.intervalMs, Math.min(decidesMs, trader.agedMs));
-    if (end > cursor.row) {
-      row += end - cursor.row;
-      passQuietRows(play, end);
-    } else {
-      assert(candles.openMs[row] === cursor.openMs, "each bar has its row");
-      loop.playRow(cursor);
-      loop.dropBar();
-      const obstacle = trader.takeReports(cursor.openMs) ?? trader.decide(row++);
-      if (obstacle !== undefined) return obstacle;
-      cursor.next();
+    const end = desk.endOfSleep(rows, row, flaggedRow);
+    if (end === row) desk.play(rows, row++);
+    else {
+      marks.add(row, end);
+      if (marks.isRuined) return LIQUIDATION;
+      row = end;
     }
-    if (loop.isRuined) return "a liquidation";
+    trader.decide(row - 1);
+    desk.age(rows.closeMs[row - 1]);
   }
-  return undefined;
+  return desk.obstacle;
 }
 
-/** Marks the rows of the cursor's chunk up to this one, in which the market sleeps, and moves the cursor there. */
-function passQuietRows({ sleeve: { books, loop }, cursor, stage }: Play, end: number): void {
-  const { chunk, intervalMs } = cursor;
-  const { ticker } = loop;
-  const marks = MARKS;
-  for (let row = cursor.row; row < end;) {
-    let count = 0;
-    for (; row < end && count < MARKS_MAX; row++, count++) {
-      const close = chunk.close[row];
-      const equity = books.equityAt(ticker.ticksOf(close));
-      if (equity <= 0) loop.isRuined = true;
-      marks[MARK_NUMBERS * count] = closeOfRow(chunk, row, intervalMs);
-      marks[MARK_NUMBERS * count + 1] = equity;
-      marks[MARK_NUMBERS * count + 2] = close;
-    }
-    stage.recorder.markEach(marks, count);
-  }
-  cursor.moveTo(end - 1);
-  ticker.onRow(cursor);
-  ticker.closeTicks = ticker.ticksOf(cursor.close);
-  cursor.next();
+/** The first row from this one on that has one of these flags, or else the last. */
+function nextFlagged(flags: Uint8Array, first: number, soughtFlags: number): number {
+  const last = flags.length - 1;
+  let row = first;
+  while (row < last && (flags[row] & soughtFlags) === 0) row++;
+  return row;
 }

@@ -1,0 +1,113 @@
+import { deepStrictEqual, ok } from "node:assert";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { type BenchRow, spreadOf } from "../row.ts";
+import { writeCandles } from "./candles.ts";
+import { CHECKOUT } from "./command-cost.ts";
+import { peerRun } from "./python-speed.ts";
+import { CASH } from "./random-trades.ts";
+import { type Variant, vectorbtRun } from "./vectorbt-speed.ts";
+
+const bench = "tables";
+const CROSS = join(import.meta.dirname, "python/cross_table.py");
+const TERMS = ["--cash", String(CASH), "--fee", "0.1%"];
+const GRID = ["--vary", "fast=5..29", "--vary", "slow=40..118:2"];
+const SWEEPS = {
+  "1,000 variants": [],
+  "1,000 variants with shared averages": ["--set", "shares=true"],
+  "the same on one thread": ["--set", "shares=true", "--workers", "1"],
+};
+
+/** CPU seconds of one turn. Theirs are undefined if the peer is not installed. */
+interface Pair {
+  readonly name: string;
+  readonly against: string;
+  readonly target?: string;
+  readonly ours: number;
+  readonly theirs: number | undefined;
+}
+
+/** Whole commands with a strategy that is a table, on six years of hours, in turns with their peers. */
+export function benchTables(say: (text: string) => void, { turns = 3 } = {}): BenchRow[] {
+  if (process.platform !== "linux" || spawnSync("python3", ["-c", "import pandas"]).status !== 0) {
+    say("skipped tables: they are timed on Linux, with Python and pandas");
+    return [];
+  }
+  const folder = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
+  try {
+    mkdirSync(join(folder, "data"));
+    const data = writeCandles(join(folder, "data/hours.csv"), { count: 6 * 8_766, intervalMs: HOUR_MS });
+    // The first start fills the compile cache.
+    ownRun(["backtest", CROSS, ...TERMS], data);
+    const pairs = Array.from({ length: turns }, (_, turn) => {
+      say(`tables: turn ${turn + 1} of ${turns}`);
+      return [besideTypeScript(data), besideBacktestingPy(data), ...besideVectorbt(data)];
+    });
+    return [...Map.groupBy(pairs.flat(), ({ name }) => name).values()].flatMap((ofJob) => rowsOf(ofJob, say));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function rowsOf(pairs: readonly Pair[], say: (text: string) => void): BenchRow[] {
+  const [{ name, against, target }] = pairs;
+  const own = { bench, case: name, ...spreadOf(pairs.map(({ ours }) => ours)), unit: "CPU s" };
+  const times = pairs.map(({ ours, theirs = NaN }) => ours / theirs);
+  if (!times.some(Number.isNaN))
+    return [own, { bench, case: name, ...spreadOf(times), unit: `times ${against}`, ...(target && { target }) }];
+  say(`skipped ${against}: it is not installed`);
+  return [own];
+}
+
+function besideTypeScript(data: string): Pair {
+  const [ours, theirs] = ["dip_table.py", "dip.ts"].map((file) =>
+    // By then the two ways to start an RSI agree.
+    ownRun(["backtest", join(CHECKOUT, "examples/strategies", file), ...TERMS, "--from", "2018-02-01"], data),
+  );
+  deepStrictEqual(ours.result.performance, theirs.result.performance);
+  return { name: "dip_table.py with its checks", against: "dip.ts", ours: ours.seconds, theirs: theirs.seconds };
+}
+
+function besideBacktestingPy(data: string): Pair {
+  const { seconds, result } = ownRun(["backtest", CROSS, ...TERMS, "--no-check"], data);
+  const { trades, totalReturn } = result.performance;
+  const theirs = peerRun("backtesting", dirname(data), { seconds, trades, profit: (totalReturn ?? NaN) * CASH });
+  return { name: "one backtest", against: "backtesting.py", target: "<= 1", ours: seconds, theirs: theirs?.seconds };
+}
+
+function besideVectorbt(data: string): Pair[] {
+  const sweeps = Object.entries(SWEEPS).map(([name, args]) => ({
+    name,
+    ...ownRun(["sweep", CROSS, ...TERMS, ...GRID, ...args], data),
+  }));
+  const { variants = [] } = sweeps[0].result;
+  ok(variants.length === 1_000, "some runs failed");
+  for (const { result } of sweeps) deepStrictEqual(result.variants, variants);
+  const theirs = vectorbtRun(data, variants)?.seconds;
+  return sweeps.map(({ name, seconds }) => ({ name, against: "vectorbt", target: "<= 0.5", ours: seconds, theirs }));
+}
+
+function ownRun(
+  args: readonly string[],
+  data: string,
+): { seconds: number; result: Variant & { variants?: Variant[] } } {
+  // A new folder has no cached runs.
+  const runs = mkdtempSync(join(dirname(data), "../runs-"));
+  const command = [process.execPath, join(CHECKOUT, "bin/tradeswarm.js"), ...args];
+  const timed = [
+    join(import.meta.dirname, "python/all_cpu.py"),
+    ...command,
+    "--data",
+    data,
+    "--runs",
+    runs,
+    "--json",
+    "-q",
+  ];
+  const printed = execFileSync("python3", timed, { encoding: "utf8", maxBuffer: 2 ** 28 }).trimEnd();
+  const end = printed.lastIndexOf("\n");
+  return { seconds: Number(printed.slice(end)), result: JSON.parse(printed.slice(0, end)) as Variant };
+}
