@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import subprocess
 import venv
 from pathlib import Path
@@ -187,3 +188,17 @@ def test_the_command_ends_with_code_2_for_a_mistake_and_replays_a_sound_table() 
     sound = table(signals(f"{{'enter_long': {RISING}, 'exit_long': ~({RISING})}}"))
     folder = json.loads(run("backtest", sound, "--data", "A.csv", "--json").stdout)["run"]
     assert run("replay", folder).stdout.startswith("equal")
+
+
+def test_ctrl_c_ends_the_checks_and_keeps_the_result() -> None:
+    CANDLES.to_csv("A.csv")
+    hangs = "len(c) == 599 or (open('checking', 'w'), __import__('time').sleep(1e4))"
+    file = table(signals(f"({hangs}) and {{'enter_long': {RISING}, 'exit_long': ~({RISING})}}"))
+    os.mkfifo("checking")
+    words = ["backtest", file, "--data", "A.csv", "--json"]
+    with subprocess.Popen([*engine_command(), *words], stdout=subprocess.PIPE, start_new_session=True) as command:
+        with Path("checking").open():
+            os.killpg(command.pid, signal.SIGINT)
+        findings = json.loads(command.communicate()[0])["findings"]
+    assert command.returncode == 130
+    assert [each["severity"] for each in findings if each["check"] == "look-ahead"] == ["not checked"]

@@ -126,6 +126,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
     isThorough,
     budget: isChecked && !isThorough ? budgetOf(record, [inputs.bars, ...inputs.others]) : undefined,
     tables,
+    interruptibly: (work) => playInterruptibly(interruption, inputs.agent, work),
     outsideTests,
     unseen: isChecked ? unseenDataOf(file) : undefined,
     hasAnswers: ofServices(answers).length > 0,

@@ -41,7 +41,7 @@ async function parityNow(): Promise<{ sessions: Parity[]; candles: CandleBacktes
 
 test("live: an exit row that a kill -9 has hidden is carried out, and parity says why it came late", async () => {
   place.write("once.py", TABLE);
-  place.write("mood.csv", "date,mood\n2024-01-01,1\n");
+  place.write("mood.csv", "date,mood,note\n2024-01-01,1,calm\n");
   const options = "--cash 500 --confirm=once --no-dashboard --desk desk --results live --extra-data mood.csv";
   const live = place.start(...`live once.py --exchange local ${options}`.split(" "));
   await live.waitForLog("once trades, epoch 1");

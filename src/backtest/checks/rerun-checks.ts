@@ -51,10 +51,12 @@ export function checksOf(subject: CheckSubject): Check[] {
 function tableJudge(subject: CheckSubject): (name: keyof TableVerdict, byReruns: Judge) => Judge {
   const { tables = [], record, isThorough, outsideTests } = subject;
   const isAllTables = tables.length === (record.members?.length ?? 1);
+  const check = (): TableVerdict =>
+    checkTables(tables, { isThorough, outsideTests, isNamed: record.members !== undefined });
   let verdict: TableVerdict | undefined;
   return (name, byReruns) => async () => {
     if (tables.length === 0) return byReruns(subject);
-    verdict ??= checkTables(tables, { isThorough, outsideTests, isNamed: record.members !== undefined });
+    verdict ??= await (subject.interruptibly?.(check) ?? check());
     const ofReruns = isAllTables ? undefined : await byReruns(subject);
     return ofReruns === undefined ? verdict[name] : joinedOutcome([verdict[name], ofReruns]);
   };

@@ -25,6 +25,8 @@ export interface CheckSubject {
   readonly hasAnswers?: boolean;
   /** Those of the strategy, or of the members that are tables. */
   readonly tables?: readonly ComputedTables[];
+  /** Runs work that never returns to the event loop, so that Ctrl-C can end it. */
+  readonly interruptibly?: <Result>(work: () => Result) => Promise<Result>;
   readonly outsideTests?: readonly OutsideTest[];
   /** Must load the agent anew, so that it keeps nothing and reads its files again. */
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;
