@@ -13,9 +13,34 @@ import { DAY_MS, HOUR_MS } from "../core/bar-interval.ts";
 import { RandomStream } from "../core/random.ts";
 import type { Bars } from "../data/bar-types.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
-import { HISTORY_START_MS, randomBars, randomFunding } from "./random-history.ts";
+import { HISTORY_START_MS, type HistoryShape, randomBars, randomFunding } from "./random-history.ts";
 
 const ROWS = 500;
+
+interface Corner {
+  readonly shape: Partial<HistoryShape>;
+  readonly settings: Partial<SharedOptions>;
+  readonly terms: Partial<TableTerms>;
+}
+
+/** What chance alone seldom brings together: targets at an auction, a liquidation, and sales near the least order. */
+const CORNERS: readonly Corner[] = [
+  {
+    shape: { isRagged: true, step: 0.02, intervalMs: HOUR_MS },
+    settings: { instruments: [{ COIN: { kind: "share", calendar: "weekdays" } }], volumeShare: 0 },
+    terms: { size: { qty: 2 }, exits: { takeProfit: "1.5%" } },
+  },
+  {
+    shape: { step: 0.02 },
+    settings: { leverage: 20, maintenance: 0.04, volumeShare: 0, instruments: undefined },
+    terms: { size: { equity: "1000%" }, exits: { takeProfit: "5%" } },
+  },
+  {
+    shape: { isRagged: false, step: 0.008 },
+    settings: { leverage: 1, minNotional: "150", instruments: undefined },
+    terms: { size: { value: 400 }, exits: { targets: [{ at: "0.5%", share: 0.6 }], stopLoss: "3%" } },
+  },
+];
 
 export interface TableRun {
   readonly task: RunTask;
@@ -25,7 +50,8 @@ export interface TableRun {
 
 export function randomTableRun(seed: number): TableRun {
   const dice = new Dice(seed, "run");
-  const intervalMs = dice.among([HOUR_MS, HOUR_MS, 4 * HOUR_MS, DAY_MS]);
+  const corner = dice.happens(0.25) ? dice.among(CORNERS) : undefined;
+  const intervalMs = corner?.shape.intervalMs ?? dice.among([HOUR_MS, HOUR_MS, 4 * HOUR_MS, DAY_MS]);
   const shape = {
     symbol: "COIN",
     intervalMs,
@@ -34,9 +60,10 @@ export function randomTableRun(seed: number): TableRun {
     isRagged: dice.happens(0.3),
     hasActions: dice.happens(0.02),
     offsetMs: 0,
+    ...corner?.shape,
   };
   const drawn = randomBars(dice.random, shape);
-  const bars = dice.happens(0.5) ? { ...drawn, hasVolume: false } : drawn;
+  const bars = corner !== undefined || dice.happens(0.5) ? { ...drawn, hasVolume: false } : drawn;
   const rareSettings: Partial<SharedOptions>[] = [
     { funding: randomFunding(dice.random, shape) },
     { limits: { drawdownMax: "3%" } },
@@ -47,10 +74,10 @@ export function randomTableRun(seed: number): TableRun {
     { rules: "no-fair-start" },
     { currency: "EUR", fixedRates: { USD: 0.9 } },
   ];
-  const shared = { bars, ...randomSettings(dice, bars), ...(dice.happens(0.08) && dice.among(rareSettings)) };
+  const shared = { bars, ...randomSettings(dice, bars), ...corner?.settings, ...(dice.happens(0.08) && dice.among(rareSettings)) };
   const fromMs = dice.happens(0.5) ? HISTORY_START_MS + dice.random.integer(0, 100) * intervalMs : undefined;
   const table = {
-    terms: randomTerms(dice, intervalMs),
+    terms: { ...randomTerms(dice, intervalMs), ...corner?.terms },
     warmUp: dice.among([0, 0, 5, 40]),
     signalsOf: (candles: Candles): SignalTable => randomSignals(new Dice(seed, "signals"), candles),
   };
