@@ -14,7 +14,8 @@ import { type Variant, vectorbtRun } from "./vectorbt-speed.ts";
 const bench = "tables";
 const CROSS = join(import.meta.dirname, "python/cross_table.py");
 const TERMS = ["--cash", String(CASH), "--fee", "0.1%"];
-const GRID = ["--vary", "fast=5..29", "--vary", "slow=40..118:2"];
+/** As in vectorbt, all start with the first value of the longest average. */
+const GRID = ["--vary", "fast=5..29", "--vary", "slow=40..118:2", "--from", "2018-01-05T21:00:00Z"];
 const SWEEPS = {
   "1,000 variants": [],
   "1,000 variants with shared averages": ["--set", "shares=true"],

@@ -1,5 +1,5 @@
 import pandas as pd
-from tradeswarm import Bars, TableStrategy
+from tradeswarm import TableStrategy
 
 
 def mean(prices: pd.Series, length: int) -> pd.Series:
@@ -9,7 +9,6 @@ def mean(prices: pd.Series, length: int) -> pd.Series:
 class Cross(TableStrategy):
     """The rule of sma-cross.ts. With `shares`, the variants of a sweep share their averages, as they do in vectorbt."""
 
-    bars = Bars(warm_up=117)
     size = {"qty": 1}
 
     def __init__(self, fast: int = 20, slow: int = 50, shares: bool = False) -> None:
