@@ -17,9 +17,10 @@ const TERMS = ["--cash", String(CASH), "--fee", "0.1%"];
 /** As in vectorbt, all start with the first value of the longest average. */
 const GRID = ["--vary", "fast=5..29", "--vary", "slow=40..118:2", "--from", "2018-01-05T21:00:00Z"];
 const SWEEPS = {
-  "1,000 variants": [],
-  "1,000 variants with shared averages": ["--set", "shares=true"],
-  "the same on one thread": ["--set", "shares=true", "--workers", "1"],
+  "1,000 variants": [CROSS],
+  "1,000 variants with shared averages": [CROSS, "--set", "shares=true"],
+  "the same on one thread": [CROSS, "--set", "shares=true", "--workers", "1"],
+  "1,000 variants in TypeScript": [join(import.meta.dirname, "sma-cross.ts")],
 };
 
 /** CPU seconds of one turn. Theirs are undefined if the peer is not installed. */
@@ -82,13 +83,16 @@ function besideBacktestingPy(data: string): Pair {
 function besideVectorbt(data: string): Pair[] {
   const sweeps = Object.entries(SWEEPS).map(([name, args]) => ({
     name,
-    ...ownRun(["sweep", CROSS, ...TERMS, ...GRID, ...args], data),
+    ...ownRun(["sweep", ...args, ...TERMS, ...GRID], data),
   }));
   const { variants = [] } = sweeps[0].result;
   ok(variants.length === 1_000, "some runs failed");
   for (const { result } of sweeps) deepStrictEqual(result.variants, variants);
   const theirs = vectorbtRun(data, variants)?.seconds;
-  return sweeps.map(({ name, seconds }) => ({ name, against: "vectorbt", target: "<= 0.5", ours: seconds, theirs }));
+  return sweeps.map(({ name, seconds, result }) => {
+    const aim = "shortCut" in result && { target: "<= 0.5" };
+    return { name, against: "vectorbt", ...aim, ours: seconds, theirs };
+  });
 }
 
 function ownRun(
