@@ -74,7 +74,12 @@ export function randomTableRun(seed: number): TableRun {
     { rules: "no-fair-start" },
     { currency: "EUR", fixedRates: { USD: 0.9 } },
   ];
-  const shared = { bars, ...randomSettings(dice, bars), ...corner?.settings, ...(dice.happens(0.08) && dice.among(rareSettings)) };
+  const shared = {
+    bars,
+    ...randomSettings(dice, bars),
+    ...corner?.settings,
+    ...(dice.happens(0.08) && dice.among(rareSettings)),
+  };
   const fromMs = dice.happens(0.5) ? HISTORY_START_MS + dice.random.integer(0, 100) * intervalMs : undefined;
   const table = {
     terms: { ...randomTerms(dice, intervalMs), ...corner?.terms },
