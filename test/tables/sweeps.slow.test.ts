@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { sweep } from "../../src/api/lab.ts";
 import type { SweepSummary } from "../../src/backtest/sweep/sweep-output.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { daysCsv } from "../data/files.ts";
@@ -75,6 +76,14 @@ test("each thread imports the file and gets the candles once, and a failure spoi
   expect(two.json.variants).toEqual(one.json.variants.filter(({ parameters }) => parameters["lag"] !== 70));
   expect(two.imports.length).toBeLessThanOrEqual(4);
   await expect.poll(() => [...one.imports, ...two.imports].filter(isRunning)).toEqual([]);
+});
+
+test("no process of the file outlasts a program's sweep", async () => {
+  const log = place.file(place.write("log", ""));
+  await sweep({ strategy: place.file("momentum.py"), data: place.file("ACME.csv"), vary: { lag: "1..3" }, workers: 1 });
+  const ids = readFileSync(log, "utf8").match(/(?<=import )\d+/g) ?? [];
+  expect(ids).toHaveLength(2);
+  await expect.poll(() => ids.filter(isRunning)).toEqual([]);
 });
 
 test.each(["backtest --no-check --luck 6 --all-histories", "stress --histories 20"])(

@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import * as z from "zod";
 import type { BacktestInputs } from "../backtest-inputs.ts";
+import { closeProcesses } from "../close-processes.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { HISTORIES_MAX } from "../histories/history-counts.ts";
 import type { LuckRequest } from "../luck/luck-request.ts";
@@ -24,6 +25,8 @@ interface Job extends Partial<Pick<Workers, "workers" | "signal">> {
 
 /** A strategy's file runs on threads, and a function on this one. */
 export function workersFor({ file, inputs, settings, workers = Infinity, signal }: Job): Workers {
+  // The process that has read a Python file's `bars` would otherwise last as long as the program.
+  if (file !== undefined) closeProcesses(inputs.agent);
   const shared = { ...settings, ...inputs };
   const load: Parameters<typeof runVariant>[2] = async () => {
     // Lets the caller's timers run, and so abort it.
