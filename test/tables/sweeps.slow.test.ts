@@ -2,10 +2,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { sweep } from "../../src/api/lab.ts";
 import type { SweepSummary } from "../../src/backtest/sweep/sweep-output.ts";
 import { RandomStream } from "../../src/core/random.ts";
+import { AwaitedPython } from "../../src/runs/python/awaited-python.ts";
 import { daysCsv } from "../data/files.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
@@ -79,10 +80,14 @@ test("each thread imports the file and gets the candles once, and a failure spoi
 });
 
 test("no process of the file outlasts a program's sweep", async () => {
+  // A process that is merely forgotten ends too, but only at some later garbage collection.
+  const closings = vi.spyOn(AwaitedPython.prototype, "close");
+  onTestFinished(() => closings.mockRestore());
   const log = place.file(place.write("log", ""));
   await sweep({ strategy: place.file("momentum.py"), data: place.file("ACME.csv"), vary: { lag: "1..3" }, workers: 1 });
   const ids = readFileSync(log, "utf8").match(/(?<=import )\d+/g) ?? [];
   expect(ids).toHaveLength(2);
+  expect(closings).toHaveBeenCalledOnce();
   await expect.poll(() => ids.filter(isRunning)).toEqual([]);
 });
 
