@@ -112,6 +112,15 @@ def test_a_function_that_needs_more_rows_than_a_desk_has_is_named() -> None:
     assert "fails on the 500 bars up to" in outcomes["warmUp"]["sentence"]
 
 
+def test_what_a_function_keeps_on_its_object_cannot_hide_a_leak() -> None:
+    def fit_once(strategy: Any, candles: pd.DataFrame) -> dict[str, Any]:
+        if not hasattr(strategy, "mean"):
+            strategy.mean = float(round(candles.close.mean(), 1))
+        return {"enter_long": candles.close < strategy.mean}
+
+    assert severities(checked(crossing, signals=fit_once)) == ("critical", "not checked")
+
+
 def test_chance_is_not_taken_for_foresight() -> None:
     random = np.random.default_rng(1)
     outcomes = checked(lambda candles: {"enter_long": random.uniform(size=len(candles)) < 0.1})

@@ -106,6 +106,14 @@ def test_shared_columns_are_computed_once_and_cannot_be_spoilt(capfd: pytest.Cap
         (signals("{}", weights("c")), "found both"),
         (signals("{}", "def on_fill(self, fill): pass"), "a table has no handlers, found on_fill"),
         (signals("{}", "bars = '1h'"), "bars: expected settings such as"),
+        (signals("{}", "stop_loss = 0.02"), "stop_loss is no setting of a table, and nothing reads it: write exits"),
+        (signals("{}", "exit = Exits(stop_loss='2%')"), "exit is no setting of a table"),
+        (signals("{}", "def __init__(self, stop_loss=0.02): self.stop_loss = stop_loss"), "stop_loss is no setting"),
+        (signals("{}", "warm_up = 50"), r"write bars = Bars\(warm_up=50\)"),
+        (signals("{}", "leverage = 3"), "give the option leverage="),
+        (signals("{'enter_long': True, 'size': 0.1}"), "a column cannot set the size"),
+        (signals("setattr(self, 'size', {'qty': 1})"), "signals has set self.size, which counts only in the class"),
+        (weights("c.close"), "failed in its row of weights at 2024-01-01 02:00"),
         (signals("{}", "books = Books(every='1s')"), "a table reads candles, and no order books"),
         (signals("{}", "bars = Bars(watch=['B'])"), "a table has no bars.watch"),
         (signals("{}", "def __init__(self): self.bars = Bars(warm_up=5)"), "bars counts only in the class"),
@@ -144,6 +152,26 @@ def test_an_exit_signal_that_a_time_limit_has_overtaken_is_no_doubt() -> None:
     result = tradeswarm.backtest(table(signals(returned, "exits = Exits(hold_max='2h')")), CANDLES, check=False)
     assert "reducingOnly" in finding(result, "orders")["sentence"]
     assert finding(result, "orders")["severity"] == "note"
+
+
+@pytest.mark.parametrize(
+    ("body", "sentence"),
+    [
+        (signals(f"{{'enter_long': {RISING}, 'enter_short': ~({RISING})}}"), "No position could be closed"),
+        (signals("{'enter_long': ~(c.funding_rate > 0)}"), "NaN in every row: give the rates with funding="),
+        (weights("(0 * c.close + 0.5)[c.index.day == 2].reindex(c.index[:50])"), "3 rows .* first at 2024-01-03"),
+        (signals("{'enter_long': True, 'stop_price': c.close * self.stop_loss}", "stop_loss = 0.5"), None),
+        (weights("(0 * c.close)[c.index.day == 2].reindex(c.index)"), None),
+    ],
+)
+def test_rows_that_may_not_be_meant_get_a_finding(body: str, sentence: str | None) -> None:
+    findings = tradeswarm.backtest(table(body), CANDLES, check=False).findings.query("check == 'table'")
+    assert findings["sentence"].str.contains(sentence or "").tolist() == ([] if sentence is None else [True])
+
+
+def test_a_parameter_that_is_given_as_an_option_is_pointed_to_its_place() -> None:
+    with pytest.raises(EngineError, match="goes into parameters"):
+        tradeswarm.backtest(table(signals("{}", "def __init__(self, n=1): pass")), CANDLES, n=24)
 
 
 def test_a_python_without_pandas_is_told_to_install_it() -> None:

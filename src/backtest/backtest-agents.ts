@@ -4,6 +4,7 @@ import { makeReadOnly } from "../agents/guard/read-only.ts";
 import type { Market } from "../agents/market.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
 import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
+import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import type { SeriesTraits } from "../agents/strategy/series-traits.ts";
 import type { Universe } from "../agents/strategy/universe.ts";
 import { withStrategy } from "../agents/strategy/with-strategy.ts";
@@ -74,7 +75,9 @@ function agentOf(casting: Casting, leads: readonly Market[], at: number, stopped
     isSupervised: false,
     onSetAside: (_agent, handler, error) => {
       const time = timeText(casting.originMs + Math.floor(guard.nowNs / 1e6));
-      throw new UserError(`${name} failed in ${handler} at ${time}: ${messageOf(error)}${placeOf(error, file)}`);
+      throw new UserError(
+        `${name} failed in ${shownHandler(handler, create)} at ${time}: ${messageOf(error)}${placeOf(error, file)}`,
+      );
     },
   });
   // Only the first one's handlers can tell whether it wants all markets.
@@ -114,6 +117,12 @@ function agentOf(casting: Casting, leads: readonly Market[], at: number, stopped
     texts: declared.texts.map(({ request }) => request),
     handlers: universe === undefined ? handlers : withStrategy(declared, universe),
   };
+}
+
+/** A table's user has written no handler. */
+function shownHandler(handler: string, create: AgentFactory): string {
+  if (remoteOf(create)?.tables() === undefined) return handler;
+  return handler === "onBars" ? "its row of weights" : "its row of signals";
 }
 
 /** The innermost stack frame in the agent's file, if the agent is named after it. */

@@ -30,7 +30,7 @@ export function computeTables(stage: Stage, sleeves: readonly Sleeve[]): Compute
     throw new UserError(`--rules: ${name} is a table, which needs the rule strategy-layer: leave that on`);
   if (options.hasTableWindows === true) return undefined;
 
-  const { parameters } = stage.settings;
+  const { parameters, timeoutMs } = stage.settings;
   const { words } = source.made(parameters);
   const hosts = [...new Set(sleeves.map(({ host }) => host))];
   const wanted = { words, ownColumns: stage.columns.numericNames(words, hosts[0].port) };
@@ -51,8 +51,8 @@ export function computeTables(stage: Stage, sleeves: readonly Sleeve[]): Compute
     }));
     const rows = named(agent.name, () =>
       hasWeights
-        ? source.weights(parameters, candles)
-        : source.signals(parameters, candles[0], { hasPlots: stage.plots !== undefined || isInSwarm }),
+        ? source.weights(parameters, candles, { timeoutMs })
+        : source.signals(parameters, candles[0], { timeoutMs, hasPlots: stage.plots !== undefined || isInSwarm }),
     );
     // Other members read plots at once, and those of several copies are recorded in the order of their times.
     const plotsInStep = "plots" in rows && rows.plots.size > 0 && (isInSwarm || sleeves.length > 1);

@@ -23,6 +23,8 @@ import { declaresBooks } from "./books/staged-books.ts";
 import { limitsText } from "./ticks/order-rate.ts";
 import { differenceFindings, freqtradeFileOf } from "../runs/freqtrade/declared.ts";
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
+import type { WholeTable } from "../agents/strategy/tables/table-rows.ts";
+import { tableFindings } from "./table-findings.ts";
 import { madeUpOf } from "../data/made-up.ts";
 
 export interface BacktestCounts {
@@ -46,6 +48,7 @@ interface Backtest {
   readonly venues: readonly VenueSummary[];
   readonly breaches: readonly MarginBreach[];
   readonly layers: readonly [string, string][];
+  readonly tables: readonly WholeTable[];
 }
 
 /** More instruments or notices than this are counted, and not listed. */
@@ -95,6 +98,7 @@ export function describeBacktest(
       ...findings,
       ...ruleFindings(settings.rules),
       ...freqtradeFindings(backtest),
+      ...tableFindings(backtest.tables, backtest.stage),
       ...backtest.stage.columns.findings(),
       ...findingsOfData(backtest, holes),
       ...holes,

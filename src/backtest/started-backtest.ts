@@ -102,12 +102,13 @@ export function recordOf(stage: Stage, started: Started): BacktestRecord {
   const shortMargins = portfolio?.account.all.flatMap(({ tightest }) => tightest ?? []) ?? [];
   const breaches = started.portfolio?.marginBreaches ?? [];
   const maker = makerTrackOf(sleeves, { record, originMs: stage.originMs, marks });
+  const tables = [...new Set(sleeves.flatMap(({ host }) => host.port.table ?? []))];
   options.onMetRules?.(rulesMetBy(stage, sleeves));
   return {
     ...record,
     // A fill bears its row's opening time, and rows of other zones open in between.
     ...(portfolio && settings.rules["own-clocks"] && { fills: record.fills.toSorted((a, b) => a.timeMs - b.timeMs) }),
-    ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues, breaches }),
+    ...describeBacktest({ stage, record, traded, instruments, counts, layers, venues, breaches, tables }),
     ...(breaches.length > 0 && { marginBreachMs: breaches[0].openMs }),
     ...(venues.length > 0 && { venues }),
     ...(shortMargins.length > 0 && { shortMargins }),

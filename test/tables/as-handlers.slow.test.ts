@@ -33,7 +33,9 @@ function outcomeOf(options: BacktestOptions) {
   const tape = new OrderTape();
   const record = runBacktest({ ...options, timeoutMs: 600_000, onCommand: tape.onCommand });
   // An exit signal that finds the position closed is never a table's fault.
-  const findings = record.findings?.map((each) => (each.check === "orders" ? each.sentence : each));
+  const findings = record.findings
+    ?.filter(({ check }) => check !== "table")
+    .map((each) => (each.check === "orders" ? each.sentence : each));
   return { seed: options.seed, orders: tape.digest, record: { ...record, findings } };
 }
 

@@ -44,6 +44,8 @@ def run_command(words: Sequence[str], options: Mapping[str, object], answer: Cal
         code, output = engine.code, engine.output
     if code != 0:
         message = with_python_options(last_words.removeprefix("error: ").strip())
+        if message.startswith("unknown option"):
+            message += '\nA parameter of the strategy goes into parameters, as in parameters={"fast": 10}.'
         raise EngineError(message or f"the engine has ended with code {code}")
     if last_words.startswith("error: "):
         # The run has succeeded, so the strategy has printed this itself.

@@ -175,16 +175,15 @@ class SweepResult:
             "Deflated Sharpe": display.figure(self.summary["deflatedSharpe"], ".1%"),
             "Chance of overfitting": display.figure(self.summary["overfitting"], ".1%"),
         }
-        if walk := self.summary["walkForward"]:
-            figures["Sharpe, walked forward"] = display.figure(walk["sharpe"], ".2f")
         curve = display.curve(self.best.equity["equity"], "Equity of the best variant", self.best._held())
         parts = [display.figures(figures), display.table(self._leaders()), curve]
         return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
 
     def _headline(self) -> dict[str, str]:
-        overview = self.best.overview
+        overview, walk = self.best.overview, self.summary["walkForward"]
         return {
             **({} if overview is None else {"Verdict": overview["verdict"]["text"]}),
+            **({"Sharpe, walked forward": display.figure(walk["sharpe"], ".2f")} if walk else {}),
             "Best return": display.figure(self.best.performance["total_return"], "+.1%"),
             "Buy and hold": display.figure(self.best.benchmark.get("total_return"), "+.1%"),
         }

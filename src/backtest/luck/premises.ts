@@ -71,7 +71,7 @@ function columnDoubt(names: readonly string[], all: readonly RealSeries[]): Doub
     following.length === 1 ? `The column ${following[0]} follows` : `The columns ${namesText(following)} follow`;
   return {
     cause: "column",
-    sentence: `${found} the real price, and so cannot fit the other histories. Compute such a series from the candles, with the strategy's indicators or with series= in Python.`,
+    sentence: `${found} the real price, and so cannot fit the other histories. Compute such a series from the candles, with the strategy's indicators or in a TableStrategy in Python.`,
   };
 }
 

@@ -43,7 +43,10 @@ export class AwaitedPython {
   ask(request: RemoteRequest, limitMs: number = request.kind === "load" ? LOAD_MS_MAX : Infinity): unknown {
     if (this.#isClosed) throw new UserError("its Python process has been closed");
     const untilMs = performance.now() + limitMs;
-    this.#lateText = `its ${request.kind === "load" ? "import" : "function"} did not end within ${limitMs / 1000} s`;
+    this.#lateText =
+      request.kind === "load"
+        ? `its import did not end within ${limitMs / 1000} s`
+        : `its function did not end within ${limitMs / 1000} s: raise --timeout`;
     this.#isIdle = false;
     if (request.kind !== "next") this.#process.channel.send(lineOf(request));
     let reply = this.#nextReply(untilMs);

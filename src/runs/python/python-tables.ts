@@ -7,7 +7,13 @@ import { isDeepStrictEqual } from "node:util";
 import type { Loaded, Made, RemoteRequest } from "../../agents/strategy/remote/remote-protocol.ts";
 import { TABLE_MS_MAX } from "../../agents/strategy/tables/table-source.ts";
 import type { Candles, SignalTable, WeightTable } from "../../agents/strategy/tables/table-rows.ts";
-import type { MadeTable, TableJob, TableOutcomes, TableSource } from "../../agents/strategy/tables/table-source.ts";
+import type {
+  CallOptions,
+  MadeTable,
+  TableJob,
+  TableOutcomes,
+  TableSource,
+} from "../../agents/strategy/tables/table-source.ts";
 import { assert } from "../../core/assert.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { AwaitedPython } from "./awaited-python.ts";
@@ -44,32 +50,37 @@ export class PythonTables implements TableSource {
     return this.#made;
   }
 
-  signals(parameters: unknown, candles: Candles, { hasPlots }: { readonly hasPlots: boolean }): SignalTable {
+  signals(parameters: unknown, candles: Candles, options: CallOptions & { readonly hasPlots: boolean }): SignalTable {
     const { symbol } = candles;
+    const { hasPlots } = options;
     this.#choose(parameters, [candles]);
     const last = this.#signals.get(symbol);
     if (last !== undefined && (last.hasPlots || !hasPlots))
       return hasPlots ? last.table : { ...last.table, plots: new Map(), notice: undefined };
     const table = withScratchFile((file) => {
-      const reply = this.#ask({ kind: "signals", parameters, symbol, hasPlots, file }) as SignalsReply;
+      const reply = this.#ask({ kind: "signals", parameters, symbol, hasPlots, file }, options) as SignalsReply;
       return signalTableOf(reply, boundedFile(file, BytesMax.table), candles.openMs.length);
     });
     this.#signals.set(symbol, { table, hasPlots });
     return table;
   }
 
-  weights(parameters: unknown, candles: readonly Candles[]): WeightTable {
+  weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable {
     const symbols = candles.map(({ symbol }) => symbol);
     this.#choose(parameters, candles);
     if (isDeepStrictEqual(this.#weights?.symbols, symbols) && this.#weights !== undefined) return this.#weights.table;
-    const numbers = withScratchFile((file) => {
-      this.#ask({ kind: "weights", parameters, symbols, file });
+    const table = withScratchFile((file): WeightTable => {
+      const reply = this.#ask({ kind: "weights", parameters, symbols, file }, options) as Pick<
+        WeightTable,
+        "blankRows"
+      >;
       const { buffer, byteOffset, length } = boundedFile(file, BytesMax.table);
-      return new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
+      const numbers = new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
+      const rows = numbers.length / (symbols.length + 1);
+      return { ...reply, openMs: numbers.subarray(0, rows), weights: numbers.subarray(rows) };
     });
-    const rows = numbers.length / (symbols.length + 1);
-    this.#weights = { symbols, table: { openMs: numbers.subarray(0, rows), weights: numbers.subarray(rows) } };
-    return this.#weights.table;
+    this.#weights = { symbols, table };
+    return table;
   }
 
   check({ candles, ...job }: TableJob, { isThorough }: { readonly isThorough: boolean }): TableOutcomes {
@@ -102,8 +113,8 @@ export class PythonTables implements TableSource {
     for (const each of fresh) this.#sent.set(each.symbol, each);
   }
 
-  #ask(request: RemoteRequest): unknown {
-    return this.python.ask(request, TABLE_MS_MAX);
+  #ask(request: RemoteRequest, { timeoutMs = 0 }: CallOptions = {}): unknown {
+    return this.python.ask(request, Math.max(TABLE_MS_MAX, timeoutMs));
   }
 }
 

@@ -68,7 +68,8 @@ def check_parameters(kind: type[Strategy], parameters: Mapping[str, object]) -> 
     if hasattr(kind, "_parameter_names"):
         names = kind._parameter_names()
         for name in sorted(parameters.keys() - set(names)):
-            raise TypeError(f"{kind.__name__} has no parameter {name}{_hint(name, names)}")
+            hint = "; give --limit positionsMax" if name == "max_open_trades" else _hint(name, names)
+            raise TypeError(f"{kind.__name__} has no parameter {name}{hint}")
     known = {} if kind.__init__ is object.__init__ else inspect.signature(kind.__init__).parameters
     takes_any = any(each.kind is each.VAR_KEYWORD for each in known.values())
     for name, value in parameters.items():

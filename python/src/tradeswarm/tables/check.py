@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
+from numpy.typing import NDArray
 
 from ..series.columns import Columns, differences, silence
 from ..series.cuts import rows_to_cut_after
@@ -50,18 +51,19 @@ def check_table(
     is_cut_short = False
     with silence(), files_read() as files:
         # Its `__init__` may read files too.
-        trial.table = Table(table.kind, table.parameters)
+        variables = _attributes_with_data(table)
         # The symbols take turns, so that all are tested if time runs out.
         for _ in zip_longest(*[trial.steps(subject, at) for at, subject in enumerate(subjects)]):
             is_cut_short = time.monotonic() > deadline
             if trial.leak is not None or is_cut_short:
                 break
-        used = [] if trial.leak is not None else _used_among(own_columns, trial.table, subjects)
+        variables += variables_with_data(table.kind)
+        used = [] if trial.leak is not None else _used_among(own_columns, table, subjects)
 
     covered = ""
     if is_cut_short and trial.windows < trial.planned:
         covered = f" It stopped after {SECONDS_MAX:g} s, at {trial.windows} of {trial.planned}: --check lets it finish."
-    outside = [*_variables_with_data(trial.table), *dict.fromkeys(files)]
+    outside = [*variables, *dict.fromkeys(files)]
     outcomes = {"lookAhead": trial.look_ahead(outside), "warmUp": trial.warm_up()}
     told = {
         name: {"severity": severity, "sentence": sentence + ("" if trial.leak else covered)}
@@ -166,7 +168,7 @@ class _Trial:
         again = decisions_of(self.table, candles, candles.part_of_whole(0, len(candles)))
         if unsteady := again.first_difference(whole, first_row, _LEAK_TOLERANCE):
             place = f"{unsteady.what} at {candles.index[unsteady.row]}"
-            self.leak = f"A second call changed {place}: seed what is random, and keep nothing between calls."
+            self.leak = f"A second call changed {place}: seed what is random, and keep nothing in global variables."
             return cut
         self.leak = (
             f"The table looks ahead: {difference.what} at {candles.index[difference.row]} is {difference.whole}, "
@@ -204,7 +206,7 @@ class _Trial:
             return None
 
 
-def _is_rounding(values: Numbers, full: Numbers) -> "np.typing.NDArray[np.bool_]":
+def _is_rounding(values: Numbers, full: Numbers) -> NDArray[np.bool_]:
     usual_step = float(np.nanmedian(np.abs(np.diff(full))))
     return np.abs(values - full[: len(values)]) < _ROUNDING_SHARE * usual_step
 
@@ -244,11 +246,13 @@ def _depends_on(name: str, table: Table, candles: Candles) -> bool:
     return False
 
 
-def _variables_with_data(table: Table) -> list[str]:
+def _attributes_with_data(table: Table) -> list[str]:
     """A parameter may be a number with many digits, which elsewhere would pass for a computed one."""
-    attributes = {name: value for name, value in vars(table.strategy).items() if not isinstance(value, int | float)}
+    attributes = {
+        name: value for name, value in vars(table.new_instance()).items() if not isinstance(value, int | float)
+    }
     own = [f"self.{name}" for name, value in attributes.items() if variables_with_data(value)]
-    return [*variables_with_data(table.kind), *own]
+    return own
 
 
 def _names(names: Sequence[str]) -> str:

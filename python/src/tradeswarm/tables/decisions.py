@@ -62,7 +62,7 @@ class Decisions:
 
 
 def decisions_of(table: Table, candles: Candles, cut: Cut) -> Decisions:
-    rows = table.weights(candles, cut) if table.has_weights else table.signals(candles, cut)
+    rows = table.weights(candles, cut).rows if table.has_weights else table.signals(candles, cut)
     return Decisions(candles, cut.first_row, rows)
 
 

@@ -10,9 +10,10 @@ import numpy as np
 from ..strategy.loading import settings_of
 from ..strategy.pipe import camel
 from .candles import Adjustment, Candles, MarketRows, Numbers
+from .settings import check_class, has_weights
 from .signals import Signals
 from .strategy import TableStrategy
-from .table import Table, check_class, has_weights
+from .table import Table
 
 _PLOTS_MAX = 100
 _PLOT_NAME_CHARS_MAX = 100
@@ -28,6 +29,8 @@ class TableServer:
         """By symbol: all bars of a backtest."""
         self._windows: dict[str, MarketRows] = {}
         """By symbol: the last bars of a desk."""
+        self._desk_tables: dict[tuple[str, ...], Table] = {}
+        """By parameters and symbols."""
         self._candles: dict[tuple[str, ...], Candles] = {}
         self._window_symbols: dict[str, None] = {}
         """Those of the window whose pages are arriving."""
@@ -42,12 +45,12 @@ class TableServer:
             return {}
         if request["kind"] == "candles":
             return self._take_candles(request)
+        if request["kind"] == "window":
+            return self._last_row(request)
         table = self._table(request["parameters"])
         match request["kind"]:
             case "make":
                 return {"instance": 0, "indicators": [], "table": table.description()}
-            case "window":
-                return self._last_row(table, request)
             case "signals":
                 return self._all_signals(table, request)
             case "weights":
@@ -91,10 +94,12 @@ class TableServer:
 
     def _all_weights(self, table: Table, request: Any) -> dict[str, object]:
         candles = self._candles_of(request["symbols"])
-        weights = table.weights(candles, candles.whole)
+        weights, blank_rows = table.weights(candles, candles.whole)
         has_weights = ~np.isnan(weights[:, 0])
         np.concatenate([candles.open_ms[has_weights], weights[has_weights].ravel()]).tofile(request["file"])
-        return {}
+        if len(blank_rows) == 0:
+            return {}
+        return {"blankRows": {"count": len(blank_rows), "firstMs": candles.open_ms[blank_rows[0]]}}
 
     def _check(self, table: Table, request: Any) -> dict[str, object]:
         from .check import Subject, check_table
@@ -108,25 +113,30 @@ class TableServer:
             ]
         return check_table(table, subjects, request["ownColumns"], is_thorough=request["isThorough"])
 
-    def _last_row(self, table: Table, request: Any) -> dict[str, object]:
+    def _last_row(self, request: Any) -> dict[str, object]:
         """Take a page of new bars. After the last page, compute the window."""
         names = request["columns"]
+        window_bars = self._table(request["parameters"]).window
         for part in request["parts"]:
             symbol = part["symbol"]
             numbers = np.array(part["rows"], float).reshape(-1, len(names) + 1).T
             if not part["isFirst"]:
-                numbers = np.hstack([self._windows[symbol].numbers, numbers])[:, -table.window :]
+                numbers = np.hstack([self._windows[symbol].numbers, numbers])[:, -window_bars:]
             self._windows[symbol] = MarketRows(_attrs_of(part), names, np.ascontiguousarray(numbers))
             self._window_symbols[symbol] = None
         if not request["isWhole"]:
             return {}
 
-        candles = Candles([self._windows[symbol] for symbol in self._window_symbols], is_wide=table.has_weights)
+        candles = Candles([self._windows[symbol] for symbol in self._window_symbols], is_wide=has_weights(self._kind))
         self._window_symbols = {}
+        key = (json.dumps(request["parameters"]), *candles.symbols)
+        if key not in self._desk_tables:
+            self._desk_tables[key] = Table(self._kind, request["parameters"], is_kept=True)
+        table = self._desk_tables[key]
         window = candles.cut(max(0, len(candles) - table.window), len(candles))
         if not table.has_weights:
             return _last_signals(table, table.signals(candles, window))
-        weights = table.weights(candles, window)[-1].tolist()
+        weights = table.weights(candles, window).rows[-1].tolist()
         held = {symbol: weight for symbol, weight in zip(candles.symbols, weights, strict=True) if weight != 0}
         return {} if math.isnan(weights[0]) else {"weights": held}
 

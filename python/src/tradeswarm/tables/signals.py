@@ -77,6 +77,9 @@ class Signals:
                 yield name, _numbers(values)
 
     def _refuse_near_misses(self) -> None:
+        if "size" in self._columns and "size" not in self._of_candles:
+            advice = 'to size by volatility, return a stop_price with size = {"risk": "1%"}, or write weights'
+            raise ValueError(f"{self._place}: a column cannot set the size, which is the class's: {advice}")
         for name in self._columns:
             meant = _meant_by(name)
             if meant is None or meant in self._columns or name in self._of_candles:

@@ -1,15 +1,23 @@
 """Reads what `weights` has returned."""
 
 import difflib
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
+from numpy.typing import NDArray
 
 from .candles import Cut, Numbers
 
 
-def weights_of(returned: object, cut: Cut, symbols: list[str]) -> Numbers:
-    """A row for each of the candles, with a weight for each symbol. A row that changes nothing is all NaN."""
+class Weights(NamedTuple):
+    rows: Numbers
+    """One for each of the candles, with a weight for each symbol. A row that changes nothing is all NaN."""
+    blank_rows: NDArray[np.intp]
+    """Those that were returned as all NaN, after a row that holds something."""
+
+
+def weights_of(returned: object, cut: Cut, symbols: list[str]) -> Weights:
     if isinstance(returned, pd.Series) and len(symbols) == 1:
         returned = returned.to_frame(symbols[0])
     if not isinstance(returned, pd.DataFrame):
@@ -31,7 +39,11 @@ def weights_of(returned: object, cut: Cut, symbols: list[str]) -> Numbers:
     weights = np.full((len(cut.frame), len(symbols)), np.nan)
     weights[rows[has_weights]] = 0
     weights[np.ix_(rows[has_weights], columns)] = np.where(is_missing, 0, given)[has_weights]
-    return weights
+    blank_rows = np.sort(rows[~has_weights])
+    decided_rows = np.sort(rows[has_weights])
+    # A blank row before the first decision gets the appended False.
+    holds = np.append(weights[decided_rows].any(axis=1), False)
+    return Weights(weights, blank_rows[holds[np.searchsorted(decided_rows, blank_rows) - 1]])
 
 
 def _columns_of(returned: pd.DataFrame, symbols: list[str]) -> list[int]:
@@ -46,7 +58,7 @@ def _columns_of(returned: pd.DataFrame, symbols: list[str]) -> list[int]:
     return [places[name] for name in returned.columns]
 
 
-def _rows_of(returned: pd.DataFrame, index: "pd.Index[pd.Timestamp]") -> "np.typing.NDArray[np.intp]":
+def _rows_of(returned: pd.DataFrame, index: "pd.Index[pd.Timestamp]") -> NDArray[np.intp]:
     times = returned.index
     if len(times) == 0:
         return np.zeros(0, np.intp)

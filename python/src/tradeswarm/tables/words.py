@@ -1,20 +1,27 @@
-"""Finds the names in a table's code, by which the engine knows whether it reads funding or a vendor's columns."""
+"""Finds the names that a table's code reads. They tell whether it needs funding, or a vendor's columns."""
 
+import dis
 import sys
-from functools import cache
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 
 from ..strategy.cut_files import is_library
 
+_READS = ("LOAD_ATTR", "LOAD_METHOD", "LOAD_SUPER_ATTR", "LOAD_GLOBAL", "LOAD_NAME")
 _WORD_CHARS_MAX = 200
 _ITEMS_MAX = 1_000
 """A longer list is data, and names no columns."""
+_known: dict[type, frozenset[str]] = {}
 
 
-@cache
 def words_of(kind: type) -> frozenset[str]:
     """The attributes and short texts in a class, and in the user's functions, classes and variables that it reaches."""
+    if kind not in _known:
+        _known[kind] = _find_words(kind)
+    return _known[kind]
+
+
+def _find_words(kind: type) -> frozenset[str]:
     words: set[str] = set()
     seen: set[int] = set()
     pending: list[object] = [kind]
@@ -44,7 +51,7 @@ def _parts_of_function(function: FunctionType) -> list[object]:
     parts: list[object] = [function.__defaults__, function.__kwdefaults__]
     codes = [function.__code__]
     for code in codes:
-        names += code.co_names
+        names += [step.argval for step in dis.get_instructions(code) if step.opname in _READS]
         parts += code.co_consts
         codes += [inner for inner in code.co_consts if isinstance(inner, CodeType)]
     variables = [function.__globals__[name] for name in names if name in function.__globals__]

@@ -40,6 +40,8 @@ export interface WeightTable {
   readonly openMs: Float64Array;
   /** Row after row, with one for each market. */
   readonly weights: Float64Array;
+  /** The rows that were all NaN, and so left something held. */
+  readonly blankRows?: { readonly count: number; readonly firstMs: number } | undefined;
 }
 
 /** The decisions of one agent of a backtest, computed before it starts. */

@@ -45,11 +45,16 @@ export interface TableOutcomes {
   readonly usedColumns: readonly string[];
 }
 
+export interface CallOptions {
+  /** It can only raise `TABLE_MS_MAX`. */
+  readonly timeoutMs?: number | undefined;
+}
+
 /** The function of a table's file, for a backtest. Each call waits for Python. @throws {UserError} if that fails */
 export interface TableSource {
   made(parameters: unknown): MadeTable;
-  signals(parameters: unknown, candles: Candles, options: { readonly hasPlots: boolean }): SignalTable;
-  weights(parameters: unknown, candles: readonly Candles[]): WeightTable;
+  signals(parameters: unknown, candles: Candles, options: CallOptions & { readonly hasPlots: boolean }): SignalTable;
+  weights(parameters: unknown, candles: readonly Candles[], options: CallOptions): WeightTable;
   /** Computes the tables again on what a desk would see. */
   check(job: TableJob, options: { readonly isThorough: boolean }): TableOutcomes;
 }
