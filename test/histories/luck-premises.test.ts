@@ -66,7 +66,7 @@ test.each(Object.entries({ ...COMPUTED_COLUMNS, ...OUTSIDE_COLUMNS }))(
 test("a vendor's column, and the ratio to another market, follow the price too", async () => {
   const vwap = withColumn(candlesOf(walkOf(1)), COMPUTED_COLUMNS["anchored VWAP"], 1, "vwap");
   const { luck } = await backtest({ ...BRIEF, strategy: byColumn, parameters: { name: "vwap" }, data: { A: vwap } });
-  expect(luck?.sentence).toMatch(/The column vwap follows the real price.*indicators or with series=/);
+  expect(luck?.sentence).toMatch(/The column vwap follows the real price.*indicators or in a TableStrategy/);
 
   const gap = noiseOf(1, "gap", 0.005, 1);
   const data = { A: withColumn(candlesOf(walkOf(1), gap), () => gap, 1), B: candlesOf(walkOf(1)) };
