@@ -54,9 +54,10 @@ import sys
 sys.modules["pandas"] = None
 from tradeswarm import *
 import tradeswarm
-tradeswarm.TableStrategy"""
+tradeswarm.TableStrategy
+tradeswarm.backtest"""
     stderr = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=False).stderr
-    assert stderr.endswith("ImportError: tradeswarm.TableStrategy needs pandas: pip install pandas\n")
+    assert stderr.endswith("ImportError: tradeswarm.backtest needs pandas: pip install pandas cloudpickle\n")
 
 
 @pytest.mark.parametrize(
