@@ -162,6 +162,7 @@ def test_a_new_build_or_package_gets_a_new_engine(monkeypatch: pytest.MonkeyPatc
     for folder in ("engine/bin", "engine/dist", "engine/node_modules", "site-packages"):
         Path(folder).mkdir(parents=True)
     Path("engine/bin/tradeswarm.js").write_text(f"import({json.dumps(Path(engine_command()[1]).as_uri())});")
+    monkeypatch.setenv("TRADESWARM_NODE", engine_command()[0])
     monkeypatch.setenv("TRADESWARM_ENGINE", str(tmp_path / "engine"))
     monkeypatch.syspath_prepend(tmp_path / "site-packages")
     engines = []

@@ -4,6 +4,8 @@ import json
 import os
 import signal
 import subprocess
+import sys
+import time
 import venv
 from pathlib import Path
 from typing import Any
@@ -207,6 +209,13 @@ def test_odd_but_sound_columns_are_taken() -> None:
     assert trades.iloc[0] > 100
 
 
+@pytest.fixture
+def _in_this_python(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A command takes the python3 on the PATH, which may lack pandas."""
+    monkeypatch.setenv("TRADESWARM_PYTHON", sys.executable)
+
+
+@pytest.mark.usefixtures("_in_this_python")
 def test_the_command_ends_with_code_2_for_a_mistake_and_replays_a_sound_table() -> None:
     def run(*words: str) -> "subprocess.CompletedProcess[str]":
         return subprocess.run([*engine_command(), *words], capture_output=True, text=True, check=False)
@@ -218,15 +227,17 @@ def test_the_command_ends_with_code_2_for_a_mistake_and_replays_a_sound_table() 
     assert run("replay", folder).stdout.startswith("equal")
 
 
+@pytest.mark.usefixtures("_in_this_python")
 def test_ctrl_c_ends_the_checks_and_keeps_the_result() -> None:
     CANDLES.to_csv("A.csv")
     hangs = "len(c) == 599 or (open('checking', 'w'), __import__('time').sleep(1e4))"
     file = table(signals(f"({hangs}) and {{'enter_long': {RISING}, 'exit_long': ~({RISING})}}"))
-    os.mkfifo("checking")
     words = ["backtest", file, "--data", "A.csv", "--json"]
     with subprocess.Popen([*engine_command(), *words], stdout=subprocess.PIPE, start_new_session=True) as command:
-        with Path("checking").open():
-            os.killpg(command.pid, signal.SIGINT)
+        while not Path("checking").exists():
+            assert command.poll() is None
+            time.sleep(0.05)
+        os.killpg(command.pid, signal.SIGINT)
         findings = json.loads(command.communicate()[0])["findings"]
     assert command.returncode == 130
     assert [each["severity"] for each in findings if each["check"] == "look-ahead"] == ["not checked"]
