@@ -1,4 +1,5 @@
 import pandas as pd
+
 from tradeswarm import Bars, Exits, TableStrategy
 
 
