@@ -1,7 +1,7 @@
 // What a table's rows mean that its writer may not have meant.
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { Flag } from "../agents/strategy/tables/follow-row.ts";
-import { namesFunding } from "../agents/strategy/tables/frame-columns.ts";
+import { FUNDING_NAMES, namesFunding } from "../agents/strategy/tables/frame-columns.ts";
 import type { SignalTable, WholeTable } from "../agents/strategy/tables/table-rows.ts";
 import { timeText } from "../data/bar-time.ts";
 import { plural } from "../runs/performance/figure-text.ts";
@@ -37,7 +37,7 @@ export function* tableFindings(tables: readonly WholeTable[], { options, setting
 }
 
 function hasFunding({ candles }: WholeTable): boolean {
-  const columns = candles.flatMap((each) => ["funding_rate", "funding_paid"].map((name) => each.columns.get(name)));
+  const columns = candles.flatMap((each) => FUNDING_NAMES.map((name) => each.columns.get(name)));
   return columns.some((values) => values?.some((value) => !Number.isNaN(value)) === true);
 }
 

@@ -42,6 +42,14 @@ export function flagsFor(lots: number): number {
   return lots > 0 ? Flag.exitLong : Flag.exitShort;
 }
 
+/** The first row from this one on that has one of these flags, or else the last. */
+export function nextFlagged(flags: Uint8Array, first: number, soughtFlags: number): number {
+  const last = flags.length - 1;
+  let row = first;
+  while (row < last && (flags[row] & soughtFlags) === 0) row++;
+  return row;
+}
+
 /** Of the exits of rows that could not be traded, those that this later row does not undo by entering again. */
 export function stillMissed(missedExits: number, flags: number): number {
   const entry = entryOf(flags);

@@ -5,6 +5,7 @@ import type { StrategyPort } from "../strategy-port.ts";
 
 export const PRICE_COLUMNS = ["open", "high", "low", "close", "volume"] as const;
 const FUNDING_COLUMNS = { funding_rate: "fundingRate", funding_paid: "fundingPaid" } as const;
+export const FUNDING_NAMES: readonly string[] = Object.keys(FUNDING_COLUMNS);
 
 /** A column beside the prices. Its reader gets each bar once, in order, and gives NaN where nothing is known. */
 export type FurtherColumn = readonly [name: string, read: (bar: Bar) => number];
@@ -18,7 +19,7 @@ interface Wanted {
 
 /** A desk fetches rates only for a strategy that reads them. */
 export function namesFunding(words: readonly string[]): boolean {
-  return Object.keys(FUNDING_COLUMNS).some((name) => words.includes(name));
+  return FUNDING_NAMES.some((name) => words.includes(name));
 }
 
 export function furtherColumnsOf(market: Market, port: StrategyPort, { words, ownColumns }: Wanted): FurtherColumn[] {

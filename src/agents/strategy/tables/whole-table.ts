@@ -5,7 +5,7 @@ import type { Bar } from "../../bar.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { RunningAgent } from "../../port.ts";
 import { unixMsOf } from "../strategy-port.ts";
-import { flagsFor, followRow, type SignalRow } from "./follow-row.ts";
+import { flagsFor, followRow, nextFlagged, type SignalRow } from "./follow-row.ts";
 import type { Candles, SignalTable, TagColumn, WeightTable, WholeTable } from "./table-rows.ts";
 import type { TableTerms } from "./table-source.ts";
 
@@ -86,12 +86,9 @@ class SignalFollower implements TableFollower {
 
   #seek(soughtFlags: number): void {
     const { flags } = this.#signals;
-    // The last row is never skipped, so that all are plotted.
-    const last = flags.length - 1;
-    let next = Math.min(this.#row + 1, last);
-    while (next < last && (flags[next] & soughtFlags) === 0) next++;
     this.#soughtFlags = soughtFlags;
-    this.#nextRow = next;
+    // The last row is never skipped, so that all are plotted.
+    this.#nextRow = nextFlagged(flags, Math.min(this.#row + 1, flags.length - 1), soughtFlags);
   }
 
   /** Plots the present row, after those that were skipped. */

@@ -2,7 +2,7 @@
 // layer, the guard, the risk stage and the reports, and gives up wherever one of those might have a say.
 import { remoteOf } from "../../../agents/strategy/remote/remote-protocol.ts";
 import { RunningStrategy } from "../../../agents/strategy/running-strategy.ts";
-import { flagsFor } from "../../../agents/strategy/tables/follow-row.ts";
+import { flagsFor, nextFlagged } from "../../../agents/strategy/tables/follow-row.ts";
 import type { TableSource } from "../../../agents/strategy/tables/table-source.ts";
 import { assert } from "../../../core/assert.ts";
 import { firstFrom } from "../../../core/first-from.ts";
@@ -100,12 +100,4 @@ function playRows({ rows, flags, desk, trader, marks }: Play, firstRow: number):
     desk.age(rows.closeMs[row - 1]);
   }
   return desk.obstacle;
-}
-
-/** The first row from this one on that has one of these flags, or else the last. */
-function nextFlagged(flags: Uint8Array, first: number, soughtFlags: number): number {
-  const last = flags.length - 1;
-  let row = first;
-  while (row < last && (flags[row] & soughtFlags) === 0) row++;
-  return row;
 }
