@@ -3,7 +3,7 @@ import type { Nanos } from "../../core/units.ts";
 import type { FeedStream } from "../../desk/ingest/feed-message.ts";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { FULL_COVERAGE } from "../../desk/model/venue-account.ts";
-import type { OutgoingOrder, VenueEvent } from "../../desk/model/venue-port.ts";
+import type { OrderReplacement, OutgoingOrder, VenueEvent } from "../../desk/model/venue-port.ts";
 import type { FeedRules } from "../../model/feed-rules.ts";
 import { RecordKind } from "../../model/record.ts";
 import { borrowedRecords, readStructured } from "../../model/structured.ts";
@@ -12,10 +12,17 @@ import type { LineNote, VenueAdapter, VenueAdapterOptions } from "../../trading/
 /** `top` and `watch` stand for the feed's `followTop` and `watchBook`. */
 export type LineStream = FeedStream | "top" | "watch";
 
+/** A quote's new terms. */
+export interface LineMove extends OrderReplacement {
+  readonly market: number;
+  readonly clientOrderId: string;
+}
+
 /** What a desk asks of the line to a real exchange. */
 export type LineRequest =
   | { readonly kind: "submit"; readonly order: OutgoingOrder }
   | { readonly kind: "cancel"; readonly market: number; readonly clientOrderId: string }
+  | { readonly kind: "replace"; readonly move: LineMove }
   | { readonly kind: "query"; readonly market: number; readonly clientOrderId: string; readonly query: number }
   | { readonly kind: "cancelAll" }
   | { readonly kind: "requestAccount"; readonly fillsSinceNs: Nanos }
@@ -48,8 +55,11 @@ export function openExchangeVenue({ venue, listing, markets, context }: VenueAda
     port: {
       // A spot account has no positions, and the line lists every contract of a futures account.
       coverage: { ...FULL_COVERAGE, positions: false },
+      replacesOnlyQuotes: true,
       submit: (order) => send({ kind: "submit", order }),
       cancel: (market, clientOrderId) => send({ kind: "cancel", market, clientOrderId }),
+      replace: (market, clientOrderId, { revision, limitTicks, qtyLots }) =>
+        send({ kind: "replace", move: { market, clientOrderId, revision, limitTicks, qtyLots } }),
       query: (market, clientOrderId, query) => send({ kind: "query", market, clientOrderId, query }),
       cancelAll: () => send({ kind: "cancelAll" }),
       requestAccount: (sinceNs) => send({ kind: "requestAccount", fillsSinceNs: Math.max(0, sinceNs) }),

@@ -176,10 +176,10 @@ export class Execution {
       this.#dispatcher.withdraw(this.#tracker.venueOf(order), order.plan.number);
   }
 
-  /** Whether orders of a market can be changed where they stand. */
-  canReplaceAt(market: number): boolean {
-    const { ports, listing } = this.#options;
-    return ports[listing.markets[market].venue].replace !== undefined;
+  /** Whether an order can be changed where it stands. */
+  canReplace(order: OrderRecord): boolean {
+    const port = this.#options.ports[this.#tracker.venueOf(order)];
+    return port.replace !== undefined && (port.replacesOnlyQuotes !== true || isQuote(order.plan));
   }
 
   /** Wants a working order to be another one from now on, of which so much is left to be filled. */

@@ -83,6 +83,8 @@ export interface OrderReplacement {
 export interface VenuePort {
   /** What `requestAccount` can report; everything if left out. */
   readonly coverage?: AccountCoverage;
+  /** Set at a real exchange, where `replace` is only for quotes, and only in markets whose rules have `moves`. */
+  readonly replacesOnlyQuotes?: true;
   submit(order: OutgoingOrder): void;
   cancel(market: number, clientOrderId: string): void;
   /**

@@ -55,7 +55,9 @@ export function yieldingOrders(
     const isCut =
       -excess >= desk.listing.markets[market].listed.instrument.qtyLotsMin &&
       mayCut(order) &&
-      execution.canReplaceAt(market);
+      execution.canReplace(order) &&
+      // At a real exchange, only its ladder moves a quote.
+      desk.rules[market] === undefined;
     yielding.push({ order, keptLots: isCut ? order.filledLots - excess : 0 });
   }
   return yielding;

@@ -41,6 +41,7 @@ const CLOCK_MS = 60_000;
 /** A message is logged once in this time. */
 const REPEAT_MS = 60_000;
 const LAST_CANCEL_MS = 3_000;
+const NOT_CONNECTED = { reason: "notConnected", isRetryable: true, isOrdinary: true } as const;
 
 export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters"> {
   readonly account: CheckedAccount;
@@ -216,12 +217,12 @@ export class ExchangeLine {
           (isExit(request.order) ? this.#isReachable : this.isUp && !this.#snapshots.isFailing)
         )
           this.#orders.submit(request.order);
-        else
-          this.#orders.refuse(request.order.clientOrderId, {
-            reason: "notConnected",
-            isRetryable: true,
-            isOrdinary: true,
-          });
+        else this.#orders.refuse(request.order.clientOrderId, NOT_CONNECTED);
+        break;
+      case "replace":
+        if (this.#options.account.spec.paper !== undefined) this.#limits.onPaperOrder();
+        if (this.#options.mayTrade("entry") && this.isUp && !this.#snapshots.isFailing) this.#orders.move(request.move);
+        else this.#orders.refuseMove(request.move, NOT_CONNECTED);
         break;
       case "cancel":
         await this.#orders.cancel(request.market, request.clientOrderId);

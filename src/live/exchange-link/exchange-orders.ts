@@ -1,6 +1,7 @@
 import type { OutgoingOrder, VenueRefusal } from "../../desk/model/venue-port.ts";
 import type { ExchangeOrder, OrderReference, RequestOutcome } from "../../connectors/connector.ts";
 import { ConnectorError } from "../../connectors/connector.ts";
+import type { LineMove } from "../../connectors/remote/exchange-adapter.ts";
 import type { DeadManSwitch } from "./dead-man-switch.ts";
 import type { ExchangeFills } from "./exchange-fills.ts";
 import { remember } from "./exchange-fills.ts";
@@ -112,6 +113,14 @@ export class ExchangeOrders {
 
   refuse(clientOrderId: string, refusal: VenueRefusal): void {
     this.#parts.tell({ kind: "rejected", clientOrderId, refusal });
+  }
+
+  move(move: LineMove): void {
+    this.refuseMove(move, { reason: "invalidFlags", isRetryable: false, isOrdinary: true });
+  }
+
+  refuseMove({ clientOrderId, revision }: LineMove, refusal: VenueRefusal): void {
+    this.#parts.tell({ kind: "replaceRejected", clientOrderId, revision, refusal });
   }
 
   async cancel(market: number, clientOrderId: string): Promise<void> {

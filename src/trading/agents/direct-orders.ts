@@ -169,7 +169,7 @@ export class DirectOrders implements DeskObserver {
     const { market, number } = order.plan;
     const path = strategies.pathWith(number);
     const qtyLots = change.qtyLots - filledBeforeLots - order.filledLots;
-    if (qtyLots <= 0 || path.execution.canReplaceAt(market) || strategies.pathOf(agent) !== path) return undefined;
+    if (qtyLots <= 0 || path.execution.canReplace(order) || strategies.pathOf(agent) !== path) return undefined;
     const successor = { ...terms, limitTicks: change.priceTicks, qtyLots, replaces: number };
     const { lots, rule } = intents.preview(agent, market, successor, terms.signal);
     const mustNotTake = terms.postOnly === true && terms.handling?.slides !== true;
@@ -363,7 +363,7 @@ export class DirectOrders implements DeskObserver {
     const { market, number } = order.plan;
     const path = strategies.pathWith(number);
     const leavesLots = change.qtyLots - filledBeforeLots - order.filledLots;
-    if (leavesLots <= 0 || !path.execution.canReplaceAt(market) || strategies.pathOf(agent) !== path) {
+    if (leavesLots <= 0 || !path.execution.canReplace(order) || strategies.pathOf(agent) !== path) {
       agentOrder.isMakingRoom = true;
       path.execution.cancel(number, "owner");
       return;

@@ -24,7 +24,7 @@ describe.each(["in place", "by another one"])("an order on a desk is replaced %s
     const world = deskWorld({ inside: { ann: scripted(acts, hearing(told)) }, outside: { zoe: scripted(others) } });
     const { execution, risk } = world.desks[0].path;
     // As at a venue that has no such message.
-    if (how === "by another one") execution.canReplaceAt = () => false;
+    if (how === "by another one") execution.canReplace = () => false;
     world.kernel.run(10 * NS_PER_SECOND);
     expect(execution.orders.working).toEqual([]);
     orders = risk.state.nextOrder - 1;
