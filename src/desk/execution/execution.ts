@@ -151,7 +151,11 @@ export class Execution {
     } else if (order.replace !== undefined && order.replace.sentNs === undefined && order.status === "pendingReplace") {
       this.#dispatcher.withdraw(venue, number);
       this.#tracker.endReplace(order, "kept", "canceledByOwner");
-    } else if (order.status !== "unknown") this.#tracker.requestCancel(order, entry);
+    } else {
+      // A move can be in doubt for seconds, and a cancel ends the quote at either price.
+      const isMoving = order.replace !== undefined && this.#options.ports[venue].replacesOnlyQuotes === true;
+      if (order.status !== "unknown" || isMoving) this.#tracker.requestCancel(order, entry);
+    }
   }
 
   /** Asks the venue about an order that was known to work. */

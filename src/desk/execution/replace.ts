@@ -1,5 +1,8 @@
 import type { Lots, Nanos } from "../../core/units.ts";
 import type { OrderPlan, OrderRecord, PlannedReplace, ReplaceOutcome } from "../model/order-record.ts";
+import type { OrderReplacement, VenueOrderEvent } from "../model/venue-port.ts";
+
+type Status = Pick<Extract<VenueOrderEvent, { kind: "status" }>, "status" | "revision" | "terms">;
 
 /** The most lots that may fill, whether or not the venue has applied the replace. */
 export function fillableLots({ plan, replace }: OrderRecord): Lots {
@@ -21,13 +24,20 @@ function replacedPlan(plan: OrderPlan, { limitTicks, qtyLots, midHalfTicks }: Pl
  * that is not applied within the maximum transit time never will be.
  */
 export function outcomeOf(
-  { replace, queriedNs }: OrderRecord,
-  { status, revision = 0 }: { readonly status: "working" | "done" | "notFound"; readonly revision?: number },
+  { plan, replace, queriedNs }: OrderRecord,
+  { status, revision = 0, terms }: Status,
   arrivalNs: Nanos,
 ): ReplaceOutcome | undefined {
   if (replace === undefined) return undefined;
   if (revision >= replace.revision) return "replaced";
+  // Terms that the order had before prove nothing.
+  if (terms !== undefined && areSame(terms, replace) && !areSame(terms, plan)) return "replaced";
   const { sentNs } = replace;
+  if (terms?.mayChange === true && sentNs !== undefined) return undefined;
   const isOver = status === "done" || sentNs === undefined || queriedNs - sentNs > arrivalNs;
   return isOver ? "kept" : undefined;
+}
+
+function areSame(one: Omit<OrderReplacement, "revision">, other: Pick<OrderPlan, "limitTicks" | "qtyLots">): boolean {
+  return one.limitTicks === other.limitTicks && one.qtyLots === other.qtyLots;
 }

@@ -167,6 +167,11 @@ export class VenueAnswers {
     if (replaced !== undefined)
       tracker.endReplace(order, replaced, status === "working" ? "unanswered" : "unknownOrder");
     if (isFinal(order.status)) return;
+    if (order.replace !== undefined && answer.terms !== undefined) {
+      // A move is in doubt, so the order is queried again. Its cancel may have been lost too.
+      if (order.isUnwanted) tracker.requestCancel(order, 0);
+      return;
+    }
     if (status === "working") {
       // The order's terms are unknown while a replace may be in flight, so it is queried again.
       if (order.replace !== undefined) return;

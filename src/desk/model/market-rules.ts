@@ -1,5 +1,8 @@
 import type { Lots, Units } from "../../core/units.ts";
 
+/** Which quotes an exchange moves: all, or only those without any fill. */
+export type QuoteMoves = "always" | "unfilled";
+
 /**
  * What a real exchange allows in a market at present, in the desk's numbers. A venue that states rules also says that
  * the account is an ordinary one: its owner and the exchange trade on it and move money, and the desk follows.
@@ -18,6 +21,8 @@ export interface MarketRules {
   readonly replacesStops?: boolean | undefined;
   /** Whether a purchase may have `carries`. */
   readonly carriesStops?: boolean | undefined;
+  /** Set if a quote can get another price and size in one request. */
+  readonly moves?: QuoteMoves | undefined;
   /** The exchange's word for the market's state, if it does not trade. */
   readonly haltedAs?: string | undefined;
   /** Quantities are multiples of this. It is above 1 after the exchange has made its lot coarser. */

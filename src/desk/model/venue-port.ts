@@ -165,7 +165,14 @@ export type VenueOrderEvent =
       readonly status: "working" | "done" | "notFound";
       readonly filledLots: Lots;
       readonly revision?: number;
+      readonly terms?: FoundTerms;
     };
+
+/** An order's price and quantity at a real exchange that moves quotes. It knows no revisions, so these tell what a move did. */
+export interface FoundTerms extends Omit<OrderReplacement, "revision"> {
+  /** Whether a move that has left may still take effect. On spot, an order that is found canceled may then go on. */
+  readonly mayChange: boolean;
+}
 
 /** An event about the whole account or the connection. */
 export type SessionEvent =
