@@ -138,9 +138,20 @@ export interface Connector {
   submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined>;
   /** @returns undefined if the exchange only acknowledges the request */
   cancel(order: OrderReference): Promise<ExchangeOrder | undefined>;
+  /**
+   * Gives a resting post-only order another price and quantity in one request, where its filters have `moves`. It keeps
+   * its client id, loses its place in the queue, and may get a new `orderId`. A failure is `refused` or `limited` only if
+   * the order is unchanged; its reason is `unknownOrder` if the order is gone, or has a fill where only unfilled ones move.
+   * @param to the whole order as it should be, with the same client id; its quantity includes what has filled
+   * @returns the order as it now is: open, or ended by the move with a `reason`, as when it would have traded
+   */
+  readonly move?: ((order: OrderReference, to: ExchangeOrderRequest) => Promise<ExchangeOrder>) | undefined;
   /** Cancels stops and other people's orders too. Succeeds also if nothing rests. */
   cancelAll(symbol: string): Promise<void>;
-  /** @returns undefined only if the exchange says that it has no such order, open or closed */
+  /**
+   * A moved order is shown as it now is, whichever of its `orderId`s the reference has.
+   * @returns undefined only if the exchange says that it has no such order, open or closed
+   */
   order(order: OrderReference): Promise<ExchangeOrder | undefined>;
   openOrders(symbol: string): Promise<readonly ExchangeOrder[]>;
   /** Those of all symbols, where that costs less than asking for twenty. */
@@ -235,6 +246,8 @@ export interface InstrumentFilters {
   readonly replacesStops?: boolean | undefined;
   /** Whether `submit` takes `carries`. */
   readonly carriesStops?: boolean | undefined;
+  /** Which resting post-only orders `move` takes: all, or those without a fill. None if left out. */
+  readonly moves?: "always" | "unfilled" | undefined;
   /** The exchange's word for its state, if it does not trade. */
   readonly haltedAs?: string | undefined;
   /** As fractions: the account's rates, or without a key the exchange's usual ones. */

@@ -188,7 +188,8 @@ export class Gateway {
       });
     if (faults.take("unknown-lost", names)) return UNKNOWN[this.product];
     const body = session.enter(this.broker, { account: key.account, action, params });
-    if (!(body instanceof ApiError)) count.add(orders);
+    // A cancel-replace counts even if its new order was not attempted. Only its failures have `data`.
+    if (!(body instanceof ApiError) || body.data !== undefined) count.add(orders);
     if (faults.take("no-answer", names)) reply.delayMs = Infinity;
     return faults.take("unknown-executed", names) ? UNKNOWN[this.product] : body;
   }

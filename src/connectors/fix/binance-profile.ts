@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { UserError } from "../../core/errors.ts";
 import { SOH } from "../../fix/wire.ts";
-import { errorOf, RECV_WINDOW_MS, signerOf } from "../binance/client/rest.ts";
+import { errorOf } from "../binance/client/failures.ts";
+import { RECV_WINDOW_MS, signerOf } from "../binance/client/rest.ts";
 import type { ExchangeSpec } from "../connector.ts";
 import { Tag } from "../../fix/trading-tags.ts";
 import type { FixProfile } from "./fix-profile.ts";

@@ -43,6 +43,8 @@ export function overFix(exchange: Exchange, profile: FixProfile, spec: ExchangeS
 
 class FixOrders implements Pick<Connector, "listen" | "submit" | "cancel" | "close"> {
   readonly cancelsOnDisconnect: boolean;
+  /** The session would report the cancel within a move as the end of the order. */
+  readonly move = undefined;
   readonly #rest: Connector;
   readonly #dialect: Dialect;
   readonly #link: FixLink;

@@ -12,6 +12,7 @@ import { exchangeContactOf } from "../desk/venue-contact.ts";
 import type { ApiRequest, Reply } from "../../exchange/gateway.ts";
 import { LimitError } from "../../exchange/rate-limits.ts";
 import { haltFromOutside } from "../halt/halt-from-outside.ts";
+import { moveCases } from "./moves.contract.ts";
 import { stopCases } from "./stops.contract.ts";
 import { replaceFile } from "../desk/desk-folder.ts";
 import { FENCE_FILE } from "../desk/fence.ts";
@@ -24,6 +25,7 @@ export function connectorContract(subject: ConnectorSubject): void {
     feedCases(subject);
     accountCases(subject);
     stopCases(subject);
+    moveCases(subject);
     burstCase(subject);
   });
 }

@@ -20,6 +20,7 @@ const REQUESTS = [
   "listen",
   "submit",
   "cancel",
+  "move",
   "cancelAll",
   "order",
   "openOrders",

@@ -9,12 +9,22 @@ export const NOTHING_TO_CANCEL = [-2011] as const;
 export const STOP_SUFFIX = "-stop";
 export const TARGET_SUFFIX = "-target";
 export const CARRIED_SUFFIX = "-carried";
+/** On spot, a move gives the order that it cancels its client id and this suffix. */
+export const MOVED_SUFFIX = "-moved";
+/** The most rows that one request for a list returns. */
+export const PAGE_ROWS = 1_000;
 /** The form of `ExchangeOrderRequest.clientOrderId`. */
 const OWN_ID = /^[a-z0-9]{1,18}$/;
 
 export interface BinanceOrder extends ExchangeOrder {
   /** It is one of the two orders of a stop with a target. */
   readonly isLeg: boolean;
+  /** It is a post-only order of ours on spot that was canceled without fills, as a move leaves it behind. */
+  readonly mayBeReplaced?: true;
+}
+
+export function isOwnId(clientId: string): boolean {
+  return OWN_ID.test(clientId);
 }
 
 export function withoutSuffix(clientId: string): string {
@@ -28,6 +38,9 @@ function roleOf(
   type = "",
   listId = "-1",
 ): Pick<BinanceOrder, "clientOrderId" | "isStop" | "isLeg"> {
+  const unmoved = clientId.slice(0, -MOVED_SUFFIX.length);
+  if (clientId.endsWith(MOVED_SUFFIX) && OWN_ID.test(unmoved))
+    return { clientOrderId: unmoved, isStop: false, isLeg: false };
   const clientOrderId = withoutSuffix(clientId);
   const isPart = clientOrderId !== clientId;
   // An entry and the stop that it carries are in one list, but count as two orders.
@@ -78,12 +91,12 @@ export const orderAnswer = z
     status: statusField,
   })
   // In the answer to a cancel on spot, `clientOrderId` names the request.
-  .transform(({ origClientOrderId, origQty, executedQty, type, orderListId, ...order }): BinanceOrder => ({
-    ...order,
-    ...roleOf(origClientOrderId ?? order.clientOrderId, order.side, type, orderListId),
-    qty: origQty,
-    filledQty: executedQty,
-  }));
+  .transform(({ origClientOrderId, origQty, executedQty, type, orderListId, ...order }): BinanceOrder => {
+    const role = roleOf(origClientOrderId ?? order.clientOrderId, order.side, type, orderListId);
+    const isVoid = type === "LIMIT_MAKER" && order.status === "canceled" && Number(executedQty) === 0;
+    const mayBeReplaced = isVoid && role.isStop !== true && OWN_ID.test(role.clientOrderId);
+    return { ...order, ...role, qty: origQty, filledQty: executedQty, ...(mayBeReplaced && { mayBeReplaced }) };
+  });
 
 /** One order, or all those of its list. */
 export const legsAnswer = z.union([

@@ -17,6 +17,7 @@ import {
   NO_SUCH_ORDER,
   NOTHING_TO_CANCEL,
   orderAnswer,
+  PAGE_ROWS,
   restrictionsAnswer,
 } from "./answers.ts";
 import { submitCarrying } from "./carrying-entry.ts";
@@ -27,7 +28,6 @@ import { RECV_WINDOW_MS } from "./rest.ts";
 import type { UserSocket } from "./user-socket.ts";
 import { withFeeRates } from "../../remote/fee-rates.ts";
 
-export const PAGE_ROWS = 1_000;
 const FEES_MS = 3_600_000;
 
 export type FeeRates = Pick<InstrumentFilters, "makerFee" | "takerFee">;
@@ -47,6 +47,8 @@ export interface BinanceConnectorOptions {
   readonly userStream: string;
   /** Where a key's permissions are listed. Testnets have no such address, and no withdrawals. */
   readonly wallet: string | undefined;
+  /** False if orders go by FIX, whose session would take a move for the end of its order. */
+  readonly movesOrders: boolean;
 }
 
 /** How spot and USD-M differ in the requests that both have. */
@@ -101,8 +103,8 @@ export abstract class BinanceConnector {
         if (rates !== undefined) this.#fees.set(quote, rates);
       }
     }
-    return listings.map(({ filters, requests }) =>
-      withFeeRates({ ...filters, ...requests }, this.#fees.get(filters.quote)),
+    return listings.map(({ filters, requests, moves }) =>
+      withFeeRates({ ...filters, ...requests, ...(this.options.movesOrders && moves) }, this.#fees.get(filters.quote)),
     );
   }
 
@@ -146,7 +148,7 @@ export abstract class BinanceConnector {
     if (order.isStop === true && order.clientOrderId !== undefined)
       return this.stops.cancel(order.symbol, order.clientOrderId);
     const canceled = await this.rest.send(
-      { method: "DELETE", path: "order", query: queryOf(order), weight: 1, kind: "cancel" },
+      { method: "DELETE", path: "order", query: queryOf(order), weight: 1, kind: "cancel", needsOpenOrder: true },
       legsAnswer,
     );
     // The answer for an entry also has the stop that it carried.
@@ -164,10 +166,7 @@ export abstract class BinanceConnector {
   async order(order: OrderReference): Promise<ExchangeOrder | undefined> {
     if (order.isStop === true && order.clientOrderId !== undefined)
       return this.stops.find(order.symbol, order.clientOrderId);
-    const found = await this.rest.send(
-      { path: "order", query: queryOf(order), weight: this.dialect.weights.order, absentCodes: NO_SUCH_ORDER },
-      orderAnswer.optional(),
-    );
+    const found = await this.findOrder(order);
     return found?.isLeg === true ? this.stops.find(found.symbol, found.clientOrderId) : found;
   }
 
@@ -210,6 +209,13 @@ export abstract class BinanceConnector {
   protected abstract feeRates(symbol: string): Promise<FeeRates>;
 
   protected abstract bandCenter(symbol: string): Promise<string>;
+
+  protected findOrder(order: OrderReference): Promise<BinanceOrder | undefined> {
+    return this.rest.send(
+      { path: "order", query: queryOf(order), weight: this.dialect.weights.order, absentCodes: NO_SUCH_ORDER },
+      orderAnswer.optional(),
+    );
+  }
 
   /** @throws {UserError} if the key may not trade */
   protected async rules(): Promise<Omit<AccountFacts, "account">> {

@@ -21,6 +21,8 @@ export interface Listing {
   readonly hasMarketStops: boolean;
   /** Apart from `filters`, which an account on paper shares. */
   readonly requests: Pick<InstrumentFilters, "stopsMax" | "replacesStops" | "carriesStops">;
+  /** Apart from `filters`, since it holds only where orders do not go by FIX. */
+  readonly moves: Pick<InstrumentFilters, "moves">;
 }
 
 /** Reads those of the symbols that Binance lists, and gives the budget the present rate limits. */
@@ -91,6 +93,7 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
       replacesStops: row.cancelReplaceAllowed,
       carriesStops: row.otoAllowed && row.opoAllowed && (hasMarketStops || hasLimitStops),
     },
+    moves: market === "usdm" ? { moves: "always" } : { ...(row.cancelReplaceAllowed && { moves: "unfilled" }) },
     band: down === undefined || up === undefined ? undefined : { down: Number(down), up: Number(up) },
     filters: {
       symbol: row.symbol,

@@ -133,3 +133,45 @@ test("candles of two minutes are gathered across pages, without the open one", a
     volume: 2,
   });
 });
+
+test("spot finds the last link of a moved order even if a query by client id shows the first", async () => {
+  const row = { symbol: SYMBOL, side: "SELL", type: "LIMIT_MAKER", price: "100", origQty: "1", executedQty: "0" };
+  const rows = Array.from({ length: 1_500 }, (_, index) => ({
+    ...row,
+    orderId: 7 + index,
+    clientOrderId: [0, 999, 1_400].includes(index) ? "a1" : `b${index}`,
+    status: index === 1_400 ? "NEW" : "CANCELED",
+  }));
+  const { connector } = await scripted("binance", {
+    order: () => rows[0],
+    allOrders: ({ orderId, limit }) => rows.filter((each) => each.orderId >= Number(orderId)).slice(0, Number(limit)),
+  });
+  expect(await connector.order(ORDER)).toMatchObject({ orderId: "1407", status: "open" });
+});
+
+test.each([
+  { name: "binance-usdm", answer: { code: -5022, msg: "Post Only order will be rejected." } },
+  {
+    name: "binance",
+    answer: {
+      code: -2021,
+      msg: "Order cancel-replace partially failed.",
+      data: {
+        cancelResult: "SUCCESS",
+        cancelResponse: {
+          symbol: SYMBOL,
+          orderId: 7,
+          clientOrderId: "a1",
+          side: "SELL",
+          price: "1",
+          executedQty: "0",
+          status: "CANCELED",
+        },
+        newOrderResponse: { code: -1007, msg: "Timeout waiting for response from backend server." },
+      },
+    },
+  },
+])("at $name, a failed move that may have changed its order is of unknown outcome", async ({ name, answer }) => {
+  const { connector } = await scripted(name, { order: () => answer, cancelReplace: () => answer });
+  await expect(connector.move?.(ORDER, ORDER)).rejects.toMatchObject({ outcome: "unknown" });
+});

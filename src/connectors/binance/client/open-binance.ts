@@ -28,7 +28,9 @@ const HOSTS = {
 } as const satisfies Record<string, Record<string, Hosts>>;
 
 /** Binance spot or USD-M. Snapshots of books and the account's requests share one budget, as they do at Binance. */
-export function openBinance({ exchange, testnet = false, address, instruments, maySend }: ExchangeSpec): Exchange {
+export function openBinance(spec: ExchangeSpec): Exchange {
+  const { exchange, testnet = false, address, instruments, maySend } = spec;
+  const movesOrders = spec.fix === undefined;
   const market = kindOfName(exchange) === "contract" ? "usdm" : "spot";
   const origin = address === undefined ? undefined : new URL(address).origin;
   const [rest, stream, user] =
@@ -46,7 +48,11 @@ export function openBinance({ exchange, testnet = false, address, instruments, m
   const keyless = new BinanceRest({ api, keys: { key: "", secret: "" }, budget });
   return {
     feed: origin === undefined && !testnet ? feed : { ...feed, providers: [{ stream, snapshots: api }] },
-    instruments: async () => (await readListings(keyless, market, symbols)).map(({ filters }) => filters),
+    instruments: async () =>
+      (await readListings(keyless, market, symbols)).map(({ filters, moves }) => ({
+        ...filters,
+        ...(movesOrders && moves),
+      })),
     symbols: async () => {
       const rows = await keyless.send(
         { path: "ticker/bookTicker", weight: 5, security: "none" },
@@ -64,6 +70,7 @@ export function openBinance({ exchange, testnet = false, address, instruments, m
         rest: new BinanceRest({ api, keys, budget, maySend }),
         symbols,
         userStream: user,
+        movesOrders,
         wallet: origin ?? (testnet ? undefined : HOSTS.spot.live[0]),
       }),
   };

@@ -6,66 +6,12 @@ import type { ExchangeKeys } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
 import type { RequestBudget, RequestKind } from "./request-budget.ts";
-import { regionAdvice } from "../../remote/region-advice.ts";
+import { BAD_TIMESTAMP, failureAnswer, failureOf, halvesOf, NO_SUCH_ROUTE, TOO_MANY_ORDERS } from "./failures.ts";
 import { checkMaySend, type MaySend } from "../../connector-error.ts";
 
 export const RECV_WINDOW_MS = 5_000;
 /** Binance waits 10 s for its matching engine before it answers that the outcome is unknown. */
 const REQUEST_MS_MAX = 12_000;
-const UNKNOWN_CODES: ReadonlySet<number> = new Set([-1000, -1001, -1006, -1007, -4116]);
-/** Unauthorized, a bad signature, and a key that is unknown, malformed or refused. */
-const KEY_CODES: ReadonlySet<number> = new Set([-1002, -1022, -2008, -2014, -2015]);
-const TOO_MANY_REQUESTS = -1003;
-const TOO_MANY_ORDERS = -1015;
-const BAD_TIMESTAMP = -1021;
-const THROTTLED = -1008;
-/** USD-M documents a 503 with one of these messages, or with `THROTTLED`, as a certain failure. Spot documents no 5xx so. */
-const CERTAIN_FAILURES: ReadonlySet<string> = new Set([
-  "Service Unavailable.",
-  "Internal error; unable to process your request. Please try again.",
-]);
-/** The first pause that Binance suggests after such a failure. */
-const OVERLOAD_PAUSE_MS = 200;
-/** Stands for the code that an answer with this HTTP status lacks. */
-export const NO_SUCH_ROUTE = 404;
-
-/** Refusals that concern the order, by Binance's codes. */
-const REASONS: Readonly<Record<string, readonly number[]>> = {
-  insufficientFunds: [-2018, -2019, -2027],
-  postOnlyWouldTrade: [-5022],
-  fokNotFillable: [-5021],
-  minNotional: [-4164],
-  invalidQty: [-1111, -4003, -4004, -4005, -4023],
-  invalidPrice: [-4001, -4002, -4007, -4013, -4014],
-  priceBand: [-4016, -4024, -4131, -4183, -4184],
-  reduceOnlyWouldIncrease: [-2022, -4118],
-  onlyReducing: [-4189, -4400, -4401],
-  stopWouldTrigger: [-2021],
-  tooManyOrders: [-2025, -4045],
-};
-/** Spot has two codes for nearly all of them, and documents their messages. */
-const SHARED_CODES: ReadonlySet<number> = new Set([-1013, -2010]);
-const MESSAGES: Readonly<Record<string, RegExp>> = {
-  insufficientFunds: /insufficient/i,
-  postOnlyWouldTrade: /immediately match/,
-  stopWouldTrigger: /trigger immediately|relationship of the prices/,
-  minNotional: /NOTIONAL/,
-  priceBand: /PERCENT_PRICE/,
-  tooManyOrders: /MAX_NUM/,
-  invalidQty: /LOT_SIZE|quantity/i,
-  invalidPrice: /price/i,
-};
-
-const failure = z.object({ code: z.number(), msg: z.string() });
-/** Why a cancel-replace has placed no order: the new order's failure, or else the cancel's. */
-const replaceFailure = z.object({
-  data: z.union([
-    z.object({ newOrderResponse: failure }).transform(({ newOrderResponse }) => newOrderResponse),
-    z
-      .object({ newOrderResult: z.literal("NOT_ATTEMPTED"), cancelResponse: failure })
-      .transform(({ cancelResponse }) => cancelResponse),
-  ]),
-});
 
 export type Query = Readonly<Record<string, string | number | undefined>>;
 
@@ -81,6 +27,10 @@ export interface RestRequest {
   readonly security?: "none" | "key" | "signed";
   /** Error codes that mean "there is none", and are read as an undefined answer. */
   readonly absentCodes?: readonly number[];
+  /** It changes a resting order. If that is gone, its refusal has the reason `unknownOrder`. */
+  readonly needsOpenOrder?: boolean;
+  /** For a cancel-replace: if only its cancel succeeds, the results of both halves are read as the answer. */
+  readonly acceptsHalfDone?: boolean;
 }
 
 interface BinanceRestOptions {
@@ -133,37 +83,26 @@ export class BinanceRest {
     const body = parseAnswer(response.text);
     const { status } = response;
     const ok = status >= 200 && status < 300;
-    const { code = 0, msg = "" } = (ok ? undefined : failure.safeParse(body).data) ?? {};
+    const code = ok ? 0 : (failureAnswer.safeParse(body).data?.code ?? 0);
     const retryAfterMs =
       request.hasOwnLimit === true
         ? 0
         : this.budget.onResponse(response, sentMs, code === TOO_MANY_ORDERS ? "orders" : "all");
     if (ok && body === undefined) throw new ConnectorError("unknown", `${path}: the answer is not JSON`);
-    if (ok || (status < 500 && absentCodes.includes(status === NO_SUCH_ROUTE ? status : code))) {
-      const answer = schema.safeParse(ok ? body : undefined);
+    const halves = !ok && status < 500 && request.acceptsHalfDone === true ? halvesOf(body) : undefined;
+    const isAbsent = status < 500 && absentCodes.includes(status === NO_SUCH_ROUTE ? status : code);
+    if (ok || halves !== undefined || isAbsent) {
+      const answer = schema.safeParse(ok ? body : halves);
       if (answer.success) return answer.data;
       const [issue] = answer.error.issues;
       throw new ConnectorError("unknown", `${path}: unexpected answer at "${issue.path.join(".")}": ${issue.message}`);
     }
-    const message = `${path}: HTTP ${status}${code === 0 && msg === "" ? "" : `, ${code} ${msg}`}`;
-    const advice = regionAdvice({ status, text: msg });
-    if (advice !== undefined) throw new ConnectorError("refused", `${advice} (${message})`);
-    if (retryAfterMs > 0) throw new ConnectorError("limited", message, { retryAfterMs });
-    const isCertain503 = status === 503 && this.#isOfUsdm(path) && (code === THROTTLED || CERTAIN_FAILURES.has(msg));
-    if (isCertain503 || (status === 400 && code === THROTTLED))
-      throw new ConnectorError("limited", message, { retryAfterMs: OVERLOAD_PAUSE_MS, isOverload: true });
-    const cause = replaceFailure.safeParse(body).data?.data;
-    if (cause !== undefined && status < 500) throw errorOf(cause.code, cause.msg);
-    if (status >= 500 || status === 408 || status === 409 || UNKNOWN_CODES.has(code) || /duplicate/i.test(msg))
-      throw new ConnectorError("unknown", message);
-    // Without a code it may be the answer of a proxy that has passed the order on.
-    if (code === 0 && status !== NO_SUCH_ROUTE && (kind === "order" || kind === "exit"))
-      throw new ConnectorError("unknown", message);
-    if (code === BAD_TIMESTAMP && request.security !== "none") {
+    const error = failureOf({ request, status, body, retryAfterMs, isOfUsdm: this.#isOfUsdm(path) });
+    if (code === BAD_TIMESTAMP && error.outcome === "refused" && request.security !== "none") {
       await this.synchronize().catch(() => undefined);
-      throw new ConnectorError("limited", message);
+      throw new ConnectorError("limited", error.message);
     }
-    throw new ConnectorError("refused", message, { reason: reasonOf(code, msg), isOfKey: KEY_CODES.has(code) });
+    throw error;
   }
 
   close(): void {
@@ -214,21 +153,6 @@ export class BinanceRest {
     this.#addresses.set(path, { origin, pathname });
     return { origin, pathname };
   }
-}
-
-/** What one of Binance's codes means where no HTTP status comes with it. */
-export function errorOf(code: number, text: string): ConnectorError {
-  const message = `${code} ${text}`;
-  if (UNKNOWN_CODES.has(code) || /duplicate/i.test(text)) return new ConnectorError("unknown", message);
-  if ([TOO_MANY_REQUESTS, TOO_MANY_ORDERS, BAD_TIMESTAMP].includes(code))
-    return new ConnectorError("limited", message, { retryAfterMs: 1_000 });
-  return new ConnectorError("refused", message, { reason: reasonOf(code, text), isOfKey: KEY_CODES.has(code) });
-}
-
-function reasonOf(code: number, message: string): string | undefined {
-  return SHARED_CODES.has(code)
-    ? Object.keys(MESSAGES).find((reason) => MESSAGES[reason].test(message))
-    : Object.keys(REASONS).find((reason) => REASONS[reason].includes(code));
 }
 
 /** Signs by HMAC, or by RSA or Ed25519 if the secret is a private key. @throws {UserError} for a damaged key */

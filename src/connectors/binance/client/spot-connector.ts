@@ -8,14 +8,18 @@ import type {
   Connector,
   ExchangeFill,
   ExchangeHoldings,
+  ExchangeOrder,
   ExchangeOrderRequest,
+  OrderReference,
 } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
-import { amountField, idField, readReport } from "./answers.ts";
+import type { BinanceOrder } from "./answers.ts";
+import { amountField, idField, isOwnId, MOVED_SUFFIX, PAGE_ROWS, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
-import { BinanceConnector, PAGE_ROWS } from "./binance-connector.ts";
+import { BinanceConnector } from "./binance-connector.ts";
 import { readSpotMovements } from "./spot-movements.ts";
+import { lastLinkOf, moveOnSpot } from "./spot-moves.ts";
 import { SpotStops } from "./spot-stops.ts";
 import { UserSocket } from "./user-socket.ts";
 
@@ -62,12 +66,32 @@ export class SpotConnector extends BinanceConnector implements Connector {
         if (event["e"] !== "executionReport") return;
         const { order, fill } = readReport(event);
         if (fill !== undefined) listener.onFill(fill);
+        // The order lives on in its successor. If there is none, the move's answer or a query says so.
+        if (order.status === "canceled" && event["c"] === order.clientOrderId + MOVED_SUFFIX) return;
         const whole = this.stops.wholeOf(order);
         if (whole !== undefined) listener.onOrder(whole);
       },
       onLost: (reason) => listener.onLost(reason),
     });
     await this.socket.ready;
+  }
+
+  move(_order: OrderReference, to: ExchangeOrderRequest): Promise<ExchangeOrder> {
+    return moveOnSpot(this.rest, to);
+  }
+
+  /** A move changes an order's number, so our own orders are canceled by their client ids. */
+  override async cancel(order: OrderReference): Promise<ExchangeOrder | undefined> {
+    const { symbol, clientOrderId, orderId, isStop } = order;
+    if (isStop === true || clientOrderId === undefined || orderId === undefined || !isOwnId(clientOrderId))
+      return super.cancel(order);
+    try {
+      return await super.cancel({ symbol, clientOrderId });
+    } catch (error) {
+      // The account's owner may have amended it, which changes its client id.
+      if (error instanceof ConnectorError && error.reason === "unknownOrder") return super.cancel(order);
+      throw error;
+    }
   }
 
   countOrder({ isExit }: ExchangeOrderRequest): void {
@@ -99,6 +123,10 @@ export class SpotConnector extends BinanceConnector implements Connector {
     if (wallet !== undefined && performance.now() - this.#movements.atMs >= MOVEMENTS_MS)
       this.#movements = { atMs: performance.now(), rows: readSpotMovements(this.rest, wallet, sinceMs) };
     return this.#movements.rows;
+  }
+
+  protected override async findOrder(order: OrderReference): Promise<BinanceOrder | undefined> {
+    return lastLinkOf(this.rest, order, await super.findOrder(order));
   }
 
   protected async feeRates(): Promise<FeeRates> {

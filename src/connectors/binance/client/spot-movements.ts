@@ -4,7 +4,8 @@ import type { BalanceMovement } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import { amountField } from "./answers.ts";
 import type { BinanceRest, Query } from "./rest.ts";
-import { NO_SUCH_ROUTE, RECV_WINDOW_MS } from "./rest.ts";
+import { NO_SUCH_ROUTE } from "./failures.ts";
+import { RECV_WINDOW_MS } from "./rest.ts";
 
 /** The longest span of these lists is 90 days. */
 const SPAN_MS = 89 * DAY_MS;

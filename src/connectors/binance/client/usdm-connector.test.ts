@@ -8,6 +8,7 @@ function connectorWith(answers: Readonly<Record<string, unknown>>): UsdmConnecto
   const send = ({ path }: { path: string }, shape: z.ZodType): Promise<unknown> =>
     Promise.resolve(shape.parse(answers[path]));
   return new UsdmConnector({
+    movesOrders: true,
     rest: { send } as unknown as BinanceRest,
     symbols: [],
     userStream: "",

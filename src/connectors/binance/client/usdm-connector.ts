@@ -10,14 +10,17 @@ import type {
   ExchangeFill,
   ExchangeHoldings,
   ExchangeOrder,
+  ExchangeOrderRequest,
   FundingPayment,
   LiquidationCharge,
   OrderReference,
 } from "../../connector.ts";
-import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, readReport } from "./answers.ts";
+import { ConnectorError } from "../../connector.ts";
+import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, PAGE_ROWS, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
-import { BinanceConnector, PAGE_ROWS } from "./binance-connector.ts";
-import { NO_SUCH_ROUTE, RECV_WINDOW_MS } from "./rest.ts";
+import { BinanceConnector } from "./binance-connector.ts";
+import { NO_SUCH_ROUTE } from "./failures.ts";
+import { RECV_WINDOW_MS } from "./rest.ts";
 import { ALGO_PREFIX, readAlgoUpdate, UsdmStops } from "./usdm-stops.ts";
 import { UserSocket } from "./user-socket.ts";
 
@@ -116,6 +119,31 @@ export class UsdmConnector extends BinanceConnector implements Connector {
         liquidationPrice,
       })),
     };
+  }
+
+  async move(_order: OrderReference, to: ExchangeOrderRequest): Promise<ExchangeOrder> {
+    const { symbol, clientOrderId, side, price, qty } = to;
+    const query = {
+      origClientOrderId: clientOrderId,
+      price,
+      quantity: qty,
+      side: side === "buy" ? "BUY" : "SELL",
+      symbol,
+    };
+    let moved: ExchangeOrder;
+    try {
+      moved = await this.rest.send(
+        { method: "PUT", path: "order", query, weight: 0, kind: "order", needsOpenOrder: true },
+        orderAnswer,
+      );
+    } catch (error) {
+      // Binance documents that it cancels an order that would cross, but not how it answers then.
+      const isCrossing = error instanceof ConnectorError && error.reason === "postOnlyWouldTrade";
+      throw isCrossing ? new ConnectorError("unknown", error.message) : error;
+    }
+    const hasEnded = moved.status === "canceled" || moved.status === "expired";
+    // The other move that ends an order is one to a quantity that has already filled.
+    return hasEnded && Number(moved.filledQty) < Number(qty) ? { ...moved, reason: "postOnlyWouldTrade" } : moved;
   }
 
   override async cancelAll(symbol: string): Promise<void> {

@@ -15,7 +15,7 @@ import {
 } from "./answers.ts";
 import type { BinanceStops } from "./binance-connector.ts";
 import type { BinanceRest, Query } from "./rest.ts";
-import { NO_SUCH_ROUTE } from "./rest.ts";
+import { NO_SUCH_ROUTE } from "./failures.ts";
 
 /** Algo orders are numbered apart from other orders. */
 export const ALGO_PREFIX = "algo-";

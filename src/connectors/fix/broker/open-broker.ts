@@ -10,7 +10,8 @@ import { ASSUMED_BAND_TICKS, brokerRoute, caveatsOf, statedFilters } from "./bro
 export function openBroker(spec: ExchangeSpec, data: Exchange | undefined): Exchange {
   const route = brokerRoute(spec);
   const withTerms = (listed: readonly InstrumentFilters[] = statedFilters(spec)): InstrumentFilters[] =>
-    listed.map((filters) => {
+    // Another party may list them, whose ways of moving an order are not the broker's.
+    listed.map(({ moves: _moves, ...filters }) => {
       const { fees = {}, band = filters.band } =
         spec.instruments.find(({ symbol }) => symbol === filters.symbol)?.described ?? {};
       const perContract = fees.perContract ?? fees.perShare;

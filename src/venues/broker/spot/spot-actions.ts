@@ -98,9 +98,13 @@ function cancelReplace(call: SpotCall): object {
   // Rate limits run in real time, so the gateway puts its verdict into the journaled request.
   const overLimit = params.text("overLimit");
   const place = overLimit === undefined ? prepared : () => refuse(-1015, overLimit);
-  const cancelResponse = attempt(
-    prepareCancel({ ...call, params: new Params(params.values, (name) => CANCEL_NAMES[name] ?? name) }),
-  );
+  const ofCancel = new Params(params.values, (name) => CANCEL_NAMES[name] ?? name);
+  const cancelOld = prepareCancel({ ...call, params: ofCancel });
+  const old = call.account.in(call.broker.marketOf(params)).orders.find(ofCancel);
+  const cancelResponse = attempt(cancelOld);
+  // As Binance documents it, the id that the request gives the canceled order replaces its own.
+  if (old !== undefined && !(cancelResponse instanceof ApiError))
+    old.clientId = params.text("cancelNewClientOrderId") ?? old.clientId;
   const newOrderResponse = cancelResponse instanceof ApiError && mode === "STOP_ON_FAILURE" ? null : attempt(place);
   const results = [cancelResponse, newOrderResponse].map((response) =>
     response === null ? "NOT_ATTEMPTED" : response instanceof ApiError ? "FAILURE" : "SUCCESS",
