@@ -2,34 +2,45 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import type { Duplex } from "node:stream";
-import { WebSocketServer } from "ws";
+import { WebSocket, WebSocketServer } from "ws";
+import { readRestRequest, readSocketRequest, Stopwatch } from "./stopwatch.ts";
 
-/** The quantity that marks the quote which a client must answer. */
-export const SIGNAL_QTY = "7.777";
+/** Each client answers a new best bid with an order so far below it. */
+export const ORDER_DISTANCE = 70;
 const BID = 59_970;
+const ASK = 60_030;
 const LEVELS = 1_000;
 const LEVELS_A_FRAME = 20;
 
+export type Product = "usdm" | "spot";
+
 /**
  * Stands before a local exchange, and plays the book of BTCUSDT itself. So one clock times a frame and its order, and the
- * exchange is idle between the two.
+ * exchange is idle between the two. The clock leaves out this server's own work: it runs from the write of a finished
+ * frame to the read that brings the request.
  */
 export class Front implements Disposable {
-  /** From each signal to the arrival of its order. */
-  readonly reactionsMs: number[] = [];
+  readonly stopwatch: Stopwatch = new Stopwatch();
   readonly #exchange: URL;
-  readonly #server = createServer((asked, answer) => this.#onRequest(asked, answer));
-  readonly #books = new WebSocketServer({ noServer: true });
+  readonly #product: Product;
+  readonly #server = createServer({ keepAliveTimeout: 60_000 }, (asked, answer) => this.#onRequest(asked, answer));
+  readonly #sockets = new WebSocketServer({ noServer: true });
+  readonly #feeds = new Set<Duplex>();
+  readonly #readMs = new WeakMap<Duplex, number>();
   #updateId = 1;
   #frameId = 1;
-  #isRaised = false;
-  #signalMs: number | undefined;
+  #bid = BID;
 
-  constructor(exchange: string) {
+  constructor(exchange: string, product: Product) {
     this.#exchange = new URL(exchange);
-    this.#server.keepAliveTimeout = 60_000;
+    this.#product = product;
+    this.#server.on("connection", (socket) => {
+      socket.on("error", () => undefined).prependListener("data", () => this.#readMs.set(socket, performance.now()));
+    });
     this.#server.on("upgrade", (asked, socket, head) => {
-      if (asked.url?.startsWith("/public") === true) this.#books.handleUpgrade(asked, socket, head, () => undefined);
+      const { url = "" } = asked;
+      if (/^\/(?:public|stream)|bookTicker/.test(url)) this.#openFeed(asked, socket, head);
+      else if (/^\/ws-f?api/.test(url)) this.#openOrderSocket(asked, socket, head);
       else this.#passOn(asked, socket);
     });
   }
@@ -40,45 +51,90 @@ export class Front implements Disposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** `raise` improves the best bid, which is the signal; `lower` takes that back, and `stir` changes only a quantity. */
-  quote(change: "raise" | "lower" | "stir"): void {
-    if (change !== "stir") this.#isRaised = change === "raise";
-    const u = ++this.#updateId;
-    const b = this.#isRaised ? `${BID + 1}.0` : `${BID}.0`;
-    const B = change === "raise" ? SIGNAL_QTY : `1.${u % 1_000}`;
-    const text = frameText("bookTicker", { e: "bookTicker", u, b, B, a: "60030.0", A: "1" });
-    if (change === "raise") this.#signalMs = performance.now();
-    for (const client of this.#books.clients) client.send(text);
+  /** Moves the best bid, which a client must answer. */
+  signal(): void {
+    this.#bid = this.#bid === BID ? BID + 1 : BID;
+    const frame = this.#quoteFrame();
+    this.stopwatch.onSignal(this.#bid - ORDER_DISTANCE, performance.now());
+    this.#send(frame);
   }
 
-  /** A frame of changed levels, for a moment at which the bid is not raised. */
+  /** A quote that changes only a quantity. */
+  stir(): void {
+    this.#send(this.#quoteFrame());
+  }
+
   depth(): void {
     const pu = this.#frameId;
     const u = ++this.#updateId;
     this.#frameId = u;
-    const { bids: b, asks: a } = bookOf(LEVELS_A_FRAME, `1.${u % 1_000}`);
-    const text = frameText("depth@100ms", { e: "depthUpdate", U: pu + 1, u, pu, b, a });
-    for (const client of this.#books.clients) client.send(text);
+    const { bids: b, asks: a } = this.#book(LEVELS_A_FRAME, qtyOf(u));
+    if (this.#bid === BID) b.unshift([`${BID + 1}.0`, "0"]);
+    const ofProduct = this.#product === "usdm" && { T: Date.now(), pu };
+    this.#send(frameOf("depth@100ms", { e: "depthUpdate", E: Date.now(), U: pu + 1, u, ...ofProduct, b, a }));
   }
 
   [Symbol.dispose](): void {
+    for (const client of this.#sockets.clients) client.terminate();
     this.#server.close().closeAllConnections();
   }
 
+  #quoteFrame(): Buffer {
+    const u = ++this.#updateId;
+    const ofProduct = this.#product === "usdm" && { e: "bookTicker", E: Date.now(), T: Date.now() };
+    return frameOf("bookTicker", { ...ofProduct, u, b: `${this.#bid}.0`, B: qtyOf(u), a: `${ASK}.0`, A: "1.000" });
+  }
+
+  #book(levels: number, qty: string): Record<"bids" | "asks", string[][]> {
+    const side = (best: number, step: number): string[][] =>
+      Array.from({ length: levels }, (_, place) => [(best + place * step).toFixed(1), qty]);
+    const raised = this.#bid === BID ? [] : [[`${this.#bid}.0`, qty]];
+    return { bids: [...raised, ...side(BID, -0.1)], asks: side(ASK, 0.1) };
+  }
+
+  #send(frame: Buffer): void {
+    for (const socket of this.#feeds) socket.write(frame);
+  }
+
   #onRequest(asked: IncomingMessage, answer: ServerResponse): void {
-    const { method, url = "", headers } = asked;
-    if (method === "POST" && url.startsWith("/fapi/v1/order") && this.#signalMs !== undefined) {
-      this.reactionsMs.push(performance.now() - this.#signalMs);
-      this.#signalMs = undefined;
-    }
-    if (url.startsWith("/fapi/v1/depth")) {
-      answer.end(JSON.stringify({ lastUpdateId: this.#frameId, T: Date.now(), ...bookOf(LEVELS, "1") }));
+    const { method = "", url = "", headers, socket } = asked;
+    this.stopwatch.onRequest(readRestRequest(method, url), this.#readMs.get(socket) ?? NaN);
+    if (/^\/\w+\/v\d\/depth/.test(url)) {
+      const ofProduct = this.#product === "usdm" && { E: Date.now(), T: Date.now() };
+      answer.end(JSON.stringify({ lastUpdateId: this.#frameId, ...ofProduct, ...this.#book(LEVELS, "1") }));
       return;
     }
     const passed = request(this.#exchange, { method, path: url, headers }, (got) =>
       got.pipe(answer.writeHead(got.statusCode ?? 502, got.headers)),
     );
-    asked.pipe(passed.on("error", () => answer.destroy()));
+    passed.on("error", () => answer.destroy());
+    if (Number(headers["content-length"] ?? 0) > 0 || "transfer-encoding" in headers) asked.pipe(passed);
+    else passed.end();
+  }
+
+  #openFeed(asked: IncomingMessage, socket: Duplex, head: Buffer): void {
+    this.#sockets.handleUpgrade(asked, socket, head, (client) => {
+      this.#feeds.add(socket);
+      client.on("close", () => this.#feeds.delete(socket)).on("error", () => undefined);
+      client.on("message", (data: Buffer) => {
+        const { id } = JSON.parse(data.toString()) as { id: unknown };
+        client.send(JSON.stringify({ result: null, id }));
+      });
+    });
+  }
+
+  #openOrderSocket(asked: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const far = new WebSocket(`ws://${this.#exchange.host}${asked.url}`).on("error", () => socket.destroy());
+    far.once("open", () =>
+      this.#sockets.handleUpgrade(asked, socket, head, (near) => {
+        far.on("message", (data: Buffer) => near.send(data.toString())).on("close", () => near.terminate());
+        near.on("close", () => far.terminate()).on("error", () => undefined);
+        near.on("message", (data: Buffer) => {
+          this.stopwatch.onRequest(readSocketRequest(data.toString()), this.#readMs.get(socket) ?? NaN);
+          far.send(data.toString());
+        });
+      }),
+    );
   }
 
   #passOn({ url, headers }: IncomingMessage, near: Duplex): void {
@@ -90,15 +146,13 @@ export class Front implements Disposable {
   }
 }
 
-function frameText(stream: string, fields: object): string {
-  return JSON.stringify({
-    stream: `btcusdt@${stream}`,
-    data: { s: "BTCUSDT", E: Date.now(), T: Date.now(), ...fields },
-  });
+function qtyOf(updateId: number): string {
+  return (1 + (updateId % 1_000) / 1_000).toFixed(3);
 }
 
-function bookOf(levels: number, qty: string): Record<"bids" | "asks", string[][]> {
-  const side = (best: number, step: number): string[][] =>
-    Array.from({ length: levels }, (_, place) => [(best + place * step).toFixed(1), qty]);
-  return { bids: side(BID, -0.1), asks: side(60_030, 0.1) };
+/** A whole WebSocket frame of text, shorter than 64 KiB. */
+function frameOf(stream: string, fields: object): Buffer {
+  const text = Buffer.from(JSON.stringify({ stream: `btcusdt@${stream}`, data: { s: "BTCUSDT", ...fields } }));
+  const length = text.length < 126 ? [text.length] : [126, text.length >> 8, text.length & 255];
+  return Buffer.concat([Buffer.from([0x81, ...length]), text]);
 }
