@@ -18,6 +18,10 @@ export type { RequestOutcome } from "./connector-error.ts";
 export const USUAL_EXCHANGES =
   "binance binance-usdm local local-usdm okx okx-perp bybit bybit-perp coinbase kraken".split(" ");
 
+/** The ways by which orders reach Binance. */
+export const ORDER_WAYS = ["websocket", "rest"] as const;
+export type OrderWay = (typeof ORDER_WAYS)[number];
+
 /** A real exchange as a scenario's venue names it. It holds no secret. */
 export interface ExchangeSpec {
   readonly name: string;
@@ -32,6 +36,8 @@ export interface ExchangeSpec {
   /** The wallet that trades on a chain, in place of keys. */
   readonly wallet?: string | undefined;
   readonly fix?: FixSettings | undefined;
+  /** At Binance. If it is left out, orders go by the WebSocket API, and by REST while that is down. */
+  readonly orders?: OrderWay | undefined;
   /** Whether others trade on the account too, whose orders and coins are not the desk's concern. */
   readonly isShared?: boolean | undefined;
   readonly maySend?: MaySend;
@@ -132,7 +138,10 @@ export interface Connector {
   band?(symbol: string): Promise<PriceBand | undefined>;
   /** Changes of balances since a time, other than trades and funding in the spec's instruments. */
   movements?(sinceMs: number): Promise<readonly BalanceMovement[]>;
-  /** Resolves once the account's events flow. After `onLost` or a failure, the caller calls it again. */
+  /**
+   * Resolves once the account's events flow. After `onLost` or a failure, the caller calls it again. Only a process that
+   * trades calls it, so it also opens the connections that only orders need.
+   */
   listen(listener: AccountListener): Promise<void>;
   /** @returns undefined if the exchange only acknowledges the request */
   submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined>;
@@ -189,6 +198,10 @@ export interface Connector {
   keepIn?(memory: ConnectorMemory): void;
   /** Counts an order that leaves another way against the rate limits. @throws {ConnectorError} if they are used up */
   countOrder?(order: ExchangeOrderRequest): void;
+  /**
+   * Where orders have two ways, for trying each: they go by this one or are refused. Undefined restores the usual choice.
+   */
+  readonly keepTo?: ((way: OrderWay | undefined) => void) | undefined;
   /** Ends sockets, timers and requests. */
   close(): Promise<void>;
 }

@@ -6,6 +6,7 @@ import { Params, parseJson, valuesOf } from "../venues/broker/params.ts";
 import type { Peer } from "./callers.ts";
 import type { Connection } from "./connection.ts";
 import { frameOf } from "./connection.ts";
+import type { Faults } from "./faults.ts";
 import type { Gateway, Reply } from "./gateway.ts";
 import { routesByName } from "./gateway.ts";
 import { LimitError } from "./rate-limits.ts";
@@ -14,9 +15,13 @@ import { open, signed } from "./routes/route.ts";
 import { isRequestId } from "./streams/stream-socket.ts";
 
 const NO_PARAMS = new Params({});
+const ABOUT_ORDERS = /order/i;
 
 /** A connection to the WebSocket API of spot or futures. */
 export class ApiSocket {
+  /** Whether it has sent a request about orders. On spot, nothing else tells it from one for the account's events. */
+  isForOrders = false;
+  readonly #faults: Faults;
   readonly #connection: Connection;
   readonly #gateway: Gateway;
   readonly #peer: Peer;
@@ -32,7 +37,8 @@ export class ApiSocket {
   /** The parameters of the last signed request, which a client tends to repeat. */
   #names: Record<"sent" | "signed", readonly string[]> = { sent: [], signed: [] };
 
-  constructor(connection: Connection, gateway: Gateway, peer: Peer) {
+  constructor(connection: Connection, gateway: Gateway, peer: Peer, faults: Faults) {
+    this.#faults = faults;
     this.#connection = connection;
     this.#gateway = gateway;
     this.#peer = peer;
@@ -77,6 +83,8 @@ export class ApiSocket {
       values = valuesOf(message["params"] ?? {});
       return this.#routeOf(message["method"], values);
     });
+    if (!(route instanceof ApiError)) this.isForOrders ||= ABOUT_ORDERS.test(route.names);
+    if (this.isForOrders && this.#faults.refusesOrderSockets) return this.#connection.webSocket.terminate();
     const { apiKey, returnRateLimits } = values;
     const payload = apiKey === undefined ? undefined : this.#payloadOf(values);
     const reply = this.#gateway.answer({

@@ -82,7 +82,7 @@ export class Connection {
     let pongMs = this.openedMs;
     const timer = setInterval(() => {
       if (Date.now() - pongMs > pingMs + patienceMs) this.close(1008, "Pong timeout");
-      else if (Date.now() - this.openedMs > LIFETIME_MS) this.close(1000, "");
+      else if (Date.now() - this.openedMs > LIFETIME_MS) this.expire();
       else webSocket.ping(String(Date.now()));
     }, pingMs);
     webSocket.on("pong", () => (pongMs = Date.now()));
@@ -99,6 +99,11 @@ export class Connection {
   send(frame: string): void {
     if (this.#frames === "") this.#outbox.afterCommit(this.#write);
     this.#frames += frame;
+  }
+
+  /** Ends it as Binance does after 24 hours. */
+  expire(): void {
+    this.close(1000, "");
   }
 
   /** Closes after what has been sent. */

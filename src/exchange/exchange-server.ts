@@ -165,15 +165,34 @@ export class ExchangeServer {
     if (fault.kind === "expire-listen-keys") this.users.expire(Infinity);
     else if (fault.kind === "delay") this.#delay.oneWayMs = fault.ms / 2;
     else if (fault.kind === "kill-sockets") this.#cutSockets(fault.on);
+    else if (fault.kind === "expire-sockets") this.#expireSockets(fault.on);
+    else if (fault.kind === "kill-order-sockets") this.#cutOrderSockets(fault.on);
+    else if (fault.kind === "refuse-order-sockets") this.faults.refuseOrderSockets(fault.ms);
     else if (fault.kind === "maintenance") this.faults.beginMaintenance(fault.ms);
     else this.faults.add(fault);
     if (this.faults.isInMaintenance) this.#cutSockets("");
+    if (this.faults.refusesOrderSockets) this.#cutOrderSockets("");
   }
 
   #cutSockets(pathPart: string): void {
     if ("fix".includes(pathPart)) this.fix?.cut();
-    for (const { url, webSocket } of this.#connections.keys())
-      if ((url.pathname + url.search).includes(pathPart)) webSocket.terminate();
+    for (const { webSocket } of this.#connectionsAt(pathPart)) webSocket.terminate();
+  }
+
+  #cutOrderSockets(pathPart: string): void {
+    for (const connection of this.#connectionsAt(pathPart)) {
+      const handler = this.#connections.get(connection);
+      if (handler instanceof ApiSocket && handler.isForOrders) connection.webSocket.terminate();
+    }
+  }
+
+  #expireSockets(pathPart: string): void {
+    for (const connection of this.#connectionsAt(pathPart)) connection.expire();
+    this.#outbox.flush();
+  }
+
+  #connectionsAt(pathPart: string): Connection[] {
+    return [...this.#connections.keys()].filter(({ url }) => (url.pathname + url.search).includes(pathPart));
   }
 
   #cause({ product, ...input }: IncidentFault): void {
@@ -321,7 +340,7 @@ export class ExchangeServer {
       const handler = isCoinbase
         ? new CoinbaseFeed(connection, this)
         : API_PATH.test(url.pathname)
-          ? new ApiSocket(connection, gateway, peer)
+          ? new ApiSocket(connection, gateway, peer, this.faults)
           : new StreamSocket(connection, { broker: gateway.broker, markets, users, limitFactor });
       this.#connections.set(connection, handler);
       webSocket.on("close", () => this.#connections.delete(connection));

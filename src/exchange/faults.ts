@@ -9,6 +9,9 @@ export const FAULT_KINDS = [
   "skip-ids",
   "duplicates",
   "kill-sockets",
+  "expire-sockets",
+  "kill-order-sockets",
+  "refuse-order-sockets",
   "late-snapshot",
   "stale-snapshot",
   "429",
@@ -16,6 +19,7 @@ export const FAULT_KINDS = [
   "unknown-executed",
   "unknown-lost",
   "no-answer",
+  "late-answer",
   "expire-listen-keys",
   "late-lists",
   "delay",
@@ -85,8 +89,10 @@ export function parseFault(text: string): Fault | IncidentFault {
     const ms = Math.ceil((parseDuration(value) ?? NaN) / 1e6);
     if (kind === "delay" && !(name === "for" && ms <= 10_000))
       throw new UserError(`delay: expected for=DURATION of at most 10s, found ${JSON.stringify(setting)}`);
-    if (kind === "maintenance" && name !== "for")
-      throw new UserError(`maintenance: expected for=DURATION, found ${JSON.stringify(setting)}`);
+    if ((kind === "maintenance" || kind === "refuse-order-sockets") && name !== "for")
+      throw new UserError(`${kind}: expected for=DURATION, found ${JSON.stringify(setting)}`);
+    if ((kind === "kill-order-sockets" || kind === "expire-sockets") && name !== "on")
+      throw new UserError(`${kind}: expected on=TEXT, found ${JSON.stringify(setting)}`);
     if (name === "on") fault.on = value;
     else if (name === "count" && /^[1-9]\d{0,8}$/.test(value)) fault.count = Number(value);
     else if (name === "for" && ms <= 72 * 3_600_000) fault.ms = ms;
@@ -121,9 +127,19 @@ function parseIncident(incident: Incident, settings: readonly string[]): Inciden
 export class Faults {
   readonly pending: Fault[] = [];
   #maintenanceEndsMs = 0;
+  #refusalEndsMs = 0;
 
   get isInMaintenance(): boolean {
     return this.#maintenanceEndsMs > 0 && performance.now() < this.#maintenanceEndsMs;
+  }
+
+  get refusesOrderSockets(): boolean {
+    return this.#refusalEndsMs > 0 && performance.now() < this.#refusalEndsMs;
+  }
+
+  /** Replaces a refusal that is under way, so 0 ends it. */
+  refuseOrderSockets(forMs: number): void {
+    this.#refusalEndsMs = performance.now() + forMs;
   }
 
   /** Replaces a maintenance that is under way, so 0 ends it. */

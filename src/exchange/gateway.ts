@@ -190,6 +190,8 @@ export class Gateway {
     const body = session.enter(this.broker, { account: key.account, action, params });
     // A cancel-replace counts even if its new order was not attempted. Only its failures have `data`.
     if (!(body instanceof ApiError) || body.data !== undefined) count.add(orders);
+    // A FIX session's answers are its reports, which keep their order.
+    if (!names.startsWith("fix ")) reply.delayMs = faults.take("late-answer", names)?.ms ?? 0;
     if (faults.take("no-answer", names)) reply.delayMs = Infinity;
     return faults.take("unknown-executed", names) ? UNKNOWN[this.product] : body;
   }

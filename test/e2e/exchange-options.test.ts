@@ -12,6 +12,8 @@ test.each([
   ["paper --maker-fee=1bp", 2, "--maker-fee needs --fee"],
   ["live --fee=1bp", 2, "unknown option"],
   ["live --unchecked-key", 0, "uncheckedKey: true"],
+  ["live --orders=rest", 0, "orders: rest"],
+  ["live --orders=fix", 2, "websocket, rest"],
   ["live --leverage=0.5", 0, "leverage: 0.5"],
   ["paper --leverage=3", 0, "credit: { USDT: 10000 }"],
 ])("%s ends with %i and shows %s", async (command, exitCode, text) => {

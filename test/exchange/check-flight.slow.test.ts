@@ -102,7 +102,9 @@ test.concurrent.each([
 
 test.concurrent.each([
   [SPOT, "account", "unknown-executed", ["order"]],
-  [SPOT, "cancel", "no-answer", ["fill"]],
+  [SPOT, "cancel", "no-answer on=order.cancelReplace", ["websocket"]],
+  [USDM, "websocket", "unknown-executed", ["rest"]],
+  [SPOT, "rest", "no-answer", ["fill"]],
   [SPOT, "fill", "unknown-executed", ["stop"]],
   [USDM, "fill", "no-answer", ["stop"]],
   [USDM, "stop", "unknown-executed", []],
@@ -113,6 +115,19 @@ test.concurrent.each([
   const report = await fly({ [step]: () => rig.exchange.inject(fault) });
   expect(troubleOf(report).map((text) => text.split(":")[0])).toEqual(failed);
   expect(await state()).toEqual(before);
+});
+
+test.concurrent("both ways are timed, and a socket that cannot be opened fails its own step only", async () => {
+  const { rig, access, fly } = await field(USDM);
+  const ms: unknown = expect.any(Number);
+  const times = { placeMs: ms, moveMs: ms, cancelMs: ms };
+  expect((await fly()).ways).toEqual({ websocket: times, rest: times });
+  rig.exchange.inject("refuse-order-sockets for=1h");
+  const report = await fly();
+  expect(troubleOf(report)).toEqual([expect.stringMatching(/^websocket: the WebSocket API cannot be used: .*closed/)]);
+  expect([report.ways, report.steps.at(-1)?.status]).toEqual([{ rest: times }, "ok"]);
+  const byRest = await fly({}, { access: await accessExchange({ ...access.spec, orders: "rest" }) });
+  expect([byRest.result, byRest.ways]).toEqual(["passed", { rest: times }]);
 });
 
 test.concurrent("what cannot be closed is named, and so are a high fee and money that nothing explains", async () => {

@@ -1,5 +1,6 @@
 // Each option that several commands take is declared here or in plan-options.ts. A flag with two meanings has two rows.
 import type { Option } from "commander";
+import { ORDER_WAYS } from "../../connectors/connector.ts";
 import { optionOf, type OptionRow } from "./option-row.ts";
 import { aboveZero, address, positive, wholeNumber } from "./option-values.ts";
 import { PLAN_OPTIONS } from "./plan-options.ts";
@@ -100,6 +101,11 @@ const SHARED_OPTIONS = {
   uncheckedKey: {
     flags: "--unchecked-key",
     help: "confirm that the API key cannot withdraw, if the exchange does not report its permissions",
+  },
+  orders: {
+    flags: "--orders <way>",
+    help: "how orders reach Binance (default: websocket, with REST while that is down)",
+    choices: ORDER_WAYS,
   },
   transactionId: {
     flags: "--id <text>",

@@ -9,12 +9,12 @@ import { COUNTDOWN_TIMES, type CountdownFinding } from "../../live/check-flight/
 import { accessExchange } from "../../live/exchange-link/exchange-access.ts";
 import { exchangeText } from "../../live/exchange-link/exchange-text.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
-import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
+import { exchangesOf, whyNoOrderWays } from "../../world/scenario/exchange-venues.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
 
 export interface CheckFlightOptions extends Partial<
-  Pick<ExchangeSpec, "exchange" | "testnet" | "address" | "keys" | "uncheckedKey">
+  Pick<ExchangeSpec, "exchange" | "testnet" | "address" | "keys" | "uncheckedKey" | "orders">
 > {
   readonly symbol?: string;
   readonly venue?: string;
@@ -107,6 +107,7 @@ function namedSpec({
   address,
   keys,
   uncheckedKey,
+  orders,
   venue,
 }: CheckFlightOptions): ExchangeSpec {
   if (exchange === undefined || symbol === undefined)
@@ -117,6 +118,8 @@ function namedSpec({
     throw new UserError("--keys: expected a prefix in capitals, such as BINANCE");
   if (address !== undefined && !(/^https?:\/\/[^\s/@?#]+\/?$/.test(address) && URL.canParse(address)))
     throw new UserError("--address: expected only a scheme, host and port, such as http://127.0.0.1:8080");
+  const whyNoWays = orders && whyNoOrderWays({ exchange });
+  if (whyNoWays !== undefined) throw new UserError(`--orders ${whyNoWays}`);
   return {
     name: exchange.toUpperCase(),
     exchange,
@@ -124,12 +127,15 @@ function namedSpec({
     address,
     keys,
     uncheckedKey,
+    orders,
     instruments: [{ symbol, base: "", quote: "" }],
   };
 }
 
 function scenarioSpec(file: string, options: CheckFlightOptions): ExchangeSpec {
-  const surplus = (["exchange", "testnet", "address", "keys"] as const).find((name) => options[name] !== undefined);
+  const surplus = (["exchange", "testnet", "address", "keys", "orders"] as const).find(
+    (name) => options[name] !== undefined,
+  );
   if (surplus !== undefined)
     throw new UserError(`--${surplus} cannot be used with a scenario, whose venue decides that`);
   const scenario = readSingleRun(file, undefined);

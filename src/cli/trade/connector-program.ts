@@ -35,6 +35,7 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .addOption(addressOption())
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
     .addOption(sharedOption("uncheckedKey"))
+    .addOption(sharedOption("orders"))
     .option(
       "--confirm",
       "allow real trades outside a testnet; otherwise only read the account and print the possible cost",

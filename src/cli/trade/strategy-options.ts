@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import { UserError } from "../../core/errors.ts";
+import type { OrderWay } from "../../connectors/connector.ts";
 import type { DeadManPolicy } from "../../live/exchange-link/dead-man-switch.ts";
 import type { ExchangeFlags } from "./exchange-options.ts";
 import { type PlanCommand, type PlanName, planNamesOf, planOption, type RunPlan } from "../shell/plan-options.ts";
@@ -10,6 +11,7 @@ import { sharedOption } from "../shell/shared-options.ts";
 export interface StrategyFlags extends Omit<RunPlan, keyof ExchangeFlags>, ExchangeFlags {
   readonly printScenario?: boolean | undefined;
   readonly uncheckedKey?: boolean | undefined;
+  readonly orders?: OrderWay | undefined;
   readonly oneBudget?: boolean | undefined;
   readonly rebalanceNow?: boolean | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
@@ -30,6 +32,7 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   modelBudget: ". Give a group with advisers advice: { budget: { usdPerDay: 5 } }",
   maxCost: ". Give a group with advisers advice: { budget: { usdInAll: 10 } }",
   holds: ". Give its desk holds: { BTC: 0.1 }",
+  orders: ". Give its venue a line such as orders: rest",
   weight: ". Change the weights of its desk's swarm",
   rebalanceNow: ". Give its desk's swarm another rebalanceNow",
   leverage: ". Give its agent a line such as leverage: 2",
@@ -86,7 +89,7 @@ function startOptions(command: DeskCommand): Option[] {
     "--dead-man-switch <when>",
     "if the desk dies, have the exchange cancel all of the account's orders, including other people's",
   ).choices(["unlessStops", "always", "never"]);
-  return [...atExchange, sharedOption("uncheckedKey"), deadMan];
+  return [...atExchange, sharedOption("uncheckedKey"), sharedOption("orders"), deadMan];
 }
 
 export function isStrategyFile(path: string): boolean {

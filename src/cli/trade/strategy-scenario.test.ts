@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { exchangeContactOf } from "../../live/desk/venue-contact.ts";
 import type { StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import {
@@ -50,4 +51,10 @@ test("--leverage gets a loan beside the budget, except at a spot exchange", asyn
     expect(scenario.agents.map(({ leverage }) => leverage)).toEqual([3, 3]);
   }
   await expect(start({ leverage: 3, exchange: "local" })).rejects.toThrow("local is a spot market and lends nothing");
+});
+
+test("--orders reaches the venue and its stored contact, and is refused where orders have one way", async () => {
+  const { scenario } = await start({ orders: "rest" });
+  expect(exchangeContactOf(scenario, "dip").exchanges).toMatchObject([{ orders: "rest" }]);
+  await expect(start({ orders: "rest", exchange: "okx" })).rejects.toThrow("--orders applies only to binance");
 });

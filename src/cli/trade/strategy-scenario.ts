@@ -9,7 +9,7 @@ import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
-import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
+import { isSpotExchange, whyNoOrderWays } from "../../world/scenario/exchange-venues.ts";
 import { budgetText, termLine } from "./terms-text.ts";
 import { extraDataOf } from "./extra-data.ts";
 import { withStandIns } from "../../runs/inputs/stand-ins.ts";
@@ -71,7 +71,10 @@ export async function scenarioAtExchange(
   );
   if (untraded !== undefined)
     throw new UserError(`--holds: expected the coin of ${strategy.symbols.join(" or ")}, found ${untraded}`);
-  const venues = listings.map((listing) => {
+  // Beside other exchanges, it holds at those that have the choice.
+  const whyNoWays = listings.map((listing) => whyNoOrderWays(listing));
+  if (flags.orders !== undefined && !whyNoWays.includes(undefined)) throw new UserError(`--orders ${whyNoWays[0]}`);
+  const venues = listings.map((listing, at) => {
     const own = flagsAt(flags, listing.exchange);
     const instruments = listedIn(listing).map((symbol) => ({ symbol }));
     return {
@@ -80,6 +83,7 @@ export async function scenarioAtExchange(
       testnet,
       address: own.address,
       uncheckedKey,
+      orders: whyNoWays[at] === undefined ? flags.orders : undefined,
       fees: paperFeesOf(own),
       instruments,
     };

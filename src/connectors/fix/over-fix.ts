@@ -45,6 +45,7 @@ class FixOrders implements Pick<Connector, "listen" | "submit" | "cancel" | "clo
   readonly cancelsOnDisconnect: boolean;
   /** The session would report the cancel within a move as the end of the order. */
   readonly move = undefined;
+  readonly keepTo = undefined;
   readonly #rest: Connector;
   readonly #dialect: Dialect;
   readonly #link: FixLink;

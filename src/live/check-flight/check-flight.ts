@@ -2,8 +2,8 @@ import { decimalGrid, formatOnGrid, numberOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
-import type { Connector, ExchangeFill, InstrumentFilters } from "../../connectors/connector.ts";
-import { ConnectorError } from "../../connectors/connector.ts";
+import type { Connector, ExchangeFill, InstrumentFilters, OrderWay } from "../../connectors/connector.ts";
+import { ConnectorError, ORDER_WAYS } from "../../connectors/connector.ts";
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 import type { ExchangeAccess } from "../exchange-link/exchange-access.ts";
 import { FollowedMarket } from "../live-feed/followed-market.ts";
@@ -14,12 +14,14 @@ import { FlightOrders, patiently } from "./flight-orders.ts";
 import type { FlightPlan, Quote } from "./flight-plan.ts";
 import { planFlight } from "./flight-plan.ts";
 import { RoundTrip } from "./round-trip.ts";
+import { timeWay, type WayTimes, wayText } from "./way-times.ts";
 
 const FIRST_STEPS = ["clock", "rights", "filters", "book", "account"] as const;
 const STEPS = [
   ...FIRST_STEPS,
   "order",
   "cancel",
+  ...ORDER_WAYS,
   "fill",
   "stop",
   "close",
@@ -53,6 +55,8 @@ export interface FlightReport {
   plan?: Readonly<Record<"side" | "qty" | "likelyCost" | "mostCost", string>>;
   cost?: string;
   fills?: readonly ExchangeFill[];
+  /** Where orders have two ways: how long the exchange took to answer by each one that worked. */
+  ways?: Partial<Record<OrderWay, WayTimes>>;
   /** What the exchange's dead-man switch does to stops, if the flight was to find out, and did. */
   countdown?: CountdownFinding | undefined;
   /** Client ids of orders that may still be open, what the flight still holds of the base asset, and its countdown. */
@@ -82,7 +86,8 @@ export class CheckFlight {
   constructor(options: FlightOptions) {
     this.#options = options;
     this.#connector = options.access.connect();
-    const names = options.countdown === undefined ? STEPS : COUNTDOWN_STEPS;
+    const absent: readonly StepName[] = this.#connector.keepTo === undefined ? ORDER_WAYS : [];
+    const names = (options.countdown === undefined ? STEPS : COUNTDOWN_STEPS).filter((name) => !absent.includes(name));
     const steps = names.map((name): FlightStep => ({ name, status: "skipped", detail: "not reached", ms: 0 }));
     this.#report = { result: "passed", steps, left: { orders: [], qty: "0" } };
   }
@@ -129,6 +134,7 @@ export class CheckFlight {
       const isIn =
         (await this.#step("order", () => trip.rest())) &&
         (await this.#step("cancel", () => trip.cancel())) &&
+        (await this.#timeWays(trip, orders)) &&
         (await this.#step("fill", () => trip.enter()));
       if (filters.stops === undefined)
         this.#note({
@@ -142,6 +148,25 @@ export class CheckFlight {
       await this.#close(trip, orders);
     }
     if (orders.traded.length > 0) await this.#checkBooks(orders, filters, before);
+  }
+
+  /** @returns whether the flight can go on, which it does also if a way has failed */
+  async #timeWays(trip: RoundTrip, orders: FlightOrders): Promise<boolean> {
+    const [connector, report, { access }] = [this.#connector, this.#report, this.#options];
+    if (connector.keepTo === undefined) return true;
+    for (const way of ORDER_WAYS) {
+      if (orders.unsettled.length > 0) return false;
+      if (way === "websocket" && access.spec.orders === "rest") {
+        this.#note({ name: way, status: "skipped", detail: "orders are kept to REST", ms: 0 });
+        continue;
+      }
+      await this.#step(way, async () => {
+        const times = await timeWay(way, { connector, orders, trip, moves: report.filters?.moves !== undefined });
+        report.ways = { ...report.ways, [way]: times };
+        return wayText(times);
+      });
+    }
+    return orders.unsettled.length === 0;
   }
 
   async #tryCountdown(

@@ -14,6 +14,8 @@ import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 const PATIENCE_MS = 20_000;
 const PAUSE_MS_MAX = 2_000;
 
+export type FlightTerms = Omit<ExchangeOrderRequest, "symbol" | "clientOrderId" | "cancelsOwn">;
+
 export interface FlightOrder extends OrderReference {
   readonly clientOrderId: string;
   readonly sentMs: number;
@@ -60,7 +62,7 @@ export class FlightOrders implements AccountListener {
     this.lostBecause = reason;
   }
 
-  async send(terms: Omit<ExchangeOrderRequest, "symbol" | "clientOrderId" | "cancelsOwn">): Promise<FlightOrder> {
+  async send(terms: FlightTerms): Promise<FlightOrder> {
     const ids = { symbol: this.#symbol, clientOrderId: this.prefix + String(++this.#count) };
     const order: FlightOrder = {
       ...ids,

@@ -3,7 +3,7 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import type { Connector, ExchangeOrder, PriceBand } from "../../connectors/connector.ts";
 import { ConnectorError } from "../../connectors/connector.ts";
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
-import type { FlightOrder, FlightOrders } from "./flight-orders.ts";
+import type { FlightOrder, FlightOrders, FlightTerms } from "./flight-orders.ts";
 import { feesIn, patiently } from "./flight-orders.ts";
 import type { FlightPlan, Quote } from "./flight-plan.ts";
 import { ORDER_DISTANCE, stepsOf, STOP_DISTANCE } from "./flight-plan.ts";
@@ -38,7 +38,14 @@ export class RoundTrip {
   }
 
   async rest(): Promise<string> {
-    const { orders, plan, signal } = this.#parts;
+    const terms = await this.restingTerms();
+    await this.#expectListed(await this.#parts.orders.send(terms));
+    return `a post-only order at ${terms.price} is listed, and found by its client id`;
+  }
+
+  /** A post-only order away from the market, to be sent at once. */
+  async restingTerms(): Promise<FlightTerms> {
+    const { plan, signal } = this.#parts;
     await this.#look();
     for (const way of [1, -1]) this.#takingPrice(way, 0);
     // Beside the flight's own position it reduces that, so that the flight never holds more than it has announced.
@@ -48,8 +55,13 @@ export class RoundTrip {
     if (way === plan.way && way * (Number(price) - plan.worstEntry) > 0)
       throw new Error("the price has run away from the plan");
     signal.throwIfAborted();
-    await this.#expectListed(await orders.send({ ...this.#terms(way, lots), price, timeInForce: "postOnly" }));
-    return `a post-only order at ${price} is listed, and found by its client id`;
+    return { ...this.#terms(way, lots), price, timeInForce: "postOnly" };
+  }
+
+  /** The price of a resting order that is one tick nearer to the market. */
+  nearer({ side, price }: FlightTerms): string {
+    const { tick } = this.#parts.plan;
+    return formatOnGrid(stepsOf(Number(price), tick, 1) + (side === "buy" ? 1 : -1), tick);
   }
 
   async cancel(): Promise<string> {
@@ -179,7 +191,7 @@ export class RoundTrip {
     if (status !== "open") throw new Error(`expected the order to rest, found it ${status}`);
   }
 
-  #terms(way: number, lots: number): Omit<Parameters<FlightOrders["send"]>[0], "price" | "timeInForce"> {
+  #terms(way: number, lots: number): Omit<FlightTerms, "price" | "timeInForce"> {
     const { plan } = this.#parts;
     const exit = { isExit: true, ...(plan.filters.isContract === true && { reduceOnly: true as const }) } as const;
     return { side: way > 0 ? "buy" : "sell", qty: formatOnGrid(lots, plan.lot), ...(way !== plan.way && exit) };

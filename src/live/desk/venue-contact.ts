@@ -6,7 +6,7 @@ import { readText, replaceFile } from "./desk-folder.ts";
 import { fixSettings } from "../../connectors/fix/fix-settings.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
-import type { InstrumentFilters } from "../../connectors/connector.ts";
+import { type InstrumentFilters, ORDER_WAYS } from "../../connectors/connector.ts";
 import { cashAt } from "../../world/scenario/division.ts";
 import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 
@@ -37,6 +37,7 @@ const exchange = z.strictObject({
   keys: z.string().optional(),
   wallet: z.string().optional(),
   fix: fixSettings.optional(),
+  orders: z.enum(ORDER_WAYS).optional(),
   isShared: z.boolean().optional(),
   /** Identifies the account on which the desk last traded there. */
   accountDigest: z.string().optional(),
@@ -121,7 +122,7 @@ export function contactOf(scenario: Scenario, desk: string, address: VenueContac
 export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.output<typeof exchangesContact> {
   const isShared = desks.some((spec) => spec.name === desk && isAccountShared(spec));
   const exchanges = venues.map(
-    ({ name, exchange: id, testnet, address, keys, wallet, uncheckedKey, fix, instruments }) => {
+    ({ name, exchange: id, testnet, address, keys, wallet, uncheckedKey, fix, orders, instruments }) => {
       if (id === undefined)
         throw new UserError(
           `${name} names no exchange: add one to the scenario, or give a served market's address with --venue`,
@@ -135,6 +136,7 @@ export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.
         wallet,
         uncheckedKey,
         ...(fix && { fix }),
+        ...(orders && { orders }),
         ...(isShared && { isShared }),
         instruments: instruments.map(({ symbol, base, quote, lot, tick, via, sharesOf, described }) => ({
           symbol,

@@ -12,7 +12,8 @@ import { exchangeContactOf } from "../desk/venue-contact.ts";
 import type { ApiRequest, Reply } from "../../exchange/gateway.ts";
 import { LimitError } from "../../exchange/rate-limits.ts";
 import { haltFromOutside } from "../halt/halt-from-outside.ts";
-import { moveCases } from "./moves.contract.ts";
+import { isNativeBinance, moveCases } from "./moves.contract.ts";
+import { orderSocketCases } from "./order-sockets.contract.ts";
 import { stopCases } from "./stops.contract.ts";
 import { replaceFile } from "../desk/desk-folder.ts";
 import { FENCE_FILE } from "../desk/fence.ts";
@@ -26,6 +27,11 @@ export function connectorContract(subject: ConnectorSubject): void {
     accountCases(subject);
     stopCases(subject);
     moveCases(subject);
+    if (isNativeBinance(subject))
+      orderSocketCases(subject, {
+        bid: (priceTicks) => bid(subject, priceTicks),
+        expectSettled: (rig, counts) => expectSettled(subject, rig, counts),
+      });
     burstCase(subject);
   });
 }

@@ -9,6 +9,9 @@ test.each([
   [["exchange: uniswap-v2"], "needs a wallet"],
   [["exchange: binance, wallet: local"], "only to a Uniswap exchange"],
   [[`${POOL}, testnet: true`], "the wallet names the chain"],
+  [["exchange: okx, orders: rest"], "applies only to binance"],
+  [["orders: rest"], "applies only to binance"],
+  [["exchange: binance, orders: rest, fix: {}"], "does not apply beside fix"],
   [[POOL, POOL], "count twice"],
 ])("venues with %j are refused", (fields, message) => {
   const venues = fields.map((each, index) => `{ name: V${index}, ${each}, instruments: [${INSTRUMENT}] }`);

@@ -6,13 +6,14 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import type { SwapTerms } from "../../desk/model/swap-terms.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 
+const WITH_ORDER_WAYS = ["binance", "binance-spot", "binance-usdm", "local", "local-usdm"];
 const EXIT_SLIPPAGE_BPS = 300;
 /** The slowest among the chains that a wallet knows. */
 const ETHEREUM_BLOCK_NS = 12 * NS_PER_SECOND;
 
 /** The venues that are real exchanges. */
 export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
-  return venues.flatMap(({ name, exchange, testnet, address, keys, wallet, fix, instruments }) =>
+  return venues.flatMap(({ name, exchange, testnet, address, keys, wallet, fix, orders, instruments }) =>
     exchange === undefined
       ? []
       : [
@@ -24,6 +25,7 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
             keys,
             wallet,
             ...(fix && { fix }),
+            ...(orders && { orders }),
             instruments: instruments.map(({ symbol, base, quote, tick, lot, via, sharesOf, described }) => ({
               symbol,
               base,
@@ -118,7 +120,33 @@ export function checkExchanges(scenario: Scenario): Finding[] {
             message: `expected one source of market data: leave out ${section}, or the exchange of ${venue.name}`,
           })),
   );
-  return [...findings, ...checkWallets(scenario), ...checkHops(scenario), ...checkFix(scenario)];
+  return [
+    ...findings,
+    ...checkWallets(scenario),
+    ...checkHops(scenario),
+    ...checkFix(scenario),
+    ...checkOrderWays(scenario),
+  ];
+}
+
+function checkOrderWays({ venues }: Scenario): Finding[] {
+  return venues.flatMap((venue, index) => {
+    const message = venue.orders && whyNoOrderWays(venue);
+    return message === undefined ? [] : [{ path: ["venues", index, "orders"], message }];
+  });
+}
+
+/** Why `orders` means nothing at a venue; undefined if it chooses between two ways there. */
+export function whyNoOrderWays({
+  exchange = "",
+  fix,
+}: {
+  readonly exchange?: string | undefined;
+  readonly fix?: unknown;
+}): string | undefined {
+  if (!WITH_ORDER_WAYS.includes(exchange))
+    return "applies only to binance, binance-usdm and the local exchange, where orders can go by a WebSocket or by REST";
+  return fix === undefined ? undefined : "does not apply beside fix, by which this venue's orders go";
 }
 
 function checkFix({ venues }: Scenario): Finding[] {

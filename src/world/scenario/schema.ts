@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { ORDER_WAYS } from "../../connectors/connector.ts";
 import { fixSettings } from "../../connectors/fix/fix-settings.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import { POPULATION_KINDS } from "../population-kinds.ts";
@@ -108,6 +109,10 @@ const venue = z
       .regex(/^[a-z][a-z0-9-]{0,23}$/, "expected a wallet's name, such as local")
       .optional()
       .describe("The wallet that trades at uniswap-v2 or uniswap-v3-FEE"),
+    orders: z
+      .enum(ORDER_WAYS)
+      .optional()
+      .describe("How orders reach Binance. If left out: by its WebSocket API, and by REST while that is down"),
     uncheckedKey: z
       .boolean()
       .optional()

@@ -183,15 +183,15 @@ export const symbolAnswer = z.object({
   filters: z.array(z.looseObject({ filterType: z.string() })),
 });
 
+export const publishedLimit = z.object({
+  rateLimitType: z.string(),
+  interval: z.enum(["SECOND", "MINUTE", "HOUR", "DAY"]),
+  intervalNum: z.int().min(1),
+  limit: z.int(),
+});
+
 export const exchangeInfoAnswer = z.object({
-  rateLimits: z.array(
-    z.object({
-      rateLimitType: z.string(),
-      interval: z.enum(["SECOND", "MINUTE", "HOUR", "DAY"]),
-      intervalNum: z.int().min(1),
-      limit: z.int(),
-    }),
-  ),
+  rateLimits: z.array(publishedLimit),
   symbols: z.array(symbolAnswer),
 });
 

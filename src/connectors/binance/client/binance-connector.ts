@@ -2,11 +2,13 @@ import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import type {
   AccountFacts,
+  AccountListener,
   ExchangeFill,
   ExchangeOrder,
   ExchangeOrderRequest,
   InstrumentFilters,
   OrderReference,
+  OrderWay,
   PriceBand,
 } from "../../connector.ts";
 import type { BinanceOrder } from "./answers.ts";
@@ -49,6 +51,8 @@ export interface BinanceConnectorOptions {
   readonly wallet: string | undefined;
   /** False if orders go by FIX, whose session would take a move for the end of its order. */
   readonly movesOrders: boolean;
+  /** The address of the WebSocket API; undefined if orders are not to go that way. */
+  readonly orderSocket: string | undefined;
 }
 
 /** How spot and USD-M differ in the requests that both have. */
@@ -56,13 +60,13 @@ export interface BinanceDialect {
   readonly market: BinanceMarket;
   /** The permission that a key needs. */
   readonly tradingRight: string;
-  readonly postOnly: Query;
+  readonly postOnly: { readonly type: string; readonly timeInForce?: string };
   readonly cancelAllPath: string;
   readonly fillsPath: string;
   /** The longest span of one request for fills. */
   readonly fillsSpanMs: number;
   readonly pricePath: string;
-  readonly weights: Readonly<Record<"submit" | "order" | "openOrders" | "allOpenOrders" | "fills", number>>;
+  readonly weights: Readonly<Record<"submit" | "order" | "openOrders" | "allOpenOrders" | "fills" | "connect", number>>;
 }
 
 /** What Binance's spot and USD-M connectors have in common. */
@@ -78,6 +82,7 @@ export abstract class BinanceConnector {
   /** By quote asset. */
   readonly #fees = new Map<string, FeeRates>();
   #feesMs = -Infinity;
+  #listener: AccountListener | undefined;
 
   constructor(options: BinanceConnectorOptions) {
     this.options = options;
@@ -121,10 +126,12 @@ export abstract class BinanceConnector {
     const { symbol, clientOrderId, side, price, qty, timeInForce, cancelsOwn, reduceOnly, isExit, stop } = order;
     if (stop !== undefined) return this.stops.submit(order, stopLimitOf(order, this.#listings.get(symbol)));
     if (order.carries !== undefined) return submitCarrying(this.rest, order, this.#listings.get(symbol));
+    const { postOnly } = this.dialect;
     const query = {
       symbol,
-      side: side.toUpperCase(),
-      ...(timeInForce === "postOnly" ? this.dialect.postOnly : { type: "LIMIT", timeInForce }),
+      side: side === "buy" ? "BUY" : "SELL",
+      type: timeInForce === "postOnly" ? postOnly.type : "LIMIT",
+      timeInForce: timeInForce === "postOnly" ? postOnly.timeInForce : timeInForce,
       price,
       quantity: qty,
       newClientOrderId: clientOrderId,
@@ -136,6 +143,7 @@ export abstract class BinanceConnector {
       {
         method: "POST",
         path: "order",
+        socketMethod: "order.place",
         query,
         weight: this.dialect.weights.submit,
         kind: cancelsOwn || isExit ? "exit" : "order",
@@ -148,7 +156,15 @@ export abstract class BinanceConnector {
     if (order.isStop === true && order.clientOrderId !== undefined)
       return this.stops.cancel(order.symbol, order.clientOrderId);
     const canceled = await this.rest.send(
-      { method: "DELETE", path: "order", query: queryOf(order), weight: 1, kind: "cancel", needsOpenOrder: true },
+      {
+        method: "DELETE",
+        path: "order",
+        socketMethod: "order.cancel",
+        query: queryOf(order),
+        weight: 1,
+        kind: "cancel",
+        needsOpenOrder: true,
+      },
       legsAnswer,
     );
     // The answer for an entry also has the stop that it carried.
@@ -200,6 +216,10 @@ export abstract class BinanceConnector {
     return prices;
   }
 
+  keepTo(way: OrderWay | undefined): void {
+    this.rest.onlyWay = way;
+  }
+
   close(): Promise<void> {
     this.rest.close();
     this.socket?.end("closed");
@@ -209,6 +229,23 @@ export abstract class BinanceConnector {
   protected abstract feeRates(symbol: string): Promise<FeeRates>;
 
   protected abstract bandCenter(symbol: string): Promise<string>;
+
+  /** Only a process that is going to trade listens, so `listen` calls this. It never fails, and waits only briefly. */
+  protected async openOrderSocket(listener: AccountListener): Promise<void> {
+    const { orderSocket: url, symbols } = this.options;
+    if (url === undefined) return;
+    const { weights } = this.dialect;
+    const probe = {
+      path: "order",
+      socketMethod: "order.status",
+      // No order of ours has such an id.
+      query: { symbol: symbols[0], origClientOrderId: "socket-probe" },
+      weight: weights.order,
+      absentCodes: [...NO_SUCH_ORDER, NO_SUCH_SYMBOL],
+    };
+    this.#listener = listener;
+    await this.rest.openSocket({ url, weight: weights.connect, probe }, (text) => this.#listener?.onNotice?.(text));
+  }
 
   protected findOrder(order: OrderReference): Promise<BinanceOrder | undefined> {
     return this.rest.send(

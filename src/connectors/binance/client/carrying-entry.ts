@@ -38,7 +38,7 @@ export async function submitCarrying(
       : { pendingType: "STOP_LOSS_LIMIT", pendingTimeInForce: "GTC", pendingPrice }),
   };
   const orders = await rest.send(
-    { method: "POST", path: "orderList/opo", query, weight: 1, kind: "order" },
+    { method: "POST", path: "orderList/opo", socketMethod: "orderList.place.opo", query, weight: 1, kind: "order" },
     legsAnswer,
   );
   const purchase = orders.find((each) => each.clientOrderId === clientOrderId);

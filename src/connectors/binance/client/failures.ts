@@ -20,6 +20,8 @@ const CERTAIN_FAILURES: ReadonlySet<string> = new Set([
 ]);
 /** The first pause that Binance suggests after such a failure. */
 const OVERLOAD_PAUSE_MS = 200;
+/** "This operation is not supported", as the WebSocket API says of a method that it lacks. */
+export const NO_SUCH_METHOD = -1020;
 /** Stands for the code that an answer with this HTTP status lacks. */
 export const NO_SUCH_ROUTE = 404;
 

@@ -10,20 +10,36 @@ import { UsdmConnector } from "./usdm-connector.ts";
 import { isLocal } from "../../local.ts";
 import { kindOfName } from "../../../model/venue-kind.ts";
 
-type Hosts = readonly [rest: string, streams: string, user: string];
+type Hosts = readonly [rest: string, streams: string, user: string, orders: string];
 
 const HOSTS = {
   spot: {
-    live: ["https://api.binance.com", "wss://stream.binance.com:9443", "wss://ws-api.binance.com"],
+    live: [
+      "https://api.binance.com",
+      "wss://stream.binance.com:9443",
+      "wss://ws-api.binance.com",
+      "wss://ws-api.binance.com",
+    ],
     test: [
       "https://testnet.binance.vision",
       "wss://stream.testnet.binance.vision",
       "wss://ws-api.testnet.binance.vision",
+      "wss://ws-api.testnet.binance.vision",
     ],
   },
   usdm: {
-    live: ["https://fapi.binance.com", "wss://fstream.binance.com", "wss://fstream.binance.com"],
-    test: ["https://demo-fapi.binance.com", "wss://demo-fstream.binance.com", "wss://demo-fstream.binance.com"],
+    live: [
+      "https://fapi.binance.com",
+      "wss://fstream.binance.com",
+      "wss://fstream.binance.com",
+      "wss://ws-fapi.binance.com",
+    ],
+    test: [
+      "https://demo-fapi.binance.com",
+      "wss://demo-fstream.binance.com",
+      "wss://demo-fstream.binance.com",
+      "wss://testnet.binancefuture.com",
+    ],
   },
 } as const satisfies Record<string, Record<string, Hosts>>;
 
@@ -33,10 +49,10 @@ export function openBinance(spec: ExchangeSpec): Exchange {
   const movesOrders = spec.fix === undefined;
   const market = kindOfName(exchange) === "contract" ? "usdm" : "spot";
   const origin = address === undefined ? undefined : new URL(address).origin;
-  const [rest, stream, user] =
-    origin === undefined
-      ? HOSTS[market][testnet ? "test" : "live"]
-      : [origin, `ws${origin.slice(4)}`, `ws${origin.slice(4)}`];
+  const [rest, stream, user, orders] =
+    origin === undefined ? HOSTS[market][testnet ? "test" : "live"] : hostsAt(origin);
+  const hasOrderSocket = spec.fix === undefined && spec.orders !== "rest";
+  const orderSocket = hasOrderSocket ? orders + (market === "spot" ? "/ws-api/v3" : "/ws-fapi/v1") : undefined;
   const api = `${rest}${market === "spot" ? "/api/v3" : "/fapi/v1"}`;
   const budget = new RequestBudget();
   // Until `exchangeInfo` gives the present ones.
@@ -71,7 +87,13 @@ export function openBinance(spec: ExchangeSpec): Exchange {
         symbols,
         userStream: user,
         movesOrders,
+        orderSocket,
         wallet: origin ?? (testnet ? undefined : HOSTS.spot.live[0]),
       }),
   };
+}
+
+function hostsAt(origin: string): Hosts {
+  const sockets = `ws${origin.slice("http".length)}`;
+  return [origin, sockets, sockets, sockets];
 }

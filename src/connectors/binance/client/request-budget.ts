@@ -1,3 +1,4 @@
+import { z } from "zod";
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import type { RateLimit } from "../../../desk/execution/send-budget.ts";
@@ -26,6 +27,14 @@ export interface PublishedLimit {
   readonly intervalNum: number;
   readonly limit: number;
 }
+
+interface SocketUsage {
+  readonly status: number;
+  readonly rateLimits: readonly (PublishedLimit & { readonly count: number })[];
+  readonly body: unknown;
+}
+
+const retryTimes = z.object({ data: z.object({ retryAfter: z.number(), serverTime: z.number().optional() }) });
 
 interface Counter {
   readonly type: string;
@@ -125,17 +134,36 @@ export class RequestBudget {
     sentMs: number,
     scope: "orders" | "all" = "all",
   ): number {
-    for (const { header, windowMs, used } of this.#counters) {
-      const window = Math.floor((sentMs - EDGE_MS) / windowMs);
-      used.set(window, Math.max(used.get(window) ?? 0, Number(headers.get(header)) || 0));
+    for (const counter of this.#counters) noteUse(counter, Number(headers.get(counter.header)) || 0, sentMs);
+    return this.#pause(status, status < 400 ? 0 : (readRetryAfterMs(headers) ?? 0), scope);
+  }
+
+  /** The same for an answer of the WebSocket API, whose limits are those of REST. */
+  onSocketAnswer({ status, rateLimits, body }: SocketUsage, sentMs: number, scope: "orders" | "all"): number {
+    for (const { rateLimitType, interval, intervalNum, count } of rateLimits) {
+      const windowMs = intervalNum * INTERVAL_MS[interval];
+      const counter = this.#counters.find((each) => each.type === rateLimitType && each.windowMs === windowMs);
+      if (counter !== undefined) noteUse(counter, count, sentMs);
     }
+    // Here `retryAfter` is a point in time.
+    const { retryAfter = 0, serverTime = this.nowMs } =
+      (status < 400 ? undefined : retryTimes.safeParse(body).data?.data) ?? {};
+    return this.#pause(status, Math.max(0, retryAfter - serverTime), scope);
+  }
+
+  #pause(status: number, askedMs: number, scope: "orders" | "all"): number {
     const defaultMs = PAUSE_MS[status];
     if (defaultMs === undefined) return 0;
-    const pauseMs = (readRetryAfterMs(headers) ?? 0) || defaultMs;
+    const pauseMs = askedMs || defaultMs;
     if (scope === "orders") this.#ordersPausedUntilMs = this.#steadyMs() + pauseMs;
     else this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#steadyMs() + pauseMs);
     return pauseMs;
   }
+}
+
+function noteUse({ windowMs, used }: Counter, count: number, sentMs: number): void {
+  const window = Math.floor((sentMs - EDGE_MS) / windowMs);
+  used.set(window, Math.max(used.get(window) ?? 0, count));
 }
 
 function ordersShareOf(kind: RequestKind): number {

@@ -2,24 +2,37 @@ import { createHmac, createPrivateKey, createSecretKey, sign } from "node:crypto
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import { LeanRequests, type PlainAnswer, type PlainRequest } from "./lean-requests.ts";
-import type { ExchangeKeys } from "../../connector.ts";
+import type { ExchangeKeys, OrderWay } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
 import type { RequestBudget, RequestKind } from "./request-budget.ts";
-import { BAD_TIMESTAMP, failureAnswer, failureOf, halvesOf, NO_SUCH_ROUTE, TOO_MANY_ORDERS } from "./failures.ts";
+import {
+  BAD_TIMESTAMP,
+  failureAnswer,
+  failureOf,
+  halvesOf,
+  NO_SUCH_METHOD,
+  NO_SUCH_ROUTE,
+  TOO_MANY_ORDERS,
+} from "./failures.ts";
+import type { ApiAnswer, ApiConnection } from "./api-connection.ts";
+import { OrderSocket } from "./order-socket.ts";
+import { type Query, type RequestSigner, signedParams } from "./signed-params.ts";
 import { checkMaySend, type MaySend } from "../../connector-error.ts";
 
 export const RECV_WINDOW_MS = 5_000;
 /** Binance waits 10 s for its matching engine before it answers that the outcome is unknown. */
 const REQUEST_MS_MAX = 12_000;
 
-export type Query = Readonly<Record<string, string | number | undefined>>;
+export type { Query };
 
 export interface RestRequest {
   readonly method?: "GET" | "POST" | "PUT" | "DELETE";
   /** Relative to the market's API, or absolute. */
   readonly path: string;
   readonly query?: Query;
+  /** Its name in the WebSocket API, if it should go that way. */
+  readonly socketMethod?: string;
   readonly weight: number;
   readonly kind?: RequestKind;
   /** Its route has a rate limit of its own, so a refusal must not hold up orders. */
@@ -33,6 +46,15 @@ export interface RestRequest {
   readonly acceptsHalfDone?: boolean;
 }
 
+/** A market's WebSocket API. */
+export interface SocketTerms {
+  readonly url: string;
+  /** Of opening a connection. */
+  readonly weight: number;
+  /** A signed read, by which a new connection shows that it takes the key. */
+  readonly probe: RestRequest;
+}
+
 interface BinanceRestOptions {
   readonly api: string;
   readonly keys: ExchangeKeys;
@@ -40,19 +62,25 @@ interface BinanceRestOptions {
   readonly maySend?: MaySend;
 }
 
-/** Signs and sends requests, each once, and classifies their failures. */
+/** Signs and sends requests, each once, by REST or by the WebSocket API, and classifies their failures. */
 export class BinanceRest {
   readonly budget: RequestBudget;
+  /** If it is set, requests that could go either way go by this one or fail. */
+  onlyWay: OrderWay | undefined;
   readonly #options: BinanceRestOptions;
-  readonly #sign: (payload: string) => string;
+  readonly #signer: RequestSigner;
   readonly #requests = new LeanRequests();
   /** By the paths of requests, of which there are few. */
   readonly #addresses = new Map<string, Pick<URL, "origin" | "pathname">>();
+  /** Methods that the WebSocket API has refused as unknown. */
+  readonly #restOnly = new Set<string>();
+  #socket: OrderSocket | undefined;
+  #isClosed = false;
 
   constructor(options: BinanceRestOptions) {
     this.#options = options;
     this.budget = options.budget;
-    this.#sign = signerOf(options.keys.secret);
+    this.#signer = { apiKey: options.keys.key, recvWindow: RECV_WINDOW_MS, sign: signerOf(options.keys.secret) };
   }
 
   /** Errs on the late side, because Binance allows a timestamp to be 5 s behind but only 1 s ahead. */
@@ -71,23 +99,71 @@ export class BinanceRest {
   /** The parameters of a signed request of the WebSocket API that has no others. */
   credentials(): Query {
     const [apiKey, timestamp] = [this.#options.keys.key, this.budget.nowMs];
-    return { apiKey, timestamp, signature: this.#sign(`apiKey=${apiKey}&timestamp=${timestamp}`) };
+    return { apiKey, timestamp, signature: this.#signer.sign(`apiKey=${apiKey}&timestamp=${timestamp}`) };
   }
 
-  async send<Answer>(request: RestRequest, schema: z.ZodType<Answer>): Promise<Answer> {
-    const { path, weight, kind = "read", absentCodes = [] } = request;
-    const waitMs = this.budget.take(kind, weight);
-    if (waitMs > 0) throw new ConnectorError("limited", this.budget.shortage, { retryAfterMs: waitMs });
+  /**
+   * Opens the WebSocket API, by which requests with a `socketMethod` go from then on whenever it is up.
+   * @returns once it is up or has failed, but soon in any case
+   */
+  openSocket({ url, weight, probe }: SocketTerms, onNotice: (text: string) => void): Promise<void> {
+    if (this.#isClosed) return Promise.resolve();
+    this.#socket ??= new OrderSocket({
+      url,
+      countAttempt: () => this.#count("read", weight),
+      probe: (connection) => this.#send(probe, z.unknown(), connection),
+      onNotice,
+    });
+    return this.#socket.started;
+  }
+
+  /** Over an open socket, the request is written before this returns. */
+  send<Answer>(request: RestRequest, schema: z.ZodType<Answer>): Promise<Answer> {
+    const { socketMethod } = request;
+    if (socketMethod === undefined || this.onlyWay === "rest") return this.#send(request, schema, undefined);
+    const connection = this.#socket?.connection;
+    if (connection?.takesRequests === true && !this.#restOnly.has(socketMethod))
+      return this.#send(request, schema, connection);
+    if (this.onlyWay === undefined) return this.#send(request, schema, undefined);
+    const problem = connection === undefined ? this.#socket?.problem : `it does not take ${socketMethod}`;
+    return Promise.reject(new ConnectorError("refused", `the WebSocket API cannot be used: ${problem}`));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#socket?.close();
+    this.#requests.close();
+  }
+
+  /** @param connection undefined for REST */
+  async #send<Answer>(
+    request: RestRequest,
+    schema: z.ZodType<Answer>,
+    connection: ApiConnection | undefined,
+  ): Promise<Answer> {
+    const { path, weight, kind = "read", absentCodes = [], socketMethod = "" } = request;
+    this.#count(kind, weight);
     const sentMs = this.budget.nowMs;
-    const response = await this.#fetch(request);
-    const body = parseAnswer(response.text);
+    let response: ApiAnswer | PlainAnswer;
+    if (connection === undefined) response = await this.#fetch(request);
+    else {
+      const params = signedParams(request.query ?? {}, this.#signer, sentMs);
+      checkMaySend(this.#options.maySend);
+      response = await connection.request(socketMethod, params);
+    }
+    const body = "text" in response ? parseAnswer(response.text) : response.body;
     const { status } = response;
     const ok = status >= 200 && status < 300;
     const code = ok ? 0 : (failureAnswer.safeParse(body).data?.code ?? 0);
-    const retryAfterMs =
-      request.hasOwnLimit === true
-        ? 0
-        : this.budget.onResponse(response, sentMs, code === TOO_MANY_ORDERS ? "orders" : "all");
+    const scope = code === TOO_MANY_ORDERS ? "orders" : "all";
+    let retryAfterMs = 0;
+    if (!("text" in response)) retryAfterMs = this.budget.onSocketAnswer(response, sentMs, scope);
+    else if (request.hasOwnLimit !== true) retryAfterMs = this.budget.onResponse(response, sentMs, scope);
+    // The one refusal that REST does not share. Any other would only be refused again.
+    if (connection !== undefined && kind !== "read" && status < 500 && code === NO_SUCH_METHOD) {
+      this.#restOnly.add(socketMethod);
+      return this.send(request, schema);
+    }
     if (ok && body === undefined) throw new ConnectorError("unknown", `${path}: the answer is not JSON`);
     const halves = !ok && status < 500 && request.acceptsHalfDone === true ? halvesOf(body) : undefined;
     const isAbsent = status < 500 && absentCodes.includes(status === NO_SUCH_ROUTE ? status : code);
@@ -105,8 +181,9 @@ export class BinanceRest {
     throw error;
   }
 
-  close(): void {
-    this.#requests.close();
+  #count(kind: RequestKind, weight: number): void {
+    const waitMs = this.budget.take(kind, weight);
+    if (waitMs > 0) throw new ConnectorError("limited", this.budget.shortage, { retryAfterMs: waitMs });
   }
 
   async #fetch(request: RestRequest): Promise<PlainAnswer> {
@@ -130,7 +207,7 @@ export class BinanceRest {
     let search = fields.toString();
     if (security === "signed") {
       search += `${search && "&"}recvWindow=${RECV_WINDOW_MS}&timestamp=${this.budget.nowMs}`;
-      search += `&signature=${encodeURIComponent(this.#sign(search))}`;
+      search += `&signature=${encodeURIComponent(this.#signer.sign(search))}`;
     }
     const headers = security === "none" ? {} : { "X-MBX-APIKEY": this.#options.keys.key };
     return {

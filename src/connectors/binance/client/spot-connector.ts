@@ -43,7 +43,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
     fillsPath: "myTrades",
     fillsSpanMs: DAY_MS,
     pricePath: "ticker/price",
-    weights: { submit: 1, order: 4, openOrders: 6, allOpenOrders: 80, fills: 20 },
+    weights: { submit: 1, order: 4, openOrders: 6, allOpenOrders: 80, fills: 20, connect: 2 },
   };
   protected readonly stops = new SpotStops(this.rest);
   #movements = { atMs: -Infinity, rows: Promise.resolve<BalanceMovement[]>([]) };
@@ -73,7 +73,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
       },
       onLost: (reason) => listener.onLost(reason),
     });
-    await this.socket.ready;
+    await Promise.all([this.socket.ready, this.openOrderSocket(listener)]);
   }
 
   move(_order: OrderReference, to: ExchangeOrderRequest): Promise<ExchangeOrder> {

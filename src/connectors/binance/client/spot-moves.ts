@@ -19,6 +19,7 @@ function spotMoveOf({ symbol, clientOrderId, side, price, qty, ...to }: Exchange
   return {
     method: "POST",
     path: "order/cancelReplace",
+    socketMethod: "order.cancelReplace",
     query: {
       cancelNewClientOrderId: clientOrderId + MOVED_SUFFIX,
       cancelOrigClientOrderId: clientOrderId,

@@ -45,6 +45,7 @@ export class SpotStops implements BinanceStops {
       stop?.targetPrice === undefined
         ? {
             path: "order",
+            socketMethod: "order.place",
             query: {
               ...shared,
               type,
@@ -56,6 +57,7 @@ export class SpotStops implements BinanceStops {
           }
         : {
             path: "orderList/oco",
+            socketMethod: "orderList.place.oco",
             query: {
               ...shared,
               listClientOrderId: clientOrderId,
@@ -84,7 +86,14 @@ export class SpotStops implements BinanceStops {
       cancelRestrictions: "ONLY_NEW",
     };
     const { newOrderResponse } = await this.#rest.send(
-      { method: "POST", path: "order/cancelReplace", query, weight: 1, kind: "exit" },
+      {
+        method: "POST",
+        path: "order/cancelReplace",
+        socketMethod: "order.cancelReplace",
+        query,
+        weight: 1,
+        kind: "exit",
+      },
       z.object({ newOrderResponse: orderAnswer }),
     );
     return newOrderResponse;
@@ -92,7 +101,13 @@ export class SpotStops implements BinanceStops {
 
   /** Canceling a leg cancels its list. After a fill of the target, only that leg is left. */
   async cancel(symbol: string, clientOrderId: string): Promise<ExchangeOrder | undefined> {
-    const request = { method: "DELETE", path: "order", weight: 1, kind: "cancel" } as const;
+    const request = {
+      method: "DELETE",
+      path: "order",
+      socketMethod: "order.cancel",
+      weight: 1,
+      kind: "cancel",
+    } as const;
     const queryOf = (suffix: string): Query => ({ symbol, origClientOrderId: clientOrderId + suffix });
     const cancelIfOpen = (suffix: string): Promise<BinanceOrder[] | undefined> =>
       this.#rest.send({ ...request, query: queryOf(suffix), absentCodes: NOTHING_TO_CANCEL }, legsAnswer.optional());

@@ -9,6 +9,7 @@ function connectorWith(answers: Readonly<Record<string, unknown>>): UsdmConnecto
     Promise.resolve(shape.parse(answers[path]));
   return new UsdmConnector({
     movesOrders: true,
+    orderSocket: undefined,
     rest: { send } as unknown as BinanceRest,
     symbols: [],
     userStream: "",

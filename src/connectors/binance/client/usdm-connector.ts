@@ -59,7 +59,7 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     fillsPath: "userTrades",
     fillsSpanMs: 7 * DAY_MS,
     pricePath: "/fapi/v2/ticker/price",
-    weights: { submit: 0, order: 1, openOrders: 1, allOpenOrders: 40, fills: 5 },
+    weights: { submit: 0, order: 1, openOrders: 1, allOpenOrders: 40, fills: 5, connect: 5 },
   };
   protected readonly stops = new UsdmStops(this.rest);
   readonly isDeadManBySymbol = true;
@@ -102,7 +102,7 @@ export class UsdmConnector extends BinanceConnector implements Connector {
         .send({ ...LISTEN_KEY, method: "PUT" }, z.unknown())
         .catch(() => this.socket?.end("the listen key was not extended"));
     }, KEEP_ALIVE_MS);
-    await this.socket.ready;
+    await Promise.all([this.socket.ready, this.openOrderSocket(listener)]);
   }
 
   async holdings(): Promise<ExchangeHoldings> {
@@ -133,7 +133,15 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     let moved: ExchangeOrder;
     try {
       moved = await this.rest.send(
-        { method: "PUT", path: "order", query, weight: 0, kind: "order", needsOpenOrder: true },
+        {
+          method: "PUT",
+          path: "order",
+          socketMethod: "order.modify",
+          query,
+          weight: 0,
+          kind: "order",
+          needsOpenOrder: true,
+        },
         orderAnswer,
       );
     } catch (error) {

@@ -76,20 +76,29 @@ export class UsdmStops implements BinanceStops {
       clientAlgoId: clientOrderId + STOP_SUFFIX,
       selfTradePreventionMode: "EXPIRE_MAKER",
     };
-    return this.#rest.send({ method: "POST", path: "algoOrder", query, weight: 1, kind: "exit" }, algoAnswer);
+    return this.#rest.send(
+      { method: "POST", path: "algoOrder", socketMethod: "algoOrder.place", query, weight: 1, kind: "exit" },
+      algoAnswer,
+    );
   }
 
   async cancel(symbol: string, clientOrderId: string): Promise<ExchangeOrder | undefined> {
     const request = { method: "DELETE", weight: 1, kind: "cancel" } as const;
     const clientAlgoId = clientOrderId + STOP_SUFFIX;
     const answer = await this.#rest.send(
-      { ...request, path: "algoOrder", query: { clientAlgoId }, absentCodes: [...NOTHING_TO_CANCEL, ...NO_SUCH_ORDER] },
+      {
+        ...request,
+        path: "algoOrder",
+        socketMethod: "algoOrder.cancel",
+        query: { clientAlgoId },
+        absentCodes: [...NOTHING_TO_CANCEL, ...NO_SUCH_ORDER],
+      },
       z.unknown(),
     );
     // The answer does not say whether it had triggered.
     if (answer !== undefined) return this.find(symbol, clientOrderId).catch(() => undefined);
     return this.#rest.send(
-      { ...request, path: "order", query: { symbol, origClientOrderId: clientAlgoId } },
+      { ...request, path: "order", socketMethod: "order.cancel", query: { symbol, origClientOrderId: clientAlgoId } },
       orderAnswer,
     );
   }
