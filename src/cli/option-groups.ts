@@ -20,7 +20,8 @@ export const OPTION_TOPICS: Readonly<Record<string, string>> = {
   Training: "ahead penalty online onnx table",
   Data: "data symbol from to funding extra-data extra-delay benchmark",
   Exchange: "exchange testnet address confirm accept-differences unchecked-key orders venue paper simulated",
-  "Money and risk": "cash whole-account leverage maintenance limit holds currency rates rate dead-man-switch",
+  "Money and risk":
+    "cash whole-account leverage maintenance limit holds currency rates rate dead-man-switch wait-for-disk",
   Costs: "fee maker-fee slippage volume-share borrow cash-rate",
   Checks: "luck all-histories check no-check compare against anonymise hold-out open-hold-out stress histories days",
   "Simulated market": "market latency order-rate queue impact almgren decay half-life permanent inject limits",

@@ -15,12 +15,7 @@ export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
       `${spec.name}: the local exchange runs only beside a desk of live, or of paper without a simulated market`,
     );
   if (hasPlayMoney(spec)) bypassProxyFor(spec);
-  if (
-    isLocal(spec) ||
-    spec.exchange === "binance" ||
-    spec.exchange === "binance-spot" ||
-    spec.exchange === "binance-usdm"
-  ) {
+  if (isNativeBinance(spec)) {
     const { openBinance } = await import("./binance/client/open-binance.ts");
     if (spec.fix === undefined) return openBinance(spec);
     const [{ overFix }, { binanceProfile }] = await Promise.all([
@@ -69,6 +64,11 @@ export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
     if (!(error instanceof UserError) || hint === "" || !error.message.includes("install")) throw error;
     throw new UserError(`${spec.exchange} is not built in${hint} If not: ${error.message}`);
   });
+}
+
+/** Whether our own client of Binance serves a venue, and not ccxt's. The local exchange speaks the same protocols. */
+export function isNativeBinance(spec: Pick<ExchangeSpec, "exchange">): boolean {
+  return isLocal(spec) || ["binance", "binance-spot", "binance-usdm"].includes(spec.exchange);
 }
 
 function bypassProxyFor({ address, fix }: ExchangeSpec): void {

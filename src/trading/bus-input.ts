@@ -1,5 +1,6 @@
 import type { StructuredNote } from "../agents/send-note.ts";
 import type { Nanos } from "../core/units.ts";
+import type { AheadTerms } from "../desk/execution/send-ahead.ts";
 import type { ReceivedSignal } from "../desk/signal/pool/shared-signal-pool.ts";
 import type { Desk } from "./desk.ts";
 
@@ -11,23 +12,26 @@ export type BusInput =
   | { readonly kind: "recovered" }
   /** It is an input so that sessions which were recorded without it replay with the same journal entries. */
   | { readonly kind: "keepSignals"; readonly epoch: number }
+  /** An input for the same reason. */
+  | ({ readonly kind: "sendAhead" } & AheadTerms)
   | { readonly kind: "redundancy"; readonly part: "standby" | "keeper"; readonly problem: string | null };
 
 /** Routes the inputs from a desk's bus. */
 export class BusInputs {
-  readonly #desk: Pick<Desk, "signals" | "agents" | "monitor" | "memory">;
+  readonly #desk: Pick<Desk, "signals" | "agents" | "monitor" | "memory" | "path">;
   readonly #failing = new Set<string>();
   #isUp = true;
 
-  constructor(desk: Pick<Desk, "signals" | "agents" | "monitor" | "memory">) {
+  constructor(desk: Pick<Desk, "signals" | "agents" | "monitor" | "memory" | "path">) {
     this.#desk = desk;
   }
 
   take(input: BusInput, nowNs: Nanos): void {
-    const { signals, agents, monitor, memory } = this.#desk;
+    const { signals, agents, monitor, memory, path } = this.#desk;
     if (input.kind === "signal")
       signals.pool.receive({ ...input, isNew: input.isNew || signals.kept.isUnheard(input.signal) });
     else if (input.kind === "keepSignals") signals.kept.start(memory, input.epoch);
+    else if (input.kind === "sendAhead") path.execution.ahead.setTerms(input);
     else if (input.kind === "redundancy") this.#onRedundancy(input, nowNs);
     else if (input.kind === "note") agents.notes.receive(input.from, input.note);
     else if (input.kind === "recovered") this.#isUp = true;

@@ -105,6 +105,7 @@ export class DeskActor implements Actor {
     if (event.kind === "sessionKept")
       return desk.sessions.keep({ kind: event.kind, venue, values: event.values }, desk.memory);
     if (event.kind === "namesakesFound") return desk.path.accounts.unknownPast.onFound(venue, event.orders);
+    if (event.kind === "lostOrdersFound") return desk.path.accounts.lostOrders.onFound(venue, event.orders);
     if (event.kind === "orderLimits") return desk.path.execution.onOrderLimits(venue, event.limits);
     if (event.kind === "bookJudged") return desk.ingest.onJudged(event.market, event.trust);
     if (event.kind === "keyJudged") {

@@ -238,6 +238,7 @@ export class Desk {
       ...salesByHand,
       feed.ingest,
       strategies.scoreMemory,
+      path.accounts.lostOrders,
       path.memory,
       path.accounts.unknownPast,
       ...this.agents.durable,

@@ -41,6 +41,7 @@ export function openPath(dependencies: DeskPathDependencies): OrderPath {
         return context().nowNs;
       },
       write,
+      writeAhead: () => options.journal.writeAhead?.(),
       setTimer: (delayNs, tag) => timers.after(delayNs, () => path.onTimer(tag)),
       cancelTimer: (timer) => timers.cancel(timer),
     },

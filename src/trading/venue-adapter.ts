@@ -7,7 +7,7 @@ import type { FeedMessage, FeedStream } from "../desk/ingest/feed-message.ts";
 import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { IngestOutcome } from "../desk/ingest/ingest.ts";
 import type { DeskListing } from "../desk/model/listing.ts";
-import type { AccountCoverage } from "../desk/model/venue-account.ts";
+import type { AccountCoverage, VenueOrder } from "../desk/model/venue-account.ts";
 import type { VenueEvent, VenuePort } from "../desk/model/venue-port.ts";
 import type { ActorContext } from "../kernel/actor.ts";
 import type { FeedRules } from "../model/feed-rules.ts";
@@ -18,6 +18,8 @@ export type LineNote =
   | Omit<SessionEntry, "venue">
   | { readonly kind: "tradeInDoubt"; readonly detail: string }
   | { readonly kind: "namesakesFound"; readonly orders: readonly NamesakeOrder[] }
+  /** Those of `LostOrders.soughtAt` that the exchange has. */
+  | { readonly kind: "lostOrdersFound"; readonly orders: readonly VenueOrder[] }
   | { readonly kind: "orderLimits"; readonly limits: readonly RateLimit[] }
   | { readonly kind: "bookJudged"; readonly market: number; readonly trust: "doubted" | "trusted" }
   /** Without a refusal, the key works again. */

@@ -15,6 +15,7 @@ export interface StrategyFlags extends Omit<RunPlan, keyof ExchangeFlags>, Excha
   readonly oneBudget?: boolean | undefined;
   readonly rebalanceNow?: boolean | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
+  readonly waitForDisk?: true | undefined;
 }
 
 type DeskCommand = Exclude<PlanCommand, "backtest">;
@@ -27,6 +28,7 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
     ". Give it venues: [{ name: MARKET, exchange: local, instruments: [{ symbol: BTCUSDT }] }], cash in USDT and no simulated traders. For an AI trader, tradeswarm new trader NAME writes such a file",
   extraData: ". Give its desk extraData: [{ file: mood.csv }]",
   extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
+  waitForDisk: ". Give its desk waitForDisk: true",
   oneBudget: ". Give its desk strategies: [{ name: NAME, budget: 5000 }]",
   model: ". Give a group with advisers advice: { model: { name: NAME } }",
   modelBudget: ". Give a group with advisers advice: { budget: { usdPerDay: 5 } }",
@@ -89,7 +91,11 @@ function startOptions(command: DeskCommand): Option[] {
     "--dead-man-switch <when>",
     "if the desk dies, have the exchange cancel all of the account's orders, including other people's",
   ).choices(["unlessStops", "always", "never"]);
-  return [...atExchange, sharedOption("uncheckedKey"), sharedOption("orders"), deadMan];
+  const waitForDisk = new Option(
+    "--wait-for-disk",
+    "send no order before the disk has it, not even a quote at Binance",
+  );
+  return [...atExchange, sharedOption("uncheckedKey"), sharedOption("orders"), deadMan, waitForDisk];
 }
 
 export function isStrategyFile(path: string): boolean {

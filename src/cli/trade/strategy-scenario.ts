@@ -104,6 +104,7 @@ export async function scenarioAtExchange(
       monitor: (notify ?? telegramUser) && { notify, telegramUser },
       reconcileEvery,
       deadManSwitch: flags.deadManSwitch,
+      waitForDisk: flags.waitForDisk,
       holds: flags.holds,
     },
     existing,

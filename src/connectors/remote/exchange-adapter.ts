@@ -41,15 +41,22 @@ const RULES: FeedRules = {
 
 const UNNUMBERED = { firstSequence: 0, previousSequence: 0, checksum: undefined } as const;
 
-/** Connects a desk to any real exchange, by structured messages through a relay. */
-export function openExchangeVenue({ venue, listing, markets, context }: VenueAdapterOptions): VenueAdapter {
+/**
+ * Connects a desk to any real exchange, by structured messages through a relay.
+ * @param outlet takes the desk's requests as it makes them, in place of the relay
+ */
+export function openExchangeVenue(
+  { venue, listing, markets, context }: VenueAdapterOptions,
+  outlet?: (request: LineRequest) => void,
+): VenueAdapter {
   const actor = markets.find((market) => market.venue === listing.venues[venue])?.venueActor ?? -1;
-  const send = (request: LineRequest): void => {
+  const relay = (request: LineRequest): void => {
     const records = borrowedRecords(RecordKind.structured, request);
     const message = context().compose(records.length / RECORD_WORDS);
     context().words.set(records, message * RECORD_WORDS);
     context().send(actor, message);
   };
+  const send = outlet ?? relay;
   return {
     actor,
     port: {

@@ -32,6 +32,8 @@ export class Dispatcher {
   /** By venue: whether its messages are leaving right now. */
   readonly #isPumping: boolean[];
   readonly #timers: (TimerHandle | undefined)[];
+  /** By venue: the last entry that a message has had to wait for. */
+  readonly #awaited: number[];
   #durable = 0;
 
   constructor(options: DispatcherOptions) {
@@ -40,6 +42,7 @@ export class Dispatcher {
     this.#isUp = options.rateLimits.map(() => true);
     this.#isPumping = options.rateLimits.map(() => false);
     this.#timers = options.rateLimits.map(() => undefined);
+    this.#awaited = options.rateLimits.map(() => 0);
   }
 
   /** Up to which entry the journal is known to be durable. */
@@ -60,7 +63,13 @@ export class Dispatcher {
     return this.#outboxes[venue].count;
   }
 
+  /** The entry that a message must wait for, if it needs none itself and is to overtake no other. */
+  awaited(venue: number): number {
+    return this.#awaited[venue];
+  }
+
   add(venue: number, outgoing: Outgoing): void {
+    this.#awaited[venue] = Math.max(this.#awaited[venue], outgoing.durableAfter);
     this.#outboxes[venue].add(outgoing);
     this.#pump(venue);
   }

@@ -2,6 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import type { TimerHandle } from "../../kernel/actor.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
+import type { AheadEntry } from "../model/entries/ahead-entry.ts";
 import type { ExecutionEntry } from "../model/entries/execution-entry.ts";
 import type { OrderRecord, ReplaceOutcome } from "../model/order-record.ts";
 import type { ExecutionAlarm } from "../model/alarm.ts";
@@ -10,7 +11,9 @@ import type { ExecutionAlarm } from "../model/alarm.ts";
 export interface ExecutionHost {
   readonly nowNs: Nanos;
   /** Appends to the journal. @returns the entry's number, for `onDurable` */
-  write(entry: ExecutionEntry): number;
+  write(entry: ExecutionEntry | AheadEntry): number;
+  /** See `DeskJournal.writeAhead`. */
+  writeAhead?(): void;
   setTimer(delayNs: Nanos, tag: number): TimerHandle;
   cancelTimer(timer: TimerHandle): void;
   /** From when on a venue's fills are not known for sure. */

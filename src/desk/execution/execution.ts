@@ -16,6 +16,7 @@ import { OrderTracker } from "./order-tracker.ts";
 import type { Outgoing } from "./outbox.ts";
 import { Orders } from "./orders.ts";
 import { fillableLots } from "./replace.ts";
+import { SendAhead } from "./send-ahead.ts";
 import type { RateLimit } from "./send-budget.ts";
 import { VenueAnswers } from "./venue-answers.ts";
 
@@ -61,6 +62,7 @@ export class Execution {
   /** By venue. */
   readonly #orderLimits: (readonly RateLimit[])[];
   readonly orders: Orders;
+  readonly ahead: SendAhead;
   /** Whether an order has been dropped because a closing one overtook it. */
   hasOvertaken = false;
 
@@ -69,6 +71,7 @@ export class Execution {
     this.#host = options.host;
     this.#orderLimits = [...options.rateLimits];
     this.orders = new Orders(options.desk);
+    this.ahead = new SendAhead(options.listing, (entry) => options.host.write(entry));
     this.#dispatcher = new Dispatcher({
       rateLimits: options.rateLimits,
       host: options.host,
@@ -127,7 +130,10 @@ export class Execution {
       this.#host.expect(this.orders.open(carried));
       entry = this.#host.write({ kind: "orderPlaced", plan: carried });
     }
-    this.#sendSoon(order, orderKind(order), entry, after);
+    this.ahead.onPlaced(plan, entry);
+    const kind = orderKind(order);
+    const goesAhead = kind === "submit" && this.ahead.allows(plan);
+    this.#sendSoon(order, kind, goesAhead ? this.#writeAhead(order) : entry, after);
     return order;
   }
 
@@ -154,7 +160,9 @@ export class Execution {
     } else {
       // A move can be in doubt for seconds, and a cancel ends the quote at either price.
       const isMoving = order.replace !== undefined && this.#options.ports[venue].replacesOnlyQuotes === true;
-      if (order.status !== "unknown" || isMoving) this.#tracker.requestCancel(order, entry);
+      // A successor that lacks the entry finds the order canceled, which harms none that may go ahead.
+      const durableAfter = this.ahead.allows(order.plan) ? this.#dispatcher.awaited(venue) : entry;
+      if (order.status !== "unknown" || isMoving) this.#tracker.requestCancel(order, durableAfter);
     }
   }
 
@@ -195,7 +203,9 @@ export class Execution {
     this.#host.expect(order);
     const entry = this.#host.write({ kind: "replaceWanted", order: number, replacement });
     this.#tracker.step(order, "askReplace");
-    this.#sendSoon(order, "replace", entry, after);
+    // A successor would not book fills beyond the quantity that its journal has.
+    const goesAhead = replacement.qtyLots <= order.plan.qtyLots && this.ahead.allows(order.plan);
+    this.#sendSoon(order, "replace", goesAhead ? this.#writeAhead(order) : entry, after);
     return order;
   }
 
@@ -220,6 +230,7 @@ export class Execution {
 
   /** The journal holds everything up to that entry. */
   onDurable(entry: number): void {
+    this.ahead.onDurable(entry);
     this.#dispatcher.onDurable(entry);
   }
 
@@ -273,15 +284,23 @@ export class Execution {
   takeOver(): void {
     for (const order of this.orders.unfinished) {
       // The previous epoch booked the last fill but stopped before closing the order.
-      if (order.filledLots >= fillableLots(order)) {
-        this.#tracker.close(order, "filled");
-        continue;
-      }
-      // It counts as sent now, the latest that it can have been: only so much later is its absence a proof.
-      order.sentNs = this.#host.nowNs;
-      if (order.replace !== undefined) order.replace.sentNs = this.#host.nowNs;
-      this.#tracker.query(order);
+      if (order.filledLots >= fillableLots(order)) this.#tracker.close(order, "filled");
+      else this.askAbout(order);
     }
+  }
+
+  /** Asks the venue about an order that was followed. */
+  askAbout(order: OrderRecord): void {
+    // It counts as sent now, the latest that it can have been: only so much later is its absence a proof.
+    order.sentNs = this.#host.nowNs;
+    if (order.replace !== undefined) order.replace.sentNs = this.#host.nowNs;
+    this.#tracker.query(order);
+  }
+
+  /** @returns the entry that a message waits for in place of its own */
+  #writeAhead(order: OrderRecord): number {
+    this.#host.writeAhead?.();
+    return this.#dispatcher.awaited(this.#tracker.venueOf(order));
   }
 
   #submitAgain(order: OrderRecord): void {
@@ -290,11 +309,16 @@ export class Execution {
       this.#tracker.close(order, "rejected");
       return;
     }
+    this.#sendSoon(order, orderKind(order), this.#nameNextAttempt(order));
+  }
+
+  /** @returns the entry's number */
+  #nameNextAttempt(order: OrderRecord): number {
     const attempt = order.attempt + 1;
     const entry = this.#host.write({ kind: "orderRetried", order: order.plan.number, attempt });
     this.orders.name(order, attempt);
     this.#host.expect(order);
-    this.#sendSoon(order, orderKind(order), entry);
+    return entry;
   }
 
   #sendSoon(
@@ -318,7 +342,7 @@ export class Execution {
     else if (order.status === "pendingReplace") this.#tracker.endReplace(order, "kept", "tooLate");
   }
 
-  #send(venue: number, { order: number, kind }: Outgoing): void {
+  #send(venue: number, { order: number, kind, durableAfter }: Outgoing): void {
     const order = this.orders.find(number);
     if (order === undefined) return;
     const { host, ports, policy } = this.#options;
@@ -345,6 +369,9 @@ export class Execution {
       case "exit":
       case "submit":
         if (this.#isOvertaken(order, order.plan.worstTicks)) return this.#tracker.close(order, "canceled", "selfCross");
+        // An exit that leaves while the disk fails must not have an id that a successor would give to another agent.
+        if (durableAfter > this.#dispatcher.durable && order.attempt === 0 && this.ahead.isInGrantedMarket(order.plan))
+          this.#nameNextAttempt(order);
         this.#tracker.markSent(order);
         port.submit(this.#outgoingOf(order));
         host.onSent(order);

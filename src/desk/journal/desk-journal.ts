@@ -17,7 +17,7 @@ export interface Checkpoint {
   readonly texts: readonly string[];
 }
 
-/** A desk's write-ahead log. Nothing leaves the desk before the journal holds it. */
+/** A desk's write-ahead log. No order leaves the desk before it has been written. */
 export interface DeskJournal {
   /** The roster when the desk was last opened; undefined in its first epoch. */
   readonly opened?: IdentityEntry | undefined;
@@ -27,6 +27,8 @@ export interface DeskJournal {
   onDurable: (entry: number) => void;
   /** Appends an entry and returns at once. @returns its number, from 1 on */
   write(entry: DeskEntry, atNs: Nanos): number;
+  /** Makes all entries so far outlast this process, though not its machine, because an order is about to leave ahead of the disk. */
+  writeAhead?(): void;
   /** Keeps a checkpoint, and may let go of what was written before it. Left out where nothing piles up. */
   keep?(checkpoint: Checkpoint): void;
 }

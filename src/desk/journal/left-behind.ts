@@ -1,5 +1,6 @@
 import { decimalGrid, formatOnGrid } from "../../core/decimal.ts";
 import { type Problem, UserError } from "../../core/errors.ts";
+import type { AheadGrant } from "../model/entries/ahead-entry.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Roster } from "../model/roster.ts";
 
@@ -65,6 +66,12 @@ export function commitmentsOf(
       add(entry.plan, "an order of it may be working:");
     else if (entry.kind === "contingentHeld") add(entry.order, "an order of it waits for its price:");
     else if (entry.kind === "parentHeld") add(entry.plan, "a large order of it is being worked:");
+    else for (const grant of grantsIn(entry)) add(grant, "an order of it may have left that the journal lacks:");
   }
   return found;
+}
+
+function grantsIn(entry: DeskEntry): readonly AheadGrant[] {
+  if (entry.kind === "aheadGranted") return entry.grants;
+  return entry.kind === "lostWindowsKept" ? entry.windows.flatMap(({ grants }) => grants) : [];
 }

@@ -9,6 +9,7 @@ import type { VenueAccount } from "../model/venue-account.ts";
 import { reconcile } from "../portfolio/reconcile.ts";
 import { AccountFollower } from "./account-follower.ts";
 import type { AccountSyncOptions } from "./account-sync-options.ts";
+import { LostOrders } from "./lost-orders.ts";
 import type { SeenAccount } from "./path-memory.ts";
 import { PublicDeposits } from "./public-deposits.ts";
 import { UnknownPast } from "./unknown-past.ts";
@@ -41,15 +42,17 @@ export class AccountSync {
   /** By venue, for real exchanges. */
   readonly followers = new Map<number, AccountFollower>();
   readonly unknownPast: UnknownPast;
+  readonly lostOrders: LostOrders;
   readonly charges: VenueCharges;
   readonly #options: AccountSyncOptions;
   readonly #deposits: PublicDeposits;
   /** The numbers that the last epoch may have given to unwritten exits, and the markets and sides of such exits. */
-  #unwritten: { readonly from: number; readonly exits: ReadonlySet<string> } | undefined;
+  #unwritten: { readonly from: number; readonly to: number; readonly exits: ReadonlySet<string> } | undefined;
 
   constructor(options: AccountSyncOptions) {
     this.#options = options;
     this.unknownPast = new UnknownPast(options);
+    this.lostOrders = new LostOrders(options);
     this.charges = new VenueCharges(options);
     this.#deposits = new PublicDeposits(options);
     this.seen = options.ports.map(() => ({ isOpen: false, asOfNs: -Infinity, settledNs: -Infinity, stales: 0 }));
@@ -87,10 +90,13 @@ export class AccountSync {
     }
     const { exposure, roster, listing } = risk.desk;
     const holds = (market: number): boolean => roster.agents.some((_, agent) => exposure.held(agent, market) !== 0);
-    if (!isFirst || (execution.orders.unfinished.length === 0 && ![...listing.markets.keys()].some(holds))) return;
+    const { windows } = this.lostOrders;
+    const mayHaveOrders = execution.orders.unfinished.length > 0 || windows.length > 0;
+    if (!isFirst || (!mayHaveOrders && ![...listing.markets.keys()].some(holds))) return;
     // The last epoch may have sent exits that its disk did not take. Their ids must not be used again.
-    this.#unwritten = { from: risk.state.nextOrder, exits: new Set(this.#possibleExits()) };
     const skipped = { ...risk.state, nextOrder: risk.state.nextOrder + 2 * UNWRITTEN_ORDERS_MAX };
+    const from = windows.at(0)?.from ?? risk.state.nextOrder;
+    this.#unwritten = { from, to: skipped.nextOrder, exits: new Set(this.#possibleExits()) };
     risk.restore(skipped);
     host.write(skipped);
   }
@@ -98,8 +104,8 @@ export class AccountSync {
   /** Whether an order that the journal lacks may be an exit that the last epoch sent while its disk failed. */
   mayBeUnwrittenExit({ number, market, side }: NumberedOrder): boolean {
     if (this.#unwritten === undefined) return false;
-    const { from, exits } = this.#unwritten;
-    return number >= from && number < from + 2 * UNWRITTEN_ORDERS_MAX && exits.has(`${market} ${side}`);
+    const { from, to, exits } = this.#unwritten;
+    return number >= from && number < to && exits.has(`${market} ${side}`);
   }
 
   /** An unfinished entry counts too, since its fill may be as unwritten as its exit. */
@@ -110,6 +116,8 @@ export class AccountSync {
         if (lots !== 0) yield `${market} ${lots > 0 ? Side.sell : Side.buy}`;
     for (const { plan } of execution.orders.working)
       if (!plan.reduceOnly) yield `${plan.market} ${oppositeOf(plan.side)}`;
+    for (const { market } of this.lostOrders.windows.flatMap(({ grants }) => grants))
+      yield* [`${market} ${Side.buy}`, `${market} ${Side.sell}`];
   }
 
   /** Lets exits leave for real exchanges while the journal cannot be written. */

@@ -42,6 +42,8 @@ export interface OrderPathHost {
   readonly nowNs: Nanos;
   /** Appends to the journal. @returns the entry's number, for `onDurable` */
   write(entry: DeskEntry): number;
+  /** See `DeskJournal.writeAhead`. */
+  writeAhead?(): void;
   setTimer(delayNs: Nanos, tag: number): TimerHandle;
   cancelTimer(timer: TimerHandle): void;
 }
@@ -108,6 +110,7 @@ export class OrderPath {
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders, nowNs: () => options.host.nowNs });
     this.inner = new InnerTrades({ ...options, execution, books: this.#books });
     this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.inner });
+    risk.numberFor = (agent, market, next) => execution.ahead.numberFor(agent, market, next);
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.accounts.seen });
   }
 
@@ -352,6 +355,7 @@ export class OrderPath {
         return host.nowNs;
       },
       write: (entry) => host.write(entry),
+      writeAhead: () => host.writeAhead?.(),
       setTimer: (delayNs, tag) => host.setTimer(delayNs, tag),
       cancelTimer: (timer) => host.cancelTimer(timer),
       fillsSinceNs: (venue) => this.accounts.fillsSinceNs(venue),

@@ -61,6 +61,8 @@ type RiskState = Extract<RiskEntry, { kind: "riskKept" }>;
 export class RiskEngine {
   readonly desk: RiskDesk;
   readonly reservations: Reservations;
+  /** Chooses the number of an agent's order, from the next free one on. */
+  numberFor = (_agent: number, _market: number, next: number): number => next;
   readonly #checks: readonly RiskCheck[];
   readonly #finding: Finding = { scope: undefined, limit: 0, found: 0 };
   readonly #request: RiskRequest;
@@ -278,7 +280,8 @@ export class RiskEngine {
       this.#widen(replaced, request.priceTicks, lots);
       return intent.replaces;
     }
-    const order = this.#nextOrder++;
+    const order = this.numberFor(intent.agent, intent.market, this.#nextOrder);
+    this.#nextOrder = order + 1;
     this.#setAside({ order, agent: intent.agent, lots, giving: request });
     return order;
   }

@@ -20,6 +20,7 @@ import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
+import { canKeepTail } from "../../store/desk-journal/journal-tail.ts";
 import type { Timing } from "./timed-actor.ts";
 import { TimedActor } from "./timed-actor.ts";
 import { lineWithShownNames } from "../../runs/summary/shown-names.ts";
@@ -140,7 +141,11 @@ export class DeskProcess {
       driver: this.#driver,
       hand: (actor, records) => this.hand(actor, records),
       // A full disk cannot renew the lease, and must not hold an exit back.
-      mayTrade: (order) => this.isLeader || (order === "exit" && succession.isLeader && journal.hasTerm(epoch)),
+      // The lease is checked after an order was written, so any successor reads the journal later.
+      mayTrade: (order) =>
+        order === "exit"
+          ? this.isLeader || (succession.isLeader && journal.hasTerm(epoch))
+          : journal.holdsOrders && this.isLeader,
       maySend: () => !this.endIfReplaced(),
       // A venue may be the first to tell a suspended process that it has a successor.
       onRefused: (reason) => this.#endFor(succession.isLeader && !hasLostFolder(folder) ? reason : REPLACED),
@@ -160,6 +165,9 @@ export class DeskProcess {
       throw refusalIn(error);
     }
     this.#keepSignals();
+    // A standby on another host cannot read the journal's tail.
+    const { aheadVenues = [] } = venues;
+    if (aheadVenues.length > 0 && succession.status === undefined && canKeepTail()) this.#sendAheadAt(aheadVenues);
     this.#redundancyWatch = succession.status && watchRedundancy(succession, (input) => this.#enter(input));
   }
 
@@ -193,6 +201,10 @@ export class DeskProcess {
         else notify(journalChange("failing"));
       },
       onFenced: () => lose(REPLACED),
+      onTailFailed: (message) => {
+        log(`${message}; from now on every order waits for the disk`);
+        if (process !== undefined) process.#sendAheadAt([]);
+      },
     });
     const isolation = {
       ...DESK_ISOLATION,
@@ -201,7 +213,8 @@ export class DeskProcess {
     };
     try {
       venues.checkJournal?.(options.journal, journal.market);
-      let desk = prepareDesk(scenario, { ...options, journal, isolation });
+      const parts = { ...options, journal, isolation, openVenue: venues.openVenue };
+      let desk = prepareDesk(scenario, parts);
       const { opened } = journal;
       const relisting = opened && venues.relistingFor?.(desk, opened);
       const { memory } = relisting?.from ?? desk;
@@ -227,7 +240,7 @@ export class DeskProcess {
             "the market has begun anew, and what the standby knows is of the old one: start it again",
           );
         // Agents that left the desk in the old market never existed in this one.
-        desk = prepareDesk(scenario, { ...options, journal, isolation });
+        desk = prepareDesk(scenario, parts);
       }
       if (relisting !== undefined) {
         for (const entry of journal.earlier) memory.follow(entry);
@@ -343,6 +356,10 @@ export class DeskProcess {
         // An input enters between two events.
         queueMicrotask(start);
       };
+  }
+
+  #sendAheadAt(venues: readonly number[]): void {
+    this.#enter({ kind: "sendAhead", epoch: this.life, venues });
   }
 
   #enter(input: BusInput): boolean {

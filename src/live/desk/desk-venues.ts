@@ -5,6 +5,7 @@ import type { PeerCarrier } from "../peers/peer-carrier.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { CarryOver } from "../../world/desk/earlier-desk.ts";
+import type { OpenVenue } from "../../trading/venue-adapter.ts";
 import type { Services } from "../../kernel/outside.ts";
 
 /** Where a desk's process trades: a served market, or accounts at real venues. Methods are listed in call order. */
@@ -17,6 +18,10 @@ export interface DeskVenues {
   readonly over?: AbortSignal;
   /** The value of `performance.now()` at which the desk's clock shows 0. Read after `connect`. */
   readonly originMs: number;
+  /** The venues at which orders may leave ahead of the disk, because a successor can ask for them there. */
+  readonly aheadVenues?: readonly number[];
+  /** Opens the desk's side of a line, if that does not go through the venue's relay. */
+  readonly openVenue?: OpenVenue;
   /** Called before the process competes for the lead. @throws {UserError} if the journal does not belong here */
   checkJournal?(path: string, market: string): void;
   /** Present where instruments may change. @returns how to carry a journal over to this desk, if that is needed */

@@ -21,6 +21,9 @@ export function raiseFence(folder: DeskFolder): void {
 export function watchFence(folder: DeskFolder): () => boolean {
   const path = folder.file(FENCE_FILE);
   if (!existsSync(path)) replaceFile(path, "");
-  const touchedMs = statSync(path).mtimeMs;
-  return () => statSync(path, { throwIfNoEntry: false })?.mtimeMs !== touchedMs;
+  const { mtimeMs, ino } = statSync(path);
+  return () => {
+    const now = statSync(path, { throwIfNoEntry: false });
+    return now?.mtimeMs !== mtimeMs || now.ino !== ino;
+  };
 }

@@ -2,8 +2,10 @@ import { DAY_MS } from "../../core/bar-interval.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { RecordKind } from "../../model/record.ts";
-import { borrowedRecords, readStructured } from "../../model/structured.ts";
-import type { LineRequest } from "../../connectors/remote/exchange-adapter.ts";
+import { borrowedRecords } from "../../model/structured.ts";
+import { isNativeBinance } from "../../connectors/exchanges.ts";
+import { type LineRequest, openExchangeVenue } from "../../connectors/remote/exchange-adapter.ts";
+import type { OpenVenue } from "../../trading/venue-adapter.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { watchFence } from "../desk/fence.ts";
@@ -39,6 +41,8 @@ import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { candleService } from "./candle-service.ts";
 import { claimFolder, hasLostFolder } from "../desk/folder-owner.ts";
+import { LineOutlet } from "./line-outlet.ts";
+import { RightToSend } from "./right-to-send.ts";
 import { withLastListings } from "./last-listings.ts";
 
 const LOOK_MS = 200;
@@ -60,7 +64,9 @@ export class ExchangeDesk implements DeskVenues {
   readonly market: string;
   readonly #over = new AbortController();
   #lines: readonly ExchangeLine[] = [];
-  #maySend = (): boolean => true;
+  /** By venue. */
+  readonly #outlets: LineOutlet[] = [];
+  #right: RightToSend | undefined;
   #looks: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -88,7 +94,7 @@ export class ExchangeDesk implements DeskVenues {
     const exchanges = contactFor({ ...options, scenario }).exchanges.map((spec) => withLastListings(spec, folder));
     if (isPaper) folder.create();
     let opened: ExchangeDesk | undefined;
-    const maySend = (): boolean => opened === undefined || opened.#maySend();
+    const maySend = (): boolean => opened === undefined || opened.#right?.maySend() !== false;
     const specs = exchanges.map((spec) => ({ ...spec, maySend }));
     const { accounts, keptMarket } = await openAccounts(specs, { ...options, scenario }, { down, announce });
     try {
@@ -152,6 +158,21 @@ export class ExchangeDesk implements DeskVenues {
     return this.#over.signal;
   }
 
+  get aheadVenues(): readonly number[] {
+    const { scenario, name } = this.#options;
+    if (scenario.desks.some((desk) => desk.name === name && desk.waitForDisk === true)) return [];
+    return [...this.#accounts.keys()].filter((venue) => this.#isAtBinance(venue));
+  }
+
+  /** Whether a venue's orders reach a real account by Binance's own API. */
+  #isAtBinance(venue: number): boolean {
+    const { spec } = this.#accounts[venue];
+    return isNativeBinance(spec) && spec.fix === undefined && spec.paper === undefined;
+  }
+
+  readonly openVenue: OpenVenue = (options) =>
+    openExchangeVenue(options, (request) => this.#outlets[options.venue].send(request));
+
   relistingFor(desk: Desk, found: IdentityEntry): Pick<CarryOver, "from" | "opened" | "reopens"> | undefined {
     const { folder, takesOver: reopens = false } = this.#options;
     const { markets } = listingIdentity(desk.options.listing, desk.options.reportingAsset);
@@ -176,7 +197,6 @@ export class ExchangeDesk implements DeskVenues {
     onFinerGrid,
   }: LineHost): readonly ExchangeLine[] {
     const { scenario, name, folder, log } = this.#options;
-    this.#maySend = maySend;
     // The flatten that emptied an instrument before its removal is still latched.
     const latch = new KillLatch(folder);
     for (const kill of latch.read())
@@ -187,6 +207,8 @@ export class ExchangeDesk implements DeskVenues {
         latch.release(kill);
     const { originMs } = this;
     const isFenced = watchFence(folder);
+    const right = new RightToSend({ mayTrade, maySend }, isFenced);
+    this.#right = right;
     this.#looks = setInterval(() => {
       if (isFenced()) onRefused("it was halted from outside");
       if (Math.abs(this.originMs - originMs) > DRIFT_MS_MAX)
@@ -197,7 +219,7 @@ export class ExchangeDesk implements DeskVenues {
       );
       this.#over.abort();
     }, LOOK_MS);
-    this.#lines = standalone.venues.map(({ actor, relay }, venue) => {
+    this.#lines = standalone.venues.map(({ actor }, venue) => {
       const line = new ExchangeLine({
         account: this.#accounts[venue],
         desk: name,
@@ -208,7 +230,7 @@ export class ExchangeDesk implements DeskVenues {
         cancelsOnDisconnect: scenario.desks.some((desk) => desk.name === name && desk.cancelOnDisconnect),
         takesOver: this.#options.takesOver,
         isWatched: this.#options.isWatched,
-        mayTrade: (order) => mayTrade(order) && !isFenced(),
+        mayTrade: (order) => right.mayTrade(order),
         books: booksAt(standalone.desk.path, venue),
         sessions: standalone.desk.sessions,
         onRefused,
@@ -230,11 +252,8 @@ export class ExchangeDesk implements DeskVenues {
         },
         log,
       });
-      // Deferred, because the line may answer at once, and the kernel takes no input while it runs.
-      relay.outside = (words) => {
-        const request = readStructured(words, 0) as LineRequest;
-        queueMicrotask(() => line.request(request));
-      };
+      const send = (request: LineRequest): void => line.request(request);
+      this.#outlets[venue] = new LineOutlet((request) => right.during(send, request), this.#isAtBinance(venue));
       return line;
     });
     return this.#lines;

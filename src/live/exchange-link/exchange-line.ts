@@ -21,6 +21,7 @@ import { KeyWatch } from "./key-watch.ts";
 import { NotJoined } from "./late-account.ts";
 import type { DeskBooks, LineParts } from "./line-parts.ts";
 import { lineMemory } from "./line-memory.ts";
+import { LostOrdersSearch } from "./lost-orders-search.ts";
 import { OrderLimits } from "./order-limits.ts";
 import { PriceBands } from "./price-bands.ts";
 import { quoteSafeguardsText } from "./quote-safeguards.ts";
@@ -75,6 +76,7 @@ export class ExchangeLine {
   readonly #limits: OrderLimits;
   readonly #bands: PriceBands;
   readonly #snapshots: AccountSnapshots;
+  readonly #lostOrders: LostOrdersSearch;
   readonly #markets = new Map<number, ExchangeMarket>();
   readonly #ended = new AbortController();
   readonly #logged = new Set<string>();
@@ -117,6 +119,7 @@ export class ExchangeLine {
     const bands = new PriceBands(this.#parts, (market, side) => this.#markets.get(market)?.bestTicks(side) ?? 0, spec);
     this.#bands = bands;
     this.#fills = new ExchangeFills(this.#parts);
+    this.#lostOrders = new LostOrdersSearch(this.#parts);
     this.#deadMan = new DeadManSwitch(this.#parts, options.deadManSwitch ?? usualDeadManPolicy(account));
     const refreshRules = (): Promise<unknown> => Promise.race([this.#refreshRules(), this.#parts.pause(RULES_MS_MIN)]);
     this.#orders = new ExchangeOrders({
@@ -205,7 +208,7 @@ export class ExchangeLine {
 
   /** An exchange answers requests without its stream. A chain's connector does not. */
   get #isReachable(): boolean {
-    return this.isUp || (this.#parts.connector.filters !== undefined && !this.#isLate);
+    return this.isUp || (this.#parts.connector.filters !== undefined && !this.#isLate && !this.#lostOrders.holdsExits);
   }
 
   async #perform(request: LineRequest): Promise<void> {
@@ -234,7 +237,7 @@ export class ExchangeLine {
         await this.#orders.query(request.market, request.clientOrderId, request.query);
         break;
       case "requestAccount":
-        if (this.#isReachable) await this.#snapshots.request(request.fillsSinceNs);
+        if (this.#isReachable && this.#lostOrders.isDone) await this.#snapshots.request(request.fillsSinceNs);
         break;
       case "subscribe":
         this.#markets.get(request.market)?.subscribe(request.stream);
@@ -255,7 +258,9 @@ export class ExchangeLine {
     const { late } = this.#options.account;
     if (late !== undefined && !(await this.#join(late))) return;
     for (const market of [...this.#markets.keys()].slice(0, BANDS_AT_START)) void this.#bands.read(market);
-    await this.#listen();
+    // The desk reads its journal right after its lines are made.
+    await Promise.resolve();
+    if (await this.#lostOrders.run()) await this.#listen();
   }
 
   /** Repeats the checks of a start until they pass. A failure never ends the desk, which has positions elsewhere. @returns false if the line has ended */

@@ -3,6 +3,7 @@ import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { NumberedOrder } from "../../desk/order-path/account-sync.ts";
+import type { SoughtOrder } from "../../desk/order-path/lost-orders.ts";
 import type { Span } from "../../desk/portfolio/past-holdings.ts";
 import { isImmediate } from "../../model/order-flags.ts";
 import type { Connector } from "../../connectors/connector.ts";
@@ -51,6 +52,8 @@ export interface DeskBooks {
   mayBeUnwrittenExit(order: NumberedOrder): boolean;
   /** See `UnknownPast.lastNumber`. */
   lastNamesake(tag: string): number;
+  /** See `LostOrders.soughtAt`. */
+  soughtOrders(): readonly SoughtOrder[];
 }
 
 export function booksAt(path: OrderPath, venue: number): DeskBooks {
@@ -68,6 +71,7 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
     hasSent: (clientOrderId) => execution.orders.of(clientOrderId) !== undefined,
     hasBooked: (clientOrderId) => portfolio.orders[venue].find(clientOrderId) !== undefined,
     mayBeUnwrittenExit: (order) => path.accounts.mayBeUnwrittenExit(order),
+    soughtOrders: () => path.accounts.lostOrders.soughtAt(venue),
     lastNamesake: (tag) => path.accounts.unknownPast.lastNumber(venue, tag),
   };
 }

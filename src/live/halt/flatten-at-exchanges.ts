@@ -121,7 +121,7 @@ function closersOf(account: CheckedAccount, desk: string, journal: JournaledBook
     report: ignore,
     pause: (ms: number) => sleep(ms, true, { ref: false }),
   };
-  const ordered = new Set(journal.orders.unfinished.map(({ plan }) => plan.market));
+  const ordered = new Set([...journal.orders.unfinished.map(({ plan }) => plan.market), ...journal.marketsInDoubt]);
   const markets = Array.from(terms.markets.values(), ({ number }) => number).filter(
     (market) => subAccounts.some(({ positions }) => positions[market].lots !== 0) || ordered.has(market),
   );

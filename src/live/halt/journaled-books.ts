@@ -13,6 +13,9 @@ import { Portfolio } from "../../desk/portfolio/portfolio.ts";
 import { createInstrument } from "../../model/instrument.ts";
 import { lastOfKind, marketOf } from "../../store/desk-journal/journal-database.ts";
 import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
+import { tailOf } from "../../store/desk-journal/journal-tail.ts";
+import { endReplace } from "../../desk/execution/replace.ts";
+import type { AheadGrant } from "../../desk/model/entries/ahead-entry.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import type { ConnectorMemory } from "../../connectors/connector-memory.ts";
 import { borrowedMemory } from "../../connectors/connector-memory.ts";
@@ -40,6 +43,9 @@ export class JournaledBooks {
   /** The number and the time of the last entry. */
   entries = 0;
   lastNs: Nanos = 0;
+  /** The grants of the last epoch, and those of earlier ones whose orders have not been looked up. */
+  #grants: readonly AheadGrant[] = [];
+  #lostGrants: readonly AheadGrant[] = [];
   readonly #sessions = new KeptSessions();
   readonly #settledNs = new Map<number, Nanos>();
   /** By agent and lead. */
@@ -57,12 +63,17 @@ export class JournaledBooks {
         isDivided: exchanges.length > 1,
       });
       const books = new JournaledBooks(portfolio, new Orders(desk), marketOf(database));
+      const tail = tailOf(folder.journal, database);
       const follower = new JournalFollower(folder.journal, database);
-      for (const { body, atNs } of [follower.begin() ?? { body: "", atNs: 0 }, ...follower.read()]) {
+      const stored = [follower.begin() ?? { body: "", atNs: 0 }, ...follower.read()];
+      // A desk that still runs may have synced some of its tail meanwhile.
+      const unsynced = tail?.entries.slice(follower.number - tail.after) ?? [];
+      for (const { body, atNs } of [...stored, ...unsynced]) {
         for (const line of body.split("\n")) if (line !== "") books.#follow(parseExactJson(line) as DeskEntry);
         books.lastNs = atNs;
       }
-      books.entries = follower.number;
+      books.entries = follower.number + unsynced.length;
+      if (tail?.isWhole === true) books.#grants = [];
       return books;
     });
   }
@@ -76,6 +87,11 @@ export class JournaledBooks {
   /** Earlier fills are all booked, and their ids may be forgotten. */
   fillsSinceNs(venue: number): Nanos {
     return Math.max(0, (this.#settledNs.get(venue) ?? 0) - OVERLAP_NS, this.lastNs - NS_PER_HOUR);
+  }
+
+  /** The markets in which orders may have left that the journal lacks, as after a power cut. */
+  get marketsInDoubt(): ReadonlySet<number> {
+    return new Set([...this.#grants, ...this.#lostGrants].map(({ market }) => market));
   }
 
   /** The hedged pairs that hold both legs. */
@@ -126,25 +142,44 @@ export class JournaledBooks {
         return this.#sessions.follow(entry);
       case "accountSettled":
         return void this.#settledNs.set(entry.venue, entry.asOfNs);
+      case "aheadGranted":
+        return void (this.#grants = entry.grants);
+      case "aheadEnded":
+        if (!entry.isWhole) this.#lostGrants = [...this.#lostGrants, ...this.#grants];
+        return void (this.#grants = []);
+      case "lostWindowsKept":
+        return void (this.#lostGrants = entry.windows.flatMap(({ grants }) => grants));
       default:
         return this.#followOrders(entry);
     }
   }
 
-  /** No order at an exchange is replaced. */
   #followOrders(entry: DeskEntry): void {
     const { portfolio, orders } = this;
     if (entry.kind === "orderPlaced") expectFills(portfolio, orders.open(entry.plan));
-    else if (entry.kind === "orderKept" && entry.closed === undefined) orders.open(entry.plan, entry.attempt);
-    else if (entry.kind === "orderAdopted") portfolio.adopt(entry.order);
-    else if (entry.kind === "orderClosed" || entry.kind === "orderRetried") {
-      const order = orders.find(entry.order);
-      if (order === undefined) return;
-      if (entry.kind === "orderClosed") return orders.close(order);
-      orders.name(order, entry.attempt);
-      expectFills(portfolio, order);
-    }
+    else if (entry.kind === "orderKept" && entry.closed === undefined) {
+      const order = orders.open(entry.plan, entry.attempt);
+      order.replace = entry.replacement && { ...entry.replacement, sentNs: undefined };
+    } else if (entry.kind === "orderAdopted") portfolio.adopt(entry.order);
+    else if (isChangeOfOrder(entry)) this.#followChange(entry);
   }
+
+  #followChange(entry: ChangeOfOrder): void {
+    const { portfolio, orders } = this;
+    const order = orders.find(entry.order);
+    if (order === undefined) return;
+    if (entry.kind === "orderClosed") return orders.close(order);
+    if (entry.kind === "replaceEnded") return endReplace(order, entry.outcome);
+    if (entry.kind === "orderRetried") orders.name(order, entry.attempt);
+    else order.replace = { ...entry.replacement, sentNs: undefined };
+    expectFills(portfolio, order);
+  }
+}
+
+type ChangeOfOrder = Extract<DeskEntry, { kind: "orderClosed" | "orderRetried" | "replaceWanted" | "replaceEnded" }>;
+
+function isChangeOfOrder(entry: DeskEntry): entry is ChangeOfOrder {
+  return ["orderClosed", "orderRetried", "replaceWanted", "replaceEnded"].includes(entry.kind);
 }
 
 /** What a venue's connector has kept; nothing if the journal cannot be read, which must not prevent a cancel. */

@@ -24,6 +24,8 @@ export type JournaledStatus =
       /** What a flatten without the desk has done to them since. */
       readonly flattened: readonly NotedPosition[];
       readonly limitOrders: readonly LimitOrdersStatus[];
+      /** The symbols in which the desk's last orders may be missing from the journal, as after a power cut. */
+      readonly mayLackOrdersIn: readonly string[];
       /** By asset: the agents' realized profit, with funding and after fees. A fee in coins leaves a fraction of a lot of them. */
       readonly realized: Readonly<Record<string, string>>;
     }
@@ -37,11 +39,13 @@ export function journaledStatus(folder: DeskFolder): JournaledStatus | undefined
     const books = JournaledBooks.read(folder, contact.desk, contact.exchanges);
     const at = new Date(originUnixMsOf(books.market) + books.lastNs / NS_PER_MILLISECOND).toISOString();
     const holdings = holdingsOf(books, exchangeModeOf(folder) === "paper");
+    const { markets } = books.portfolio.listing;
     const limitOrders = limitOrdersOf(books.orders, books.portfolio);
     return {
       at,
       holdings,
       limitOrders,
+      mayLackOrdersIn: Array.from(books.marketsInDoubt, (market) => markets[market].listed.instrument.symbol),
       flattened: flattenedSince(folder, books),
       realized: realizedOf(books.portfolio),
     };
@@ -64,6 +68,9 @@ export function journaledLines(status: JournaledStatus | undefined): string[] {
     `by its journal, at ${status.at}:`,
     ...(holdings.length === 0 ? ["  no agent holds anything"] : holdings),
     ...status.limitOrders.map((each) => `  ${limitOrdersText(named(each))}, unless filled or canceled since`),
+    ...status.mayLackOrdersIn.map(
+      (symbol) => `  the journal may lack the last orders in ${symbol}: the next start asks the exchange for them`,
+    ),
     `  realized profit${status.flattened.length === 0 ? "" : " before the flatten"}: ${realized.join(", plus ")}`,
   ];
 }

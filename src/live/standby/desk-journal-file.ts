@@ -18,6 +18,7 @@ import { DeskJournalWriter } from "../../store/desk-journal/desk-journal-writer.
 import type { Leader } from "../../store/desk-journal/leadership.ts";
 import { leaderOf, LeaderWatch, takeLeadership } from "../../store/desk-journal/leadership.ts";
 import { isRestatement } from "../../store/desk-journal/journal-format.ts";
+import { JournalTail, removeTails, tailOf } from "../../store/desk-journal/journal-tail.ts";
 import { Relisted } from "./start-over.ts";
 
 /**
@@ -39,7 +40,12 @@ export interface DeskJournalFileOptions {
   readonly onFenced: () => void;
   /** Why nothing can be written; undefined when it can be again, and nothing was lost. */
   readonly onTrouble: (message: string | undefined) => void;
+  /** Why the journal's tail cannot be written. From now on, orders must wait for the disk. */
+  readonly onTailFailed?: (message: string) => void;
 }
+
+/** Ends the grants of a term whose every order is in the journal. */
+const WHOLE_END = exactJson({ kind: "aheadEnded", isWhole: true } satisfies DeskEntry);
 
 /** A desk's journal on disk. A process opens it as a follower; only the single leader writes. */
 export class DeskJournalFile implements DeskJournal {
@@ -52,8 +58,15 @@ export class DeskJournalFile implements DeskJournal {
   readonly #watch: LeaderWatch;
   readonly #writer: DeskJournalWriter;
   #follower: JournalFollower | undefined;
-  #isLeading = false;
+  /** 0 until it leads. */
+  #term = 0;
+  #lastNs: Nanos = 0;
   #restated: JournaledEntry[] | undefined;
+  /** The last leader's tail, which this one has appended after that entry, and `earlier` has yet to yield. */
+  #recovered: { readonly after: number; readonly entries: JournaledEntry[] } | undefined;
+  /** From this term's first grant on. */
+  #tail: JournalTail | undefined;
+  #hasOldTails = true;
 
   private constructor(options: DeskJournalFileOptions) {
     const { path, desk, leaseMs = LEASE_MS, pagesMax = JOURNAL_PAGES_MAX } = options;
@@ -61,7 +74,8 @@ export class DeskJournalFile implements DeskJournal {
     this.leaseMs = leaseMs;
     this.#database = openJournalDatabase(path, desk);
     this.#watch = new LeaderWatch(this.#database, leaseMs, nowMs);
-    this.#writer = new DeskJournalWriter({ ...options, leaseMs, pagesMax, nowMs });
+    const onDurable = (entry: number): void => this.#onSynced(entry);
+    this.#writer = new DeskJournalWriter({ ...options, onDurable, leaseMs, pagesMax, nowMs });
   }
 
   /** @throws {UserError} where the file is no journal, or another desk's */
@@ -94,6 +108,11 @@ export class DeskJournalFile implements DeskJournal {
   /** Whether this process leads for sure, at this moment. Ask before each order. */
   get isLeader(): boolean {
     return this.#writer.isLeader;
+  }
+
+  /** Whether a successor in this boot would find the entry of every order that is about to leave. */
+  get holdsOrders(): boolean {
+    return this.#tail?.isComplete !== false;
   }
 
   /** Whether nobody has taken the lead since that term, even if its lease has run out. */
@@ -131,19 +150,48 @@ export class DeskJournalFile implements DeskJournal {
     const requestedMs = nowMs();
     const term = takeLeadership(this.#database, before, termMin);
     if (term === undefined) return undefined;
-    this.#isLeading = true;
+    this.#term = term;
     this.#writer.lead({ term, ...headOf(this.#database) }, requestedMs);
+    this.#recoverTail();
     return term;
+  }
+
+  /** Without a whole tail the last leader's grants stay in force, and the desk asks the exchanges for its orders. */
+  #recoverTail(): void {
+    const tail = tailOf(this.#options.path, this.#database);
+    if (tail?.isWhole !== true) return;
+    const stored = [...tail.entries, { atNs: tail.entries.at(-1)?.atNs ?? tail.afterNs, body: WHOLE_END }];
+    for (const { atNs, body } of stored) this.#writer.append(atNs, body);
+    this.#recovered = { after: tail.after, entries: stored.map(({ atNs, body }) => entryOf(atNs, body)) };
+  }
+
+  #onSynced(entry: number): void {
+    // The first commit has all of the last leader's tail. Until now a second crash would have needed the file again.
+    if (this.#hasOldTails) removeTails(this.#options.path, this.#term);
+    this.#hasOldTails = false;
+    this.#tail?.onDurable(entry);
+    this.#options.onDurable(entry);
   }
 
   /** Records which market the desk trades in. @returns whether the journal was of another one, and has begun anew */
   bind(market: string): boolean {
-    assert(this.#isLeading, "only the leader writes");
+    assert(this.#term > 0, "only the leader writes");
     return bindToMarket(this.#options.path, this.#database, market);
   }
 
   write(entry: DeskEntry, atNs: Nanos): number {
-    return this.#writer.append(atNs, exactJson(entry));
+    const body = exactJson(entry);
+    const number = this.#writer.append(atNs, body);
+    this.#lastNs = atNs;
+    this.#tail?.add(number, atNs, body);
+    // No order goes ahead before its grant is synced, so the tail needs only what follows.
+    if (entry.kind === "aheadGranted")
+      this.#tail ??= new JournalTail(this.#options.path, this.#term, (text) => this.#options.onTailFailed?.(text));
+    return number;
+  }
+
+  writeAhead(): void {
+    this.#tail?.write();
   }
 
   keep({ atNs, texts }: Checkpoint): void {
@@ -152,15 +200,20 @@ export class DeskJournalFile implements DeskJournal {
 
   /** Replaces all that the journal holds, in one step. `earlier` yields these entries next. */
   restate(entries: readonly DeskEntry[], atNs: Nanos): void {
-    assert(this.#isLeading, "only the leader writes");
+    assert(this.#term > 0, "only the leader writes");
     const texts = entries.map((entry) => exactJson(entry));
     this.#writer.append(atNs, texts.join("\n"));
     this.#restated = texts.map((text) => entryOf(atNs, text));
   }
 
-  /** See `DeskJournalWriter.close`. */
+  /** Call it when no more orders can leave. See `DeskJournalWriter.close`. */
   async close(how?: { readonly holdsLead: boolean }): Promise<void> {
+    const tail = this.#tail;
+    this.#tail = undefined;
+    tail?.close();
+    if (tail !== undefined) this.#writer.append(this.#lastNs, WHOLE_END);
     await this.#writer.close(how);
+    if (tail !== undefined && this.#writer.isSynced) removeTails(this.#options.path, this.#term + 1);
     if (this.#database.isOpen) this.#database.close();
   }
 
@@ -176,9 +229,11 @@ export class DeskJournalFile implements DeskJournal {
         for (const body of checkpoint.body.split("\n")) yield entryOf(checkpoint.atNs, body);
     }
     for (const { atNs, body } of this.#follower.read()) {
+      if (this.#follower.number > (this.#recovered?.after ?? Infinity)) break;
       if (isRestatement(body)) throw new Relisted("the leader's instruments have changed");
       yield entryOf(atNs, body);
     }
+    yield* this.#recovered?.entries.splice(0) ?? [];
   }
 }
 

@@ -82,6 +82,11 @@ export class DeskJournalWriter {
     return this.#options.nowMs() - this.#grantedMs < this.#options.leaseMs;
   }
 
+  /** Whether the disk has all that was appended. */
+  get isSynced(): boolean {
+    return this.#durable === this.#written;
+  }
+
   /** @returns the entry's number */
   append(atNs: Nanos, body: string): number {
     assert(this.#written - this.#durable < ENTRIES_WAITING_MAX, "a desk whose disk fails halts");

@@ -174,7 +174,11 @@ export function headOf(database: DatabaseSync): JournalHead {
 
 /** The last entry that begins as an object of that kind does, whether it stands by itself or in the last checkpoint. */
 export function lastOfKind(database: DatabaseSync, kind: string): string | undefined {
-  const head = `{"kind":"${kind}"`;
+  return lastStartingWith(database, `{"kind":"${kind}"`);
+}
+
+/** The same for any beginning of an entry's text. */
+export function lastStartingWith(database: DatabaseSync, head: string): string | undefined {
   const checkpoint = database.prepare("SELECT after, body FROM checkpoints ORDER BY after DESC LIMIT 1").get();
   const { after, body } = (checkpoint as { after: number; body: string } | undefined) ?? { after: 0, body: "" };
   const later = database
@@ -237,11 +241,13 @@ function removeOrphanedLog(path: string): void {
   }
 }
 
+export function formatOf(database: DatabaseSync): number {
+  return Number(database.prepare("PRAGMA user_version").get()?.["user_version"]);
+}
+
 function checkFormat(path: string, database: DatabaseSync): void {
   const { id } = database.prepare("SELECT application_id AS id FROM pragma_application_id").get() as { id: number };
-  const { format } = database.prepare("SELECT user_version AS format FROM pragma_user_version").get() as {
-    format: number;
-  };
+  const format = formatOf(database);
   if (id !== APPLICATION_ID) throw new UserError(`${path} is a database, but no journal of a desk`);
   if (format < JOURNAL_FORMAT || format > JOURNAL_FORMAT_MAX)
     throw new UserError(

@@ -2,7 +2,9 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 14;
+export const JOURNAL_FORMAT_MAX = 15;
+/** From this format on, a journal's last entries may be only in its tail. */
+export const FORMAT_WITH_TAIL = 15;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -36,6 +38,8 @@ const OF_FORMAT_12 = /^\{"kind":(?:"holdsKept"|"positionTransferred","cause":"ho
 const OF_FORMAT_13 = /^\{"kind":"ownTextsKept"/m;
 /** Funding between members, or a hedge of another size than 1. An older reader would skip the one, and hedge the other one to one. */
 const OF_FORMAT_14 = /^\{"kind":(?:"fundingOffset"|"hedgeKept".*"size":(?!1[,}]))/m;
+/** Orders that leave ahead of the disk. An older reader would know neither the tail, nor what to ask for after a power cut. */
+const OF_FORMAT_15 = /^\{"kind":"(?:aheadGranted|lostWindowsKept)"/m;
 /** A reader that skips these loses no order, position or money, so they do not stand in the way of a rollback. */
 const SKIPPABLE: ReadonlySet<string> = new Set(["signalPooled", "signalsKept", "pastHoldingsKept", "tradesKept"]);
 
@@ -60,6 +64,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_15.test(body)) return FORMAT_WITH_TAIL;
   if (OF_FORMAT_14.test(body)) return 14;
   if (OF_FORMAT_13.test(body)) return 13;
   if (OF_FORMAT_12.test(body)) return 12;

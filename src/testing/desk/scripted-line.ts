@@ -93,6 +93,7 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
       hasBooked: () => false,
       mayBeUnwrittenExit: () => false,
       lastNamesake: () => 0,
+      soughtOrders: () => [],
       ...script.books,
     },
     key: new KeyWatch((message) => told.push(message), String),

@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
+import type { AheadGrant } from "../../desk/model/entries/ahead-entry.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { LimitChange } from "../../desk/model/limits.ts";
@@ -67,6 +68,10 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
       return change.within(entry.charge.market, entry);
     case "knownOrderKept":
       return entry.order.expected === undefined ? [entry] : change.within(entry.order.expected.market, entry);
+    case "aheadGranted":
+      return [{ ...entry, grants: grantsOf(entry.grants, change) }];
+    case "lostWindowsKept":
+      return [{ ...entry, windows: entry.windows.map((each) => ({ ...each, grants: grantsOf(each.grants, change) })) }];
     case "parentHeld":
       return parentOf(entry, change);
     case "positionKept":
@@ -148,6 +153,10 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
   }
 }
 
+function grantsOf(grants: readonly AheadGrant[], change: ListingChange): AheadGrant[] {
+  return grants.flatMap((grant) => change.within(grant.market, grant));
+}
+
 function signalOf({ kind, signal }: Entry<"signalPooled">, change: ListingChange): DeskEntry[] {
   const { markets, venues } = change.from;
   const market = markets.find(
@@ -170,6 +179,7 @@ function notInCheckpoints(
     | `parent${"Canceled" | "Ended"}`
     | `position${"Taken" | "Transferred"}`
     | `replace${"Wanted" | "Ended"}`
+    | "aheadEnded"
     | "balanceTaken"
     | "feeTakenInKind"
     | "fundingOffset"

@@ -110,6 +110,12 @@ export const desk = z
       .describe(
         "When an exchange's dead-man switch is armed; if left out, unless it would cancel a stop or others' orders",
       ),
+    waitForDisk: z
+      .boolean()
+      .optional()
+      .describe(
+        "Whether every order waits until the disk has it; if left out, quotes and plain orders at Binance leave ahead of it",
+      ),
     holds: z
       .record(ticker, positiveDecimal)
       .optional()

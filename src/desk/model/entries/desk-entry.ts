@@ -1,3 +1,4 @@
+import type { AheadEntry } from "./ahead-entry.ts";
 import type { ParentEntry } from "./parent-entry.ts";
 import type { IdentityEntry } from "./identity-entry.ts";
 import type { ContingentEntry } from "./contingent-entry.ts";
@@ -25,6 +26,7 @@ import type { OwnTextsEntry } from "./own-texts-entry.ts";
  */
 export type DeskEntry =
   | IdentityEntry
+  | AheadEntry
   | CapitalEntry
   | PlotsEntry
   | ContingentEntry

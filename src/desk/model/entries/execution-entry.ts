@@ -5,7 +5,7 @@ import type { OrderStatus } from "../order-status.ts";
 
 /**
  * Journal entries from which a restarted desk learns which orders it may have sent. An order is written before it is
- * sent, so an unwritten order never left.
+ * sent. A power cut can take only the entries of those that an `AheadEntry` has let go ahead of the disk.
  */
 export type ExecutionEntry =
   | { readonly kind: "orderPlaced"; readonly plan: OrderPlan }
