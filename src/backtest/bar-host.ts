@@ -1,4 +1,5 @@
 import type { AgentDesk } from "../agents/agent-desk.ts";
+import { isQuoteId } from "../agents/strategy/books/quote-ids.ts";
 import type { Bar } from "../agents/bar.ts";
 import { HostedAgent } from "../agents/hosted-agent.ts";
 import type { AgentHost, OrderRequest, OrderTerms } from "../agents/hosted-agent.ts";
@@ -280,6 +281,8 @@ export class BarHost implements AgentHost {
   }
 
   replace(market: Market, orderId: number, change: OrderTerms): void {
+    // A moved quote counts as the order whose place it takes.
+    if (isQuoteId(orderId)) this.ordersSent++;
     this.send(market, { kind: "replace", orderId, change });
   }
 

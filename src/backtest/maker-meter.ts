@@ -2,6 +2,7 @@ import type { Market } from "../agents/market.ts";
 import type { OrderEvent } from "../agents/port.ts";
 import { powerOfTen, stepsPerUnit } from "../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../core/units.ts";
+import { isQuote } from "../desk/model/order-label.ts";
 import { mayRest } from "../desk/model/right-of-way.ts";
 import { type MeteredMarket, valuationOf } from "../runs/performance/maker/maker-parts.ts";
 import { MarketMeter } from "../runs/performance/maker/market-meter.ts";
@@ -46,6 +47,7 @@ export class MakerMeter {
     const entersBook = (status === "accepted" || status === "replaced") && triggerTicks === undefined;
     if (order.state === "done" && status === "canceled") this.#meter.onCanceled(nowNs, order);
     else if (order.state === "done") this.#meter.onEnded(nowNs, order);
+    else if (status === "replaced" && isQuote(order.request)) this.#meter.onMoved(nowNs, order, side, order.leavesLots);
     else if (entersBook && !order.isExit && mayRest(order.request))
       this.#meter.onResting(nowNs, order, side, order.leavesLots);
   }

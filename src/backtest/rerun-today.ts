@@ -17,6 +17,7 @@ export const RULES_BESIDE_READING: readonly KeptRule[] = [
   "fair-start",
   "net-trades",
   "contract-sizes",
+  "moved-quotes",
 ];
 
 /** What becomes of an older backtest by today's rules. */

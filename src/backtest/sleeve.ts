@@ -227,6 +227,7 @@ function openSleeve(
     shared,
     staysAwake,
     events: stage.events,
+    movesQuotes: settings.rules["moved-quotes"],
   });
   const sleeve = { terms, desk, lane, books, host, loop, venueAt, rate: rates.of(terms) };
   // A portfolio puts its own in place of this.

@@ -352,6 +352,11 @@ export const CHANGED_RULES = {
     4,
     "a strategy's fill rate, error rate and `afterOrders` count its own orders, not the stops, targets, hedges and flattens that the desk places",
   ),
+  "moved-quotes": kept(4, "at Binance, a quote is moved in one request, instead of being canceled and placed anew", {
+    isOptional: true,
+    needs: "instrument-kinds",
+    earlier: "`movesQuotes: false` in the strategy's `books`",
+  }),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -79,12 +79,16 @@ test.each([
   expect([off(rulesOfBacktest(stored)), off(rulesOf({ rules: release }))]).toEqual([names, names]);
 });
 
+test("a backtest of edition 4 that was made before quotes moved keeps that", () => {
+  const stored = { legacyBars: false, legacyInstruments: false, legacySeries: false, rules: 4 };
+  expect(off(rulesOfBacktest(stored))).toBe("moved-quotes");
+});
+
 test("a backtest's fields give back every choice of rules", () => {
-  for (let bits = 0; bits < 2 ** OPTIONAL_RULES.length; bits++) {
-    const names = OPTIONAL_RULES.filter((_, at) => (bits >> at) & 1);
-    const rules = without(TODAYS_RULES, names);
-    expect(off(rulesOfBacktest(backtestFieldsOf(rules)))).toBe(off(rules));
-  }
+  const choices = [TODAYS_RULES];
+  for (const name of OPTIONAL_RULES)
+    choices.push(...choices.filter((rules) => rules[name]).map((rules) => without(rules, [name])));
+  for (const rules of choices) expect(off(rulesOfBacktest(backtestFieldsOf(rules)))).toBe(off(rules));
 });
 
 test.each([

@@ -46,13 +46,20 @@ export function correctionsSince({ corrections = [] }: RuleStamp): ExplainedRule
   return EXPLAINED_RULES.filter((name) => !corrections.includes(name));
 }
 
+/** The fields by which a backtest's settings state their rules. */
+export interface BacktestRules extends RuleChoice {
+  /** The rule `moved-quotes`, which the first backtests of its edition lack. */
+  readonly movesQuotes?: true | undefined;
+}
+
 /** A backtest that lacks one of the switches was made before the rule that it turns off. */
-export function rulesOfBacktest(stored: RuleChoice): Rules {
-  return rulesOf({ rules: 1, legacyBars: true, legacyInstruments: true, legacySeries: true, ...stored });
+export function rulesOfBacktest(stored: BacktestRules): Rules {
+  const rules = rulesOf({ rules: 1, legacyBars: true, legacyInstruments: true, legacySeries: true, ...stored });
+  return without(rules, stored.movesQuotes === true ? [] : ["moved-quotes"]);
 }
 
 /** The fields from which `rulesOfBacktest` reads these rules. Earlier releases read them alike, unless there is `rulesOff`. */
-export function backtestFieldsOf(rules: Rules): RuleChoice {
+export function backtestFieldsOf(rules: Rules): BacktestRules {
   const switches = {
     legacyBars: !rules["strategy-layer"],
     legacyInstruments: !rules["instrument-kinds"],
@@ -63,7 +70,8 @@ export function backtestFieldsOf(rules: Rules): RuleChoice {
   while (!hasAllChosen(rulesOf({ rules: edition }))) edition++;
   const stated = rulesOf({ ...switches, rules: edition });
   const rulesOff = OPTIONAL_RULES.filter((name) => stated[name] && !rules[name]);
-  return { ...switches, rules: edition, ...(rulesOff.length > 0 && { rulesOff }) };
+  const marks = rules["moved-quotes"] && { movesQuotes: true as const };
+  return { ...switches, rules: edition, ...(rulesOff.length > 0 && { rulesOff }), ...marks };
 }
 
 /** The fields by which a simulation's manifest states its kept rules. */

@@ -98,6 +98,36 @@ describe("one book", () => {
   });
 });
 
+describe("a quote that moves at 100 ms, with a latency of 10 ms", () => {
+  const moving = (to: number) => maker((agent, markets) => bid(2, agent.nowNs < 100e6 ? 999 : to)(agent, markets));
+
+  test.each<[string, MadeUpBook, Partial<BacktestCall>, string[]]>([
+    ["is there after one latency at USD-M", {}, {}, ["115 buy 2@997"]],
+    ["and on spot", SPOT, {}, ["115 buy 2@997"]],
+    ["takes two elsewhere", { venue: "bybit" }, {}, []],
+    ["and by the rules of 0.3.0", {}, { rules: "0.3.0" }, []],
+    ["and without the rule", {}, { rules: "no-moved-quotes" }, []],
+  ])("%s", async (_, book, more, fills) => {
+    const data = recording(["115 trade sell 997 21"], book);
+    expect(fillsOf(await run(moving(997), data, more))).toEqual(fills);
+  });
+
+  test("can fill at its old price until then, and is last in its new queue", async () => {
+    const data = recording(["105 trade sell 999 1", "115 trade sell 998 10", "116 trade sell 998 5"]);
+    expect(fillsOf(await run(moving(998), data))).toEqual(["105 buy 1@999", "116 buy 1@998"]);
+  });
+
+  test("on spot stays after a fill, until its cancel arrives", async () => {
+    const data = recording(["105 trade sell 999 1", "115 trade sell 999 1"], SPOT);
+    expect(fillsOf(await run(moving(990), data))).toEqual(["105 buy 1@999", "115 buy 1@999"]);
+  });
+
+  test("ends if it would trade", async () => {
+    const data = recording(["105 level ask 1001 3", "115 trade sell 999 1"]);
+    expect(fillsOf(await run(moving(1_001), data))).toEqual([]);
+  });
+});
+
 describe("order rates", () => {
   const restless: Act = (agent, markets) => bid(1, 900 + ((agent.nowNs / 1e8) % 2))(agent, markets);
 

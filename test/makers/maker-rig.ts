@@ -28,6 +28,8 @@ export interface MakerOptions extends Pick<
   readonly ordersMax?: number;
   /** The owner's ether in the spot account. */
   readonly coins?: number;
+  /** Whether the exchanges move quotes, as Binance does. */
+  readonly moves?: boolean;
 }
 
 /** What the strategy is to do, and what it has seen. */
@@ -81,6 +83,9 @@ export class MakerRig extends PairRig {
     this.script = script;
     this.venue = venue;
     for (const account of this.accounts) account.spreadTicks = GAP_TICKS;
+    if (options.moves === true)
+      for (const account of this.accounts)
+        account.rules = { ...account.rules, moves: account.rules.kind === "spot" ? "unfilled" : "always" };
     this.onStart = () => {
       // A new connection gets no frame of the old one.
       this.#frames.length = 0;

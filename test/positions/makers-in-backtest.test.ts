@@ -33,7 +33,8 @@ test("between two calls no more fills than was stated, and the orders keep to th
     const strategy = defineAgent(({ market }) => ({
       onBook: (agent) =>
         void agent.quote(market, { bids: levels(-1), asks: levels(1), tolerance: dice.pick(["0bp", "15bp"]) }),
-      onOrder: (agent, { status }) => void (status === "accepted" && arrivalsNs.push(agent.nowNs)),
+      onOrder: (agent, { status }) =>
+        void ((status === "accepted" || status === "replaced") && arrivalsNs.push(agent.nowNs)),
     }));
     const ordersMax = seed % 2 === 0 ? 30 : 300;
     const { fills } = await backtest({

@@ -12,6 +12,7 @@ const SEEDS = extent({ quick: 4, suite: 25, soak: 1_000 });
 test("a ladder comes true within the rate limits, never fills too much, and goes when it must", async () => {
   let quotedSteps = 0;
   let fills = 0;
+  let moves = 0;
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const outcome = await tryMakerCase(makerCaseOf(seed));
     if (outcome.violation !== undefined) {
@@ -20,7 +21,9 @@ test("a ladder comes true within the rate limits, never fills too much, and goes
     }
     quotedSteps += outcome.quotedSteps;
     fills += outcome.fills;
+    moves += outcome.moves;
   }
   expect(quotedSteps).toBeGreaterThan(4 * SEEDS);
   expect(fills).toBeGreaterThan(5 * SEEDS);
+  expect(moves).toBeGreaterThan(20 * SEEDS);
 });

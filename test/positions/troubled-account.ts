@@ -1,3 +1,4 @@
+import type { LineMove } from "../../src/connectors/remote/exchange-adapter.ts";
 import { NS_PER_MILLISECOND } from "../../src/core/units.ts";
 import type { Lots, Nanos, Ticks } from "../../src/core/units.ts";
 import type { OutgoingOrder } from "../../src/desk/model/venue-port.ts";
@@ -37,6 +38,7 @@ export class TroubledAccount extends ModelAccount {
   /** If set, a limit beyond the price band around it is refused. */
   markTicks: Ticks | undefined;
   readonly arrivals: Arrival[] = [];
+  readonly moves: ({ readonly move: LineMove } & Omit<Arrival, "order" | "crosses">)[] = [];
   /** By id: when an order was canceled. */
   readonly canceledNs = new Map<string, Nanos>();
   protected readonly nowNs: () => Nanos;
@@ -57,10 +59,23 @@ export class TroubledAccount extends ModelAccount {
 
   override serve(request: Request, answer: Answer): void {
     if (request.kind === "submit") return this.#submit({ ...request, order: this.#asLineSends(request.order) }, answer);
+    if (request.kind === "replace" && this.isRateLimited) {
+      const { clientOrderId, revision } = request.move;
+      const refusal = { reason: "rateLimited", isRetryable: true };
+      return answer({ kind: "replaceRejected", clientOrderId, revision, refusal });
+    }
     const freeBefore = this.freeLots;
     super.serve(request, answer);
     if (request.kind === "cancel" && this.releasesLate)
       this.#locks.push({ lots: this.freeLots - freeBefore, untilNs: this.nowNs() + RELEASE_LAG_NS });
+  }
+
+  override amend(move: LineMove): string | undefined {
+    const refusal = super.amend(move);
+    const order = this.orders.get(move.clientOrderId);
+    const meetsOwn = refusal === undefined && order?.isOpen === true && this.#meetsOwn(order);
+    this.moves.push({ move, atNs: this.nowNs(), meetsOwn, refusal });
+    return refusal;
   }
 
   override place(terms: Terms): string | undefined {
@@ -112,11 +127,7 @@ export class TroubledAccount extends ModelAccount {
   #submit(request: Extract<Request, { kind: "submit" }>, answer: Answer): void {
     const { order } = request;
     const crosses = this.crosses(order);
-    const sign = order.side === Side.buy ? 1 : -1;
-    const meetsOwn = this.open.some(
-      ({ side, stop, limitTicks }) =>
-        side !== order.side && stop === undefined && sign * (order.limitTicks - limitTicks) >= 0,
-    );
+    const meetsOwn = this.#meetsOwn(order);
     let refusal = this.#refusalAtDoor(order);
     if (refusal === undefined)
       super.serve(request, (message) => {
@@ -130,6 +141,14 @@ export class TroubledAccount extends ModelAccount {
         refusal: { reason: refusal, isRetryable: refusal === "rateLimited", isOrdinary: true },
       });
     this.arrivals.push({ order, atNs: this.nowNs(), crosses, meetsOwn, refusal });
+  }
+
+  #meetsOwn(order: Pick<Terms, "side" | "limitTicks">): boolean {
+    const sign = order.side === Side.buy ? 1 : -1;
+    return this.open.some(
+      ({ side, stop, limitTicks }) =>
+        side !== order.side && stop === undefined && sign * (order.limitTicks - limitTicks) >= 0,
+    );
   }
 
   /** A line to an exchange keeps an order at the market within half of the band, counted from the best price. */

@@ -1,7 +1,8 @@
 import type { OrderTerms } from "../../agents/hosted-agent.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { stopOf } from "../../desk/model/exits.ts";
-import type { ExitReason } from "../../desk/model/order-label.ts";
+import type { QuoteMoves } from "../../desk/model/market-rules.ts";
+import { type ExitReason, isQuote } from "../../desk/model/order-label.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { isPriceOf } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -35,6 +36,8 @@ export class BarOrders {
   liquidity: Liquidity | undefined;
   /** Set while the market leads a pair on order books: how many lots of an order that goes in steps may trade now. */
   stepLots: ((side: Side, wantedLots: Lots) => Lots) | undefined;
+  /** Which quotes the venue moves. */
+  moves: QuoteMoves | undefined;
   /** Resting orders that an opening has filled beyond their limit. */
   auctionFills = 0;
   readonly #account: MarginAccount;
@@ -179,8 +182,14 @@ export class BarOrders {
 
   #replace(order: BarOrder, { priceTicks, qtyLots }: OrderTerms, marketTicks: Ticks): void {
     const leg = { ...order.legs[0], limitTicks: priceTicks };
+    const isMove = isQuote(order.request);
+    if (isMove && this.moves === "unfilled" && order.filledLots > 0) {
+      order.change = undefined;
+      return this.#client.onOrder(order, "requestRejected", "unknownOrder");
+    }
     if (qtyLots <= order.filledLots) return this.end(order, "canceled", "replacedAway");
     const wouldTake = order.request.postOnly === true && isMarketable(leg, marketTicks);
+    if (isMove && wouldTake) return this.end(order, "canceled", "postOnlyWouldTrade");
     const lots = wouldTake ? 0 : this.#client.admit(order, leg, qtyLots - order.filledLots, marketTicks);
     order.change = undefined;
     if (wouldTake) this.#client.onOrder(order, "requestRejected", "postOnlyWouldTrade");

@@ -4,6 +4,7 @@ import type { BookPort, BookRequest } from "../../agents/strategy/books/book-por
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { leastSaleLots, saleRulesOf } from "../../desk/model/dust.ts";
 import type { PriceLevel } from "../../desk/model/market-event.ts";
+import type { QuoteMoves } from "../../desk/model/market-rules.ts";
 import { Side, type SideName } from "../../model/side.ts";
 import { BarTimers } from "../bar-timers.ts";
 import type { TickEvents } from "../ticks/tick-events.ts";
@@ -70,6 +71,10 @@ export class RecordedBookPort implements BookPort {
   allowance(market: Market): number {
     const lane = this.#events.laneOf(market);
     return lane.rate.allowance(lane, this.#clock.nowNs);
+  }
+
+  moves(market: Market): QuoteMoves | undefined {
+    return this.#events.laneOf(market).desk.venue.orders.moves;
   }
 
   leastLots({ instrument }: Market, priceTicks: Ticks): Lots {

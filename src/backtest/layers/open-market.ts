@@ -2,6 +2,7 @@ import type { AgentHandlers } from "../../agents/port.ts";
 import { stepsPerUnit } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import { realizedImpact } from "../../desk/execution/algorithms/market-impact.ts";
+import type { QuoteMoves } from "../../desk/model/market-rules.ts";
 import { barImpact, OwnImpact } from "../bars/own-impact.ts";
 import { Propagator } from "../bars/propagator.ts";
 import { QUEUE_MODELS } from "../ticks/queue-models.ts";
@@ -21,6 +22,12 @@ import type { RecordedBook } from "../books/recorded-book.ts";
 import { TickHost } from "./tick-host.ts";
 import { TickLoop } from "./tick-loop.ts";
 
+/** By the exchange of a recording, as its connector has it. */
+const MOVES = new Map<string, QuoteMoves>([
+  ["binance", "unfilled"],
+  ["binance-usdm", "always"],
+]);
+
 export interface MarketParts extends Omit<LoopParts, "host"> {
   readonly bars: Bars;
   readonly book: RecordedBook | undefined;
@@ -29,6 +36,8 @@ export interface MarketParts extends Omit<LoopParts, "host"> {
   readonly handlers: AgentHandlers;
   readonly hosting: BarHostOptions;
   readonly startMs: number;
+  /** The rule `moved-quotes`. */
+  readonly movesQuotes: boolean;
   /** The host of an agent that has other markets already. */
   readonly shared: BarHost | undefined;
 }
@@ -58,6 +67,7 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   const venue = parts.bars.venue ?? book?.venue ?? "";
   const rate = events.rates.get(venue) ?? orderRateAt(venue, plan, parts);
   events.rates.set(venue, rate);
+  if (parts.movesQuotes) orders.moves = MOVES.get(book?.venue ?? venue);
   const ticks = new TickLane({
     lane,
     book: events.books.get(desk.market),

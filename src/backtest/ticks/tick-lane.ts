@@ -1,3 +1,4 @@
+import { isQuoteId } from "../../agents/strategy/books/quote-ids.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 import type { BarCommand } from "../bar-command.ts";
@@ -76,7 +77,8 @@ export class TickLane implements BookTrader {
   }
 
   send(command: BarCommand, leavesNs: Nanos): void {
-    if (command.kind === "submit" && command.request.label?.isQuote === true) this.rate.onQuote(this, leavesNs);
+    const isNewQuote = command.kind === "submit" && command.request.label?.isQuote === true;
+    if (isNewQuote || (command.kind === "replace" && isQuoteId(command.orderId))) this.rate.onQuote(this, leavesNs);
     else if (command.kind === "submit" || command.kind === "replace") this.rate.onOrder(leavesNs);
     this.#inFlight.push({ dueNs: leavesNs + this.latencyNs, command, stops: this.desk.venue.orders.exits.stops });
   }

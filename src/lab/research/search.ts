@@ -53,7 +53,7 @@ export class Search implements JudgedSearch, Disposable {
       throw new UserError("--data: expected candles, found trades: make candles with tradeswarm data resample");
     const extents = traded.map(({ symbol, firstMs, lastMs }) => [symbol, firstMs, lastMs]);
     // No search sets these, and those that were stored before them must keep their names.
-    const chosen = { ...storedSettings(settings), legacySeries: undefined, rules: undefined };
+    const chosen = { ...storedSettings(settings), legacySeries: undefined, rules: undefined, movesQuotes: undefined };
     const identity = [idea, researcher, data.sha256, extents, data.funding?.rate, chosen, holdOutShare];
     const sources = traded.map(({ source }) => source);
     if (extraNames(sources).length > 0) identity.push(columnsHash(sources));

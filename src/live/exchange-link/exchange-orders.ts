@@ -5,6 +5,7 @@ import type { LineMove } from "../../connectors/remote/exchange-adapter.ts";
 import type { DeadManSwitch } from "./dead-man-switch.ts";
 import type { ExchangeFills } from "./exchange-fills.ts";
 import { remember } from "./exchange-fills.ts";
+import { ExchangeMoves } from "./exchange-moves.ts";
 import { isExit } from "./exchange-terms.ts";
 import type { LineParts } from "./line-parts.ts";
 import { mayRest } from "./line-parts.ts";
@@ -29,6 +30,8 @@ interface OrderQuery {
   readonly market: number;
   readonly clientOrderId: string;
   readonly query: number;
+  /** See `FoundTerms`. It holds from before the exchange is asked, since a move may arrive while the answer travels. */
+  readonly mayChange: boolean;
 }
 
 export interface OrderParts extends LineParts {
@@ -44,6 +47,7 @@ export interface OrderParts extends LineParts {
 /** Sends a desk's orders, each once, and tells it what became of them. */
 export class ExchangeOrders {
   readonly #parts: OrderParts;
+  readonly #moves: ExchangeMoves;
   /** By the desk's id. */
   readonly #inFlight = new Map<string, Promise<void>>();
   readonly #sentMs = new Map<string, number>();
@@ -60,20 +64,28 @@ export class ExchangeOrders {
   constructor(parts: OrderParts) {
     this.#parts = parts;
     this.#orderIds = parts.fills.orderIds;
+    this.#moves = new ExchangeMoves({
+      ...parts,
+      referenceTo: (market, clientOrderId) => this.#referenceTo(market, clientOrderId),
+      onAnswer: (answer) => this.#onAnswer(answer),
+    });
   }
 
   submit(order: OutgoingOrder): void {
     const { clientOrderId } = order;
-    const isCrowded = isExit(order)
-      ? this.#inFlight.size >= IN_FLIGHT_MAX + EXITS_IN_FLIGHT
-      : this.#inFlight.size >= IN_FLIGHT_MAX || this.#waiting.size > 0;
-    if (isCrowded) return this.refuse(clientOrderId, LIMITED);
+    if (this.#isCrowdedFor(isExit(order) ? "exit" : "entry")) return this.refuse(clientOrderId, LIMITED);
     const sent = this.#send(order)
       .catch((error: unknown) => this.#onFailure(order, error))
       .finally(() => {
         for (const id of idsOf(order)) this.#inFlight.delete(id);
       });
     for (const id of idsOf(order)) this.#inFlight.set(id, sent);
+  }
+
+  #isCrowdedFor(order: "entry" | "exit"): boolean {
+    // Moves keep entries back, and never take the room of exits.
+    if (order === "exit") return this.#inFlight.size >= IN_FLIGHT_MAX + EXITS_IN_FLIGHT;
+    return this.#inFlight.size + this.#moves.inFlight.size >= IN_FLIGHT_MAX || this.#waiting.size > 0;
   }
 
   async #send(order: OutgoingOrder): Promise<void> {
@@ -116,17 +128,19 @@ export class ExchangeOrders {
   }
 
   move(move: LineMove): void {
-    this.refuseMove(move, { reason: "invalidFlags", isRetryable: false, isOrdinary: true });
+    if (this.#isCrowdedFor("entry")) this.#moves.refuse(move, LIMITED);
+    else this.#moves.send(move);
   }
 
-  refuseMove({ clientOrderId, revision }: LineMove, refusal: VenueRefusal): void {
-    this.#parts.tell({ kind: "replaceRejected", clientOrderId, revision, refusal });
+  refuseMove(move: LineMove, refusal: VenueRefusal): void {
+    this.#moves.refuse(move, refusal);
   }
 
   async cancel(market: number, clientOrderId: string): Promise<void> {
     const { connector, key, tell } = this.#parts;
-    // Requests travel on separate connections, so a cancel could overtake its order.
-    if (!this.#orderIds.has(clientOrderId)) await this.#inFlight.get(clientOrderId);
+    // Requests travel on separate connections, so a cancel could overtake its order. A move that it overtakes finds no order.
+    const submitted = this.#orderIds.has(clientOrderId) ? undefined : this.#inFlight.get(clientOrderId);
+    if (submitted !== undefined) await submitted;
     try {
       const answer = await this.#insist(clientOrderId, ["limited"], () =>
         connector.cancel(this.#referenceTo(market, clientOrderId)),
@@ -156,7 +170,9 @@ export class ExchangeOrders {
     const known = books.working().filter(({ plan }) => plan.stop === undefined && mayRest(plan));
     await askEach(known, async ({ plan, clientOrderId }) => {
       await this.#inFlight.get(clientOrderId);
-      await this.#remove(plan.market, clientOrderId);
+      const moved = this.#moves.inFlight.get(clientOrderId);
+      // In the midst of a move, an order may be neither canceled nor listed.
+      if (!(await this.#remove(plan.market, clientOrderId))) await moved;
     });
     await this.#complete("all", async () => {
       const own = (await openOrdersIn(connector, symbols)).filter(
@@ -198,7 +214,7 @@ export class ExchangeOrders {
 
   /** A slow exchange makes the desk ask about every order, so queries are merged: they must not use up the rate limit. */
   async query(market: number, clientOrderId: string, query: number): Promise<void> {
-    this.#queries.set(clientOrderId, { market, clientOrderId, query });
+    this.#queries.set(clientOrderId, { market, clientOrderId, query, mayChange: this.#moves.mayChange(clientOrderId) });
     if (this.#isQuerying) return;
     this.#isQuerying = true;
     for (const next of this.#queries.values()) await this.#answerAll(next.market);
@@ -224,8 +240,9 @@ export class ExchangeOrders {
     await Promise.all(Array.from({ length: QUERIES_AT_ONCE }, work));
   }
 
-  async #answer({ market, clientOrderId, query }: OrderQuery, listed: ExchangeOrder | undefined): Promise<void> {
-    const { connector, terms, fills, tell } = this.#parts;
+  async #answer(asked: OrderQuery, listed: ExchangeOrder | undefined): Promise<void> {
+    const { market, clientOrderId, query, mayChange } = asked;
+    const { connector, terms, books, fills, tell } = this.#parts;
     // The order's own answer is still to come, and otherwise the desk asks again.
     if (this.#inFlight.has(clientOrderId) && !this.#orderIds.has(clientOrderId)) return;
     // An order of the previous epoch left before this line began.
@@ -233,6 +250,7 @@ export class ExchangeOrders {
     const reference = this.#referenceTo(market, clientOrderId);
     const order = listed ?? (await connector.order(reference));
     if (order === undefined) {
+      if (mayChange && books.orderOf(clientOrderId)?.replace !== undefined) return;
       const isDelistedStop = reference.isStop === true && terms.filtersOf(reference.symbol)?.haltedAs === DELISTED;
       if ((!mayArrive || isDelistedStop) && !this.#inFlight.has(clientOrderId))
         tell({ kind: "status", query, clientOrderId, status: "notFound", filledLots: 0 });
@@ -257,7 +275,9 @@ export class ExchangeOrders {
       order.status === "filled" && fetchedLots >= filledLots ? this.#queries.get(clientOrderId) : undefined;
     if (repeated !== undefined) this.#queries.delete(clientOrderId);
     const status = order.status === "open" ? "working" : "done";
-    tell({ kind: "status", query: repeated?.query ?? query, clientOrderId, status, filledLots });
+    const found = this.#moves.termsOf(order, mayChange);
+    const answer = { query: repeated?.query ?? query, clientOrderId, status, filledLots } as const;
+    tell({ kind: "status", ...answer, ...(found && { terms: found }) });
   }
 
   /** The account has all missed fills in their order. One order's alone could make two trades look like one. */

@@ -24,6 +24,8 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
     ...(filters.stopsMax !== undefined && { stopsMax: filters.stopsMax }),
     ...(filters.replacesStops === true && { replacesStops: true }),
     ...(filters.carriesStops === true && { carriesStops: true }),
+    // On a coarser tick prices are rounded, and a query could not tell by them whether a move has arrived.
+    ...(filters.moves !== undefined && stepsOf(instrument.tick, filters.tick) === 1 && { moves: filters.moves }),
     ...(filters.haltedAs !== undefined && { haltedAs: printable(filters.haltedAs) }),
     stepLots,
     lotsMin: Math.max(1, Number((finest(minQty) + step - 1n) / step)) * stepLots,

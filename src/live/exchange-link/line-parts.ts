@@ -34,6 +34,7 @@ export type AccountParts = Omit<LineParts, "books" | "key" | "nowNs" | "isUp">;
 /** What a line reads of its desk's books at its venue. They outlast a restart, and the line does not. */
 export interface DeskBooks {
   isStop(clientOrderId: string): boolean;
+  orderOf(clientOrderId: string): OrderRecord | undefined;
   working(): readonly Pick<OrderRecord, "clientOrderId" | "plan">[];
   provisionalFills(): readonly VenueFill[];
   /** The funding paid so far, and the time of the last payment; 0 if an older journal has not kept that. */
@@ -60,6 +61,7 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
   const { execution, portfolio } = path;
   return {
     isStop: (clientOrderId) => execution.orders.of(clientOrderId)?.plan.stop !== undefined,
+    orderOf: (clientOrderId) => execution.orders.of(clientOrderId),
     working: () =>
       execution.orders.unfinished.filter(({ plan }) => portfolio.listing.markets[plan.market].venue === venue),
     provisionalFills: () => portfolio.provisionalAt(venue),

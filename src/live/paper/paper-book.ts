@@ -64,6 +64,18 @@ export class PaperBook {
     return working.order;
   }
 
+  /** Puts a post-only order behind the lots at its new price. One that would trade there, or has filled enough, ends. */
+  move(moved: PaperOrder): PaperOrder {
+    const working = this.#workingOf(moved);
+    if (this.#roomOf(working) <= 0) working.order = { ...moved, status: "canceled" };
+    else if (this.#matchesOf(working).length > 0)
+      working.order = { ...moved, status: "canceled", reason: "postOnlyWouldTrade" };
+    // The order of the map is that of arrival.
+    this.forget(moved);
+    this.#record(working, []);
+    return working.order;
+  }
+
   forget({ orderId }: PaperOrder): void {
     this.#working.delete(orderId);
   }

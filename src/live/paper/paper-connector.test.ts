@@ -13,10 +13,13 @@ const FILTERS = { symbol: "XUSD", base: "X", quote: "USD", tick: "1", lot: "1", 
 
 /** An account of 10,000 USD, at a book with ten lots each at 98, 99, 101 and 102. */
 async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(tmpdir(), "paper-")) } = {}) {
+  const moves = isContract ? "always" : "unfilled";
   const terms = { file: join(folder, "paper.db"), cash: { USD: "10000" }, chargesBoughtAsset: true };
-  const connector = new PaperConnector({ instruments: () => Promise.resolve([{ ...FILTERS, isContract }]) }, terms, [
-    { ...FILTERS, lot },
-  ]);
+  const connector = new PaperConnector(
+    { instruments: () => Promise.resolve([{ ...FILTERS, isContract, moves }]) },
+    terms,
+    [{ ...FILTERS, lot }],
+  );
   onTestFinished(() => connector.close().then(() => rmSync(folder, { recursive: true, force: true })));
   await connector.describe();
   const bids = [99, 98].map((priceTicks) => ({ priceTicks, lots: 10 }));
@@ -48,11 +51,37 @@ async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(t
         cancelsOwn: false,
         ...more,
       }),
+    move: (qty: string, price: string) => {
+      const order = { symbol: "XUSD", clientOrderId: "o1" };
+      return connector.move(order, { ...order, side: "buy", qty, price, timeInForce: "postOnly", cancelsOwn: false });
+    },
     fills: async () => (await connector.fills("XUSD", { sinceMs: 0 })).map(({ qty, price }) => `${qty}@${price}`),
     balances: async () =>
       Object.fromEntries((await connector.holdings()).balances.map(({ asset, total }) => [asset, total])),
   };
 }
+
+test("a quote can fill until its move arrives, and then waits behind its new level", async () => {
+  const { submit, move, sold, fills } = await open({ isContract: true });
+  await submit("buy", "5", "100", { timeInForce: "postOnly" });
+  const moved = move("4", "99");
+  sold(1, 100);
+  await moved;
+  sold(11, 99);
+  sold(9, 99);
+  expect(await fills()).toEqual(["1@100", "1@99", "2@99"]);
+});
+
+test("a move that would trade ends the quote, and spot refuses one after a fill", async () => {
+  const [crossing, spot] = [await open(), await open()];
+  for (const { submit } of [crossing, spot]) await submit("buy", "5", "100", { timeInForce: "postOnly" });
+  expect(await crossing.move("5", "101")).toMatchObject({ status: "canceled", reason: "postOnlyWouldTrade" });
+  crossing.sold(5, 98);
+  expect(await crossing.fills()).toEqual([]);
+  spot.sold(1, 100);
+  await expect(spot.move("5", "99")).rejects.toMatchObject({ outcome: "refused" });
+  expect(await spot.connector.openOrders("XUSD")).toMatchObject([{ price: "100" }]);
+});
 
 test("a quote that crosses a resting order fills it, with each lot once", async () => {
   const { submit, fills, see, asks } = await open();

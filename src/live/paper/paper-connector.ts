@@ -126,26 +126,28 @@ export class PaperConnector implements Connector {
   async submit(request: ExchangeOrderRequest): Promise<ExchangeOrder> {
     await nextTurn();
     checkMaySend(this.#maySend);
-    const { symbol, clientOrderId, stop } = request;
+    const { clientOrderId, stop } = request;
     if (this.#account.order(request) !== undefined)
       throw new ConnectorError("unknown", `${clientOrderId} was sent before`);
-    const { haltedAs, expiresMs = Infinity } = this.#filtersOf(symbol);
-    if (haltedAs !== undefined || this.nowMs() >= expiresMs)
-      throw new ConnectorError("refused", `${symbol} does not trade`, { reason: "halted" });
-    const book = this.#books.get(symbol);
-    if (book === undefined)
-      throw new ConnectorError("limited", `a paper order needs a running desk that has the book of ${symbol}`, {
-        retryAfterMs: 200,
-      });
-    if (stop === undefined && this.#breaksBand(request))
-      throw new ConnectorError("refused", `${request.price} is beyond the band of ${symbol}`, { reason: "priceBand" });
-    return book.submit({
+    return this.#bookFor(request).submit({
       ...request,
       orderId: clientOrderId,
       filledQty: "0",
       status: "open",
       isStop: stop !== undefined,
     });
+  }
+
+  async move(reference: OrderReference, to: ExchangeOrderRequest): Promise<ExchangeOrder> {
+    await nextTurn();
+    checkMaySend(this.#maySend);
+    const { moves } = this.#filtersOf(to.symbol);
+    const order = this.#account.order(reference);
+    if (order?.status !== "open" || (moves === "unfilled" && Number(order.filledQty) > 0))
+      throw new ConnectorError("refused", "no such order can be moved", { reason: "unknownOrder" });
+    if (moves === undefined || order.timeInForce !== "postOnly")
+      throw new ConnectorError("refused", "the exchange moves no such order", { reason: "invalidFlags" });
+    return this.#bookFor(to).move({ ...order, price: to.price, qty: to.qty });
   }
 
   async cancel(reference: OrderReference): Promise<ExchangeOrder> {
@@ -217,6 +219,22 @@ export class PaperConnector implements Connector {
   #lotOf({ symbol, lot }: InstrumentFilters): string {
     const typed = this.#typed.find((each) => each.symbol === symbol)?.lot ?? lot;
     return Number(lot) > 0 && isOnGrid(typed, lot) ? typed : lot;
+  }
+
+  /** The book that is to take an order. @throws {ConnectorError} if it cannot now, or not at that price */
+  #bookFor(request: ExchangeOrderRequest): PaperBook {
+    const { symbol, stop } = request;
+    const { haltedAs, expiresMs = Infinity } = this.#filtersOf(symbol);
+    if (haltedAs !== undefined || this.nowMs() >= expiresMs)
+      throw new ConnectorError("refused", `${symbol} does not trade`, { reason: "halted" });
+    const book = this.#books.get(symbol);
+    if (book === undefined)
+      throw new ConnectorError("limited", `a paper order needs a running desk that has the book of ${symbol}`, {
+        retryAfterMs: 200,
+      });
+    if (stop === undefined && this.#breaksBand(request))
+      throw new ConnectorError("refused", `${request.price} is beyond the band of ${symbol}`, { reason: "priceBand" });
+    return book;
   }
 
   /** As at CME, only a purchase above the band or a sale below it. */

@@ -220,7 +220,7 @@ agents: [${groups.join(", ")}]`,
       for (const account of accounts)
         for (const order of account.open) if (order.stop === undefined) account.cancel(order);
     } else if (request.kind === "submit") accounts[request.order.market].serve(request, (event) => this.#tell(event));
-    else if (request.kind !== "subscribe")
+    else if (request.kind === "cancel" || request.kind === "query")
       (accounts.find(({ orders }) => orders.has(request.clientOrderId)) ?? accounts[0]).serve(request, (event) =>
         this.#tell(event),
       );

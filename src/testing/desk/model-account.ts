@@ -6,14 +6,15 @@ import type { OutgoingOrder, VenueOrderEvent } from "../../desk/model/venue-port
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { LineMessage, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
+import type { LineMessage, LineMove, LineRequest } from "../../connectors/remote/exchange-adapter.ts";
 
 export interface ModelOrder extends Pick<
   OutgoingOrder,
-  "clientOrderId" | "side" | "limitTicks" | "stop" | "reducesAccount" | "supersedes" | "carries"
+  "clientOrderId" | "side" | "stop" | "reducesAccount" | "supersedes" | "carries"
 > {
   readonly rests: boolean;
   readonly postOnly?: boolean;
+  limitTicks: Ticks;
   qtyLots: Lots;
   /** For a carried stop, until this entry has wholly filled. Meanwhile `qtyLots` are the coins that are locked for it. */
   awaits?: ModelOrder | undefined;
@@ -101,6 +102,14 @@ export class ModelAccount {
         });
       return;
     }
+    if (request.kind === "replace") {
+      const { clientOrderId, revision } = request.move;
+      const reason = this.amend(request.move);
+      if (reason !== undefined)
+        answer({ kind: "replaceRejected", clientOrderId, revision, refusal: { reason, isRetryable: false } });
+      else if (this.orders.get(clientOrderId)?.isOpen === true) answer({ kind: "replaced", clientOrderId, revision });
+      return;
+    }
     const { clientOrderId } = request;
     const order = this.orders.get(clientOrderId);
     if (request.kind === "cancel")
@@ -114,7 +123,29 @@ export class ModelAccount {
       clientOrderId,
       status: order ? status : "notFound",
       filledLots: order?.filledLots ?? 0,
+      ...(order !== undefined &&
+        this.rules.moves !== undefined && {
+          terms: { limitTicks: order.limitTicks, qtyLots: order.qtyLots, mayChange: false },
+        }),
     });
+  }
+
+  /** Moves a post-only order. One that would trade, or has filled as much already, ends. @returns why it was refused */
+  amend({ clientOrderId, limitTicks, qtyLots }: LineMove): string | undefined {
+    const { moves, kind } = this.rules;
+    const order = this.orders.get(clientOrderId);
+    if (order?.isOpen !== true || (moves === "unfilled" && order.filledLots > 0)) return "unknownOrder";
+    if (moves === undefined || order.postOnly !== true) return "invalidFlags";
+    // The order's own coins and its place among the open orders are free for the new terms.
+    order.isOpen = false;
+    const refusal = qtyLots <= order.filledLots ? "replacedAway" : this.#refusalOf({ ...order, limitTicks, qtyLots });
+    order.isOpen = true;
+    if (refusal === undefined) Object.assign(order, { limitTicks, qtyLots });
+    // Spot has canceled the order before it looks at the successor.
+    else if (kind === "spot" || refusal === "replacedAway" || refusal === "postOnlyWouldTrade")
+      this.cancel(order, refusal);
+    else return refusal;
+    return undefined;
   }
 
   /** @returns why it was refused */

@@ -82,6 +82,7 @@ export function lineWith(connector: Partial<Connector>, script: Script = {}): Sc
     terms,
     books: {
       isStop: () => false,
+      orderOf: () => undefined,
       working: () => [],
       provisionalFills: () => [],
       funding: () => ({ units: 0n, atNs: 0 }),

@@ -85,6 +85,8 @@ export class UnattendedDesk {
   onPrepared: ((desk: Desk) => void) | undefined;
   /** Called each time that the clock has moved, after the exchange has done what was due. */
   onStep: ((nowNs: Nanos) => void) | undefined;
+  /** How much later than usual each copy of a request or an answer arrives. Without any copy it is lost. */
+  extraMsOf: (message: LineRequest | LineMessage) => readonly number[] = () => [0];
   readonly scenario: Scenario;
   /** By market. */
   readonly #funding = new Map<number, ModelFunding>();
@@ -156,7 +158,8 @@ export class UnattendedDesk {
         const order =
           request.kind === "submit" ? this.desk.path.execution.orders.of(request.order.clientOrderId) : undefined;
         if (order !== undefined) this.sent.set(order.clientOrderId, order.plan);
-        if (!this.faultsAt[venue].isUnreachable) this.#later(() => this.#perform(request, venue));
+        if (this.faultsAt[venue].isUnreachable) return;
+        for (const extraMs of this.extraMsOf(request)) this.#later(() => this.#perform(request, venue), extraMs);
       };
     this.onPrepared?.(this.desk);
     const { serve } = this.#options;
@@ -347,6 +350,8 @@ export class UnattendedDesk {
           if (order.stop === undefined && this.sent.has(order.clientOrderId)) account.cancel(order);
       return;
     }
+    if (request.kind === "replace")
+      return accounts[request.move.market].serve(request, (event) => this.#answer(event, venue));
     const account = accounts[request.kind === "submit" ? request.order.market : request.market];
     // As a real line does, it lets the account's fills go first.
     const hasFills = request.kind === "query" && (account.orders.get(request.clientOrderId)?.filledLots ?? 0) > 0;
@@ -388,20 +393,21 @@ export class UnattendedDesk {
   }
 
   #answer(message: LineMessage, venue = 0): void {
-    if (!this.faultsAt[venue].losesAnswers) this.#laterInEpoch(() => this.#tell(message, venue));
+    if (this.faultsAt[venue].losesAnswers) return;
+    for (const extraMs of this.extraMsOf(message)) this.#laterInEpoch(() => this.#tell(message, venue), extraMs);
   }
 
-  #laterInEpoch(run: () => void): void {
+  #laterInEpoch(run: () => void, extraMs = 0): void {
     const epoch = this.#epoch;
-    this.#later(() => void (epoch === this.#epoch && run()));
+    this.#later(() => void (epoch === this.#epoch && run()), extraMs);
   }
 
   #tell(message: LineMessage, venue = 0): void {
     this.hand(structuredRecords(RecordKind.structured, message), venue);
   }
 
-  #later(run: () => void): void {
-    this.#due.push({ atNs: this.nowNs + this.faults.delayMs * NS_PER_MILLISECOND, run });
+  #later(run: () => void, extraMs = 0): void {
+    this.#due.push({ atNs: this.nowNs + (this.faults.delayMs + extraMs) * NS_PER_MILLISECOND, run });
   }
 }
 

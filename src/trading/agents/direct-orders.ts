@@ -222,6 +222,11 @@ export class DirectOrders implements DeskObserver {
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
     const { orderId, filledBeforeLots = 0 } = agentOrder;
+    if (isQuote(plan) && filledLots >= plan.qtyLots) {
+      // Its last fill was reported with the larger size left, so its ladder has yet to hear of its end.
+      agentOrder.owed = { lots: 0, reason: "replacedAway" };
+      return;
+    }
     if (outcome === "kept") {
       this.#reports.refused(plan, orderId, reason, pendingOf(agentOrder));
       return;
@@ -252,8 +257,10 @@ export class DirectOrders implements DeskObserver {
     const allLots = filledLots + fill.qtyLots;
     // A fill beyond the order's quantity has overtaken the answer to a replace.
     const isReplaced = allLots > plan.qtyLots;
-    if (isReplaced) this.#dependencies.record.met("overtaken-replace");
-    const leavesLots = (isReplaced ? fillableLots(order) : plan.qtyLots) - allLots + (agentOrder.owed?.lots ?? 0);
+    if (isReplaced && !isQuote(plan)) this.#dependencies.record.met("overtaken-replace");
+    // A quote that is being enlarged may go on although its former size has filled.
+    const totalLots = isReplaced || isQuote(plan) ? fillableLots(order) : plan.qtyLots;
+    const leavesLots = totalLots - allLots + (agentOrder.owed?.lots ?? 0);
     this.#reports.fill(fill, { agent: plan.agent, orderId: agentOrder.orderId, leavesLots });
   }
 

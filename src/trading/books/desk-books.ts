@@ -53,7 +53,7 @@ export class DeskBooks implements DeskObserver {
   }
 
   portOf(agent: number, presentLife: () => InLife): BookPort {
-    const { options, timers } = this.#desk;
+    const { options, timers, strategies } = this.#desk;
     const numberOf = (market: Market): number => options.markets.indexOf(market);
     return {
       follow: (request, onChange) => this.#follow(agent, request, presentLife().bind(undefined, onChange)),
@@ -62,6 +62,7 @@ export class DeskBooks implements DeskObserver {
       levels: (market, side, count) => this.#books.get(numberOf(market))?.levels(Side[side], count) ?? [],
       obstacle: (market, side) => this.#obstacle({ agent, market: numberOf(market), side: Side[side] }),
       allowance: (market) => this.#allowance({ agent, market: numberOf(market) }),
+      moves: (market) => strategies.pathOf(agent).risk.desk.rules[numberOf(market)]?.moves,
       leastLots: (market, priceTicks) => this.#leastLots(numberOf(market), priceTicks),
       after: (delayNs, run) => void timers.after(delayNs, presentLife().bind(undefined, run)),
     };

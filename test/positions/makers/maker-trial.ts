@@ -1,19 +1,26 @@
 // Plays a maker's life, and judges its quotes by the exchange's own records.
 import type { PlainBook, QuoteLadder } from "../../../src/agents/strategy/books/book-calls.ts";
+import type { Intent } from "../../../src/desk/model/intent.ts";
 import type { OrderRecord } from "../../../src/desk/model/order-record.ts";
 import { Side } from "../../../src/model/side.ts";
 import { type Call, LOTS, NOTIONAL_MIN, PERP, SPOT } from "../../hedges/pair-rig.ts";
 import { MakerRig, OTHERS_QTY } from "../../makers/maker-rig.ts";
+import { Dice } from "../dice.ts";
 import { demand } from "../judge/evidence.ts";
 import { type Failure, violationOf } from "../trial.ts";
 import type { MakerAct, MakerCase, Shape } from "./random-makers.ts";
 
 /** Long enough to learn of all fills and orders whose reports were lost. */
 const SETTLE_SECONDS = 150;
+/** The messages that a scramble meets. A line sends no request twice, and its submit is not overtaken. */
+const SCRAMBLED_REQUESTS = new Set(["replace", "cancel", "query"]);
+const SCRAMBLED_ANSWERS = new Set("accepted filled canceled replaced replaceRejected cancelRejected status".split(" "));
 const SIDES = [Side.buy, Side.sell];
 
 export interface MakerOutcome extends Failure<MakerCase> {
   readonly fills: number;
+  /** How many quotes the exchange has moved. */
+  readonly moves: number;
   /** The steps after which quotes rested. */
   readonly quotedSteps: number;
 }
@@ -25,7 +32,16 @@ export async function tryMakerCase(played: MakerCase): Promise<MakerOutcome> {
     trial.leave();
   });
   const { rig, quotedSteps } = trial;
-  return { played, violation, said: [rig.notices.slice(-8)], quotedSteps, fills: rig.script.heard.size };
+  const moves = rig.accounts[rig.venue].moves.filter(({ refusal }) => refusal === undefined).length;
+  return { played, violation, said: [rig.notices.slice(-8)], quotedSteps, moves, fills: rig.script.heard.size };
+}
+
+function scrambled(dice: Dice): MakerRig["extraMsOf"] {
+  const lateMs = (): number => dice.pick([0, 0, 0, 0, 20, 40, 100, 400, 3_000]);
+  return ({ kind }) => {
+    if (SCRAMBLED_REQUESTS.has(kind)) return dice.chance(0.05) ? [] : [lateMs()];
+    return SCRAMBLED_ANSWERS.has(kind) ? Array.from({ length: dice.pick([0, 1, 1, 1, 1, 1, 1, 1, 2]) }, lateMs) : [0];
+  };
 }
 
 export function ladderOf({ bids = [], asks = [], toleranceBp = 0 }: Shape, book: Pick<PlainBook, "bid" | "ask">) {
@@ -53,7 +69,10 @@ class MakerTrial {
   #stated = { ladder: {} as QuoteLadder, heard: 0 };
   /** The present desk's quotes that have not reached the exchange. */
   #onTheWay: OrderRecord[] = [];
+  /** By id: each quote's last move. */
+  readonly #moved = new Map<string, { revision: number; qtyLots: number; atNs: number }>();
   readonly #excesses: object[] = [];
+  readonly #crossings: object[] = [];
   /** In ticks: every best bid that the others have had. */
   readonly #othersBids = new Set([300_000]);
 
@@ -79,7 +98,9 @@ class MakerTrial {
     for (const act of acts) this.#act(act);
     if (!rig.isRunning) rig.start();
     const { isUnreachable, losesAnswers } = rig.faultsAt[rig.venue];
-    if (!isUnreachable && !losesAnswers) this.#judgeWithdrawal(acts);
+    const isScrambled = acts.some((act) => "scramble" in act);
+    rig.extraMsOf = () => [0];
+    if (!isUnreachable && !losesAnswers && !isScrambled) this.#judgeWithdrawal(acts);
 
     rig.plan(undefined).trouble(SPOT, "none").trouble(PERP, "none").kill("release").run(1);
     this.#within(SETTLE_SECONDS, () => this.#flaw());
@@ -106,8 +127,10 @@ class MakerTrial {
   #watchDecisions(): void {
     this.#onTheWay = [];
     this.rig.desk.observers.add({
-      onDecided: ({ postOnly }, outcome) => {
-        if (postOnly === true && outcome.kind === "placed") this.#judgeNewQuote(outcome.order);
+      onDecided: (intent, outcome) => {
+        if (intent.postOnly !== true) return;
+        if (outcome.kind !== "denied") this.#judgeNewQuote(outcome.order);
+        else if (outcome.reason === "selfCross") this.#judgeCrossing(intent);
       },
     });
   }
@@ -117,18 +140,43 @@ class MakerTrial {
     const { side } = order.plan;
     const { orders, fills } = this.#account;
     const { ladder, heard } = this.#stated;
-    this.#onTheWay = [...this.#onTheWay, order].filter(
+    if (order.replace === undefined) this.#onTheWay.push(order);
+    else this.#moved.set(order.clientOrderId, { ...order.replace, atNs: this.rig.nowNs });
+    this.#onTheWay = this.#onTheWay.filter(
       ({ clientOrderId, closedNs }) => !orders.has(clientOrderId) && closedNs === Infinity,
     );
+    const quotes = this.rig.quotes
+      .filter((quote) => quote.side === side)
+      .map(({ clientOrderId, qtyLots, filledLots }) => {
+        const comingLots = this.#comingLots(clientOrderId);
+        return { filledLots, qtyLots: Math.max(comingLots, clientOrderId === order.clientOrderId ? 0 : qtyLots) };
+      });
+    // A move that its order's fills have overtaken brings no lots to the new price.
+    const { filledLots = 0, isOpen = true } = orders.get(order.clientOrderId) ?? {};
+    if (order.replace !== undefined && (!isOpen || filledLots >= order.replace.qtyLots)) return;
     const known = new Set([...this.rig.script.heard].slice(0, heard));
     const unknown = fills.filter((fill) => orders.get(fill.clientOrderId)?.postOnly && !known.has(Number(fill.fillId)));
     const lots = {
       coming: sum(this.#onTheWay.map(({ plan }) => (plan.side === side ? plan.qtyLots : 0))),
-      resting: openLots(this.rig.quotes.filter((quote) => quote.side === side)),
+      resting: openLots(quotes),
       filled: sum(unknown.map((fill) => (fill.side === side ? fill.qtyLots : 0))),
     };
     const wanted = sum((ladder[side === Side.buy ? "bids" : "asks"] ?? []).map(({ qty }) => this.#lots(qty)));
     if (sum(Object.values(lots)) > wanted) this.#excesses.push({ ...lots, wanted, side, atNs: this.rig.nowNs });
+  }
+
+  /** The risk checks would hide a ladder that crosses its own other side. */
+  #judgeCrossing({ side, limitTicks = 0 }: Intent): void {
+    const sign = side === Side.buy ? 1 : -1;
+    const met = this.rig.quotes.find((quote) => quote.side !== side && sign * (limitTicks - quote.limitTicks) >= 0);
+    if (met !== undefined) this.#crossings.push({ limitTicks, met });
+  }
+
+  /** The size that an order gets from a move that may still reach the exchange; 0 if there is none. */
+  #comingLots(id: string): number {
+    const { revision, qtyLots = 0, atNs = -Infinity } = this.#moved.get(id) ?? {};
+    const hasArrived = this.#account.moves.some(({ move }) => move.clientOrderId === id && move.revision === revision);
+    return hasArrived || this.rig.nowNs - atNs > 4e9 ? 0 : qtyLots;
   }
 
   #judgeWithdrawal(acts: readonly MakerAct[]): void {
@@ -194,10 +242,15 @@ class MakerTrial {
 
   #judgeRecords(): void {
     const { rig } = this;
-    const { arrivals, repeated } = this.#account;
+    const { arrivals, moves, repeated } = this.#account;
     demand(this.#excesses.length === 0, "no more than the wanted quantity can fill", { first: this.#excesses[0] });
     demand(repeated.length === 0, "no order is sent twice", { repeated });
-    const times = arrivals.filter(({ order, refusal }) => order.postOnly && refusal !== "rateLimited");
+    const placed = arrivals.filter(({ order, refusal }) => order.postOnly && refusal !== "rateLimited");
+    const times = [...placed, ...moves].sort((one, other) => one.atNs - other.atNs);
+    const crossed = times.find(({ meetsOwn, refusal }) => meetsOwn && refusal === undefined) ?? this.#crossings.at(0);
+    demand(crossed === undefined, "no quote meets one of the other side", { crossed });
+    const revisions = new Set(moves.map(({ move }) => `${move.clientOrderId} ${move.revision}`));
+    demand(revisions.size === moves.length, "no move is sent twice", {});
     const { ordersMax } = this.#played;
     const rushed = times.find(({ atNs }, at) => at >= ordersMax && atNs - times[at - ordersMax].atNs < 10e9);
     demand(rushed === undefined, "quotes keep to the exchange's rate", { atNs: rushed?.atNs });
@@ -223,15 +276,23 @@ class MakerTrial {
       const { shape } = act;
       this.#shape = shape;
       rig.script.ladder = shape === "silent" ? undefined : (book) => ladderOf(shape, book);
+      if ("race" in act) this.#race(act.race, act.qty);
     } else if ("moves" in act) for (const move of act.moves) this.#move(move);
     else if ("hit" in act) rig.hit(act.hit, act.qty);
     else if ("call" in act) rig.plan(this.#callOf(act.call)).run(0.5);
     else if ("trouble" in act) rig.trouble(act.at, act.trouble);
     else if ("lostStream" in act) rig.stream("down", act.lostStream);
     else if ("waitMs" in act) rig.run(act.waitMs / 1_000);
+    else if ("scramble" in act) rig.extraMsOf = scrambled(new Dice(act.scramble));
     else if ("kill" in act) rig.kill(act.kill);
     else if (act.desk === "crash") rig.crash();
     else if (!rig.isRunning) rig.start();
+  }
+
+  #race(side: "buy" | "sell", qty: number): void {
+    const before = this.#stated;
+    for (let step = 0; step < 30 && this.#stated === before; step++) this.rig.run(0.02);
+    this.rig.hit(side, qty);
   }
 
   #move(by: number): void {

@@ -20,15 +20,21 @@ export type MakerAct =
   /** The price moves by each of these in turn, a tenth of a second apart. */
   | { readonly moves: readonly number[] }
   | { readonly hit: "buy" | "sell"; readonly qty: number }
+  /** The best quote of a side is hit just after the strategy has stated another ladder. */
+  | { readonly race: "buy" | "sell"; readonly qty: number; readonly shape: Shape }
   | { readonly call: "stop" | "close" | "buy" | "cancelAll" | "cancelOne" | "throw" }
   | { readonly trouble: Trouble; readonly at: number }
   /** The account's stream is cut, and the market data goes on. */
   | { readonly lostStream: number }
+  /** From now on, messages about orders are late, repeated or lost, by the draws of this seed. */
+  | { readonly scramble: number }
   | { readonly kill: "halt" | "reduceOnly" | "flatten" }
   | { readonly desk: "crash" | "start" }
   | { readonly waitMs: number };
 
-export interface MakerCase extends Required<Pick<MakerOptions, "venue" | "isHedged" | "books" | "ordersMax">> {
+export interface MakerCase extends Required<
+  Pick<MakerOptions, "venue" | "isHedged" | "books" | "ordersMax" | "moves">
+> {
   readonly holds: number;
   readonly delayMs: number;
   readonly frameLagMs: number;
@@ -40,6 +46,7 @@ export function makerCaseOf(seed: number): MakerCase {
   const venue = dice.pick([SPOT, SPOT, PERP]);
   return {
     venue,
+    moves: seed % 4 !== 0,
     isHedged: venue === SPOT && dice.chance(0.5),
     books: { ...dice.pick([{}, { every: "100ms" }, { every: "500ms" }]), stopsAtDesk: dice.chance(0.3) },
     ordersMax: dice.pick([50, 300]),
@@ -50,6 +57,7 @@ export function makerCaseOf(seed: number): MakerCase {
       acts: [
         { shape: shapeOf(dice) },
         { waitMs: 600 },
+        ...(dice.chance(0.4) ? [{ scramble: dice.between(0, 1e6, 0) }] : []),
         ...Array.from({ length: dice.between(3, 10, 0) }, () => actOf(dice)),
       ],
     })),
@@ -79,6 +87,7 @@ function actOf(dice: Dice): MakerAct {
     ]);
   return dice.pick<() => MakerAct>([
     ...[moves, hit, wait].flatMap((draw) => [draw, draw]),
+    () => ({ race: dice.pick(["buy", "sell"] as const), qty: dice.pick([0.015, 0.04, 1]), shape: shapeOf(dice) }),
     rare,
     () => ({ shape: shapeOf(dice) }),
     () => ({ call: dice.pick(["stop", "stop", "stop", "close", "buy", "cancelAll", "cancelOne", "throw"]) }),

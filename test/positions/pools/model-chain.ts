@@ -61,7 +61,7 @@ export class ModelChain extends ModelAccount {
   }
 
   override serve(request: Parameters<ModelAccount["serve"]>[0], answer: (event: LineMessage) => void): void {
-    if (request.kind === "query") return super.serve(request, answer);
+    if (request.kind === "query" || request.kind === "replace") return super.serve(request, answer);
     if (request.kind === "cancel") {
       const order = this.orders.get(request.clientOrderId);
       return order && this.cancel(order);

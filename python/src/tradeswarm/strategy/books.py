@@ -15,6 +15,7 @@ class Books:
     every: str | None = None
     levels: int | None = None
     stops_at_desk: bool | None = None
+    moves_quotes: bool | None = None
 
     def __post_init__(self) -> None:
         if self.every is None:

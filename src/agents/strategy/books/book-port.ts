@@ -1,5 +1,6 @@
 import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import type { PriceLevel } from "../../../desk/model/market-event.ts";
+import type { QuoteMoves } from "../../../desk/model/market-rules.ts";
 import type { SideName } from "../../../model/side.ts";
 import type { Market } from "../../market.ts";
 
@@ -26,6 +27,8 @@ export interface BookPort {
   obstacle(market: Market, side: SideName): string | undefined;
   /** How many new quotes may leave now. It is asked only when some are wanted, because to ask is to wait for a turn. */
   allowance(market: Market): number;
+  /** Which quotes the market's exchange moves in one request; undefined if none. */
+  moves?(market: Market): QuoteMoves | undefined;
   /** The smallest quote at a price, where that is more than the smallest order that reduces a position. */
   leastLots?(market: Market, priceTicks: Ticks): Lots;
   after(delayNs: Nanos, run: () => void): void;

@@ -8,6 +8,8 @@ export interface BookSettings {
   readonly levels?: number;
   /** Where a stop-loss at the exchange would lock the coins that quotes need, it waits at the desk instead. */
   readonly stopsAtDesk?: boolean;
+  /** If false, a quote is canceled and placed anew even where the exchange could move it in one request. */
+  readonly movesQuotes?: boolean;
 }
 
 export const DEFAULT_LEVELS = 10;
@@ -25,6 +27,7 @@ export function parseEvery(every: unknown): number | undefined {
 export const BOOK_SETTINGS = fields<BookSettings>({
   every: optional(valueThat('a length such as "100ms" or "1s"', (every) => parseEvery(every) !== undefined)),
   stopsAtDesk: optional(valueThat("true or false", (value) => typeof value === "boolean")),
+  movesQuotes: optional(valueThat("true or false", (value) => typeof value === "boolean")),
   levels: optional(
     numberThat(`a whole number from 1 to ${LEVELS_MAX}`, (n) => Number.isInteger(n) && n >= 1 && n <= LEVELS_MAX),
   ),

@@ -1,6 +1,6 @@
 // The arithmetic of `agent.quote`: which orders must go, and which may come, for a ladder to be true.
 import { assert } from "../../../core/assert.ts";
-import type { Lots, Ticks } from "../../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import type { SideName } from "../../../model/side.ts";
 
 export type BySide<Value> = Record<SideName, Value>;
@@ -22,12 +22,22 @@ export const NO_LADDER: Ladder = { buy: [], sell: [], toleranceTicks: 0 };
 /** A quote that may still fill. */
 export interface QuoteOrder {
   readonly id: number;
-  readonly priceTicks: Ticks;
+  priceTicks: Ticks;
   /** What was asked for, less the fills. Lots that a limit has cut off count too, or further orders would get around it. */
   lots: Lots;
   /** Its cancel is on the way. */
   isLeaving: boolean;
+  /** Its former price and what is left of its former lots, while a move is unanswered. It may still rest so. */
+  former: { readonly priceTicks: Ticks; lots: Lots } | undefined;
+  filledLots: Lots;
+  /** When it was placed or moved; undefined once that is answered. */
+  askedNs: Nanos | undefined;
+  /** When it gives up its place. Infinity unless it was cut. */
+  untilNs: Nanos;
 }
+
+/** When an order can be moved. It is `soon` while the answer to its last request is awaited. */
+export type Mobility = "now" | "soon" | "never";
 
 export interface LadderScene {
   readonly ladder: Ladder;
@@ -37,20 +47,27 @@ export interface LadderScene {
   readonly firstSide: SideName;
   /** The smallest order at a price; Infinity while that side takes no new ones. */
   leastLots(side: SideName, priceTicks: Ticks): Lots;
-  /** How many new orders may leave. It is asked only if some are needed. */
+  /** How many new orders and moves may leave. It is asked only if some are needed. */
   allowance(): number;
+  mobilityOf(order: QuoteOrder): Mobility;
 }
 
 export interface NewQuote extends Rung {
   readonly side: SideName;
 }
 
+export interface QuoteMove {
+  readonly order: QuoteOrder;
+  readonly to: NewQuote;
+}
+
 export interface LadderSteps {
   readonly cancels: readonly QuoteOrder[];
+  readonly moves: readonly QuoteMove[];
   readonly places: readonly NewQuote[];
 }
 
-const NO_STEPS: LadderSteps = { cancels: [], places: [] };
+const NO_STEPS: LadderSteps = { cancels: [], moves: [], places: [] };
 
 interface Need extends NewQuote {
   /** Its rung's place, from 0 for the innermost. */
@@ -85,6 +102,13 @@ export function totalLots(rungs: readonly Rung[]): Lots {
   return total;
 }
 
+/** The most that these orders can still fill. */
+export function fillableLots(orders: readonly QuoteOrder[]): Lots {
+  let total = 0;
+  for (const { lots, former } of orders) total += Math.max(lots, former?.lots ?? 0);
+  return total;
+}
+
 /** Sorted rungs within bounds. Those beyond `innermostTicks` step back to it, and the outer ones give up what exceeds `lotsMax`. */
 export function bounded(side: SideName, rungs: readonly Rung[], innermostTicks: Ticks, lotsMax: Lots): readonly Rung[] {
   if (areWithin(side, rungs, innermostTicks, lotsMax)) return rungs;
@@ -112,7 +136,7 @@ function areWithin(side: SideName, rungs: readonly Rung[], innermostTicks: Ticks
 
 /**
  * The next steps towards a ladder. Orders that are leaving still count, so a successor waits for its predecessor, and a side
- * never gets more lots that can fill than it wants.
+ * never gets more lots that can fill than it wants. An order that is being moved counts at both prices, with the larger size.
  */
 export function stepsToLadder(scene: LadderScene): LadderSteps {
   const { ladder, orders } = scene;
@@ -121,24 +145,51 @@ export function stepsToLadder(scene: LadderScene): LadderSteps {
   if (needs.length + matchings.buy.strays.length + matchings.sell.strays.length === 0) return NO_STEPS;
   const allowance = needs.length === 0 ? 0 : scene.allowance();
   const roomLots = {
-    buy: totalLots(ladder.buy) - totalLots(orders.buy),
-    sell: totalLots(ladder.sell) - totalLots(orders.sell),
+    buy: totalLots(ladder.buy) - fillableLots(orders.buy),
+    sell: totalLots(ladder.sell) - fillableLots(orders.sell),
   };
+  // A rung that must wait keeps its room, so that no outer one takes it.
+  const keptLots = { buy: 0, sell: 0 };
+  const moves: QuoteMove[] = [];
   const places: NewQuote[] = [];
   for (let turn = 0; turn < needs.length; turn++) {
     const need = needs[turn];
     const { side, priceTicks, lots } = need;
+    const { strays } = matchings[side];
     if (turn >= allowance) {
-      spareStandIn(need, matchings[side].strays);
+      spareStandIn(need, strays);
       continue;
     }
-    // A rung that must wait keeps its room, so that no outer one takes it.
-    roomLots[side] -= lots;
-    const opposite = orders[side === "buy" ? "sell" : "buy"];
-    const meetsOwn = opposite.some((order) => aheadBy(side, priceTicks, order.priceTicks) >= 0);
-    if (roomLots[side] >= 0 && !meetsOwn) places.push(need);
+    const isClear = !meetsOwn(side, priceTicks, orders[side === "buy" ? "sell" : "buy"]);
+    const freeLots = roomLots[side] - keptLots[side];
+    const order = innermostToMove(scene, side, strays);
+    const addedLots = order === undefined ? lots : lots - fillableLots([order]);
+    if (order !== undefined && addedLots <= (addedLots > 0 ? freeLots : roomLots[side])) {
+      // If it cannot move yet, it stays until the answer that it waits for.
+      strays.splice(strays.indexOf(order), 1);
+      roomLots[side] -= Math.max(0, addedLots);
+      if (isClear && scene.mobilityOf(order) === "now") moves.push({ order, to: need });
+    } else if (isClear && lots <= freeLots) {
+      roomLots[side] -= lots;
+      places.push(need);
+    } else keptLots[side] += lots;
   }
-  return { cancels: matchings.buy.strays.concat(matchings.sell.strays), places };
+  return { cancels: matchings.buy.strays.concat(matchings.sell.strays), moves, places };
+}
+
+function meetsOwn(side: SideName, ticks: Ticks, opposite: readonly QuoteOrder[]): boolean {
+  const reaches = (rung: Rung | undefined): boolean => rung !== undefined && aheadBy(side, ticks, rung.priceTicks) >= 0;
+  return opposite.some((order) => reaches(order) || reaches(order.former));
+}
+
+/** The innermost stray is the likeliest to fill at a price that is no longer wanted. */
+function innermostToMove(scene: LadderScene, side: SideName, strays: readonly QuoteOrder[]): QuoteOrder | undefined {
+  let innermost: QuoteOrder | undefined;
+  for (const order of strays) {
+    if (scene.mobilityOf(order) === "never") continue;
+    if (innermost === undefined || aheadBy(side, order.priceTicks, innermost.priceTicks) > 0) innermost = order;
+  }
+  return innermost;
 }
 
 /** The inner rungs come first, and of those the one on a side without any order. */

@@ -1,4 +1,5 @@
 import { type Lots, NS_PER_SECOND, type Nanos, type Ticks } from "../../../core/units.ts";
+import type { QuoteMoves } from "../../../desk/model/market-rules.ts";
 import type { SideName } from "../../../model/side.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
@@ -7,8 +8,8 @@ import type { Fill, NewOrder, OrderEvent } from "../../port.ts";
 import { isOfTheMoment } from "../delays.ts";
 import type { WorkingOrders } from "../working-orders.ts";
 import type { BookPort } from "./book-port.ts";
-import { NO_LADDER, SIDES, afterLoss, aheadBy, bounded, stepsToLadder, totalLots } from "./ladder.ts";
-import type { BySide, Ladder, LadderScene, NewQuote, QuoteOrder, Rung } from "./ladder.ts";
+import { NO_LADDER, SIDES, afterLoss, aheadBy, bounded, fillableLots, stepsToLadder, totalLots } from "./ladder.ts";
+import type { BySide, Ladder, LadderScene, Mobility, NewQuote, QuoteMove, QuoteOrder, Rung } from "./ladder.ts";
 
 /** A ladder that is not stated again for so long is withdrawn. */
 export const RENEWAL_NS = 10 * NS_PER_SECOND;
@@ -20,13 +21,11 @@ const CAP_NS = 5 * NS_PER_SECOND;
 /** An order that a limit has cut gives up its place after so long, to be tried at its whole size. */
 const CUT_NS = 30 * NS_PER_SECOND;
 
+/** A move waits for so long for the order's last answer. An order whose own move stays unanswered for so long is canceled. */
+const ANSWER_NS = NS_PER_SECOND;
+
 /** A price that is this far beyond the other side is more likely a mistake than a race. */
 const MISTAKEN_SHARE = 0.01;
-
-interface KeptOrder extends QuoteOrder {
-  /** Infinity unless it was cut. */
-  untilNs: Nanos;
-}
 
 /** What the ladders of one strategy share. */
 export interface Quoting {
@@ -35,6 +34,7 @@ export interface Quoting {
   /** The quotes as their reports tell them. */
   readonly working: WorkingOrders;
   readonly stopsAtDesk: boolean;
+  readonly movesQuotes: boolean;
   nextId(): number;
   /** Whether an order of the strategy's own is about to trade in this market. */
   isTaking(market: Market): boolean;
@@ -53,7 +53,7 @@ interface Restraint {
 export class QuotedMarket implements LadderScene {
   /** The part of the wanted ladder that can rest now. */
   ladder = NO_LADDER;
-  readonly orders: BySide<KeptOrder[]> = { buy: [], sell: [] };
+  readonly orders: BySide<QuoteOrder[]> = { buy: [], sell: [] };
   firstSide: SideName = "buy";
   readonly #market: Market;
   readonly #quoting: Quoting;
@@ -95,11 +95,14 @@ export class QuotedMarket implements LadderScene {
     const { nowNs } = this.#quoting.agent;
     if (nowNs - this.#statedNs >= RENEWAL_NS)
       return this.withdraw("the strategy has not stated them again for ten seconds");
-    for (const side of SIDES) for (const order of this.orders[side]) if (nowNs >= order.untilNs) this.#cancel(order);
+    for (const side of SIDES)
+      for (const order of this.orders[side])
+        if (nowNs >= order.untilNs || (order.former !== undefined && this.#isOverdue(order))) this.#cancel(order);
     const { toleranceTicks } = this.#wanted;
     this.ladder = { buy: this.#feasible("buy"), sell: this.#feasible("sell"), toleranceTicks };
-    const { cancels, places } = stepsToLadder(this);
+    const { cancels, moves, places } = stepsToLadder(this);
     for (const order of cancels) this.#cancel(order);
+    for (const move of moves) this.#move(move);
     for (const quote of places) this.#place(quote);
   }
 
@@ -112,10 +115,21 @@ export class QuotedMarket implements LadderScene {
     return this.#quoting.port.allowance(this.#market);
   }
 
+  mobilityOf(order: QuoteOrder): Mobility {
+    const moves = this.#moves;
+    if (moves === undefined || (moves === "unfilled" && order.filledLots > 0) || this.#isOverdue(order)) return "never";
+    return order.askedNs === undefined ? "now" : "soon";
+  }
+
   onFill({ orderId, side, priceTicks, qtyLots, leavesLots }: Fill): void {
     const order = this.orders[side].find(({ id }) => id === orderId);
-    if (order !== undefined) order.lots = Math.max(0, order.lots - qtyLots);
-    const fill = { side, priceTicks, lots: qtyLots };
+    if (order !== undefined) {
+      order.filledLots += qtyLots;
+      order.lots = Math.max(0, order.lots - qtyLots);
+      if (order.former !== undefined) order.former.lots = Math.max(0, order.former.lots - qtyLots);
+    }
+    // A fill at the price that an order is leaving counts against the rung that it is bound for.
+    const fill = { side, priceTicks: order?.former === undefined ? priceTicks : order.priceTicks, lots: qtyLots };
     this.#untold.push(fill);
     this.#lose(fill);
     if (order !== undefined && leavesLots === 0) this.#end(side, order);
@@ -127,23 +141,46 @@ export class QuotedMarket implements LadderScene {
     this.#untold.shift();
   }
 
-  /** @returns whether an order has ended */
+  /** @returns whether a step may have become possible */
   onOrder(event: OrderEvent): boolean {
     const { orderId, side, status } = event;
+    if (status === "requestRejected") return this.#onRefused(orderId);
     const order = this.orders[side].find(({ id }) => id === orderId);
-    if (order === undefined || status === "requestRejected") return false;
-    if (status === "accepted") {
-      if (order.lots - event.qtyLots < leastQuoteLots(this.#quoting, this.#market, order.priceTicks)) return false;
-      order.untilNs = this.#quoting.agent.nowNs + CUT_NS;
-      this.#tell(side, "a limit or the free funds have made an order smaller");
-      return false;
+    if (order === undefined) return false;
+    if (status === "accepted" || (status === "replaced" && order.former !== undefined)) {
+      this.#onAnswered(side, order, status === "accepted" ? event.qtyLots : event.leavesLots);
+      return this.#moves !== undefined;
     }
     this.#end(side, order);
     if (status === "denied" || status === "rejected") this.#restrain(side, event.clampedBy ?? event.reason);
     return true;
   }
 
-  #end(side: SideName, order: KeptOrder): void {
+  get #moves(): QuoteMoves | undefined {
+    return this.#quoting.movesQuotes ? this.#quoting.port.moves?.(this.#market) : undefined;
+  }
+
+  #isOverdue({ askedNs = Infinity }: QuoteOrder): boolean {
+    return this.#quoting.agent.nowNs - askedNs >= ANSWER_NS;
+  }
+
+  #onAnswered(side: SideName, order: QuoteOrder, grantedLots: Lots): void {
+    order.askedNs = undefined;
+    order.former = undefined;
+    if (order.lots - grantedLots < leastQuoteLots(this.#quoting, this.#market, order.priceTicks)) return;
+    order.untilNs = this.#quoting.agent.nowNs + CUT_NS;
+    this.#tell(side, "a limit or the free funds have made an order smaller");
+  }
+
+  /** An order whose move is refused goes, and its successor finds out whether the reason lasts. The report names no side. */
+  #onRefused(orderId: number): boolean {
+    const order = SIDES.flatMap((side) => this.orders[side]).find(({ id }) => id === orderId);
+    if (order?.former === undefined) return false;
+    this.#cancel(order);
+    return true;
+  }
+
+  #end(side: SideName, order: QuoteOrder): void {
     const orders = this.orders[side];
     orders.splice(orders.indexOf(order), 1);
     if (!order.isLeaving && order.lots > 0) this.#lose({ side, priceTicks: order.priceTicks, lots: order.lots });
@@ -161,7 +198,7 @@ export class QuotedMarket implements LadderScene {
     if (isOfTheMoment(reason) || reason === "selfCross") restraint.pausedUntilNs = nowNs + PAUSE_NS;
     else {
       restraint.cappedUntilNs = nowNs + CAP_NS;
-      restraint.capLots = totalLots(this.orders[side]);
+      restraint.capLots = fillableLots(this.orders[side]);
     }
     this.#tell(side, `an order was refused as ${reason}`);
   }
@@ -210,10 +247,23 @@ export class QuotedMarket implements LadderScene {
     const order: NewOrder = { side, priceTicks, qtyLots: lots, postOnly: "reject", tag: "quote" };
     const request = requestOf(agent.name, order, id);
     Object.assign(request, { label: { orderId: id, tag: order.tag, joins: "nearest", isQuote: true } });
-    this.orders[side].push({ id, priceTicks, lots, isLeaving: false, untilNs: Infinity });
+    const fresh = { isLeaving: false, former: undefined, filledLots: 0, askedNs: agent.nowNs, untilNs: Infinity };
+    this.orders[side].push({ id, priceTicks, lots, ...fresh });
     this.firstSide = side === "buy" ? "sell" : "buy";
     working.add(id, this.#market, order);
     agent.host.submit(this.#market, request);
+  }
+
+  #move({ order, to: { side, priceTicks, lots } }: QuoteMove): void {
+    const { agent } = this.#quoting;
+    order.former = { priceTicks: order.priceTicks, lots: order.lots };
+    order.priceTicks = priceTicks;
+    order.lots = lots;
+    order.askedNs = agent.nowNs;
+    order.untilNs = Infinity;
+    this.firstSide = side === "buy" ? "sell" : "buy";
+    // The quantity includes all fills, so one that races the move comes off the new size.
+    agent.host.replace(this.#market, order.id, { priceTicks, qtyLots: order.filledLots + lots });
   }
 
   #cancel(order: QuoteOrder): void {

@@ -50,11 +50,12 @@ export class StrategyBooks implements BooksLayer {
       throw new TypeError("books: this run has no order books; backtest it on a recording of them");
     const everyMs = parseEvery(settings.every);
     const stopsAtDesk = settings.stopsAtDesk === true;
+    const movesQuotes = settings.movesQuotes !== false;
     this.everyNs = everyMs === undefined ? undefined : everyMs * NS_PER_MILLISECOND;
     this.#parts = parts;
     this.#port = port;
     this.#markets = [...universe.markets, ...universe.watched];
-    this.quotes = new StrategyQuotes({ agent, port, others, stopsAtDesk, lostBook: () => this.lostBook });
+    this.quotes = new StrategyQuotes({ agent, port, others, stopsAtDesk, movesQuotes, lostBook: () => this.lostBook });
     port.follow({ markets: this.#markets, wantsEachChange: everyMs === undefined, stopsAtDesk }, this.#onChange);
   }
 

@@ -14,7 +14,7 @@ import { qtyOf } from "../plain-numbers.ts";
 
 const RETELL_NS = 10 * NS_PER_MINUTE;
 
-interface QuotesParts extends Pick<Quoting, "agent" | "port" | "stopsAtDesk"> {
+interface QuotesParts extends Pick<Quoting, "agent" | "port" | "stopsAtDesk" | "movesQuotes"> {
   /** The strategy's other orders. */
   readonly others: WorkingOrders;
   /** A market of the strategy whose book cannot be trusted now. */
@@ -26,6 +26,7 @@ export class StrategyQuotes implements Quoting {
   readonly agent: HostedAgent;
   readonly port: BookPort;
   readonly stopsAtDesk: boolean;
+  readonly movesQuotes: boolean;
   readonly working = new WorkingOrders();
   readonly #parts: QuotesParts;
   readonly #markets = new Map<Market, QuotedMarket>();
@@ -40,6 +41,7 @@ export class StrategyQuotes implements Quoting {
     this.agent = parts.agent;
     this.port = parts.port;
     this.stopsAtDesk = parts.stopsAtDesk;
+    this.movesQuotes = parts.movesQuotes;
   }
 
   state(market: Market, ladder: Ladder): void {
@@ -89,10 +91,10 @@ export class StrategyQuotes implements Quoting {
     if (!("status" in report) && report.exit !== undefined) return quoted.withdraw();
     if (!isQuoteId(report.orderId)) return;
     this.working.take(report);
-    let hasFreedRoom = true;
-    if ("status" in report) hasFreedRoom = quoted.onOrder(report);
+    let mayAllowStep = true;
+    if ("status" in report) mayAllowStep = quoted.onOrder(report);
     else quoted.onFill(report);
-    if (hasFreedRoom && !this.#withdrawIfBlind()) quoted.keep();
+    if (mayAllowStep && !this.#withdrawIfBlind()) quoted.keep();
   }
 
   onFillTold(market: Market): void {

@@ -168,6 +168,12 @@ export class MarketMeter {
     this.#sums.quotedLots += lots;
   }
 
+  /** A moved quote counts as canceled and placed anew, which is the worst that an exchange can make of it. */
+  onMoved(nowNs: Nanos, order: unknown, side: Side, lots: Lots): void {
+    this.onCanceled(nowNs, order);
+    this.onResting(nowNs, order, side, lots);
+  }
+
   /** In place of `onEnded`, for an order that was canceled. */
   onCanceled(nowNs: Nanos, order: unknown): void {
     const sinceNs = this.#resting[Side.buy].get(order) ?? this.#resting[Side.sell].get(order) ?? -Infinity;

@@ -4,6 +4,7 @@ import type { DeskObserver } from "../../../desk/model/desk-observer.ts";
 import { hedgeStep } from "../../../desk/model/hedge.ts";
 import type { IntentOutcome } from "../../../desk/model/intent-outcome.ts";
 import type { MarketEvent } from "../../../desk/model/market-event.ts";
+import { isQuote } from "../../../desk/model/order-label.ts";
 import type { OrderRecord, ReplaceOutcome } from "../../../desk/model/order-record.ts";
 import { midHalfTicks } from "../../../desk/model/reference.ts";
 import { mayRest } from "../../../desk/model/right-of-way.ts";
@@ -66,7 +67,10 @@ export class DeskMeter implements DeskObserver {
   }
 
   onReplaced(order: OrderRecord, outcome: ReplaceOutcome): void {
-    if (outcome === "replaced") this.onAccepted(order);
+    if (outcome !== "replaced") return;
+    const { plan, filledLots } = order;
+    if (!isQuote(plan)) return this.onAccepted(order);
+    this.#meters[plan.market].onMoved(this.#nowNs, plan.number, plan.side, Math.max(0, plan.qtyLots - filledLots));
   }
 
   onFinal({ plan, status }: OrderRecord): void {
