@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
+import { readTape } from "../../src/backtest/parity/session-tape.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { KillLatch } from "../../src/live/desk/kill-latch.ts";
 import { Gateway } from "../../src/exchange/gateway.ts";
@@ -178,15 +179,12 @@ test.concurrent("a standby takes over, kill stops it, every fill is booked once,
 
   const { apiKey, secret } = exchange.account();
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const texts = files.map(({ parentPath, name }) => {
-    const bytes = readFileSync(join(parentPath, name));
-    // A session's tape holds its inputs in base64.
-    return name.endsWith(".gz")
-      ? gunzipSync(bytes)
-          .toString()
-          .replaceAll(/[\w+/]{80,}/g, (input) => Buffer.from(input, "base64").toString())
-      : bytes.toString();
-  });
+  const texts: string[] = [];
+  for (const path of files.map(({ parentPath, name }) => join(parentPath, name)))
+    if (!path.endsWith(".gz")) texts.push(readFileSync(path, "utf8"));
+    else
+      for await (const line of readTape(path))
+        texts.push(line[0] === "input" ? Buffer.from(line[3], "base64").toString() : JSON.stringify(line));
   writeFileSync(
     join(folder, "desk.yaml"),
     readFileSync(join(folder, "desk.yaml"), "utf8").replace("keys: LOCAL", `secret: ${secret}`),

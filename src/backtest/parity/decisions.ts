@@ -18,18 +18,39 @@ export interface Decision {
 export const FAILS = "fails";
 
 export function watchDecisions(desk: Desk, onDecision: (decision: Decision) => void): void {
-  const add = (agent: number, action: string, outcome: string): void =>
-    onDecision({ timeNs: desk.acting.nowNs, agent: desk.roster.agents[agent], action, outcome });
+  noteDecisions(desk, (noted) => onDecision(decisionOf(desk, noted)));
+}
+
+/** A decision that is not put into words yet, so that its order need not wait for that. */
+export interface NotedDecision {
+  readonly timeNs: Nanos;
+  readonly agent: number;
+  readonly action: Intent | string;
+  readonly outcome: IntentOutcome | string;
+}
+
+export function noteDecisions(desk: Desk, onNoted: (noted: NotedDecision) => void): void {
+  const note = (agent: number, action: NotedDecision["action"], outcome: NotedDecision["outcome"]): void =>
+    onNoted({ timeNs: desk.acting.nowNs, agent, action, outcome });
   desk.observers.add({
-    onDecided: (intent, outcome) => add(intent.agent, intentText(desk, intent), outcomeText(outcome)),
+    onDecided: (intent, outcome) => note(intent.agent, intent, outcome),
     onAlarm(alarm) {
-      if (alarm.kind === "agentFailed") add(alarm.agent, FAILS, alarm.message.split("\n")[0]);
+      if (alarm.kind === "agentFailed") note(alarm.agent, FAILS, alarm.message.split("\n")[0]);
     },
   });
   desk.memory.listeners.add((entry) => {
     if (entry.kind === "cancelWanted")
-      add(desk.path.execution.orders.find(entry.order)?.plan.agent ?? 0, `cancel order ${entry.order}`, "sent");
+      note(desk.path.execution.orders.find(entry.order)?.plan.agent ?? 0, `cancel order ${entry.order}`, "sent");
   });
+}
+
+export function decisionOf(desk: Desk, { timeNs, agent, action, outcome }: NotedDecision): Decision {
+  return {
+    timeNs,
+    agent: desk.roster.agents[agent],
+    action: typeof action === "string" ? action : intentText(desk, action),
+    outcome: typeof outcome === "string" ? outcome : outcomeText(outcome),
+  };
 }
 
 function intentText(desk: Desk, intent: Intent): string {

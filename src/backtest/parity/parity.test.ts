@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Actor } from "../../kernel/actor.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
@@ -9,7 +10,7 @@ import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { checkParity, findTapes } from "./parity.ts";
 import { SessionRecorder } from "./session-recorder.ts";
-import { readTape } from "./session-tape.ts";
+import { readTape, type TapeLine } from "./session-tape.ts";
 
 const source = (qtyLots: string): string => `export default ({ market }) => ({
   onStart(agent) { agent.setTimer(1e9); },
@@ -21,6 +22,13 @@ const source = (qtyLots: string): string => `export default ({ market }) => ({
 
 /** Five orders of a desk whose timers each take a millisecond, and whose venue never answers. */
 async function record(qtyLots: string, bytesMax = 1e6): Promise<{ tape: string; agent: string; logs: string[] }> {
+  const { kernel, recorder, ...session } = await openSession(qtyLots, bytesMax);
+  kernel.run(5.5e9);
+  recorder.close();
+  return session;
+}
+
+async function openSession(qtyLots: string, bytesMax = 1e6) {
   const folder = mkdtempSync(join(tmpdir(), "parity-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const agent = join(folder, "bidder.mjs");
@@ -57,10 +65,39 @@ async function record(qtyLots: string, bytesMax = 1e6): Promise<{ tape: string; 
       context.spend(1e6);
     },
   });
-  new StandaloneDesk(scenario, { desk, timed, startNs: 0, life: 1 }).kernel.run(5.5e9);
-  recorder.close();
-  return { tape: join(folder, "session-1.ndjson.gz"), agent, logs };
+  const { kernel } = new StandaloneDesk(scenario, { desk, timed, startNs: 0, life: 1 });
+  return { kernel, recorder, tape: join(folder, "session-1.ndjson.gz"), agent, logs };
 }
+
+async function linesOf(tape: string): Promise<TapeLine[]> {
+  const lines: TapeLine[] = [];
+  for await (const line of readTape(tape)) lines.push(line);
+  return lines;
+}
+
+test("nothing is written during an event, and each second is on disk a turn later", async () => {
+  const { kernel, recorder, tape } = await openSession("2");
+  for (const second of [1, 2, 3]) {
+    const before = readFileSync(tape);
+    kernel.run((second + 0.5) * 1e9);
+    expect(readFileSync(tape)).toEqual(before);
+    await nextTurn();
+    expect(await checkParity(tape)).toMatchObject({ decisions: second, difference: null, hasEnded: false });
+  }
+  recorder.close();
+});
+
+test("a burst of inputs is written within its second, as each was when it came", async () => {
+  const { recorder, tape } = await openSession("2");
+  const records = new Int32Array(16 * 100);
+  for (let at = 1; at <= 10; at++) recorder.journal.input(at, 0, records.fill(at));
+  recorder.onHandled(10, 0);
+  await nextTurn();
+  const inputs = (await linesOf(tape)).filter((line) => line[0] === "input");
+  expect(inputs).toHaveLength(10);
+  for (const [, at, , base64] of inputs) expect(base64).toBe(Buffer.from(records.fill(at).buffer).toString("base64"));
+  recorder.close();
+});
 
 test("an agent that uses the run's clock and random numbers decides the same again", async () => {
   const { tape } = await record(`agent.random("size").integer(1, 1e6)`);
@@ -69,9 +106,7 @@ test("an agent that uses the run's clock and random numbers decides the same aga
 
 test("the tape keeps the journal's numbering, which a restart continues", async () => {
   const { tape } = await record("2");
-  const lines: unknown[] = [];
-  for await (const line of readTape(tape)) lines.push(line);
-  expect(lines).toContainEqual(["firstEntry", 501]);
+  expect(await linesOf(tape)).toContainEqual(["firstEntry", 501]);
 });
 
 test("after an edit the session's own copy is run, and that is said", async () => {

@@ -18,3 +18,11 @@ test.each([
   writeFileSync(path, gzipSync(`${JSON.stringify(["header", header])}\n`));
   expect((await checkTape(path)).scenario.desks).toEqual([desk]);
 });
+
+test("a tape of a newer format is refused by its number", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "tape-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, tapeName(1));
+  writeFileSync(path, gzipSync(`${JSON.stringify(["header", { format: 3 }])}\n`));
+  await expect(checkTape(path)).rejects.toThrow("has format 3, and this version reads up to 2");
+});

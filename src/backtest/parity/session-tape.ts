@@ -11,9 +11,14 @@ import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { Manifest } from "../../runs/manifest.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import type { Decision } from "./decisions.ts";
+import { fromColumns, type TapeColumns } from "./tape-columns.ts";
+
+/** Format 1 has only plain lines. In format 2, most come in batches of `TapeColumns`. */
+export const TAPE_FORMAT = 2;
 
 /** The first line of a tape. One tape holds one epoch of one desk, as gzipped lines of JSON. */
-export interface TapeHeader extends TapeRules, Pick<Manifest, "format" | "scenario" | "files" | "versions"> {
+export interface TapeHeader extends TapeRules, Pick<Manifest, "scenario" | "files" | "versions"> {
+  readonly format: number;
   /** Left out by releases that kept a copy only of code with models, and whose parity took the present files. */
   readonly keepsCode?: true;
   readonly desk: string;
@@ -45,7 +50,7 @@ export interface WrittenTape {
   readonly timeNs: Nanos;
 }
 
-/** Leaves out a last line that a crash has torn. @throws {UserError} if the tape is damaged elsewhere, or of a newer edition */
+/** Leaves out a last line that a crash has torn. @throws {UserError} if the tape is damaged elsewhere, or of a newer edition or format */
 export async function* readTape(
   path: string,
   range?: { start: number; end: number },
@@ -67,6 +72,7 @@ async function* linesOf(path: string, range?: { start: number; end: number }): A
       if (isTorn) throw new Error("expected lines of JSON");
       const line = parseLine(text);
       if (line === undefined) isTorn = true;
+      else if (line[0] === "columns") yield* fromColumns(line[1]);
       else yield line;
     }
   } catch (error) {
@@ -80,8 +86,8 @@ async function* linesOf(path: string, range?: { start: number; end: number }): A
 export async function checkTape(path: string): Promise<TapeHeader> {
   let first: TapeLine | undefined;
   for await (const line of readTape(path)) first ??= line;
-  if (first?.[0] === "header" && first[1].format === 1) return first[1];
-  throw new UserError(`${path}: expected the tape of a session, found no header of format 1`, {
+  if (first?.[0] === "header" && first[1].format >= 1) return first[1];
+  throw new UserError(`${path}: expected the tape of a session, found no header`, {
     exitCode: ExitCode.inconclusive,
   });
 }
@@ -89,14 +95,18 @@ export async function checkTape(path: string): Promise<TapeHeader> {
 /** An older session must repeat as it happened, so its scenario states the defaults of its time. */
 function settledHeader(path: string, header: TapeHeader): TapeHeader {
   checkEdition(path, header);
+  if (header.format > TAPE_FORMAT)
+    throw new UserError(`${path} has format ${header.format}, and this version reads up to ${TAPE_FORMAT}: upgrade it`);
   if (header.format !== 1 || rulesOfTape(header)["shared-accounts"]) return header;
   const desks = header.scenario.desks.map((desk) => ({ ...desk, sharesAccount: false, recoveriesMax: 0 }));
   return { ...header, scenario: { ...header.scenario, desks } };
 }
 
-function parseLine(text: string): TapeLine | undefined {
+type StoredLine = TapeLine | readonly [kind: "columns", batch: TapeColumns];
+
+function parseLine(text: string): StoredLine | undefined {
   try {
-    return parseExactJson(text) as TapeLine;
+    return parseExactJson(text) as StoredLine;
   } catch {
     return undefined;
   }

@@ -1,6 +1,6 @@
 import type { Actor, ActorContext } from "../../kernel/actor.ts";
 import type { Nanos } from "../../core/units.ts";
-import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { NS_PER_MICROSECOND, NS_PER_MILLISECOND } from "../../core/units.ts";
 
 /** How far the run's time may trail the clock. It covers a late wake-up, which the next idle moment makes up for. */
 const TRAIL_NS_MAX = 10 * NS_PER_MILLISECOND;
@@ -61,8 +61,10 @@ export class TimedActor implements Actor {
 
   /** What was sent has left already: nothing waits for the end of the computing but what comes next. */
   #spendSince(context: ActorContext, startMs: number): void {
-    const computedNs = Math.floor((performance.now() - startMs) * NS_PER_MILLISECOND);
-    const spentNs = Math.max(computedNs, this.#timing.trailNs() - TRAIL_NS_MAX);
+    const computedNs = (performance.now() - startMs) * NS_PER_MILLISECOND;
+    const exactNs = Math.max(computedNs, this.#timing.trailNs() - TRAIL_NS_MAX);
+    // Finer digits are noise, and would take a tenth of a maker's tape.
+    const spentNs = Math.ceil(exactNs / NS_PER_MICROSECOND) * NS_PER_MICROSECOND;
     context.spend(spentNs);
     this.#timing.onHandled?.(spentNs);
   }
