@@ -1,9 +1,11 @@
+import type { Socket } from "node:net";
 import { WebSocket } from "ws";
 import { z } from "zod";
 import { proxyAgent } from "../../../store/proxy.ts";
 import { ConnectorError } from "../../connector.ts";
 import { FRAME_BYTES_MAX, frameProblem } from "../../feeds/frame-limits.ts";
 import { parseAnswer, publishedLimit } from "./answers.ts";
+import { requestFrame } from "./request-frame.ts";
 
 // Times are counted in looks, so that a pause of this process does not count against the exchange.
 const LOOK_MS = 1_000;
@@ -47,6 +49,8 @@ export class ApiConnection {
   readonly #opening = Promise.withResolvers<void>();
   /** Undefined once the connection takes no more requests. */
   #onRetired: ((reason: string) => void) | undefined;
+  /** What `#socket` writes to. Without compression it writes each frame at once, so ours cannot land inside one. */
+  #wire: Socket | undefined;
   #lastId = 0;
   #look = 0;
   #heardLook = 0;
@@ -57,7 +61,6 @@ export class ApiConnection {
   constructor(url: string, onRetired: (reason: string) => void) {
     const socket = new WebSocket(url, {
       maxPayload: FRAME_BYTES_MAX,
-      // With compression, a request would wait for another thread.
       perMessageDeflate: false,
       agent: proxyAgent(url),
     });
@@ -65,6 +68,7 @@ export class ApiConnection {
     this.#socket = socket;
     this.#onRetired = onRetired;
     this.#looks = setInterval(() => this.#check(), LOOK_MS);
+    socket.on("upgrade", (response) => (this.#wire = response.socket));
     socket.on("open", () => {
       this.#hear();
       this.#opening.resolve();
@@ -82,7 +86,7 @@ export class ApiConnection {
     socket.on("close", () => this.end("the connection was closed"));
   }
 
-  /** Whether a request would be written. While the exchange is closing it, `ws` would drop one. */
+  /** Whether a request would be written. None may follow a closing frame. */
   get takesRequests(): boolean {
     return this.#onRetired !== undefined && this.#socket.readyState === WebSocket.OPEN;
   }
@@ -97,7 +101,10 @@ export class ApiConnection {
    */
   request(method: string, params: string): Promise<ApiAnswer> {
     const id = ++this.#lastId;
-    this.#socket.send(`{"id":${id},"method":"${method}","params":${params}}`);
+    const text = `{"id":${id},"method":"${method}","params":${params}}`;
+    const bytes = requestFrame(text);
+    if (bytes === undefined || this.#wire === undefined) this.#socket.send(text);
+    else this.#wire.write(bytes);
     const unanswered = { ...Promise.withResolvers<ApiAnswer>(), method, sentLook: this.#look };
     this.#unanswered.set(id, unanswered);
     return unanswered.promise;

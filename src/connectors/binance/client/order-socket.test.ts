@@ -1,7 +1,7 @@
 // What the local exchange cannot be: a day old, silent, or at odds with its own REST API. Time is simulated.
 import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
@@ -19,7 +19,7 @@ const PROBE: RestRequest = { path: "order", socketMethod: "order.status", weight
 /** An exchange that answers probes and REST by itself, and leaves the other requests to the test. */
 class Scripted {
   readonly sockets: WebSocket[] = [];
-  readonly requests: { readonly socket: WebSocket; readonly id: number }[] = [];
+  readonly requests: { readonly socket: WebSocket; readonly id: number; readonly params: unknown }[] = [];
   readonly notices: string[] = [];
   readonly budget: RequestBudget;
   readonly server = createServer((_request, response) => response.end('"by REST"'));
@@ -77,9 +77,9 @@ class Scripted {
   #serve(socket: WebSocket): void {
     this.sockets.push(socket);
     socket.on("message", (data: Buffer) => {
-      const { id, method } = JSON.parse(data.toString()) as { id: number; method: string };
+      const { id, method, params } = JSON.parse(data.toString()) as { id: number; method: string; params: unknown };
       if (method === "order.status") socket.send(JSON.stringify({ id, ...this.probeAnswer }));
-      else this.requests.push({ socket, id });
+      else this.requests.push({ socket, id, params });
     });
   }
 }
@@ -106,7 +106,7 @@ test("a request is signed as in Binance's example, and a long order number stays
 
 test("an order is written before its call returns, unless the desk is another's, and answers may overtake", async () => {
   const exchange = await new Scripted().open();
-  const write = vi.spyOn(WebSocket.prototype, "send");
+  const write = vi.spyOn(Socket.prototype, "write");
   onTestFinished(() => write.mockRestore());
   const answers = [exchange.send(), exchange.send()];
   exchange.maySend = false;
@@ -115,6 +115,14 @@ test("an order is written before its call returns, unless the desk is another's,
   await exchange.answer(1, { status: 200, result: "second" });
   await exchange.answer(0, { status: 200, result: "first" });
   expect(await Promise.all(answers)).toMatchObject(["first", "second", { outcome: "refused" }]);
+});
+
+test("requests of any length and script arrive as they were sent", async () => {
+  const exchange = await new Scripted().open();
+  const symbols = [...Array.from({ length: 1_100 }, (_, n) => `币安"${"é".repeat(n % 300)}`), "A".repeat(70_000)];
+  for (const symbol of symbols) void exchange.send({ ...CANCEL, query: { symbol } });
+  await until(() => exchange.requests.length === symbols.length || exchange.sockets[0].readyState !== WebSocket.OPEN);
+  expect(exchange.requests.map(({ params }) => params)).toMatchObject(symbols.map((symbol) => ({ symbol })));
 });
 
 test.each([
