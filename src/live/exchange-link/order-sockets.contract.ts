@@ -33,12 +33,14 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
   });
 
   test.concurrent("a fill that comes before its order's answer is booked once", async () => {
-    const { rig, sent } = await watched(subject);
+    const { rig, sent, probes } = await watched(subject);
     await rig.start();
     rig.exchange.inject("late-answer for=1h on=order.place");
     rig.wanted.push(bid(301_000));
     await eventually(() => expect(rig.fillLots).toHaveLength(1));
+    // The first answer is lost, and the second is only late.
     rig.exchange.inject("kill-order-sockets");
+    await eventually(() => expect(probes).toHaveLength(2));
     rig.exchange.inject("late-answer for=500ms on=order.place");
     rig.wanted.push(bid(301_000));
     await expectSettled(rig, { orders: 2, fills: 2 });
@@ -78,8 +80,8 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
     await eventually(() => expect(sent).toHaveLength(1));
     rig.exchange.inject("expire-sockets");
     await rig.other("SELL", "0.037", "3000.01");
-    await expectSettled(rig, { orders: 1, fills: 1 });
     await eventually(() => expect(probes).toHaveLength(2));
+    await expectSettled(rig, { orders: 1, fills: 1 });
     rig.wanted.push(bid(301_000));
     await expectSettled(rig, { orders: 2, fills: 2 });
     expect(sent).toEqual(["order.place by socket", "order.place by socket"]);
@@ -113,6 +115,10 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
       rig.useKeys({ apiKey: rig.exchange.account("default", { publicKey }).apiKey, secret });
     }
     const { connector, notices } = await bareConnector(rig);
+    // On a busy machine, `listen` may not have waited for the socket.
+    connector.keepTo?.("websocket");
+    await eventually(() => expect(connector.cancel(QUOTE)).rejects.toHaveProperty("reason", "unknownOrder"));
+    connector.keepTo?.(undefined);
     const crossing = connector.submit({ ...QUOTE, price: "3010.00" });
     await expect(crossing).rejects.toMatchObject({ outcome: "refused", reason: "postOnlyWouldTrade" });
     await connector.submit(QUOTE);
@@ -122,7 +128,7 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
       "canceled",
     );
     const move = subject.product === "spot" ? "order.cancelReplace" : "order.modify";
-    const methods = ["order.place", "order.place", move, "order.cancel"];
+    const methods = ["order.cancel", "order.place", "order.place", move, "order.cancel"];
     expect([sent, notices]).toEqual([methods.map((method) => `${method} by socket`), []]);
   });
 
