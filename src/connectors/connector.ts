@@ -200,8 +200,9 @@ export interface Connector {
   countOrder?(order: ExchangeOrderRequest): void;
   /**
    * Where orders have two ways, for trying each: they go by this one or are refused. Undefined restores the usual choice.
+   * It resolves once the first attempt to open that way has ended.
    */
-  readonly keepTo?: ((way: OrderWay | undefined) => void) | undefined;
+  readonly keepTo?: ((way: OrderWay | undefined) => Promise<void>) | undefined;
   /** Ends sockets, timers and requests. */
   close(): Promise<void>;
 }

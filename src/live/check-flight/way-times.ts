@@ -29,7 +29,7 @@ export async function timeWay(way: OrderWay, { connector, orders, trip, moves }:
     times[name].push(performance.now() - startMs);
     return answer;
   };
-  connector.keepTo?.(way);
+  await connector.keepTo?.(way);
   try {
     for (let round = 0; round < ROUNDS; round++) {
       const terms = await trip.restingTerms();
@@ -46,7 +46,7 @@ export async function timeWay(way: OrderWay, { connector, orders, trip, moves }:
       order.state = (await timed("cancel", () => connector.cancel(order))) ?? order.state;
     }
   } finally {
-    connector.keepTo?.(undefined);
+    await connector.keepTo?.(undefined);
     await trip.cancel();
   }
   return {

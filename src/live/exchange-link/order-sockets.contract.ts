@@ -18,8 +18,7 @@ const BY_REST = "orders go by REST";
 /** What a connector must do whose orders go over a socket, with REST as the fallback. */
 export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled }: DeskChecks): void {
   test.concurrent("an order whose answer a cut socket has lost is looked up, and never sent again", async () => {
-    const { rig, sent } = await watched(subject);
-    await rig.start();
+    const { rig, sent } = await overSocket(subject);
     rig.exchange.inject("late-answer for=1h on=order.place");
     rig.exchange.inject("skip-ids count=99 on=user");
     rig.wanted.push(bid(300_000));
@@ -33,14 +32,14 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
   });
 
   test.concurrent("a fill that comes before its order's answer is booked once", async () => {
-    const { rig, sent, probes } = await watched(subject);
-    await rig.start();
+    const { rig, sent, probes } = await overSocket(subject);
     rig.exchange.inject("late-answer for=1h on=order.place");
     rig.wanted.push(bid(301_000));
     await eventually(() => expect(rig.fillLots).toHaveLength(1));
     // The first answer is lost, and the second is only late.
     rig.exchange.inject("kill-order-sockets");
     await eventually(() => expect(probes).toHaveLength(2));
+    await rig.ready();
     rig.exchange.inject("late-answer for=500ms on=order.place");
     rig.wanted.push(bid(301_000));
     await expectSettled(rig, { orders: 2, fills: 2 });
@@ -48,8 +47,7 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
   });
 
   test.concurrent("an order that arrives after a cancel by the other way is still canceled", async () => {
-    const { rig, sent } = await watched(subject);
-    await rig.start();
+    const { rig, sent } = await overSocket(subject);
     const [gateway] = rig.exchange.server.gateways.filter(({ product }) => product === subject.product);
     const answer = gateway.answer.bind(gateway);
     let held: ApiRequest | undefined;
@@ -73,8 +71,7 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
   });
 
   test.concurrent("the daily end of all connections loses no order, and the socket comes back", async () => {
-    const { rig, sent, probes } = await watched(subject);
-    await rig.start();
+    const { rig, sent, probes } = await overSocket(subject);
     rig.exchange.inject("late-answer for=1h on=order.place");
     rig.wanted.push(bid(300_001));
     await eventually(() => expect(sent).toHaveLength(1));
@@ -115,10 +112,6 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
       rig.useKeys({ apiKey: rig.exchange.account("default", { publicKey }).apiKey, secret });
     }
     const { connector, notices } = await bareConnector(rig);
-    // On a busy machine, `listen` may not have waited for the socket.
-    connector.keepTo?.("websocket");
-    await eventually(() => expect(connector.cancel(QUOTE)).rejects.toHaveProperty("reason", "unknownOrder"));
-    connector.keepTo?.(undefined);
     const crossing = connector.submit({ ...QUOTE, price: "3010.00" });
     await expect(crossing).rejects.toMatchObject({ outcome: "refused", reason: "postOnlyWouldTrade" });
     await connector.submit(QUOTE);
@@ -128,7 +121,7 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
       "canceled",
     );
     const move = subject.product === "spot" ? "order.cancelReplace" : "order.modify";
-    const methods = ["order.cancel", "order.place", "order.place", move, "order.cancel"];
+    const methods = ["order.place", "order.place", move, "order.cancel"];
     expect([sent, notices]).toEqual([methods.map((method) => `${method} by socket`), []]);
   });
 
@@ -141,8 +134,25 @@ export function orderSocketCases(subject: ConnectorSubject, { bid, expectSettled
   });
 }
 
-/** A rig whose desk has not started, with the orders, moves and cancels of its account, and the sockets that it has tried. */
-async function watched(subject: ConnectorSubject): Promise<{ rig: ConnectedDesk; sent: string[]; probes: unknown[] }> {
+interface Watched {
+  readonly rig: ConnectedDesk;
+  /** The account's orders, moves and cancels, each with its way. */
+  readonly sent: string[];
+  /** One for each socket that the desk has tried. */
+  readonly probes: unknown[];
+}
+
+/** A desk whose socket is up. It would begin to trade without. */
+async function overSocket(subject: ConnectorSubject): Promise<Watched> {
+  const started = await watched(subject);
+  await started.rig.launch();
+  await eventually(() => expect(started.probes).toHaveLength(1));
+  await started.rig.ready();
+  return started;
+}
+
+/** A rig whose desk has not started. */
+async function watched(subject: ConnectorSubject): Promise<Watched> {
   const rig = await ConnectedDesk.open(subject);
   const sent: string[] = [];
   const probes: unknown[] = [];

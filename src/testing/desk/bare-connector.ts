@@ -38,5 +38,8 @@ export async function bareConnector({ scenario }: ConnectedDesk): Promise<BareCo
     onNotice: (text) => bare.notices.push(text),
     onLost: () => undefined,
   });
+  // Waits for the socket, where there is one.
+  await connector.keepTo?.("websocket");
+  await connector.keepTo?.(undefined);
   return bare;
 }

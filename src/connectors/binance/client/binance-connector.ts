@@ -216,8 +216,8 @@ export abstract class BinanceConnector {
     return prices;
   }
 
-  keepTo(way: OrderWay | undefined): void {
-    this.rest.onlyWay = way;
+  keepTo(way: OrderWay | undefined): Promise<void> {
+    return this.rest.keepTo(way);
   }
 
   close(): Promise<void> {
@@ -230,8 +230,8 @@ export abstract class BinanceConnector {
 
   protected abstract bandCenter(symbol: string): Promise<string>;
 
-  /** Only a process that is going to trade listens, so `listen` calls this. It never fails, and waits only briefly. */
-  protected async openOrderSocket(listener: AccountListener): Promise<void> {
+  /** Only a process that is going to trade listens, so `listen` calls this. It does not wait, since REST serves meanwhile. */
+  protected openOrderSocket(listener: AccountListener): void {
     const { orderSocket: url, symbols } = this.options;
     if (url === undefined) return;
     const { weights } = this.dialect;
@@ -244,7 +244,7 @@ export abstract class BinanceConnector {
       absentCodes: [...NO_SUCH_ORDER, NO_SUCH_SYMBOL],
     };
     this.#listener = listener;
-    await this.rest.openSocket({ url, weight: weights.connect, probe }, (text) => this.#listener?.onNotice?.(text));
+    this.rest.openSocket({ url, weight: weights.connect, probe }, (text) => this.#listener?.onNotice?.(text));
   }
 
   protected findOrder(order: OrderReference): Promise<BinanceOrder | undefined> {

@@ -47,12 +47,19 @@ class Scripted {
   }
 
   async open(): Promise<this> {
+    await this.begin();
+    await this.rest.keepTo("websocket");
+    await this.rest.keepTo(undefined);
+    return this;
+  }
+
+  /** Like `open`, without waiting for the socket. */
+  async begin(): Promise<void> {
     await once(this.server.listen(0, "127.0.0.1"), "listening");
     const host = `127.0.0.1:${(this.server.address() as AddressInfo).port}`;
     const keys = { key: "k", secret: "s" };
     this.rest = new BinanceRest({ api: `http://${host}`, keys, budget: this.budget, maySend: () => this.maySend });
-    await this.rest.openSocket({ url: `ws://${host}`, weight: 2, probe: PROBE }, (text) => this.notices.push(text));
-    return this;
+    this.rest.openSocket({ url: `ws://${host}`, weight: 2, probe: PROBE }, (text) => this.notices.push(text));
   }
 
   /** @returns its answer, or its failure */
@@ -222,14 +229,12 @@ test.each([
   },
 );
 
-test("a start does not wait long for a handshake that hangs", async () => {
+test("orders go by REST while a handshake hangs, which is then given up", async () => {
   const exchange = Object.assign(new Scripted(), { refusal: "" });
-  const opened = exchange.open();
+  await exchange.begin();
   await until(() => exchange.attempts === 1);
-  await exchange.pass(2);
-  await opened;
   expect(await exchange.send()).toBe("by REST");
-  await exchange.pass(8);
+  await exchange.pass(10);
   expect(exchange.notices).toEqual([expect.stringContaining("no answer")]);
 });
 

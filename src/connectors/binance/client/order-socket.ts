@@ -8,8 +8,6 @@ const RENEWAL_MS = 23 * HOUR_MS;
 // Pauses double, which allows 13 attempts in five minutes. Binance allows an address 300, for all of its sockets.
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 60_000;
-/** How long a start waits for the first connection, so that its first orders need not go by REST. */
-const START_MS_MAX = 1_500;
 
 export interface OrderSocketOptions {
   readonly url: string;
@@ -26,7 +24,7 @@ export class OrderSocket {
   connection: ApiConnection | undefined;
   /** Why there is no connection. */
   problem = "it is still being opened";
-  /** Resolves once the first attempt has ended, or has taken too long to wait for. It never rejects. */
+  /** Resolves once the first attempt has ended. It never rejects. */
   readonly started: Promise<void>;
   readonly #options: OrderSocketOptions;
   /** Those that may still be open: the present one, retired ones that await answers, and one that is being tried. */
@@ -40,10 +38,7 @@ export class OrderSocket {
 
   constructor(options: OrderSocketOptions) {
     this.#options = options;
-    this.started = new Promise((resolve) => {
-      setTimeout(resolve, START_MS_MAX).unref();
-      void this.#attempt().then(resolve);
-    });
+    this.started = this.#attempt();
   }
 
   close(): void {

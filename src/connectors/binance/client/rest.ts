@@ -65,8 +65,6 @@ interface BinanceRestOptions {
 /** Signs and sends requests, each once, by REST or by the WebSocket API, and classifies their failures. */
 export class BinanceRest {
   readonly budget: RequestBudget;
-  /** If it is set, requests that could go either way go by this one or fail. */
-  onlyWay: OrderWay | undefined;
   readonly #options: BinanceRestOptions;
   readonly #signer: RequestSigner;
   readonly #requests = new LeanRequests();
@@ -75,6 +73,8 @@ export class BinanceRest {
   /** Methods that the WebSocket API has refused as unknown. */
   readonly #restOnly = new Set<string>();
   #socket: OrderSocket | undefined;
+  /** If it is set, requests that could go either way go by this one or fail. */
+  #onlyWay: OrderWay | undefined;
   #isClosed = false;
 
   constructor(options: BinanceRestOptions) {
@@ -102,29 +102,31 @@ export class BinanceRest {
     return { apiKey, timestamp, signature: this.#signer.sign(`apiKey=${apiKey}&timestamp=${timestamp}`) };
   }
 
-  /**
-   * Opens the WebSocket API, by which requests with a `socketMethod` go from then on whenever it is up.
-   * @returns once it is up or has failed, but soon in any case
-   */
-  openSocket({ url, weight, probe }: SocketTerms, onNotice: (text: string) => void): Promise<void> {
-    if (this.#isClosed) return Promise.resolve();
+  /** Begins to open the WebSocket API, by which requests with a `socketMethod` go whenever it is up. */
+  openSocket({ url, weight, probe }: SocketTerms, onNotice: (text: string) => void): void {
+    if (this.#isClosed) return;
     this.#socket ??= new OrderSocket({
       url,
       countAttempt: () => this.#count("read", weight),
       probe: (connection) => this.#send(probe, z.unknown(), connection),
       onNotice,
     });
-    return this.#socket.started;
+  }
+
+  /** See `Connector.keepTo`. */
+  async keepTo(way: OrderWay | undefined): Promise<void> {
+    this.#onlyWay = way;
+    if (way === "websocket") await this.#socket?.started;
   }
 
   /** Over an open socket, the request is written before this returns. */
   send<Answer>(request: RestRequest, schema: z.ZodType<Answer>): Promise<Answer> {
     const { socketMethod } = request;
-    if (socketMethod === undefined || this.onlyWay === "rest") return this.#send(request, schema, undefined);
+    if (socketMethod === undefined || this.#onlyWay === "rest") return this.#send(request, schema, undefined);
     const connection = this.#socket?.connection;
     if (connection?.takesRequests === true && !this.#restOnly.has(socketMethod))
       return this.#send(request, schema, connection);
-    if (this.onlyWay === undefined) return this.#send(request, schema, undefined);
+    if (this.#onlyWay === undefined) return this.#send(request, schema, undefined);
     const problem = connection === undefined ? this.#socket?.problem : `it does not take ${socketMethod}`;
     return Promise.reject(new ConnectorError("refused", `the WebSocket API cannot be used: ${problem}`));
   }

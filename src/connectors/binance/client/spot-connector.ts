@@ -56,6 +56,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
   }
 
   async listen(listener: AccountListener): Promise<void> {
+    this.openOrderSocket(listener);
     // The connection and the subscription weigh 2 each.
     const retryAfterMs = this.rest.budget.take("cancel", 4);
     if (retryAfterMs > 0) throw new ConnectorError("limited", "the rate limit is used up", { retryAfterMs });
@@ -73,7 +74,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
       },
       onLost: (reason) => listener.onLost(reason),
     });
-    await Promise.all([this.socket.ready, this.openOrderSocket(listener)]);
+    await this.socket.ready;
   }
 
   move(_order: OrderReference, to: ExchangeOrderRequest): Promise<ExchangeOrder> {

@@ -86,6 +86,7 @@ export class UsdmConnector extends BinanceConnector implements Connector {
   }
 
   async listen(listener: AccountListener): Promise<void> {
+    this.openOrderSocket(listener);
     const { listenKey } = await this.rest.send({ ...LISTEN_KEY, method: "POST" }, z.object({ listenKey: z.string() }));
     this.socket = new UserSocket({
       url: `${this.options.userStream}/private/ws?listenKey=${encodeURIComponent(listenKey)}&events=ORDER_TRADE_UPDATE/ALGO_UPDATE/listenKeyExpired`,
@@ -102,7 +103,7 @@ export class UsdmConnector extends BinanceConnector implements Connector {
         .send({ ...LISTEN_KEY, method: "PUT" }, z.unknown())
         .catch(() => this.socket?.end("the listen key was not extended"));
     }, KEEP_ALIVE_MS);
-    await Promise.all([this.socket.ready, this.openOrderSocket(listener)]);
+    await this.socket.ready;
   }
 
   async holdings(): Promise<ExchangeHoldings> {
