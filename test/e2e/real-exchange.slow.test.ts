@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
 import { readTape } from "../../src/backtest/parity/session-tape.ts";
+import { exactJson } from "../../src/core/exact-json.ts";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { KillLatch } from "../../src/live/desk/kill-latch.ts";
 import { Gateway } from "../../src/exchange/gateway.ts";
@@ -184,7 +185,7 @@ test.concurrent("a standby takes over, kill stops it, every fill is booked once,
     if (!path.endsWith(".gz")) texts.push(readFileSync(path, "utf8"));
     else
       for await (const line of readTape(path))
-        texts.push(line[0] === "input" ? Buffer.from(line[3], "base64").toString() : JSON.stringify(line));
+        texts.push(line[0] === "input" ? Buffer.from(line[3], "base64").toString() : exactJson(line));
   writeFileSync(
     join(folder, "desk.yaml"),
     readFileSync(join(folder, "desk.yaml"), "utf8").replace("keys: LOCAL", `secret: ${secret}`),
