@@ -14,10 +14,14 @@ export interface Course {
   horizonNs(): Nanos;
   /** Kernel nanoseconds per wall nanosecond. */
   readonly pace: number;
+  /** Whether an input should be answered in its own turn of the event loop. */
+  readonly isLive?: boolean;
 }
 
 /** A slice of events should take about this long: short enough for Ctrl-C, long enough to cost nothing. */
 const SLICE_MS = 10;
+/** A live run keeps the event loop waiting no longer, beyond the slice that it is in. */
+const TURN_MS_MAX = 2;
 const SLICE_EVENTS_AT_START = 16;
 const SLICE_EVENTS_MAX = 1 << 20;
 /** No sleep is longer, because timers of more than 24 days do not exist. */
@@ -30,8 +34,32 @@ const NS_PER_MS = 1_000_000;
 /** A driver's sleep, which a new input can interrupt. It may also end early for no reason. */
 export class Waiting {
   #wake: (() => void) | undefined;
+  #isYielding = false;
   /** It outlasts an interrupted sleep and serves the next one, since a live desk is woken hundreds of times a second. */
   #alarm: { readonly dueMs: number; readonly cancel: () => void } | undefined;
+
+  /** When a turn of the event loop was asked for that has not come yet. */
+  #turnAskedMs: number | undefined;
+
+  /**
+   * Lets the event loop turn. Work that is due waits for no turn, and a new input ends the wait, unless the turn is overdue:
+   * events that cause each other would otherwise shut out sockets and signals.
+   */
+  yield(clock: Clock, isWorkDue: boolean): Promise<void> {
+    const nowMs = clock.nowMs();
+    if (this.#turnAskedMs === undefined) {
+      this.#turnAskedMs = nowMs;
+      void clock.yield().then(() => this.#onTurn());
+    } else if (nowMs - this.#turnAskedMs > TURN_MS_MAX) return clock.yield();
+    if (isWorkDue) return Promise.resolve();
+    this.#isYielding = true;
+    return new Promise((resolve) => (this.#wake = resolve));
+  }
+
+  #onTurn(): void {
+    this.#turnAskedMs = undefined;
+    if (this.#isYielding) this.end();
+  }
 
   begin(clock: Clock, ms: number): Promise<void> {
     if (clock.alarm === undefined) {
@@ -50,6 +78,7 @@ export class Waiting {
   end(): void {
     this.#wake?.();
     this.#wake = undefined;
+    this.#isYielding = false;
   }
 
   /** Ends the sleep, and leaves no timer behind. */
@@ -91,7 +120,8 @@ export async function drive(kernel: Kernel, course: Course, options: RunOptions)
         if (tookMs > 2 * SLICE_MS) sliceEvents = Math.max(1, sliceEvents >>> 1);
         else if (tookMs < SLICE_MS && kernel.events >= sliceEnd)
           sliceEvents = Math.min(SLICE_EVENTS_MAX, sliceEvents * 2);
-        await clock.yield();
+        if (course.isLive !== true || kernel.events >= sliceEnd) await clock.yield();
+        else await waiting.yield(clock, Math.min(kernel.nextTimeNs, inputs.nextTimeNs) <= course.horizonNs());
       } else {
         const aheadNs = Math.min(nextNs, untilNs) - horizonNs;
         await waiting.begin(clock, Math.min(sleepMsMax, aheadNs / (course.pace * NS_PER_MS)));

@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 
 import { InvariantError } from "../core/assert.ts";
@@ -22,7 +23,37 @@ function setup(options: { yieldMs?: () => number } = {}) {
   return { ...scripted, clock, driver, inputs };
 }
 
+/** A driver whose event loop turns only when the test says so. */
+function withoutTurns() {
+  const { clock, ...rest } = setup();
+  const turns: (() => void)[] = [];
+  clock.yield = () => new Promise((resolve) => turns.push(resolve));
+  clock.sleep = (_, signal) => new Promise((resolve) => signal?.addEventListener("abort", () => resolve()));
+  const hand = async (value: number): Promise<boolean> => {
+    rest.driver.hand(1, recordOf(value));
+    await setImmediate();
+    return rest.log.at(-1)?.endsWith(`receives ${value} from outside`) === true;
+  };
+  return { ...rest, clock, hand, turn: () => turns.splice(0).map((resolve) => resolve()) };
+}
+
 describe("a run against the wall clock", () => {
+  test("takes inputs without waiting for the event loop, until that has been kept waiting too long", async () => {
+    const { clock, driver, hand, turn, log } = withoutTurns();
+    const stop = new AbortController();
+    const ended = driver.run({ signal: stop.signal });
+    await setImmediate();
+    expect([await hand(1), await hand(2)]).toEqual([true, true]);
+    clock.spend(5);
+    expect([await hand(3), await hand(4)]).toEqual([true, false]);
+    turn();
+    await setImmediate();
+    expect(log.at(-1)).toMatch(/receives 4/);
+    stop.abort();
+    turn();
+    expect(await ended).toBe("stopped");
+  });
+
   test("stamps inputs with the clock's time and lets events happen at their own", async () => {
     const { clock, driver, log, inputs } = setup();
     const stamps: (number | undefined)[] = [];

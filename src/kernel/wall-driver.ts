@@ -61,6 +61,7 @@ export class WallDriver implements Driver {
     const course = {
       clock,
       pace: 1,
+      isLive: true,
       inputs: this.#inputs,
       waiting: this.#waiting,
       horizonNs: (): Nanos => {

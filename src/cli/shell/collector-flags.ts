@@ -13,6 +13,13 @@ export function keepPausesShort(delayMs: number = DELAY_MS): void {
   if (HAS_FLAGS) setTimeout(() => setFlagsFromString("--no-memory-reducer-favors-memory"), delayMs).unref();
 }
 
+/** V8 optimizes a function after 500 calls, which a desk's order path may take hours to get. Call it after the imports. */
+export function optimizeEarly(): void {
+  if (!HAS_FLAGS) return;
+  setFlagsFromString("--invocation-count-for-maglev=20");
+  setFlagsFromString("--minimum-invocations-after-ic-update=20");
+}
+
 /**
  * V8's flags for the process of a command. Each full collection in a sweep's thread drops the compiled code that knew an
  * earlier run's objects, so they come only once the heap has 128 MiB. That saves a tenth of a sweep's time.

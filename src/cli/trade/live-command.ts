@@ -26,6 +26,7 @@ import { ChatListener } from "../chat/chat-listener.ts";
 import { writeEscalation } from "../../live/halt/escalation-file.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import { sectionText } from "../simulate/summary-text.ts";
+import { optimizeEarly } from "../shell/collector-flags.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { takeOverAccount } from "../../live/halt/take-over.ts";
@@ -335,6 +336,7 @@ async function trade({
     const signal = AbortSignal.any([interrupt.signal, ...(venues.over === undefined ? [] : [venues.over])]);
     using listener = listenToChat({ scenario, spec, folder, options, terminal });
     const chatProblems = (): string[] => [...(watch?.chatProblems ?? []), ...(listener?.problems ?? [])];
+    optimizeEarly();
     const end = await attendDesk(desk, { folder, signal, log, about: () => ({ title, chatProblems: chatProblems() }) });
     const session = results?.finish();
     const peers = summarizePeers(desk.standalone.desk.options.peers.counts);

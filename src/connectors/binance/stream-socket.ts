@@ -1,4 +1,6 @@
+import { WebSocket } from "ws";
 import { RateWindow } from "../../core/rate-window.ts";
+import { proxyAgent } from "../../store/proxy.ts";
 import { frameProblem, FRAMES_PER_SECOND_MAX } from "../feeds/frame-limits.ts";
 import { AddedStreams } from "./added-streams.ts";
 
@@ -71,17 +73,21 @@ export class StreamSocket {
   close(): void {
     const socket = this.#current;
     this.#current = undefined;
-    socket?.close();
+    socket?.terminate();
     this.#closeOther();
   }
 
+  /** The package `ws` hands a frame over within the socket's own callback, and in half the time of Node's client. */
   #connect(): WebSocket {
-    const socket = new WebSocket(this.#options.url);
-    socket.addEventListener("open", () => this.#onOpen(socket));
-    socket.addEventListener("message", ({ data }) => {
-      if (socket === this.#current || socket === this.#other) this.#onFrame(socket, String(data));
+    const { url } = this.#options;
+    const socket = new WebSocket(url, { perMessageDeflate: false, agent: proxyAgent(url) });
+    socket.on("open", () => this.#onOpen(socket));
+    socket.on("message", (data: Buffer) => {
+      if (socket === this.#current || socket === this.#other) this.#onFrame(socket, data.toString());
     });
-    socket.addEventListener("close", () => {
+    // A `close` follows each error.
+    socket.on("error", () => undefined);
+    socket.on("close", () => {
       if (socket === this.#current) this.#options.onLost();
     });
     return socket;
@@ -128,7 +134,7 @@ export class StreamSocket {
   }
 
   #closeOther(): void {
-    this.#other?.close();
+    this.#other?.terminate();
     this.#other = undefined;
     this.#overlapEndMs = Infinity;
     this.#delivered.clear();

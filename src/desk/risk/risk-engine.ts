@@ -15,6 +15,8 @@ import { lotsOf, Reservations } from "./reservations.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { RiskEntry } from "../model/entries/risk-entry.ts";
 import { rowsOf } from "./scope.ts";
+import type { Scope } from "../model/scope.ts";
+import type { LimitName, Limits } from "../model/limits.ts";
 import { opensHedge } from "../model/order-label.ts";
 
 /** The decision on an intent. It is valid until the next decision. */
@@ -51,6 +53,12 @@ export interface EarlierOrder {
   readonly leavesLots: Lots;
 }
 
+interface ChecksInForce {
+  /** Those of each scope, when the checks were chosen. */
+  readonly limits: readonly Limits[];
+  readonly checks: readonly RiskCheck[];
+}
+
 type RiskState = Extract<RiskEntry, { kind: "riskKept" }>;
 
 /**
@@ -66,6 +74,8 @@ export class RiskEngine {
   readonly #checks: readonly RiskCheck[];
   readonly #finding: Finding = { scope: undefined, limit: 0, found: 0 };
   readonly #request: RiskRequest;
+  /** By the scopes of an agent and a market. */
+  readonly #inForce = new Map<readonly Scope[], ChecksInForce>();
   #clampedBy: DeniedReason | undefined;
   #nextOrder: number;
 
@@ -132,7 +142,7 @@ export class RiskEngine {
   }
 
   /** Takes a request through all checks, which may leave less of it. @returns why nothing is left */
-  #reasonAgainst(request: RiskRequest, checks = this.#checks): DeniedReason | undefined {
+  #reasonAgainst(request: RiskRequest, checks = this.#checksFor(request.scopes)): DeniedReason | undefined {
     const { intent, market } = request;
     const isHedge = opensHedge(intent);
     for (const check of checks) {
@@ -150,6 +160,19 @@ export class RiskEngine {
     }
     const isMore = intent.replaces === undefined && intent.isExit !== true;
     return isMore && this.reservations.isFull ? "tooManyWorking" : undefined;
+  }
+
+  /** All checks but those whose limits none of these scopes has. A scope's limits are replaced when they change, never edited. */
+  #checksFor(scopes: readonly Scope[]): readonly RiskCheck[] {
+    // A backtest has chosen its own, and changes its limits with each order.
+    if (this.#checks !== RISK_CHECKS) return this.#checks;
+    const known = this.#inForce.get(scopes);
+    if (known?.limits.every((limits, at) => limits === scopes[at].limits) === true) return known.checks;
+    const limits = scopes.map((scope) => scope.limits);
+    const isSet = (name: LimitName): boolean => limits.some((each) => each[name] !== undefined);
+    const checks = this.#checks.filter((check) => check.limits?.some(isSet) ?? true);
+    this.#inForce.set(scopes, { limits, checks });
+    return checks;
   }
 
   /** Working orders that violate a changed limit. Where several exceed it together, the newest are chosen. */
