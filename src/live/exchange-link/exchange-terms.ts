@@ -17,8 +17,9 @@ import type {
   ExchangeOrderRequest,
   InstrumentFilters,
 } from "../../connectors/connector.ts";
-import { FINEST_DECIMALS, nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
-import { finest, rulesOf, sharedGrid, stepsOf } from "./exchange-rules.ts";
+import { nearestSteps, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { rulesOf, sharedGrid } from "./exchange-rules.ts";
+import { OrderBounds } from "./order-bounds.ts";
 
 export const TAG_CHARS = 6;
 const FOREIGN = "~";
@@ -68,6 +69,8 @@ export class ExchangeTerms {
   /** The part of its ids that tells this journal from others of the same name. */
   readonly tag: string;
   readonly #filters = new Map<string, InstrumentFilters>();
+  /** By symbol, from its first order on. */
+  readonly #bounds = new Map<string, OrderBounds>();
   readonly #prefix: string;
 
   constructor(options: ExchangeTermsOptions) {
@@ -87,6 +90,7 @@ export class ExchangeTerms {
   /** A symbol that is left out keeps the filters that it had. */
   setFilters(filters: readonly InstrumentFilters[]): void {
     for (const each of filters) this.#filters.set(each.symbol, each);
+    this.#bounds.clear();
   }
 
   filtersOf(symbol: string): InstrumentFilters | undefined {
@@ -148,20 +152,24 @@ export class ExchangeTerms {
     )
       return "invalidFlags";
     const filters = this.#filters.get(symbol);
-    const step = stepsOf(tick, filters?.tick);
+    const bounds = this.#boundsOf(symbol);
+    const step = bounds?.stepTicks ?? 1;
     // On a coarser tick a sale's prices go up and a purchase's down: no limit gets worse, and no trigger looser.
     const round = order.side === Side.buy ? Math.floor : Math.ceil;
     const priceOf = (ticks: number): string => formatOnGrid(round(ticks / step) * step, tick);
-    const [price, qty] = [priceOf(stop?.triggerTicks ?? order.limitTicks), formatOnGrid(order.qtyLots, lot)];
-    if (order.qtyLots % stepsOf(lot, filters?.lot) !== 0) return "invalidQty";
-    const isSmall = !isWithin([price, qty, filters?.multiplier ?? "1"], filters?.minNotional);
+    const priceTicks = round((stop?.triggerTicks ?? order.limitTicks) / step) * step;
+    const price = formatOnGrid(priceTicks, tick);
+    const { qtyLots } = order;
+    if (qtyLots % (bounds?.stepLots ?? 1) !== 0) return "invalidQty";
     const reduces =
       (filters?.isContract === true && (order.reducesAccount === true || stop !== undefined)) ||
-      (isSmall && order.cancelsOwn === true);
-    const request: ExchangeOrderRequest = {
+      (order.cancelsOwn === true && bounds?.isSmall(priceTicks, qtyLots) === true);
+    const broken = bounds?.brokenBy(priceTicks, qtyLots, reduces);
+    if (broken !== undefined) return broken;
+    return {
       symbol,
       price,
-      qty,
+      qty: formatOnGrid(qtyLots, lot),
       clientOrderId: this.exchangeId(order.clientOrderId),
       side: order.side === Side.buy ? "buy" : "sell",
       timeInForce: order.postOnly ? "postOnly" : timeInForce,
@@ -185,7 +193,15 @@ export class ExchangeTerms {
         },
       }),
     };
-    return (filters && brokenFilter(request, filters)) ?? request;
+  }
+
+  #boundsOf(symbol: string): OrderBounds | undefined {
+    const known = this.#bounds.get(symbol);
+    const filters = known === undefined ? this.#filters.get(symbol) : undefined;
+    if (filters === undefined) return known;
+    const bounds = new OrderBounds(this.#marketOf(filters).listed.instrument, filters);
+    this.#bounds.set(symbol, bounds);
+    return bounds;
   }
 
   orderOf(order: ExchangeOrder): VenueOrder {
@@ -257,23 +273,4 @@ export class ExchangeTerms {
     assert(market !== undefined, "only reports about the desk's instruments are translated");
     return market;
   }
-}
-
-/** @returns the reason code of the first bound that an order breaks */
-export function brokenFilter(
-  { price, qty, reduceOnly }: ExchangeOrderRequest,
-  filters: InstrumentFilters,
-): string | undefined {
-  if (!isWithin([price], filters.minPrice, filters.maxPrice)) return "invalidPrice";
-  if (!isWithin([qty], filters.minQty, filters.maxQty)) return "invalidQty";
-  const notional = [price, qty, filters.multiplier ?? "1"];
-  if (!isWithin(notional, filters.minNotional) && !(reduceOnly && filters.exemptsReduceOnly === true))
-    return "minNotional";
-  return isWithin(notional, "0", filters.maxNotional) ? undefined : "notionalLimit";
-}
-
-function isWithin(factors: readonly string[], min = "0", max = "0"): boolean {
-  const value = nearestUnits(FINEST_DECIMALS, ...factors);
-  const high = finest(max);
-  return value >= finest(min) && (high === 0n || value <= high);
 }
