@@ -251,7 +251,8 @@ describe("quotes", () => {
     ]) {
       if (machine.isDead) return;
       state(qty);
-      rig.price(price).run(0.2).hit("sell", 1).run(0.2);
+      rig.price(price).run(0.2).faults.isDiskFull = true;
+      rig.hit("sell", 1).run(0.3).faults.isDiskFull = machine.isDead;
     }
   }
 
