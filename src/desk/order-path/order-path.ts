@@ -67,7 +67,7 @@ export interface OrderPathOptions extends FundingTerms {
 
 /**
  * The one way from an intent to money: risk, execution and portfolio, joined. An order that leaves the desk has passed
- * the risk stage, is in the journal, and is known to the portfolio, in this order.
+ * the risk stage, is written to the journal, and is known to the portfolio, in this order.
  */
 export class OrderPath {
   readonly risk: RiskEngine;

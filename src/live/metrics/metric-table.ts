@@ -44,7 +44,7 @@ export const METRICS = {
     name: "tradeswarm_journal_lag_seconds",
     type: "gauge",
     labels: ["desk"],
-    help: "How long an entry of the journal took until it was durable; no order leaves before its entry is",
+    help: "How long an entry of the journal took until it was durable; most orders wait for that",
   },
   journalWaiting: {
     name: "tradeswarm_journal_waiting_entries",
