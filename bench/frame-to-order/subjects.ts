@@ -56,7 +56,7 @@ export function desk(
   agent: keyof typeof AGENTS,
   { checkout, nodeFlags = [], liveFlags = [] }: DeskOptions = {},
 ): Subject {
-  const preload = new URL("desk-flags.ts", import.meta.url);
+  const preload = new URL("./desk-flags.ts", import.meta.url);
   for (const flag of nodeFlags) preload.searchParams.append("flag", flag);
   const launcher = checkout === undefined ? LAUNCHER : resolve(checkout, "bin/tradeswarm.js");
   return {

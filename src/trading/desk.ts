@@ -329,8 +329,7 @@ export class Desk {
     this.ingest.tick();
     this.memory.keep();
     this.record.forgetBeyond(this.#listedMax);
-    for (const follower of this.path.accounts.followers.values()) follower.tick(nowNs);
-    this.path.accounts.charges.tick(nowNs);
+    this.path.accounts.tick(nowNs);
     this.equity.update(nowNs);
     this.observers.onValued(nowNs);
     this.kill.tick(nowNs);

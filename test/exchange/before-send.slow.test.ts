@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { race } from "../../bench/frame-to-order/frame-to-order.ts";
 import { desk } from "../../bench/frame-to-order/subjects.ts";
-import { canKeepTail } from "../../src/store/desk-journal/journal-tail.ts";
 
 const LEAST = { turns: 0, threadMessages: 0, fsyncs: 0, fileWrites: 1, stats: 1, fileReads: 0 };
 
@@ -14,7 +13,7 @@ function usualOf(counts: readonly object[]): object {
   return kinds.toSorted((one, other) => other.length - one.length)[0][0];
 }
 
-test.runIf(canKeepTail())("an order or a move leaves in its frame's turn, after one write and one stat", async () => {
+test("an order or a move leaves in its frame's turn, after one write and one stat", async () => {
   const folder = mkdtempSync(join(tmpdir(), "before-send-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const cases = [
@@ -23,7 +22,7 @@ test.runIf(canKeepTail())("an order or a move leaves in its frame's turn, after 
     ["plain", ["--wait-for-disk"]],
   ] as const;
   const subjects = cases.map(([agent, liveFlags], place) => {
-    const preload = new URL("count-before-send.ts", import.meta.url);
+    const preload = new URL("./count-before-send.ts", import.meta.url);
     preload.searchParams.set("to", join(folder, String(place)));
     return desk(agent, { liveFlags, nodeFlags: [`--import=${preload.href}`] });
   });

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, onTestFinished, test } from "vitest";
-import { canKeepTail } from "../../src/store/desk-journal/journal-tail.ts";
 import { ChatServer } from "../../src/testing/chat-server.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
 import { type Body, ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
@@ -23,7 +22,7 @@ export default ({ market }) => ({
   },
 });`;
 
-test.runIf(canKeepTail())("no order is lost by a kill, a power cut, or a second kill during the recovery", async () => {
+test("no order is lost by a kill, a power cut, or a second kill during the recovery", async () => {
   const exchange = await TestExchange.start({ market: "empty", limits: 20, holds: ONLY_USDT });
   const chats = await ChatServer.open();
   const path = mkdtempSync(join(tmpdir(), "sent-ahead-"));

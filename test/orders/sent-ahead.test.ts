@@ -202,6 +202,18 @@ describe("plain orders of several agents and markets", () => {
     expect(rig.account.repeated).toEqual([]);
   });
 
+  test("a stop at the desk waits to learn whether a lost order has closed its position, but not for ever", () => {
+    const { rig, submit, crash } = plainDesk();
+    rig.changeRules({ stops: "none" });
+    submit(1, 0, { ...TAKE, exits: { stopTicks: 299_500 } });
+    submit(1, 0, REST);
+    rig.run(0.2);
+    crash("powerCut");
+    rig.move(299_400).start().run(25);
+    expect(rig.account.lots).toBe(100);
+    expect(rig.run(10).account.lots).toBe(0);
+  });
+
   test.each(["kill", "powerCut"] as const)("a second %s after any write of the recovery loses nothing", (end) => {
     const afterPowerCut = (): Plain => {
       const desk = withGrants();

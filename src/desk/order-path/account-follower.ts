@@ -28,6 +28,8 @@ const CONFIRM_NS = 3 * NS_PER_SECOND;
 const SEARCH_NS = 10 * NS_PER_MINUTE;
 /** After a start or a stall, exits wait this long at most to learn what has become of their positions. */
 const BLIND_NS = 10 * NS_PER_SECOND;
+/** And so much longer while the exchange has yet to be asked for lost orders, which begins with a wait of 15 s. */
+const LOST_ORDERS_NS = 20 * NS_PER_SECOND;
 /** So much of that wait is left for asking about single orders, if the account has not come. */
 const QUERIES_NS = 6 * NS_PER_SECOND;
 
@@ -95,10 +97,11 @@ export class AccountFollower {
     this.#acceptsUntilNs = this.#options.host.nowNs + OVERLAP_NS;
   }
 
-  tick(nowNs: Nanos): void {
+  tick(nowNs: Nanos, mayLackOrders: boolean): void {
     const { risk, execution, inner, portfolio } = this.#options;
     const { arePositionsKnown, references } = risk.desk;
-    this.#blindUntilNs = arePositionsKnown[this.#venue] ? Infinity : Math.min(this.#blindUntilNs, nowNs + BLIND_NS);
+    const untilNs = nowNs + BLIND_NS + (mayLackOrders ? LOST_ORDERS_NS : 0);
+    this.#blindUntilNs = arePositionsKnown[this.#venue] ? Infinity : Math.min(this.#blindUntilNs, untilNs);
     this.#isAccountLate = nowNs >= this.#blindUntilNs - QUERIES_NS;
     if (nowNs >= this.#blindUntilNs) arePositionsKnown[this.#venue] = true;
     for (const { number } of this.#markets) {

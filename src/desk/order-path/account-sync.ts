@@ -79,6 +79,11 @@ export class AccountSync {
     return [...this.followers.values()].some(({ awaitsDeposit }) => awaitsDeposit);
   }
 
+  tick(nowNs: Nanos): void {
+    for (const [venue, follower] of this.followers) follower.tick(nowNs, this.lostOrders.isSeekingAt(venue));
+    this.charges.tick(nowNs);
+  }
+
   onRules(venue: number, rules: readonly MarketRules[]): void {
     const { risk, host, execution } = this.#options;
     const isFirst = this.followers.size === 0;

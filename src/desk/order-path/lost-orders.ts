@@ -31,6 +31,10 @@ export class LostOrders implements DurableStage {
     return this.#windows;
   }
 
+  isSeekingAt(venue: number): boolean {
+    return this.#windows.some(({ grants }) => grants.some((grant) => this.#venueOf(grant) === venue));
+  }
+
   /** What a venue must be asked for before its account is read. */
   soughtAt(venue: number): SoughtOrder[] {
     const sought: SoughtOrder[] = [];

@@ -208,7 +208,7 @@ export class ExchangeLine {
 
   /** An exchange answers requests without its stream. A chain's connector does not. */
   get #isReachable(): boolean {
-    return this.isUp || (this.#parts.connector.filters !== undefined && !this.#isLate && !this.#lostOrders.holdsExits);
+    return this.isUp || (this.#parts.connector.filters !== undefined && !this.#isLate);
   }
 
   async #perform(request: LineRequest): Promise<void> {

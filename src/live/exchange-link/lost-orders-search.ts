@@ -9,7 +9,6 @@ const RETRY_MS_MAX = 10_000;
 /** Asks an exchange for the orders that may have left ahead of a disk which has lost them, and tells the desk. */
 export class LostOrdersSearch {
   readonly #parts: LineParts;
-  #hasAsked = false;
   #hasTold = false;
   readonly #startMs = performance.now();
 
@@ -21,11 +20,6 @@ export class LostOrdersSearch {
   get isDone(): boolean {
     this.#hasTold ||= this.#parts.books.soughtOrders().length === 0;
     return this.#hasTold;
-  }
-
-  /** Exits wait for the first attempt, since a lost order may have closed their position. */
-  get holdsExits(): boolean {
-    return !this.#hasAsked && !this.isDone;
   }
 
   /** Call it once the desk has started. It goes on until all are answered. @returns false if the line has ended */
@@ -40,7 +34,6 @@ export class LostOrdersSearch {
     const open = new Set(books.soughtOrders());
     const orders: VenueOrder[] = [];
     for (let pauseMs = RETRY_MS; !(await this.#ask(open, orders)); pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
-      this.#hasAsked = true;
       if (!(await pause(pauseMs))) return false;
     }
     terms.options.log(`orders that the journal had lost: ${orders.length}`);
@@ -56,7 +49,7 @@ export class LostOrdersSearch {
     try {
       await connector.synchronize();
       await askEach([...open], async (sought) => {
-        // An exchange that does not answer must not hold exits back for one timeout after the other.
+        // An exchange that does not answer is not given one timeout after the other.
         if (hasFailed) return;
         const reference = {
           symbol: terms.symbolOf(sought.market),

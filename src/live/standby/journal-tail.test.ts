@@ -1,11 +1,11 @@
-// A leader that is killed, or loses its machine, while its disk has yet to sync.
+// A leader that is killed, or loses its machine, while its disk has yet to sync. Only Linux has tails.
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
-import { canKeepTail, JournalTail, tailOf } from "../../store/desk-journal/journal-tail.ts";
+import { JournalTail, tailOf } from "../../store/desk-journal/journal-tail.ts";
 import { vacateLeadership } from "../../store/desk-journal/leadership.ts";
 import { formatOf } from "../../store/desk-journal/journal-database.ts";
 import { DeskJournalFile, type DeskJournalFileOptions } from "./desk-journal-file.ts";
@@ -16,7 +16,6 @@ const path = (): string => join(folder, "journal.db");
 const tails = (): string[] => readdirSync(folder).filter((name) => name.includes(".tail-"));
 const entryOf = (order: number): DeskEntry => ({ kind: "cancelWanted", order });
 const WHOLE_END = { kind: "aheadEnded", isWhole: true };
-const onLinux = test.runIf(canKeepTail());
 
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "journal-tail-"))));
 
@@ -57,32 +56,29 @@ function writeAhead(journal: DeskJournalFile, ...orders: number[]): void {
   journal.writeAhead();
 }
 
-onLinux(
-  "a successor and a standby read what was written ahead, once, and the tail goes when that is synced",
-  async () => {
-    const { journal, grant, synced } = await granted();
-    // The shorter lines that follow overwrite a part of these.
-    writeAhead(journal, 1_000_001, 1_000_002, 1_000_003);
-    await synced(4);
-    const standby = await opened();
-    const followed = standby.read();
-    fence();
-    writeAhead(journal, 4);
-    writeAhead(journal, 5);
-    journal.write(entryOf(6), 16);
+test("a successor and a standby read what was written ahead, once, and the tail goes when that is synced", async () => {
+  const { journal, grant, synced } = await granted();
+  // The shorter lines that follow overwrite a part of these.
+  writeAhead(journal, 1_000_001, 1_000_002, 1_000_003);
+  await synced(4);
+  const standby = await opened();
+  const followed = standby.read();
+  fence();
+  writeAhead(journal, 4);
+  writeAhead(journal, 5);
+  journal.write(entryOf(6), 16);
 
-    standby.journal.leadAs(3);
-    expect(followed).toEqual([grant, ...[1_000_001, 1_000_002, 1_000_003].map(entryOf)]);
-    expect(tails()).toEqual(["journal.db.tail-1"]);
-    await standby.synced(7);
-    expect(standby.read()).toEqual([entryOf(4), entryOf(5), WHOLE_END]);
-    expect(standby.read()).toEqual([]);
-    expect(tails()).toEqual([]);
-    expect((await opened()).read()).toEqual([...followed, entryOf(4), entryOf(5), WHOLE_END]);
-  },
-);
+  standby.journal.leadAs(3);
+  expect(followed).toEqual([grant, ...[1_000_001, 1_000_002, 1_000_003].map(entryOf)]);
+  expect(tails()).toEqual(["journal.db.tail-1"]);
+  await standby.synced(7);
+  expect(standby.read()).toEqual([entryOf(4), entryOf(5), WHOLE_END]);
+  expect(standby.read()).toEqual([]);
+  expect(tails()).toEqual([]);
+  expect((await opened()).read()).toEqual([...followed, entryOf(4), entryOf(5), WHOLE_END]);
+});
 
-onLinux("a successor that ends before it has synced the tail leaves it to the next", async () => {
+test("a successor that ends before it has synced the tail leaves it to the next", async () => {
   const { journal, grant } = await granted();
   const [second, third] = [await opened(), await opened()];
   fence();
@@ -92,7 +88,7 @@ onLinux("a successor that ends before it has synced the tail leaves it to the ne
   expect(third.read()).toEqual([grant, entryOf(2), WHOLE_END]);
 });
 
-onLinux.each([
+test.each([
   ["of another boot", (text: string) => text.replace(/boot \S+/, "boot 00000000-0000-0000-0000-000000000000")],
   ["empty", () => ""],
   ["zeros", (text: string) => "\0".repeat(text.length)],
@@ -111,7 +107,7 @@ onLinux.each([
   expect(successor.read()).toEqual([grant]);
 });
 
-onLinux("a write that was cut short at any byte gives whole entries or none, whatever text they hold", async () => {
+test("a write that was cut short at any byte gives whole entries or none, whatever text they hold", async () => {
   const { journal } = await granted();
   fence();
   const file = `${path()}.tail-1`;
@@ -133,7 +129,7 @@ onLinux("a write that was cut short at any byte gives whole entries or none, wha
   expect([...counts]).toEqual([0, 1, 2]);
 });
 
-onLinux("an orderly end leaves no tail and no doubt, and a format that older releases refuse", async () => {
+test("an orderly end leaves no tail and no doubt, and a format that older releases refuse", async () => {
   const { journal, grant } = await granted();
   writeAhead(journal, 2);
   await journal.close();

@@ -1,4 +1,4 @@
-import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync, writeSync } from "node:fs";
+import { closeSync, openSync, readdirSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { errorMessage } from "../../core/errors.ts";
@@ -6,6 +6,7 @@ import { boundedFile } from "../bounded-read.ts";
 import { formatOf, lastStartingWith } from "./journal-database.ts";
 import type { StoredEntry } from "./journal-follower.ts";
 import { FORMAT_WITH_TAIL } from "./journal-format.ts";
+import { bootId } from "./process-identity.ts";
 
 /** So much room is taken at once, so that a disk which fills up later still takes the usual writes. */
 const RESERVED_BYTES = 65_536;
@@ -164,13 +165,4 @@ function tailPath(journal: string, term: number | ""): string {
 
 function headLine(): string {
   return `tail 1 of boot ${bootId()}\n`;
-}
-
-/** Empty where it is not known: only Linux tells it. */
-function bootId(): string {
-  try {
-    return readFileSync("/proc/sys/kernel/random/boot_id", "latin1").trim();
-  } catch {
-    return "";
-  }
 }

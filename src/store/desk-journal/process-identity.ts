@@ -56,12 +56,21 @@ function findProcess(id: number): FoundProcess | undefined {
   }
 }
 
+/** Changes whenever the machine starts. It is empty where it is not known: only Linux tells it. */
+export function bootId(): string {
+  try {
+    return readFileSync("/proc/sys/kernel/random/boot_id", "latin1").trim();
+  } catch {
+    return "";
+  }
+}
+
 /** Where pids and start times mean what they mean here. Containers may share a host name and see different pids. */
 function pidScope(): string {
   let scope = "";
   try {
     scope += `@${readlinkSync("/proc/self/ns/pid")}`;
-    scope += readFileSync("/proc/sys/kernel/random/boot_id", "latin1").trim();
+    scope += bootId();
     scope += readlinkSync("/proc/self/ns/time");
   } catch {
     // Only Linux has these, and time namespaces only since 5.6.
