@@ -1,4 +1,4 @@
-import { createHmac, createPrivateKey, createSecretKey, sign } from "node:crypto";
+import { createPrivateKey, sign } from "node:crypto";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import { LeanRequests, type PlainAnswer, type PlainRequest } from "./lean-requests.ts";
@@ -16,6 +16,7 @@ import {
   TOO_MANY_ORDERS,
 } from "./failures.ts";
 import type { ApiAnswer, ApiConnection } from "./api-connection.ts";
+import { hmacSigner } from "./hmac-signer.ts";
 import { OrderSocket } from "./order-socket.ts";
 import { type Query, type RequestSigner, signedParams } from "./signed-params.ts";
 import { checkMaySend, type MaySend } from "../../connector-error.ts";
@@ -236,10 +237,7 @@ export class BinanceRest {
 
 /** Signs by HMAC, or by RSA or Ed25519 if the secret is a private key. @throws {UserError} for a damaged key */
 export function signerOf(secret: string): (payload: string) => string {
-  if (!secret.includes("-----BEGIN")) {
-    const key = createSecretKey(secret, "utf8");
-    return (payload) => createHmac("sha256", key).update(payload).digest("hex");
-  }
+  if (!secret.includes("-----BEGIN")) return hmacSigner(secret);
   try {
     const key = createPrivateKey(secret.replaceAll(String.raw`\n`, "\n"));
     return (payload) =>
