@@ -13,7 +13,7 @@ function familyOf(pid: number): number[] {
   return [pid, ...children.flatMap((child) => familyOf(Number(child)))];
 }
 
-test("the hedged maker's template stays hedged through a lost feed and a kill -9", async () => {
+test("the hedged maker's template stays hedged through a lost feed, a cut order socket and a kill -9", async () => {
   const spot = await openExchange(SPOT, { ETH: "1" });
   const usdm = await openExchange(USDM);
   const line = new FaultyLine(usdm.url);
@@ -40,7 +40,7 @@ test("the hedged maker's template stays hedged through a lost feed and a kill -9
   // With more coins than valueMax it only sells.
   const command =
     `live xmm.ts --exchange binance --exchange binance-usdm --symbol ${SYMBOL} --cash 10000 --holds ETH=0.5
-    --set valueMax=1000 --address binance=${spot.url} --address binance-usdm=${line.url} --desk ./desk --confirm=xmm
+    --set valueMax=800 --address binance=${spot.url} --address binance-usdm=${line.url} --desk ./desk --confirm=xmm
     --no-dashboard --json`.split(/\s+/);
   let desk = place.start(...command);
   try {
@@ -48,6 +48,21 @@ test("the hedged maker's template stays hedged through a lost feed and a kill -9
     await rest(1);
     await lift();
     await holds(450);
+    // What is left of the ask, and the order that tops it up.
+    await rest(2);
+
+    // The hedge is filled, and the socket is cut before it answers.
+    line.setCondition("lostAnswers");
+    await lift();
+    await holds(400);
+    line.setCondition("normal");
+    line.cutStreams(/ws-fapi/);
+    spot.inject("kill-order-sockets");
+    await desk.waitForLog("orders go by REST");
+    await rest(2);
+    await lift();
+    await holds(350);
+    expect([...line.ways]).toEqual(["socket", "rest"]);
 
     line.cutStreams(/public/);
     await rest(0);
@@ -59,13 +74,16 @@ test("the hedged maker's template stays hedged through a lost feed and a kill -9
     const [orphan] = await quotes();
     await lift();
     desk = place.start(...command);
-    await holds(400);
+    await holds(300);
     await eventually(async () => expect((await quotes()).map((id) => id === orphan)).toEqual([false]));
   } finally {
     desk.child.kill("SIGTERM");
     await desk.ended;
   }
   expect(await quotes()).toEqual([]);
+  // A hedge that was sent twice would have been undone by a second sale.
+  const hedges = await ask(usdm.account(), `GET ${USDM.api}/userTrades`, {});
+  expect(hedges.filter(({ side }) => side === "SELL")).toHaveLength(1);
   expect(JSON.parse((await desk.ended).stdout)).toHaveProperty("maker");
   expect(await place.json("parity", "desk/results")).toMatchObject({ differences: 0 });
 });
