@@ -30,13 +30,13 @@ function isUnfinishedCheckout() {
 }
 
 async function runHere() {
-  dieWithLauncher();
+  const launcherEnv = dieWithLauncher();
   // Without it, half of the time until a run begins goes into reading the same sources anew.
   nodeModule.enableCompileCache();
   const entry = new URL(runsSources() ? "../src/cli/launch.ts" : "../dist/cli/launch.js", import.meta.url);
-  /** @type {{ launch(args: readonly string[]): Promise<number> }} */
+  /** @type {{ launch(args: readonly string[], launcherEnv: NodeJS.ProcessEnv): Promise<number> }} */
   const cli = await import(entry.href);
-  process.exitCode = await cli.launch(process.argv.slice(2));
+  process.exitCode = await cli.launch(process.argv.slice(2), launcherEnv);
   // A timer or a socket that an agent has left open must not keep the process alive.
   if (
     process.exitCode !== 0 ||
@@ -45,14 +45,18 @@ async function runHere() {
     setTimeout(() => process.stdout.write("", () => process.exit()), LINGER_MS).unref();
 }
 
-/** A launcher under an older Node cannot pass SIGKILL on, and a desk would trade on as an orphan. */
+/**
+ * A launcher under an older Node cannot pass SIGKILL on, and a desk would trade on as an orphan.
+ * @returns {NodeJS.ProcessEnv} what this process needs for the same, should it start afresh
+ */
 function dieWithLauncher() {
   const launcher = process.env["TRADESWARM_LAUNCHER"];
-  if (launcher === undefined) return;
+  if (launcher === undefined) return {};
   delete process.env["TRADESWARM_LAUNCHER"];
   setInterval(() => {
     if (process.ppid !== Number(launcher)) process.kill(process.pid, "SIGKILL");
   }, LOOK_MS).unref();
+  return { TRADESWARM_LAUNCHER: launcher };
 }
 
 /**

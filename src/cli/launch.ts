@@ -7,6 +7,8 @@ import { useRealStderr } from "./shell/heap-dump.ts";
 import { logFormat, writeAsRecords } from "./shell/json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 import { keepPausesShort } from "./shell/collector-flags.ts";
+import { allowFreshStart, LEFT_STATE } from "./shell/fresh-start.ts";
+import type { Keeping } from "./trade/keep-desks.ts";
 import { avoidCompilerFault } from "../runs/compiler-fault.ts";
 
 /** Commands that can start over, or resume from their journal. */
@@ -22,14 +24,20 @@ const SETS_AGENTS = /^(?:--set=)?agents[=.[]/;
 const FOR_NOTEBOOK = "--for-notebook";
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
-/** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
-export async function launch(args: readonly string[]): Promise<number> {
+/**
+ * Runs the command line of this process, in a supervised child if users' agents take part.
+ * @param launcherEnv the variables that the launcher has taken out of the environment
+ * @returns the exit code
+ */
+export async function launch(args: readonly string[], launcherEnv: NodeJS.ProcessEnv = {}): Promise<number> {
   avoidCompilerFault();
   registerHooks({ resolve: resolveOwnModule });
   if (HAS_SUPERVISOR && soleAgentOf(args) !== undefined) useRealStderr();
   const format = logFormat();
   if (format === "json") writeAsRecords(process.stderr);
-  else if (format !== "text") process.stderr.write(`warning: TRADESWARM_LOG: expected text or json, found ${format}\n`);
+  if (LEFT_STATE !== undefined) return (await import("./trade/keeper.ts")).runKeeper(LEFT_STATE as Keeping, args);
+  if (format !== "json" && format !== "text")
+    process.stderr.write(`warning: TRADESWARM_LOG: expected text or json, found ${format}\n`);
   if (needsSupervisor(args)) {
     const { openHandover, supervise } = await import("./shell/supervisor.ts");
     const handover = openHandover();
@@ -42,6 +50,7 @@ export async function launch(args: readonly string[]): Promise<number> {
     process.exit(0);
   }
   keepPausesShort();
+  if (!HAS_SUPERVISOR) allowFreshStart(launcherEnv);
   return (await import("./main.ts")).main(args);
 }
 

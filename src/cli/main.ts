@@ -1,27 +1,16 @@
 import { Command, CommanderError } from "commander";
-import { ExitCode, UserError } from "../core/errors.ts";
+import { ExitCode } from "../core/errors.ts";
 import { withConsole } from "../backtest/agent-console.ts";
-import { withStoreUrls } from "../store/s3/store-paths.ts";
-import { READER_GONE } from "./shell/interrupt.ts";
 import { HELP_ALL, useHelp } from "./help.ts";
 import { createProgram, EXAMPLES } from "./program.ts";
-import { styled } from "./shell/terminal.ts";
-import { useProxy } from "../store/proxy.ts";
-import { readProxySettings } from "../store/proxy-settings.ts";
+import { prepareProcess } from "./shell/prepare-process.ts";
+import { reportError, withoutPasswords } from "./shell/report-error.ts";
 import { warnOfRepeatedOptions } from "./shell/repeated-options.ts";
 
 /** Runs one command line. @returns the exit code */
 export async function main(args: readonly string[]): Promise<number> {
   prepareProcess();
   return runCommandLine(args);
-}
-
-/** What a process does once, however many commands it runs. */
-export function prepareProcess(): void {
-  process.stdout.on("error", endWithReader);
-  // A closed stderr must not abort the command.
-  process.stderr.on("error", () => undefined);
-  followProxySettings();
 }
 
 /** Runs one command line in a prepared process. @returns the exit code */
@@ -53,24 +42,10 @@ export async function runCommandLine(args: readonly string[]): Promise<number> {
   return exitCode;
 }
 
-/** A setting that is meant for other programs, such as a SOCKS proxy, must not stop a backtest or a kill. */
-function followProxySettings(): void {
-  try {
-    const settings = readProxySettings(process.env);
-    if (settings !== undefined) useProxy(settings);
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    process.stderr.write(`warning: no proxy is used. ${error.message}\n`);
-  }
-}
-
 /** @returns the exit code @throws the error if it is a bug */
 function report(error: unknown, args: readonly string[]): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
-  if (!(error instanceof UserError)) throw error;
-  const text = withoutPasswords(withStoreUrls(error.describe()), args);
-  process.stderr.write(`${styled("red", "error", process.stderr)}: ${text}\n`);
-  return error.exitCode;
+  return reportError(error, args);
 }
 
 /** Where an argument or an option's value is lacking or too much, adds the command's first example that has it right. */
@@ -82,20 +57,4 @@ function withExample(error: string, args: readonly string[]): string {
     .flatMap((words) => lines.filter((line) => line.startsWith(`tradeswarm ${words.join(" ")} `)))
     .find((line) => line.includes(`${option} `));
   return example === undefined ? error : `${error}For example: ${example.trimEnd()}\n`;
-}
-
-/** An error may repeat an argument, such as a URL behind a misspelt option. */
-function withoutPasswords(text: string, args: readonly string[]): string {
-  return args
-    .flatMap((arg) => /:\/\/(?:[^/:]*:|(?<=(?:nats|tls):\/\/))(.+@)/s.exec(arg)?.[1] ?? [])
-    .reduce((rest, password) => rest.replaceAll(password, "[secret]@"), text);
-}
-
-/** A reader such as `head` closed the pipe: exit without an error. */
-function endWithReader(error: NodeJS.ErrnoException): void {
-  // The terminal is gone, and SIGHUP ends the command.
-  if (error.code === "EIO" && process.stderr.isTTY) return;
-  if (error.code !== "EPIPE") throw error;
-  if (process.stdout.emit(READER_GONE)) return;
-  process.exit(process.exitCode ?? ExitCode.ok);
 }

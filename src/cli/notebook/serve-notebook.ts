@@ -8,7 +8,8 @@ import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { betweenCommands, keepSparesForLater } from "../../runs/python/spare-python.ts";
 import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { setWatchdog } from "../../runs/watchdog/watched-call.ts";
-import { prepareProcess, runCommandLine } from "../main.ts";
+import { runCommandLine } from "../main.ts";
+import { prepareProcess } from "../shell/prepare-process.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { Command, Request } from "./requests-thread.ts";
 

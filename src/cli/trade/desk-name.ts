@@ -24,7 +24,12 @@ export function titleOf({ name, desks, agents }: Scenario): string | undefined {
 
 /** Calls the desk by its title in a message. Paths, options and the ids of orders keep its own name. */
 export function withTitle(text: string, scenario: Scenario): string {
-  const title = titleOf(scenario);
-  if (title === undefined) return text;
-  return text.replaceAll(new RegExp(`(?<=^|\\s)${scenario.desks[0].name}(?=$|[\\s:,;])`, "g"), () => title);
+  return withDeskTitle(text, { name: scenario.desks[0].name, title: titleOf(scenario) });
+}
+
+export function withDeskTitle(
+  text: string,
+  { name, title }: { readonly name: string; readonly title: string | undefined },
+): string {
+  return title === undefined ? text : text.replaceAll(new RegExp(`(?<=^|\\s)${name}(?=$|[\\s:,;])`, "g"), () => title);
 }

@@ -51,6 +51,11 @@ export class LiveScreen {
     this.#nowMs = options.nowMs ?? (() => performance.now());
   }
 
+  /** Whether `show` would write anything now. Asking a desk for its status takes its time. */
+  get isDue(): boolean {
+    return !this.#options.isQuiet && (this.#stream.isTTY || this.#nowMs() - this.#lineMs >= LINE_MS);
+  }
+
   /** A message of one of the processes. */
   log(text: string): void {
     this.#messages.push(text);
@@ -60,7 +65,7 @@ export class LiveScreen {
   }
 
   show(desks: readonly PaperDesk[]): void {
-    if (this.#options.isQuiet) return;
+    if (!this.isDue) return;
     if (!this.#stream.isTTY) {
       this.#showLines(desks);
       return;
@@ -94,7 +99,7 @@ export class LiveScreen {
   }
 
   #showLines(desks: readonly PaperDesk[]): void {
-    if (this.#nowMs() - this.#lineMs < LINE_MS || desks.length === 0) return;
+    if (desks.length === 0) return;
     this.#lineMs = this.#nowMs();
     for (const { name, status } of desks) {
       const text =

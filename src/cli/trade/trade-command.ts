@@ -1,23 +1,17 @@
 import { isLocal } from "../../connectors/local.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { WATCHER } from "../../desk/monitor/kill-switch.ts";
 import { checkChats } from "../../live/alerts/chat-services.ts";
-import { type DeskFolder, replaceFile } from "../../live/desk/desk-folder.ts";
-import { claimFolder, hasLostFolder } from "../../live/desk/folder-owner.ts";
-import { mayBeAlive, readHeartbeat } from "../../live/desk/heartbeat.ts";
-import { exchangeContactOf, findContact, refuseExchangeFolder } from "../../live/desk/venue-contact.ts";
+import { replaceFile } from "../../live/desk/desk-folder.ts";
+import { claimFolder } from "../../live/desk/folder-owner.ts";
+import { exchangeContactOf, refuseExchangeFolder } from "../../live/desk/venue-contact.ts";
 import { accessExchange } from "../../live/exchange-link/exchange-access.ts";
 import { refuseLiveJournal } from "../../live/exchange-link/exchange-journal.ts";
 import { exchangeText } from "../../live/exchange-link/exchange-text.ts";
-import { haltFromOutside } from "../../live/halt/halt-from-outside.ts";
-import { paperRun, paperRunOf, retirePaperAccount } from "../../live/paper/paper-folders.ts";
+import { paperRun, retirePaperAccount } from "../../live/paper/paper-folders.ts";
 import type { DeskAccounts } from "../../live/paper/paper-trading.ts";
 import { refusePairedFolder } from "../../live/standby/pair/pair-file.ts";
 import { exchangesOf, liveBooksOf } from "../../world/scenario/exchange-venues.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
-import { haltText } from "../operate/halt-text.ts";
-import { storedResult } from "../../dashboard/run-result.ts";
-import { nextStep } from "../shell/next-step.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { attendDesks } from "./attend-desks.ts";
@@ -155,8 +149,7 @@ async function tradeInOwnProcesses(start: Start): Promise<number> {
   }
   if (made !== undefined) replaceFile(made.path, made.text);
   const title = announce(start);
-  const [{ folder, account }] = desks;
-  const code = await attendDesks(start, options, {
+  return attendDesks(start, options, {
     file: made?.path ?? start.file,
     title,
     // A service's log has always been the desk's own.
@@ -165,16 +158,8 @@ async function tradeInOwnProcesses(start: Start): Promise<number> {
       mode === "live"
         ? { kind: "live", args: liveArgsOf(start), takesOver: options.takeOver, isWatched: options.watched }
         : accountsOnPaper(start),
+    ending: { haltsIfDead: desks[0].account === "live" && !exchangesOf(scenario).every(isLocal), next: made?.next },
   });
-  if (desks.some((desk) => hasLostFolder(desk.folder))) return ExitCode.failed;
-  if (account === "live" && !exchangesOf(scenario).every(isLocal)) await haltIfDead(folder);
-  if (made === undefined || (code !== ExitCode.ok && code !== ExitCode.interrupted)) return code;
-  terminal.log("The same command continues this desk.");
-  // Real money is no next step for a strategy that has lost on paper, or has not traded yet.
-  const run = made.next[0] === "live" ? paperRunOf(folder) : undefined;
-  const isTooEarly = run !== undefined && storedResult(run)?.summary.verdict.level === "critical";
-  if (!isTooEarly) terminal.log(nextStep(made.next));
-  return code;
 }
 
 /** What can be refused before anything is written. @throws {UserError} */
@@ -253,12 +238,4 @@ function liveArgsOf({ made, options }: Start): string[] {
     ...Object.entries(switches).flatMap(([flag, isOn]) => (isOn ? flag : [])),
     ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : [flag, value])),
   ];
-}
-
-/** The watcher ends with this command, and so cannot see to a desk that has died for good. */
-async function haltIfDead(folder: DeskFolder): Promise<void> {
-  const beat = readHeartbeat(folder);
-  if (beat?.state !== "trading" || mayBeAlive(beat)) return;
-  const halt = await haltFromOutside(folder, WATCHER, findContact(folder), { maySend: () => !hasLostFolder(folder) });
-  process.stderr.write(`${haltText(halt)}\n`);
 }

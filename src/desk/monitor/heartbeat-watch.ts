@@ -48,8 +48,10 @@ export class HeartbeatWatch {
     }
     if (beat.state === "ended" || this.#hasTripped) return undefined;
     const silentMs = nowMs - this.#changedMs;
-    const lives = isAlive(beat.pid);
     const waitedMs = Math.min(silentMs, nowMs - this.#triedMs);
+    // Asking the system about a process is dear, and the answer does not matter yet.
+    if (waitedMs < Math.min(this.#policy.hangsAfterMs, this.#policy.goneAfterMs)) return undefined;
+    const lives = isAlive(beat.pid);
     if (waitedMs < (lives ? this.#policy.hangsAfterMs : this.#policy.goneAfterMs)) return undefined;
     this.#hasTripped = true;
     const what = lives ? "hangs" : "is gone";

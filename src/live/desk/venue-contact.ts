@@ -64,6 +64,7 @@ const exchange = z.strictObject({
   ),
 });
 const exchangesContact = z.strictObject({ desk: z.string(), exchanges: z.array(exchange) });
+const deskContact = contact.or(exchangesContact);
 
 /** A real exchange, and the name under which its keys are found. */
 export type ExchangeContact = z.output<typeof exchange>;
@@ -84,7 +85,7 @@ export function readContact(folder: DeskFolder): DeskContact {
       `${folder.path} is no desk's folder: there is no ${FILE}; tradeswarm paper or live makes one below desks/`,
     );
   try {
-    const found = contact.or(exchangesContact).parse(JSON.parse(text));
+    const found = deskContact.parse(JSON.parse(text));
     // The folder may have moved.
     for (const { name, paper } of "exchanges" in found ? found.exchanges : [])
       if (paper !== undefined) paper.file = paperFile(folder, name);

@@ -1,10 +1,10 @@
 // What the system tells a thread about its process's parent and children.
 import { spawnSync } from "node:child_process";
-import { globSync, readFileSync } from "node:fs";
+import { globSync, openSync, readFileSync, readSync } from "node:fs";
 import { uptime } from "node:os";
 
 const CLOCK_TICK_MS = 10;
-const StatField = { state: 0, startTicks: 19 } as const;
+const StatField = { startTicks: 19 } as const;
 
 /** Where there is no /proc, each look at a process starts a program. */
 const PS_INTERVAL_MS = 500;
@@ -18,15 +18,29 @@ const SUSPEND = `
   if [ $(state $1) = Z ]; then kill -KILL -$2; elif [ $(state $2) = Z ]; then kill -CONT $1; else kill -CONT $2; fi`;
 
 let nextPsMs = 0;
+/** It is read 50 times a second for months, so it stays open. */
+let parentsStat: number | undefined;
+/** Enough for the pid, the name and the state. */
+const statStart = Buffer.alloc(64);
 
 /** Suspends this process for as long as its parent is suspended, which cannot pass SIGSTOP on. */
 export function suspendWithParent(platform: NodeJS.Platform): void {
   const { pid, ppid } = process;
   const hasProc = platform === "linux";
-  if ((hasProc ? statOf(ppid)[StatField.state] : stateByPs(ppid)) !== "T") return;
+  if ((hasProc ? parentsState(ppid) : stateByPs(ppid)) !== "T") return;
   const script = (hasProc ? STATE_BY_PROC : STATE_BY_PS) + SUSPEND;
   const { error } = spawnSync("/bin/sh", ["-c", script, "sh", String(ppid), String(pid)], { stdio: "ignore" });
   if (error !== undefined) process.kill(pid, "SIGSTOP");
+}
+
+function parentsState(ppid: number): string | undefined {
+  try {
+    parentsStat ??= openSync(`/proc/${ppid}/stat`, "r");
+    const stat = statStart.toString("latin1", 0, readSync(parentsStat, statStart, 0, statStart.length, 0));
+    return stat[stat.lastIndexOf(")") + 2];
+  } catch {
+    return undefined;
+  }
 }
 
 function stateByPs(pid: number): string | undefined {

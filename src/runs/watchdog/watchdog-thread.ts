@@ -33,6 +33,8 @@ export interface WatchdogData {
 }
 
 const LOOK_MS = 20;
+/** While no call is open, only one look in so many measures the process's memory. */
+const IDLE_LOOKS = 10;
 /** How long a condemned call has to reach a safepoint, before the debugger steps in. */
 const GRACE_MS = 200;
 /** How long a condemned call may take to be unwound, and then the process to exit. */
@@ -53,6 +55,7 @@ let isInterrupted = false;
 let reported = "null";
 let reportedSize = "";
 let lookedMs = 0;
+let idleLooks = 0;
 /** The call seen last, which began after `afterMs`. */
 let seen = { call: 0, afterMs: 0, ms: 0, startBytes: 0, condemnedMs: 0 };
 let session: Session | undefined;
@@ -75,9 +78,13 @@ function look(): void {
   if (hasSupervisor) suspendWithParent(platform);
   const afterMs = lookedMs;
   lookedMs = performance.now();
+  Atomics.add(state, WatchWord.looks, 1);
+  // Sleeping for longer would not do: waking this thread would cost each call a system call.
+  const isIdle = seen.call === 0 && Atomics.load(state, WatchWord.call) === 0;
+  idleLooks = isIdle ? (idleLooks + 1) % IDLE_LOOKS : 0;
+  if (idleLooks > 0) return;
   const bytes = process.memoryUsage.rss();
   const call = Atomics.load(state, WatchWord.call);
-  Atomics.add(state, WatchWord.looks, 1);
   const size = jobSizeOf(jobCounts);
   Atomics.store(state, WatchWord.isLarge, bytes - jobBytesOf(size) > largeBytes ? 1 : 0);
   if (size.symbols > 0) reportSize(size);

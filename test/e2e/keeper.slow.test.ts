@@ -1,0 +1,74 @@
+// The command of `live`, after it has started afresh. Only Linux shows a process's environment and children.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, rmSync } from "node:fs";
+import { expect, onTestFinished, test } from "vitest";
+
+import { WATCHER } from "../../src/desk/monitor/kill-switch.ts";
+import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
+import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
+import { KillLatch } from "../../src/live/desk/kill-latch.ts";
+import { eventually } from "../../src/testing/desk/connected-desk.ts";
+import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";
+import { TestExchange } from "../../src/testing/test-exchange.ts";
+import { Workplace } from "./command-line.ts";
+import { OLD_NODE } from "./old-node.ts";
+
+const places = new Workplace();
+const BIDS = `export const bars = { interval: "1s" };
+export default ({ market }) => ({
+  onBar(agent, { close }) {
+    if (agent.orders.length === 0) agent.submit(market, { side: "buy", qty: "0.01", price: Math.round(close * 0.97) });
+  },
+});`;
+
+const onLinux = test.runIf(process.platform === "linux");
+const hasStartedAfresh = (pid: unknown): boolean =>
+  readFileSync(`/proc/${Number(pid)}/environ`, "utf8").includes("TRADESWARM_KEEPING=");
+
+async function setUp() {
+  const exchange = await TestExchange.start({ limits: 20 });
+  onTestFinished(() => exchange.close());
+  const place = new Workplace({ within: places });
+  place.write("bids.mjs", BIDS);
+  const account = exchange.account();
+  Object.assign(place.env, { BINANCE_API_KEY: account.apiKey, BINANCE_API_SECRET: account.secret });
+  const terms = `--exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500`;
+  const args = `live bids.mjs ${terms} --confirm=bids --no-dashboard --desk desk`.split(" ");
+  const whenResting = (count: number) =>
+    eventually(async () => expect(await account.call("GET /api/v3/openOrders")).toHaveLength(count));
+  return { place, args, folder: new DeskFolder(place.file("desk")), whenResting };
+}
+
+onLinux("it halts a desk that has died for good", async () => {
+  const { place, args, folder, whenResting } = await setUp();
+  const live = place.start(...args);
+  await whenResting(1);
+  const desk = Number(readHeartbeat(folder)?.pid);
+  expect([live.child.pid, desk].map(hasStartedAfresh)).toEqual([true, false]);
+  // Without its scenario and its copy of it, the desk cannot start again.
+  for (const name of ["scenario.yaml", "kept-code.json", "started-code.json"]) rmSync(folder.file(name));
+  process.kill(desk, "SIGKILL");
+  const { code, stderr } = await live.ended;
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/is not started again.*orders canceled/s)]);
+  expect(new KillLatch(folder).read()).toMatchObject([{ grade: "halt", by: WATCHER }]);
+  await whenResting(0);
+});
+
+onLinux("under an old Node it dies with its launcher, and the desk ends", async () => {
+  const { place, args, folder, whenResting } = await setUp();
+  place.write("old-node.mjs", OLD_NODE);
+  const launcher = spawn(process.execPath, ["--import", "./old-node.mjs", LAUNCHER, ...args], {
+    cwd: place.path,
+    env: { ...process.env, ...place.env },
+    stdio: "ignore",
+  });
+  const command = (): string => readFileSync(`/proc/${launcher.pid}/task/${launcher.pid}/children`, "utf8");
+  onTestFinished(() => void launcher.kill("SIGKILL"));
+  await whenResting(1);
+  expect(hasStartedAfresh(command())).toBe(true);
+  launcher.kill("SIGKILL");
+  await once(launcher, "close");
+  await whenResting(0);
+  await eventually(() => expect(readHeartbeat(folder)?.state).toBe("ended"));
+});
