@@ -6,7 +6,16 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DAY_MS } from "../src/core/bar-interval.ts";
 import type { NewAccount } from "./desk-processes.ts";
-import { bytesIn, familyOf, LAUNCHER, privateBytes, sumOf, untilTrading, writtenBytes } from "./desk-processes.ts";
+import {
+  bytesIn,
+  cpuMs,
+  familyOf,
+  LAUNCHER,
+  privateBytes,
+  sumOf,
+  untilTrading,
+  writtenBytes,
+} from "./desk-processes.ts";
 import type { BenchRow } from "./row.ts";
 import { median } from "./row.ts";
 
@@ -74,7 +83,11 @@ async function measure({ exchange, holds, target }: Subject, name: string, folde
     await untilTrading(command);
     await sleep(SETTLE_MS);
     const processes = familyOf(Number(command.pid));
-    const before = { written: sumOf(processes, writtenBytes), kept: bytesIn(join(desk, "results")) };
+    const before = {
+      busyMs: processes.map(cpuMs),
+      written: sumOf(processes, writtenBytes),
+      kept: bytesIn(join(desk, "results")),
+    };
     const memory: number[] = [];
     while (memory.length < SAMPLES) {
       await sleep(MEASURED_MS / SAMPLES);
@@ -84,10 +97,17 @@ async function measure({ exchange, holds, target }: Subject, name: string, folde
     const written = megabytesADay(sumOf(processes, writtenBytes) - before.written);
     const kept = megabytesADay(bytesIn(join(desk, "results")) - before.kept);
     const each = processes.map((pid) => Math.round(privateBytes(pid) / MIB)).join(" + ");
+    const loads = processes.map((pid, place) => (100 * (cpuMs(pid) - before.busyMs[place])) / MEASURED_MS);
     const bench = "idle desk";
     const subject = `${exchange}, ${holds.join(" ")}`;
     return [
       { bench, case: `${subject}: private memory (${each})`, value: median(memory), unit: "MiB", target },
+      {
+        bench,
+        case: `${subject}: processor (${loads.map((load) => load.toFixed(1)).join(" + ")})`,
+        value: sumOf(loads, Number),
+        unit: "% of a core",
+      },
       { bench, case: `${subject}: disk writes`, value: written, unit: "MB a day", target: "<= 300 MB" },
       { bench, case: `${subject}: growth of the results`, value: kept, unit: "MB a day" },
     ];

@@ -10,8 +10,7 @@ import type { JournaledEntry } from "../../desk/journal/desk-journal.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { Manifest } from "../../runs/manifest.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
-import type { Decision } from "./decisions.ts";
-import { fromColumns, type TapeColumns } from "./tape-columns.ts";
+import { type BodyLine, fromColumns, type TapeColumns } from "./tape-columns.ts";
 
 /** Format 1 has only plain lines. In format 2, most come in batches of `TapeColumns`. */
 export const TAPE_FORMAT = 2;
@@ -31,16 +30,7 @@ export interface TapeHeader extends TapeRules, Pick<Manifest, "scenario" | "file
   readonly earlier: readonly JournaledEntry[];
 }
 
-export type TapeLine =
-  | readonly [kind: "header", header: TapeHeader]
-  | readonly [kind: "input", timeNs: Nanos, to: number, base64: string]
-  /** Inputs name journal entries by number, and numbers go on from the last epoch. */
-  | readonly [kind: "firstEntry", entry: number]
-  /** The number of a journal entry that marks a checkpoint. */
-  | readonly [kind: "checkpoint", entry: number]
-  /** The desk has handled an event. */
-  | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: Decision[]]
-  | readonly [kind: "end"];
+export type TapeLine = readonly [kind: "header", header: TapeHeader] | BodyLine;
 
 /** The part of a growing tape that is on disk, with the number and time of its last step. */
 export interface WrittenTape {

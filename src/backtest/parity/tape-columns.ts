@@ -3,11 +3,21 @@ import { type Nanos, NS_PER_MICROSECOND } from "../../core/units.ts";
 import { isStructured, structuredLength, StructuredWord } from "../../model/structured.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
 import type { Decision } from "./decisions.ts";
-import type { TapeLine } from "./session-tape.ts";
+
+/** A line of a tape after its header. */
+export type BodyLine =
+  | readonly [kind: "input", timeNs: Nanos, to: number, base64: string]
+  /** Inputs name journal entries by number, and numbers go on from the last epoch. */
+  | readonly [kind: "firstEntry", entry: number]
+  /** The number of a journal entry that marks a checkpoint. */
+  | readonly [kind: "checkpoint", entry: number]
+  /** The desk has handled an event. */
+  | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: Decision[]]
+  | readonly [kind: "end"];
 
 /** A line of a batch, with an input's records still in binary. */
 export type BatchLine =
-  | Exclude<TapeLine, { 0: "header" | "input" }>
+  | Exclude<BodyLine, { 0: "input" }>
   | readonly [kind: "input", timeNs: Nanos, to: number, records: Int32Array];
 
 /** A number as its difference from a guess, or in full as text if that difference would not be exact. */
@@ -95,7 +105,7 @@ function toColumns(batch: readonly BatchLine[]): TapeColumns {
 }
 
 /** @throws {Error} if the columns do not fit their shapes */
-export function fromColumns({ shapes, lines, ...columns }: TapeColumns): TapeLine[] {
+export function fromColumns({ shapes, lines, ...columns }: TapeColumns): BodyLine[] {
   const guesses = new Guesses();
   const [times, spent] = [columns.times.values(), columns.spent.values()];
   const numbers = columns.numbers.map((cells) => cells.values());
@@ -107,7 +117,7 @@ export function fromColumns({ shapes, lines, ...columns }: TapeColumns): TapeLin
       column.note(value, timeNs);
       return words + String(value);
     });
-  return lines.map((place): TapeLine => {
+  return lines.map((place): BodyLine => {
     const shape = shapes[place];
     if (shape[0] === "step") {
       const timeNs = valueOf(times.next().value, guesses.timeOf("step"));
