@@ -22,23 +22,28 @@ export default ({ market }) => ({
   },
 });`;
 
-test("no order is lost by a kill, a power cut, or a second kill during the recovery", async () => {
-  const exchange = await TestExchange.start({ market: "empty", limits: 20, holds: ONLY_USDT });
+const APIS = { binance: "/api/v3", "binance-usdm": "/fapi/v1" };
+
+/** A desk that trades in its first epoch. */
+async function startTaker(at: keyof typeof APIS) {
+  const api = APIS[at];
+  const exchange = await TestExchange.start({ market: "empty", limits: 20, holds: { ...ONLY_USDT, ETH: "10" } });
   const chats = await ChatServer.open();
   const path = mkdtempSync(join(tmpdir(), "sent-ahead-"));
   const [account, dealer] = [exchange.account(), exchange.account("dealer")];
   let said = "";
-  const line = `taker.ts --exchange binance-usdm --address ${exchange.url} --symbol ETHUSDT --cash 10000`;
-  const live = new LiveCommand({ name: "taker", path, line, account, chats, onOutput: (text) => (said += text) });
+  const line = `taker.ts --exchange ${at} --address ${exchange.url} --symbol ETHUSDT --cash 10000`;
+  const options = { name: "taker", path, line, account, chats, onOutput: (text: string) => (said += text) };
+  const [live, standby] = [new LiveCommand(options), new LiveCommand({ ...options, line: "taker.yaml --standby" })];
   onTestFinished(async ({ task }) => {
     if (task.result?.state === "fail") process.stderr.write(said);
-    await live.crash();
+    await Promise.all([standby.crash(), live.crash()]);
     await Promise.all([exchange.close(), chats.close()]);
     rmSync(path, { recursive: true });
   });
   let bid = 2_985;
   const quote = (side: string, price: number) =>
-    dealer.call("POST /fapi/v1/order", {
+    dealer.call(`POST ${api}/order`, {
       symbol: "ETHUSDT",
       side,
       price,
@@ -46,12 +51,12 @@ test("no order is lost by a kill, a power cut, or a second kill during the recov
       type: "LIMIT",
       timeInForce: "GTC",
     });
-  const read = (list: string) => account.call<Body[]>(`GET /fapi/v1/${list}`, { symbol: "ETHUSDT" });
+  const read = (list: string) => account.call<Body[]>(`GET ${api}/${list}`, { symbol: "ETHUSDT" });
   const isTrading = (epoch: number) =>
     eventually(async () => {
       // A desk reads the book once it stirs.
       const { orderId } = await quote("BUY", 2_900);
-      await dealer.call("DELETE /fapi/v1/order", { symbol: "ETHUSDT", orderId });
+      await dealer.call(`DELETE ${api}/order`, { symbol: "ETHUSDT", orderId });
       expect(said).toContain(`trades, epoch ${epoch}`);
       expect((await live.status(5_000))?.blocks).toEqual([]);
     });
@@ -61,14 +66,14 @@ test("no order is lost by a kill, a power cut, or a second kill during the recov
     await eventually(async () => expect(await read("allOrders")).toHaveLength(before + 2));
   };
   /** While the journal is locked, its thread syncs nothing. */
-  const endWithUnsyncedOrders = async (): Promise<void> => {
+  const endWithUnsyncedOrders = async (leader = live): Promise<void> => {
     await signal();
     using journal = new DatabaseSync(join(path, "desk/journal.db"), { timeout: 30_000 });
     const placed = () => journal.prepare("SELECT count(*) AS n FROM entries WHERE body LIKE '%orderPlaced%'").get();
     journal.exec("BEGIN IMMEDIATE");
     const before = placed();
     await signal();
-    await live.crash();
+    await leader.crash();
     journal.exec("ROLLBACK");
     await quote("BUY", ++bid);
     expect(placed()).toEqual(before);
@@ -81,28 +86,55 @@ test("no order is lost by a kill, a power cut, or a second kill during the recov
 
   await Promise.all([quote("BUY", bid), quote("SELL", 3_001)]);
   live.write("taker.ts", AGENT);
+  await live.run(`live ${line} --print-scenario`);
+  live.write("taker.yaml", said);
+  said = "";
   live.start();
   await isTrading(1);
+  return { live, standby, said: () => said, read, isTrading, signal, endWithUnsyncedOrders, holds };
+}
+
+test("no order is lost by a kill, a power cut, or a second kill during the recovery", async () => {
+  const { live, said, read, isTrading, signal, endWithUnsyncedOrders, holds } = await startTaker("binance-usdm");
   await endWithUnsyncedOrders();
   await live.run("status");
-  expect(said).toContain("taker has 2 limit orders");
+  expect(said()).toContain("taker has 2 limit orders");
 
   live.start();
   await isTrading(2);
   await holds("0.020");
-  expect(said).not.toContain("power cut");
+  expect(said()).not.toContain("power cut");
   await endWithUnsyncedOrders();
 
   live.boot();
-  await eventually(() => expect(said).toContain("as after a power cut"));
+  await eventually(() => expect(said()).toContain("as after a power cut"));
   await live.crash();
   await live.run("status");
-  expect(said).toContain("may lack the last orders in ETHUSDT");
+  expect(said()).toContain("may lack the last orders in ETHUSDT");
   live.start();
   await isTrading(4);
-  expect(said).toContain("orders that the journal had lost: 2");
+  expect(said()).toContain("orders that the journal had lost: 2");
   await holds("0.040");
   await signal();
   const ids = (await read("allOrders")).map(({ clientOrderId }) => clientOrderId);
   expect(new Set(ids).size).toBe(10);
+});
+
+test("a standby takes over with the tail, and a flatten after a power cut sells what only Binance knows", async () => {
+  const { live, standby, said, read, isTrading, endWithUnsyncedOrders, holds } = await startTaker("binance");
+  standby.start();
+  await eventually(() => expect(said()).toContain("taker follows"));
+  await endWithUnsyncedOrders(live);
+  await isTrading(2);
+  // Spot takes its fee in the coin.
+  await holds("0.0199");
+
+  await endWithUnsyncedOrders(standby);
+  live.rebootMachine();
+  expect(await live.run("kill --grade flatten")).toBe(0);
+  expect(await read("openOrders")).toEqual([]);
+  const trades = await read("myTrades");
+  expect(trades.map(({ isBuyer, qty }) => (isBuyer === true ? 1 : -1) * Number(qty))).toEqual([
+    0.01, 0.01, 0.01, 0.01, -0.0399,
+  ]);
 });

@@ -57,8 +57,13 @@ export class LiveCommand {
 
   /** Starts it as after a reboot, when the pids in its folder mean nothing. */
   boot(): void {
-    this.#bootEnv = { NODE_OPTIONS: `--import=${new URL("./other-boot.ts", import.meta.url).href}?${randomUUID()}` };
+    this.rebootMachine();
     this.start();
+  }
+
+  /** All later commands run in another boot. */
+  rebootMachine(): void {
+    this.#bootEnv = { NODE_OPTIONS: `--import=${new URL("./other-boot.ts", import.meta.url).href}?${randomUUID()}` };
   }
 
   /** As in a power cut: the command dies with its trader and its watcher. */
