@@ -30,6 +30,7 @@ async function startTaker(at: keyof typeof APIS) {
   const exchange = await TestExchange.start({ market: "empty", limits: 20, holds: { ...ONLY_USDT, ETH: "10" } });
   const chats = await ChatServer.open();
   const path = mkdtempSync(join(tmpdir(), "sent-ahead-"));
+  const journalPath = join(path, "desk/journal.db");
   const [account, dealer] = [exchange.account(), exchange.account("dealer")];
   let said = "";
   const line = `taker.ts --exchange ${at} --address ${exchange.url} --symbol ETHUSDT --cash 10000`;
@@ -68,7 +69,7 @@ async function startTaker(at: keyof typeof APIS) {
   /** While the journal is locked, its thread syncs nothing. */
   const endWithUnsyncedOrders = async (leader = live): Promise<void> => {
     await signal();
-    using journal = new DatabaseSync(join(path, "desk/journal.db"), { timeout: 30_000 });
+    using journal = new DatabaseSync(journalPath, { timeout: 30_000 });
     const placed = () => journal.prepare("SELECT count(*) AS n FROM entries WHERE body LIKE '%orderPlaced%'").get();
     journal.exec("BEGIN IMMEDIATE");
     const before = placed();
@@ -91,7 +92,7 @@ async function startTaker(at: keyof typeof APIS) {
   said = "";
   live.start();
   await isTrading(1);
-  return { live, standby, said: () => said, read, isTrading, signal, endWithUnsyncedOrders, holds };
+  return { journalPath, live, standby, said: () => said, read, isTrading, signal, endWithUnsyncedOrders, holds };
 }
 
 test("no order is lost by a kill, a power cut, or a second kill during the recovery", async () => {
@@ -121,7 +122,8 @@ test("no order is lost by a kill, a power cut, or a second kill during the recov
 });
 
 test("a standby takes over with the tail, and a flatten after a power cut sells what only Binance knows", async () => {
-  const { live, standby, said, read, isTrading, endWithUnsyncedOrders, holds } = await startTaker("binance");
+  const { journalPath, live, standby, said, read, isTrading, endWithUnsyncedOrders, holds } =
+    await startTaker("binance");
   standby.start();
   await eventually(() => expect(said()).toContain("taker follows"));
   await endWithUnsyncedOrders(live);
@@ -137,4 +139,10 @@ test("a standby takes over with the tail, and a flatten after a power cut sells 
   expect(trades.map(({ isBuyer, qty }) => (isBuyer === true ? 1 : -1) * Number(qty))).toEqual([
     0.01, 0.01, 0.01, 0.01, -0.0399,
   ]);
+
+  // A later format may keep orders in yet another place.
+  using journal = new DatabaseSync(journalPath);
+  journal.exec("PRAGMA user_version = 99");
+  await live.run("status");
+  expect(said()).toContain("has format 99");
 });

@@ -11,7 +11,7 @@ import { expectFills } from "../../desk/order-path/bookkeeping.ts";
 import { restorePortfolio } from "../../desk/portfolio/portfolio-memory.ts";
 import { Portfolio } from "../../desk/portfolio/portfolio.ts";
 import { createInstrument } from "../../model/instrument.ts";
-import { lastOfKind, marketOf } from "../../store/desk-journal/journal-database.ts";
+import { checkFormat, lastOfKind, marketOf } from "../../store/desk-journal/journal-database.ts";
 import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
 import { tailOf } from "../../store/desk-journal/journal-tail.ts";
 import { endReplace } from "../../desk/execution/replace.ts";
@@ -54,6 +54,7 @@ export class JournaledBooks {
   /** @throws {Error} if the journal is missing or damaged */
   static read(folder: DeskFolder, desk: string, exchanges: readonly ExchangeSpec[]): JournaledBooks {
     return readJournal(folder, (database) => {
+      checkFormat(folder.journal, database);
       const opened = lastOfKind(database, "deskOpened");
       if (opened === undefined) throw new Error("no desk has written to it");
       const identity = parseExactJson(opened) as IdentityEntry;

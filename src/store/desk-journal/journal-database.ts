@@ -245,7 +245,8 @@ export function formatOf(database: DatabaseSync): number {
   return Number(database.prepare("PRAGMA user_version").get()?.["user_version"]);
 }
 
-function checkFormat(path: string, database: DatabaseSync): void {
+/** @throws {UserError} unless it is a desk's journal that this version can read */
+export function checkFormat(path: string, database: DatabaseSync): void {
   const { id } = database.prepare("SELECT application_id AS id FROM pragma_application_id").get() as { id: number };
   const format = formatOf(database);
   if (id !== APPLICATION_ID) throw new UserError(`${path} is a database, but no journal of a desk`);
