@@ -14,6 +14,7 @@ const AGENT = `let last;
 export default ({ market }) => ({
   onStart: (agent) => agent.subscribe(market),
   onQuote(agent, { bidTicks }) {
+    if (last === undefined) process.stderr.write("has a book\\n");
     if (bidTicks !== last && bidTicks % 100 === 50) {
       agent.submit(market, { side: "buy", qty: 0.01, price: 3002, timeInForce: "IOC" });
       agent.submit(market, { side: "buy", qty: 0.01, price: 2980 });
@@ -58,7 +59,7 @@ async function startTaker(at: keyof typeof APIS) {
       // A desk reads the book once it stirs.
       const { orderId } = await quote("BUY", 2_900);
       await dealer.call(`DELETE ${api}/order`, { symbol: "ETHUSDT", orderId });
-      expect(said).toContain(`trades, epoch ${epoch}`);
+      expect(said.split(`trades, epoch ${epoch}`)[1]).toContain("has a book");
       expect((await live.status(5_000))?.blocks).toEqual([]);
     });
   const signal = async (): Promise<void> => {
@@ -72,12 +73,11 @@ async function startTaker(at: keyof typeof APIS) {
     using journal = new DatabaseSync(journalPath, { timeout: 30_000 });
     const placed = () => journal.prepare("SELECT count(*) AS n FROM entries WHERE body LIKE '%orderPlaced%'").get();
     journal.exec("BEGIN IMMEDIATE");
-    const before = placed();
     await signal();
     await leader.crash();
-    journal.exec("ROLLBACK");
     await quote("BUY", ++bid);
-    expect(placed()).toEqual(before);
+    expect(placed()).toEqual({ n: (await read("allOrders")).length - 2 });
+    journal.exec("ROLLBACK");
   };
   const holds = (qty: string) =>
     eventually(async () => {
