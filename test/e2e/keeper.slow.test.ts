@@ -40,8 +40,16 @@ async function setUp() {
   return { place, args, folder: new DeskFolder(place.file("desk")), whenResting };
 }
 
-test("it halts a desk that has died for good", async () => {
+const WITHOUT_HALT = `import { registerHooks } from "node:module";
+registerHooks({ load: (url, context, next) => next(url.replace("dead-desk", "gone"), context) });`;
+
+test.each([
+  ["as its watcher would", "", true],
+  ["also after the program's files were replaced", WITHOUT_HALT, false],
+])("it halts a desk that has died for good, %s", async (_, preload, isAsWatcher) => {
   const { place, args, folder, whenResting } = await setUp();
+  place.write("preload.mjs", preload);
+  place.env["NODE_OPTIONS"] = "--import ./preload.mjs";
   const live = place.start(...args);
   await whenResting(1);
   const desk = Number(readHeartbeat(folder)?.pid);
@@ -51,7 +59,8 @@ test("it halts a desk that has died for good", async () => {
   process.kill(desk, "SIGKILL");
   const { code, stderr } = await live.ended;
   expect([code, stderr]).toEqual([2, expect.stringMatching(/is not started again.*orders canceled/s)]);
-  expect(new KillLatch(folder).read()).toMatchObject([{ grade: "halt", by: WATCHER }]);
+  const kills = new KillLatch(folder).read();
+  expect(kills.map(({ grade, by }) => [grade, by === WATCHER])).toEqual([["halt", isAsWatcher]]);
   await whenResting(0);
 });
 

@@ -1,4 +1,5 @@
 // What `paper` and `live` do once their checks are over. It runs for months, so it imports as little as it can.
+import { spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ExitCode } from "../../core/errors.ts";
 import type { ChatService } from "../../desk/monitor/escalation.ts";
@@ -50,11 +51,17 @@ export async function keepDesks(keeping: Keeping): Promise<number> {
   if (folders.some((folder) => hasLostFolder(folder))) return ExitCode.failed;
   const beat = readHeartbeat(folders[0]);
   // The watcher ends with this command, and so cannot see to a desk that has died for good.
-  if (ending.haltsIfDead && beat?.state === "trading" && !mayBeAlive(beat))
-    await (await import("./dead-desk.ts")).haltDeadDesk(folders[0]);
+  if (ending.haltsIfDead && beat?.state === "trading" && !mayBeAlive(beat)) await halt(folders[0]);
   if (ending.next !== undefined && (code === ExitCode.ok || code === ExitCode.interrupted))
     (await import("./after-trading.ts")).suggestNext(ending.next, folders[0], createTerminal(keeping));
   return code;
+}
+
+/** If the program was replaced or rebuilt since the start, its files no longer fit this process, but they do fit a new one. */
+async function halt(folder: DeskFolder): Promise<void> {
+  const loaded = await import("./dead-desk.ts").catch(() => undefined);
+  if (loaded !== undefined) return loaded.haltDeadDesk(folder);
+  spawnSync(process.execPath, [process.argv[1], "kill", "--desk", folder.path], { stdio: ["ignore", 2, 2] });
 }
 
 async function runAndShow(keeping: Keeping): Promise<number> {
@@ -69,8 +76,9 @@ async function runAndShow(keeping: Keeping): Promise<number> {
       isNew,
       onGivenUp: async (text: string): Promise<void> => {
         if (chats.length === 0) return;
-        const { ChatNotices } = await import("../../live/alerts/chat-notices.ts");
-        await using notices = new ChatNotices(chats, (line) => screen.log(line));
+        const loaded = await import("../../live/alerts/chat-notices.ts").catch(() => undefined);
+        if (loaded === undefined) return screen.log("no chat is told, since the program's files have changed");
+        await using notices = new loaded.ChatNotices(chats, (line) => screen.log(line));
         notices.tell(`critical: ${titled(text)}`);
       },
     })),
