@@ -13,9 +13,14 @@ export function keepPausesShort(delayMs: number = DELAY_MS): void {
   if (HAS_FLAGS) setTimeout(() => setFlagsFromString("--no-memory-reducer-favors-memory"), delayMs).unref();
 }
 
-/** V8 optimizes a function after 500 calls, which a desk's order path may take hours to get. Call it after the imports. */
+/**
+ * V8 interprets a function until enough others are worth compiling with it, and optimizes it after 500 calls. A desk's
+ * order path may take hours to get that far. Call it after the imports.
+ */
 export function optimizeEarly(): void {
   if (!HAS_FLAGS) return;
+  setFlagsFromString("--invocation-count-for-feedback-allocation=1");
+  setFlagsFromString("--baseline-batch-compilation-threshold=0");
   setFlagsFromString("--invocation-count-for-maglev=20");
   setFlagsFromString("--minimum-invocations-after-ic-update=20");
 }
