@@ -44,12 +44,12 @@ async function startTaker(at: keyof typeof APIS) {
     rmSync(path, { recursive: true });
   });
   let bid = 2_985;
-  const quote = (side: string, price: number) =>
+  const quote = (side: string, price: number, quantity = 5) =>
     dealer.call(`POST ${api}/order`, {
       symbol: "ETHUSDT",
       side,
       price,
-      quantity: 5,
+      quantity,
       type: "LIMIT",
       timeInForce: "GTC",
     });
@@ -79,6 +79,11 @@ async function startTaker(at: keyof typeof APIS) {
     expect(placed()).toEqual({ n: (await read("allOrders")).length - 2 });
     journal.exec("ROLLBACK");
   };
+  const fillHalfOfOldest = async (): Promise<void> => {
+    await dealer.call(`DELETE ${api}/allOpenOrders`, { symbol: "ETHUSDT" });
+    await quote("SELL", 2_980, 0.005);
+    await Promise.all([quote("BUY", bid), quote("SELL", 3_001)]);
+  };
   const holds = (qty: string) =>
     eventually(async () => {
       expect((await live.status(5_000))?.holdings).toMatchObject([{ agent: "taker.ETHUSDT-1", qty }]);
@@ -92,11 +97,23 @@ async function startTaker(at: keyof typeof APIS) {
   said = "";
   live.start();
   await isTrading(1);
-  return { journalPath, live, standby, said: () => said, read, isTrading, signal, endWithUnsyncedOrders, holds };
+  return {
+    journalPath,
+    live,
+    standby,
+    said: () => said,
+    read,
+    isTrading,
+    signal,
+    endWithUnsyncedOrders,
+    fillHalfOfOldest,
+    holds,
+  };
 }
 
 test("no order is lost by a kill, a power cut, or a second kill during the recovery", async () => {
-  const { live, said, read, isTrading, signal, endWithUnsyncedOrders, holds } = await startTaker("binance-usdm");
+  const { live, said, read, isTrading, signal, endWithUnsyncedOrders, fillHalfOfOldest, holds } =
+    await startTaker("binance-usdm");
   await endWithUnsyncedOrders();
   await live.run("status");
   expect(said()).toContain("taker has 2 limit orders");
@@ -106,16 +123,20 @@ test("no order is lost by a kill, a power cut, or a second kill during the recov
   await holds("0.020");
   expect(said()).not.toContain("power cut");
   await endWithUnsyncedOrders();
+  await fillHalfOfOldest();
 
   live.boot();
-  await eventually(() => expect(said()).toContain("as after a power cut"));
+  // No order waits at a stale price until the search has ended, whether the journal has it or not.
+  await eventually(async () => expect(await read("openOrders")).toEqual([]));
+  expect(said()).toMatch(/as after a power cut(?!.*had lost)/s);
   await live.crash();
   await live.run("status");
   expect(said()).toContain("may lack the last orders in ETHUSDT");
   live.start();
   await isTrading(4);
   expect(said()).toContain("orders that the journal had lost: 2");
-  await holds("0.040");
+  await holds("0.045");
+  expect(said()).not.toContain("orderUnknown");
   await signal();
   const ids = (await read("allOrders")).map(({ clientOrderId }) => clientOrderId);
   expect(new Set(ids).size).toBe(10);

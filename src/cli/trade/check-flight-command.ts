@@ -92,8 +92,9 @@ export async function checkFlightCommand(file: string | undefined, options: Chec
 function verdictOf({ result, steps, left, cost, filters }: FlightReport): string {
   if (result === "unconfirmed") return "No order was sent. This is not a testnet: add --confirm to trade.";
   const failed = steps.flatMap(({ name, status }) => (status === "failed" ? name : []));
+  const remedy = failed.join() === "websocket" ? " A desk would send its orders by REST, which is slower." : "";
   const verdict =
-    failed.length > 0 ? `Failed: ${failed.join(", ")}.` : result === "passed" ? "Passed." : "Interrupted.";
+    failed.length > 0 ? `Failed: ${failed.join(", ")}.${remedy}` : result === "passed" ? "Passed." : "Interrupted.";
   const held = `${left.qty} ${filters?.base}`;
   if (failed.includes("close"))
     return `${verdict} CLOSE BY HAND: the flight holds ${held}${left.orders.length > 0 ? `, and these orders may rest or have traded: ${left.orders.join(", ")}` : ""}.`;

@@ -28,6 +28,8 @@ export class VenueHealth {
   isSilent = false;
   /** Whether the desk has started without its account, and has not had it since. Its last known positions and prices count meanwhile. */
   isAwaited = false;
+  /** Whether its account must wait for the search for orders that a power cut may have taken from the journal. */
+  awaitsLostOrders = false;
   /** How long it takes of late until an order is acknowledged; 0 before the first was. */
   latencyNs: Nanos = 0;
   /** When its session last came back. */

@@ -80,7 +80,11 @@ export class AccountSync {
   }
 
   tick(nowNs: Nanos): void {
-    for (const [venue, follower] of this.followers) follower.tick(nowNs, this.lostOrders.isSeekingAt(venue));
+    for (const [venue, follower] of this.followers) {
+      const health = this.#options.execution.health[venue];
+      health.awaitsLostOrders = this.lostOrders.isSeekingAt(venue);
+      follower.tick(nowNs, health.awaitsLostOrders);
+    }
     this.charges.tick(nowNs);
   }
 

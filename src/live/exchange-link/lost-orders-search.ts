@@ -1,7 +1,8 @@
+import { ConnectorError } from "../../connectors/connector.ts";
 import type { VenueOrder } from "../../desk/model/venue-account.ts";
 import type { SoughtOrder } from "../../desk/order-path/lost-orders.ts";
 import type { LineParts } from "./line-parts.ts";
-import { askEach, patiently } from "./many-symbols.ts";
+import { askEach, openOrdersIn, patiently } from "./many-symbols.ts";
 
 const RETRY_MS = 1_000;
 const RETRY_MS_MAX = 10_000;
@@ -30,7 +31,8 @@ export class LostOrdersSearch {
     terms.options.log(
       `the journal may lack the last orders, as after a power cut: waiting ${Math.round(waitMs / 1_000)} s for any that is still on its way, and then asking for them`,
     );
-    if (!(await pause(waitMs))) return false;
+    const [goesOn] = await Promise.all([pause(waitMs), this.#cancelStaleOrders()]);
+    if (!goesOn) return false;
     const open = new Set(books.soughtOrders());
     const orders: VenueOrder[] = [];
     for (let pauseMs = RETRY_MS; !(await this.#ask(open, orders)); pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
@@ -40,6 +42,28 @@ export class LostOrdersSearch {
     tell({ kind: "lostOrdersFound", orders: orders.toSorted(byId) });
     this.#hasTold = true;
     return true;
+  }
+
+  /**
+   * The desk cancels an order only once it has booked its fills, which it cannot do before the search has ended.
+   * So what it is going to cancel is canceled here already, and the desk finds it done.
+   */
+  async #cancelStaleOrders(): Promise<void> {
+    const { books, connector, terms, report } = this.#parts;
+    const sought = books.soughtOrders();
+    const markets = [...sought, ...books.working().map(({ plan }) => plan)].map(({ market }) => market);
+    const symbols = new Set(markets.map((market) => terms.symbolOf(market)));
+    try {
+      const open = (await openOrdersIn(connector, [...symbols])).filter((order) => terms.isOurs(order));
+      const unwanted = books.working().filter(({ isUnwanted }) => isUnwanted);
+      const ids = new Set([...sought, ...unwanted].map(({ clientOrderId }) => clientOrderId));
+      const stale = open.filter((order) => order.isStop !== true && ids.has(terms.deskId(order)));
+      await askEach(stale, (order) => patiently(this.#parts, () => connector.cancel(order)));
+    } catch (error) {
+      // The desk's own cancel, or a fill, has come first.
+      if (error instanceof ConnectorError && error.reason === "unknownOrder") return;
+      report("some of the last orders may rest until they have been looked up", error);
+    }
   }
 
   /** Moves what is answered out of `open`. @returns whether all of it was */

@@ -54,7 +54,7 @@ const BACKTEST = z.object({
 const SIMULATION = z.object({ versions, files, scenario: fields });
 const SWEEP = z.object({ best: z.object({ parameters: fields }) });
 
-const RULE_FIELDS = /^(?:rules|rulesOff|legacy[A-Z]\w+)$/;
+const RULE_FIELDS = /^(?:rules|rulesOff|movesQuotes|legacy[A-Z]\w+)$/;
 const RATES = /^(?:fee|makerFee|slippage|volumeShare|maintenance|borrow|cashRate)$/;
 /** The options whose fields have other names. */
 const OPTION_NAMES = new Map([
