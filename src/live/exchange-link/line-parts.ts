@@ -35,7 +35,7 @@ export type AccountParts = Omit<LineParts, "books" | "key" | "nowNs" | "isUp">;
 export interface DeskBooks {
   isStop(clientOrderId: string): boolean;
   orderOf(clientOrderId: string): OrderRecord | undefined;
-  working(): readonly Pick<OrderRecord, "clientOrderId" | "plan" | "isUnwanted">[];
+  working(): readonly Pick<OrderRecord, "clientOrderId" | "plan">[];
   provisionalFills(): readonly VenueFill[];
   /** The funding paid so far, and the time of the last payment; 0 if an older journal has not kept that. */
   funding(market: number): { readonly units: bigint; readonly atNs: Nanos };

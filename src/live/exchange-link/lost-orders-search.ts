@@ -55,9 +55,9 @@ export class LostOrdersSearch {
     const symbols = new Set(markets.map((market) => terms.symbolOf(market)));
     try {
       const open = (await openOrdersIn(connector, [...symbols])).filter((order) => terms.isOurs(order));
-      const unwanted = books.working().filter(({ isUnwanted }) => isUnwanted);
-      const ids = new Set([...sought, ...unwanted].map(({ clientOrderId }) => clientOrderId));
-      const stale = open.filter((order) => order.isStop !== true && ids.has(terms.deskId(order)));
+      const lost = new Set(sought.map(({ clientOrderId }) => clientOrderId));
+      const isStale = (id: string): boolean => lost.has(id) || books.orderOf(id)?.isUnwanted === true;
+      const stale = open.filter((order) => order.isStop !== true && isStale(terms.deskId(order)));
       await askEach(stale, (order) => patiently(this.#parts, () => connector.cancel(order)));
     } catch (error) {
       // The desk's own cancel, or a fill, has come first.
