@@ -3,6 +3,7 @@ import type { FixSettings } from "./fix/fix-settings.ts";
 import type { LiveSource } from "./feeds/live-source.ts";
 import type { RateLimit } from "../desk/execution/send-budget.ts";
 import type { MarketEvent, PriceLevel } from "../desk/model/market-event.ts";
+import type { QuoteMoves } from "../desk/model/market-rules.ts";
 import type { ExchangeClosing } from "../desk/model/venue-fill.ts";
 import type { SwapOwner } from "../desk/model/venue-port.ts";
 import type { Instrument } from "../model/instrument.ts";
@@ -261,7 +262,7 @@ export interface InstrumentFilters {
   /** Whether `submit` takes `carries`. */
   readonly carriesStops?: boolean | undefined;
   /** Which resting post-only orders `move` takes: all, or those without a fill. None if left out. */
-  readonly moves?: "always" | "unfilled" | undefined;
+  readonly moves?: QuoteMoves | undefined;
   /** The exchange's word for its state, if it does not trade. */
   readonly haltedAs?: string | undefined;
   /** As fractions: the account's rates, or without a key the exchange's usual ones. */

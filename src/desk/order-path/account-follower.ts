@@ -97,10 +97,10 @@ export class AccountFollower {
     this.#acceptsUntilNs = this.#options.host.nowNs + OVERLAP_NS;
   }
 
-  tick(nowNs: Nanos, mayLackOrders: boolean): void {
+  tick(nowNs: Nanos): void {
     const { risk, execution, inner, portfolio } = this.#options;
     const { arePositionsKnown, references } = risk.desk;
-    const untilNs = nowNs + BLIND_NS + (mayLackOrders ? LOST_ORDERS_NS : 0);
+    const untilNs = nowNs + BLIND_NS + (execution.health[this.#venue].awaitsLostOrders ? LOST_ORDERS_NS : 0);
     this.#blindUntilNs = arePositionsKnown[this.#venue] ? Infinity : Math.min(this.#blindUntilNs, untilNs);
     this.#isAccountLate = nowNs >= this.#blindUntilNs - QUERIES_NS;
     if (nowNs >= this.#blindUntilNs) arePositionsKnown[this.#venue] = true;

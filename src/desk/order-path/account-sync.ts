@@ -81,9 +81,8 @@ export class AccountSync {
 
   tick(nowNs: Nanos): void {
     for (const [venue, follower] of this.followers) {
-      const health = this.#options.execution.health[venue];
-      health.awaitsLostOrders = this.lostOrders.isSeekingAt(venue);
-      follower.tick(nowNs, health.awaitsLostOrders);
+      this.#options.execution.health[venue].awaitsLostOrders = this.lostOrders.isSeekingAt(venue);
+      follower.tick(nowNs);
     }
     this.charges.tick(nowNs);
   }

@@ -1,4 +1,5 @@
 import type { Connector, OrderWay } from "../../connectors/connector.ts";
+import { quantile } from "../../core/statistics/descriptive.ts";
 import type { FlightOrders } from "./flight-orders.ts";
 import type { RoundTrip } from "./round-trip.ts";
 
@@ -62,5 +63,5 @@ export function wayText({ placeMs, moveMs, cancelMs }: WayTimes): string {
 }
 
 function medianOf(times: readonly number[]): number {
-  return Number(times.toSorted((one, other) => one - other)[times.length >> 1].toFixed(1));
+  return Number(quantile(times, 0.5)?.toFixed(1));
 }

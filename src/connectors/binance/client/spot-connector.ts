@@ -126,8 +126,8 @@ export class SpotConnector extends BinanceConnector implements Connector {
     return this.#movements.rows;
   }
 
-  protected override async findOrder(order: OrderReference): Promise<BinanceOrder | undefined> {
-    return lastLinkOf(this.rest, order, await super.findOrder(order));
+  protected override findOrder(order: OrderReference): Promise<BinanceOrder | undefined> {
+    return lastLinkOf(this.rest, order, (link) => super.findOrder(link));
   }
 
   protected async feeRates(): Promise<FeeRates> {

@@ -4,9 +4,9 @@ import { z } from "zod";
 import type { ExchangeOrder, ExchangeOrderRequest, OrderReference } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import type { BinanceOrder } from "./answers.ts";
-import { isOwnId, MOVED_SUFFIX, NO_SUCH_ORDER, orderAnswer, PAGE_ROWS } from "./answers.ts";
+import { isOwnId, MOVED_SUFFIX, orderAnswer, PAGE_ROWS } from "./answers.ts";
 import { errorOf, failureAnswer } from "./failures.ts";
-import type { BinanceRest, Query, RestRequest } from "./rest.ts";
+import type { BinanceRest, RestRequest } from "./rest.ts";
 
 /** What a cancel-replace says once its cancel has succeeded. */
 const replaceAnswer = z.union([
@@ -53,31 +53,27 @@ export async function moveOnSpot(rest: BinanceRest, to: ExchangeOrderRequest): P
 
 /**
  * The last link of an order that may have been moved.
- * @param found what the exchange shows under the reference's own ids
+ * @param find asks for one link
  */
 export async function lastLinkOf(
   rest: BinanceRest,
-  { symbol, clientOrderId, orderId }: OrderReference,
-  found: BinanceOrder | undefined,
+  order: OrderReference,
+  find: (link: OrderReference) => Promise<BinanceOrder | undefined>,
 ): Promise<BinanceOrder | undefined> {
-  let link = found;
+  const { symbol, clientOrderId, orderId } = order;
+  let link = await find(order);
   if (link === undefined && clientOrderId !== undefined && isOwnId(clientOrderId)) {
     // Binance archives a link after 90 days, and documents that a canceled one takes the id that its cancel gave it.
-    const origClientOrderId = orderId === undefined ? clientOrderId + MOVED_SUFFIX : clientOrderId;
-    link = await findOrder(rest, { symbol, origClientOrderId });
+    link = await find({ symbol, clientOrderId: orderId === undefined ? clientOrderId + MOVED_SUFFIX : clientOrderId });
   }
   while (link?.mayBeReplaced === true) {
     // The query is the quicker to know of a new order, but which of several with one id it shows is not documented.
-    const named = await findOrder(rest, { symbol, origClientOrderId: link.clientOrderId });
+    const named = await find({ symbol, clientOrderId: link.clientOrderId });
     const later = named !== undefined && isLater(named, link) ? named : await lastListedAfter(rest, link);
     if (later === undefined) break;
     link = later;
   }
   return link;
-}
-
-function findOrder(rest: BinanceRest, query: Query): Promise<BinanceOrder | undefined> {
-  return rest.send({ path: "order", query, weight: 4, absentCodes: NO_SUCH_ORDER }, orderAnswer.optional());
 }
 
 /** The newest order with a link's client id, in the list of all orders since that link. */
