@@ -28,6 +28,15 @@ export interface BooksOptions {
   readonly isPaidInCash: boolean;
 }
 
+/** A fill that is booked, and whose price the orders of other members of a swarm may yet change. */
+export interface ProvisionalFill {
+  readonly fill: BarFill;
+  /** What one tick of its price comes to, in the account's currency. */
+  readonly tickMoney: number;
+  /** Corrects the record, and pays the difference in cash. The fee stays. */
+  readonly reprice: (final: Pick<BarFill, "priceTicks" | "slippageTicks"> & { readonly impactTicks: Ticks }) => void;
+}
+
 /** Charges funding and interest, and writes all that happens to the account into the track record. */
 export class BacktestBooks {
   /** Whether there is anything to accrue. */
@@ -37,6 +46,8 @@ export class BacktestBooks {
   readonly isPaidInCash: boolean;
   /** Whether its orders meet a recorded book, tick by tick. */
   isOnBook = false;
+  /** Set in a swarm with impact. It gets each fill that has paid some. */
+  onProvisional: ((fill: ProvisionalFill) => void) | undefined;
   readonly extremes = new TradeExtremes();
   readonly closed = new ClosedTrades();
   readonly #options: BooksOptions;
@@ -83,7 +94,9 @@ export class BacktestBooks {
     const { recorder, instrument, interest } = this.#options;
     const tracked = this.#tracked(timeMs, fill);
     const earlierTrade = recorder.lastTrade;
-    recorder.fill(tracked);
+    const paysImpact = fill.liquidity === "taker" && fill.impactTicks !== undefined;
+    if (this.onProvisional !== undefined && paysImpact) this.onProvisional(this.#bookProvisional(fill, tracked));
+    else recorder.fill(tracked);
     // The trade ends here. What its dust gains or loses from now on shows in the equity alone.
     if (fill.dustLots !== undefined)
       recorder.transfer({ ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 });
@@ -97,6 +110,23 @@ export class BacktestBooks {
     interest?.onFill(timeMs);
     this.totals.fills++;
     this.totals.fees += this.#money(fill.feeUnits);
+  }
+
+  #bookProvisional(fill: BarFill, tracked: TrackFill): ProvisionalFill {
+    const { recorder, instrument, account } = this.#options;
+    const correct = recorder.fillProvisionally(tracked);
+    const tickUnits = fill.qtyLots * instrument.tickLotUnits;
+    const { rate } = account;
+    const moneyOf = (ticks: Ticks): number => (ticks * tickUnits * rate) / this.#unitsPerMoney;
+    return {
+      fill,
+      tickMoney: moneyOf(1),
+      reprice: ({ priceTicks, slippageTicks, impactTicks }) => {
+        account.pay(signOf(fill.side) * (priceTicks - fill.priceTicks) * tickUnits, rate);
+        const price = numberOnGrid(priceTicks, instrument.tick);
+        correct({ price, slippage: moneyOf(slippageTicks), impact: moneyOf(impactTicks) });
+      },
+    };
   }
 
   /** Opens a trade with coins that the strategy was given. */

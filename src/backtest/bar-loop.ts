@@ -64,6 +64,7 @@ export class BarLoop {
   #venueRows = 0;
   /** The last close for which the strategy was asked for its orders. */
   #calledMs = NaN;
+  #isInRow = false;
 
   constructor(parts: LoopParts, startMs: number) {
     const { market, ticker } = parts.desk;
@@ -121,6 +122,7 @@ export class BarLoop {
   #closeRow(row: Row): void {
     const { ticker } = this;
     ticker.onRow(row);
+    this.#isInRow = false;
     if (this.isRowABar) this.#whole = ticker.barOf(row);
     else this.gather(row, this.#ticks);
   }
@@ -272,6 +274,11 @@ export class BarLoop {
     return this.ticker.nowMs;
   }
 
+  /** The opening price of the row that the venue is trading through; undefined between two rows. */
+  get openTicks(): number | undefined {
+    return this.#isInRow ? this.#ticks.open : undefined;
+  }
+
   get barEndMs(): number {
     if (!this.isRowABar) return this.#forming.endMs;
     return this.#whole === undefined ? Infinity : this.ticker.closedMs;
@@ -303,6 +310,7 @@ export class BarLoop {
 
   #inTicks(row: Row): TickBar {
     const ticks = this.#ticks;
+    this.#isInRow = true;
     ticks.openNs = this.ticker.nowNs;
     ticks.open = this.ticker.ticksOf(row.open);
     ticks.high = this.ticker.ticksOf(row.high);

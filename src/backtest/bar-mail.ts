@@ -9,6 +9,8 @@ export type Asking<Result> = Generator<readonly BarQuestion[], Result, readonly 
 
 /** How a swarm keeps a member in step with the others. */
 export interface Pace {
+  /** Whether it pauses at each close a second time, after `onDecided`. */
+  readonly pausesTwice: boolean;
   /** Rows have closed, and no agent has had its bar. @returns an empty list of questions, which the member yields */
   pauseAt(closeMs: number): readonly BarQuestion[];
   /** The agents have had the bars of that close. */

@@ -29,19 +29,25 @@ export function* playInStep({ loop, terms }: Sleeve, stage: Stage, pace: Pace): 
     const { openMs } = cursor;
     // A bar whose last rows are missing ends before the next row opens.
     if (loop.barEndMs <= Math.min(openMs, toMs)) {
-      yield pace.pauseAt(loop.barEndMs);
+      const endMs = loop.barEndMs;
+      yield pace.pauseAt(endMs);
       loop.closeIfDue(Math.min(openMs, toMs));
       pace.onDecided();
+      if (pace.pausesTwice) yield pace.pauseAt(endMs);
     }
+    // On ticks this runs the timers and commands up to the row.
+    loop.closeIfDue(Math.min(openMs, toMs));
     if (!mail.isEmpty && openMs <= toMs) {
       loop.advanceTo(openMs);
       yield* mail.deliver((openMs + cursor.intervalMs - originMs) * 1e6);
     }
     if (openMs >= toMs) return;
     loop.playRow(cursor);
-    yield pace.pauseAt(loop.ticker.nowMs);
-    loop.closeIfDue(loop.ticker.nowMs);
+    const closeMs = loop.ticker.nowMs;
+    yield pace.pauseAt(closeMs);
+    loop.closeIfDue(closeMs);
     pace.onDecided();
+    if (pace.pausesTwice) yield pace.pauseAt(closeMs);
   }
 }
 

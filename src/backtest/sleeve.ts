@@ -240,10 +240,16 @@ function isFirstOfSmallOrder({ order, qtyLots, priceTicks }: BarFill, leastTickL
 }
 
 /** Trades the orders for a close on an account with one instrument, and marks that close anew. */
-function tradeAloneAtClose({ desk, books, loop }: Sleeve, closeMs: number, recorder: Stage["recorder"]): void {
+function tradeAloneAtClose(sleeve: Sleeve, closeMs: number, recorder: Stage["recorder"]): void {
+  const { loop } = sleeve;
   if (!loop.callForClose(closeMs)) return;
   loop.tradeAtClose();
   loop.endClose();
+  markAloneAnew(sleeve, recorder);
+}
+
+/** Replaces the mark of the last close on an account with one instrument. */
+export function markAloneAnew({ desk, books, loop }: Sleeve, recorder: Stage["recorder"]): void {
   const { closeTicks, closedMs, lastClose } = desk.ticker;
   if (desk.isWatched) desk.mark(closeTicks);
   recorder.retractMark();

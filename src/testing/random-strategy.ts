@@ -3,7 +3,7 @@ import { defineAgent } from "../agents/define-agent.ts";
 import type { Market } from "../agents/market.ts";
 import type { PlainExits } from "../agents/new-order.ts";
 import type { AgentFactory, RunningAgent } from "../agents/port.ts";
-import type { RandomStream } from "../core/random.ts";
+import { RandomStream } from "../core/random.ts";
 import { NS_PER_HOUR } from "../core/units.ts";
 
 export interface StrategyShape {
@@ -21,6 +21,8 @@ export interface StrategyShape {
   readonly series: "none" | "function" | "chain";
   /** The length of a bar, in hours. */
   readonly hours: number;
+  /** Makes its calls the same under every name. By default they come from the agent's own stream. */
+  readonly seed?: number;
 }
 
 /** A strategy that makes every kind of call by chance. `seen` is the hash of all that it has been shown. */
@@ -36,8 +38,9 @@ export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<neve
       indicators.bollinger(7, 2, { market }),
       indicators.sma(2, { market, interval: `${4 * shape.hours}h` }),
     ]);
+    const calls = shape.seed === undefined ? undefined : RandomStream.named(shape.seed, "calls", own.symbol);
     const onBar = (self: RunningAgent, bar: { market: Market; close: number }): void => {
-      const random = self.random("calls");
+      const random = calls ?? self.random("calls");
       const looks = [
         () => self.nowNs,
         () => self.holding(bar.market),

@@ -66,6 +66,22 @@ test("a list is a swarm, whose members do as they would alone, and are each left
   expect(findRuns([place.file("runs")])).toHaveLength(3);
 });
 
+test("--compare shows each member's impact and the others' part in it, and the run replays", async () => {
+  const place = newPlace();
+  const args = [...PAIR, "--cash", "1000000", "--compare", "--no-check"];
+  const { members = [], layers = [] } = await summaryOf(place, ...args);
+  const reactive = layers.at(-1);
+  const paid = reactive !== undefined && "costs" in reactive ? reactive.costs.impact : NaN;
+  expect(layers.filter((row) => "profit" in row)).toHaveLength(4);
+  expect(paid).toBeGreaterThan(0);
+  expect((members[0].impact ?? NaN) + (members[1].impact ?? NaN)).toBeCloseTo(paid, 6);
+  expect(Math.abs(members[0].impactOfOthers ?? NaN)).toBeGreaterThan(0);
+  const { stdout } = await place.run("backtest", ...args, ...DATA);
+  expect(stdout).toMatch(/Member +Impact +Caused by others\n {2}down +-?[\d,]+ +-?[\d,]+\n/);
+  expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toContain("Caused by others");
+  expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
+});
+
 test("a swarm is one trial", async () => {
   const place = newPlace();
   const { stdout } = await place.run("backtest", ...PAIR, "--weight", "up=2", ...DATA, "--no-check", "--luck", "3");
@@ -159,7 +175,6 @@ test.each([
   [["backtest", ...PAIR, "--weight", "dwon=2"], "no member dwon; did you mean down?"],
   [["backtest", ...PAIR, "--weight", "up=much"], "--weight up: expected a weight of 0 or more"],
   [["backtest", ...PAIR, "--set", "days=3"], "needs its member's name"],
-  [["backtest", ...PAIR, "--compare"], "would not feel each other's"],
   [["backtest", "up.ts", "up.ts"], "would both be the member up"],
   [["backtest", "up.ts", "book.yaml"], "the member book is a swarm itself"],
   [["backtest", "up.ts", "gone.ts"], "there is no file"],

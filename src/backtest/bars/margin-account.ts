@@ -150,10 +150,10 @@ export class MarginAccount {
     return lots;
   }
 
-  pay(units: Units): void {
+  pay(units: Units, rate: number = this.rate): void {
     assert(Number.isInteger(units), "money is paid in whole units");
     this.cashUnits -= units;
-    this.#exchangedUnits -= units * this.rate;
+    this.#exchangedUnits -= units * rate;
   }
 
   /** A lot at a price of 0 or less is as much at risk as one as far above it. */

@@ -24,6 +24,9 @@ interface ImpactMemory {
   readonly propagator: Propagator | undefined;
 }
 
+/** What a market asks of its impact. */
+export type Impact = Pick<OwnImpact, "shiftTicks" | "priceTicks" | "add">;
+
 /**
  * The square-root law (Tóth et al. 2011): taking Q lots moves the price by I = Y σ √(Q / V), and costs 2/3 I on average.
  * With a memory, Q is the net of all lots taken. A share of I is permanent; for the rest Q decays exponentially, as in
@@ -75,12 +78,30 @@ export class OwnImpact {
     return touchTicks + this.#offered.moveTicks;
   }
 
-  /** Books lots that were taken at the last `priceTicks`. */
-  add(lots: Lots): void {
-    this.#totalCost = Math.max(0, this.#totalCost + lots * this.#offered.moveTicks);
+  /** Books lots that were taken after the last `priceTicks`. @param cost by default that of its price */
+  add(lots: Lots, cost: number = lots * this.#offered.moveTicks): void {
+    this.#totalCost = Math.max(0, this.#totalCost + cost);
     this.#addPermanent(lots, this.#offered.scale);
     this.#transientLots += lots;
     this.#positionLots += lots;
+  }
+
+  /** Takes over all that another one remembers. Both must have the same law, lot and clock. */
+  copy(other: OwnImpact): void {
+    this.#transientLots = other.#transientLots;
+    this.#atNs = other.#atNs;
+    this.#permanentLots = other.#permanentLots;
+    this.#permanentCost = other.#permanentCost;
+    this.#positionLots = other.#positionLots;
+    this.#totalCost = other.#totalCost;
+    const propagator = other.#options.memory?.propagator;
+    if (propagator !== undefined) this.#options.memory?.propagator?.copy(propagator);
+  }
+
+  /** Takes in the time that has passed, and the passive fills. */
+  update(): void {
+    const { memory } = this.#options;
+    if (memory !== undefined) this.#catchUp(memory);
   }
 
   /** Passive fills undo permanent impact, or an agent that enters at the market and exits at a limit would pile it up. */
@@ -113,7 +134,7 @@ export class OwnImpact {
 }
 
 /** Fills in bars that also pay their impact. */
-export function barImpact(impact: OwnImpact): Liquidity {
+export function barImpact(impact: Impact): Liquidity {
   return {
     midTicks: 0,
     available: (_leg, volumeLots, wantedLots) => Math.min(volumeLots, wantedLots),

@@ -24,6 +24,11 @@ export class Propagator {
     this.#ratesPerNs = Float64Array.from(LOG_RATES, (logRate) => exp(logRate) / tauNs);
   }
 
+  copy(other: Propagator): void {
+    this.#parts.set(other.#parts);
+    this.value = other.value;
+  }
+
   /** Adds a push, and then lets time pass. */
   advance(push: number, elapsedNs: Nanos): void {
     const parts = this.#parts;

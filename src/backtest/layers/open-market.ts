@@ -1,10 +1,7 @@
 import type { AgentHandlers } from "../../agents/port.ts";
-import { stepsPerUnit } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
-import { realizedImpact } from "../../desk/execution/algorithms/market-impact.ts";
 import type { QuoteMoves } from "../../desk/model/market-rules.ts";
-import { barImpact, OwnImpact } from "../bars/own-impact.ts";
-import { Propagator } from "../bars/propagator.ts";
+import { barImpact, type Impact } from "../bars/own-impact.ts";
 import { QUEUE_MODELS } from "../ticks/queue-models.ts";
 import { OrderRate } from "../ticks/order-rate.ts";
 import type { TickEvents } from "../ticks/tick-events.ts";
@@ -14,7 +11,7 @@ import type { BarHostOptions } from "../bar-host.ts";
 import { BarHost } from "../bar-host.ts";
 import type { LoopParts } from "../bar-loop.ts";
 import { BarLoop } from "../bar-loop.ts";
-import { dailyImpact } from "./daily-impact.ts";
+import { flowOf, impactOf } from "./impact-laws.ts";
 import type { LayerPlan } from "./market-layers.ts";
 import { obstacleTo } from "./market-layers.ts";
 import { ReactiveBarLoop } from "./reactive-bar-loop.ts";
@@ -55,7 +52,7 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   if (obstacle !== undefined) throw new UserError(`--market ${plan.layer} ${obstacle}`);
   if (plan.queue === "exact" && book?.hasOrders !== true)
     throw new UserError("--queue exact needs a recording of single orders, found price levels");
-  const impact = plan.hasImpact ? impactOf(plan, parts) : undefined;
+  const impact = plan.hasImpact ? impactOf(plan, flowOf(parts)) : undefined;
   if (events === undefined) {
     orders.liquidity = impact && barImpact(impact);
     const host = shared ?? new BarHost(handlers, lane, hosting);
@@ -84,37 +81,15 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   return { host, loop };
 }
 
+/** Puts a swarm's impact in place of a market's own, before its first row. */
+export function shareImpact({ desk, loop }: Pick<MarketParts, "desk"> & OpenMarket, impact: Impact): void {
+  if (loop instanceof TickLoop) loop.ticks.liquidity.impact = impact;
+  else desk.venue.orders.liquidity = barImpact(impact);
+  if (loop instanceof ReactiveBarLoop) loop.share(impact);
+}
+
 function orderRateAt(venue: string, { orderRate }: LayerPlan, { book, desk }: MarketParts): OrderRate {
   const given = typeof orderRate === "object" ? (orderRate[venue] ?? orderRate["*"]) : orderRate;
   const { ordersPerSecondMax } = desk.risk.desk.scopes.portfolio.limits;
   return new OrderRate({ venue, exchange: book?.venue ?? venue, given, ordersPerSecondMax });
-}
-
-function impactOf(
-  { layer, impactFactor, halfLifeMs, permanentShare, decayExponent: exponent, outstanding }: LayerPlan,
-  { bars, desk, originMs }: MarketParts,
-): OwnImpact {
-  const dayAt = dailyImpact(bars);
-  const lotsPerUnit = stepsPerUnit(desk.market.instrument.lot);
-  const scale = impactFactor / Math.sqrt(lotsPerUnit);
-  const halfLifeNs = halfLifeMs * 1e6;
-  const propagator = exponent === undefined ? undefined : new Propagator({ exponent, halfLifeNs });
-  return new OwnImpact({
-    nowNs: () => desk.nowNs,
-    coefficient: () => scale * dayAt(originMs + desk.nowNs / 1e6).ratio,
-    law:
-      outstanding === undefined || layer !== "impact"
-        ? undefined
-        : (lots) => {
-            const { volatility, volume: dayVolume, rows } = dayAt(originMs + desk.nowNs / 1e6);
-            return (
-              impactFactor *
-              realizedImpact({ shares: lots / lotsPerUnit, dayVolume, outstanding, volatility }, 1 / rows)
-            );
-          },
-    memory:
-      layer === "reactive"
-        ? { halfLifeNs, propagator, permanentShare, positionLots: () => desk.account.lots }
-        : undefined,
-  });
 }

@@ -129,6 +129,7 @@ export class Portfolio {
         yield pace.pauseAt(endMs);
         this.#closeBars(endMs);
         pace.onDecided();
+        if (pace.pausesTwice) yield pace.pauseAt(endMs);
       }
       yield* this.step(pace);
     }
@@ -147,6 +148,7 @@ export class Portfolio {
         if (pace !== undefined) yield pace.pauseAt(this.#closedMs);
         this.#handOverBars();
         pace?.onDecided();
+        if (pace?.pausesTwice === true) yield pace.pauseAt(this.#closedMs);
         if (!this.#isOver && this.#closedMs < toMs) continue;
         this.#findNext();
         break;
@@ -362,7 +364,7 @@ export class Portfolio {
   #tradeAtClose(bars: readonly Bar[]): void {
     const { holdings } = this;
     const account = this.#account;
-    const { interest, recorder, settings } = this.#stage;
+    const { settings } = this.#stage;
     const [{ closeMs }] = bars;
     // The first agent of a close has traded for all, and to search them again for each would take quadratic time.
     if (closeMs === this.#calledMs) return;
@@ -374,11 +376,15 @@ export class Portfolio {
     );
     for (const each of due) wakeUp(each);
     const afterTrading = (each: Holding): void => this.#afterTrading(each);
-    if (!tradeAtClose(due, account, { closeMs, settings, afterTrading, follow: () => this.#pairs.followAtClose() }))
-      return;
+    if (tradeAtClose(due, account, { closeMs, settings, afterTrading, follow: () => this.#pairs.followAtClose() }))
+      this.markAnew();
+  }
 
-    if (interest !== undefined) account.payInterest(interest, this.#closedMs);
-    account.recount();
+  /** Replaces the mark of the last close, after a trade or a payment that belongs to it. */
+  markAnew(): void {
+    const { interest, recorder } = this.#stage;
+    if (interest !== undefined) this.#account.payInterest(interest, this.#closedMs);
+    this.#account.recount();
     recorder.retractMark();
     this.#mark();
     this.#weights.correct(this.#closedMs);

@@ -75,6 +75,8 @@ function swarmRows({ plan, events }: PlayedSwarm): [string, string][] {
     ["Rebalancing", rebalancing],
   ];
   if (limits.length > 0) rows.push(["Limits of the sum", `${limits.join(", ")}, at each close`]);
+  if (plan.sharesImpact)
+    rows.push(["Members' impact", "Shared; orders of one moment pay one price, that of their net"]);
   return rows;
 }
 

@@ -5,7 +5,7 @@ import { FOR_REBALANCING, isForRebalancing } from "../../desk/model/order-label.
 import type { Restraint } from "../bar-desk.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import type { Sleeve } from "../sleeve.ts";
+import { markAloneAnew, type Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
 import type { Started } from "../started-backtest.ts";
 import type { VenueAccount } from "../portfolio/venue-accounts.ts";
@@ -120,7 +120,21 @@ export class MemberAccount {
       const { equity, scopes } = desk.risk.desk;
       equity.shift(scopes.portfolio.number, Math.round(moved * powerOfTen(desk.market.instrument.quoteDecimals)));
     }
-    const holding = this.#portfolio?.holdings.find(({ sleeve }) => sleeve === home);
+    this.#value(home);
+  }
+
+  /** Takes in that these markets have paid for their fills after the last mark. */
+  markAnew(repriced: Iterable<Sleeve>): void {
+    for (const sleeve of repriced) {
+      sleeve.desk.ticker.wake();
+      this.#value(sleeve);
+    }
+    if (this.#portfolio === undefined) markAloneAnew(this.#home, this.#stage.recorder);
+    else this.#portfolio.markAnew();
+  }
+
+  #value(changed: Sleeve): void {
+    const holding = this.#portfolio?.holdings.find(({ sleeve }) => sleeve === changed);
     if (holding !== undefined) this.#portfolio?.account.value(holding);
   }
 

@@ -37,8 +37,9 @@ export interface SwarmPlan {
   readonly members: readonly MemberOptions[];
   /** The loss limits that the swarm must watch itself. */
   readonly limitsOfSum: LimitTexts;
-  /** Whether members affect each other's orders through money, and must therefore be played close by close. */
+  /** Whether members affect each other's orders through money or impact, and must therefore be played close by close. */
   readonly isInStep: boolean;
+  readonly sharesImpact: boolean;
 }
 
 /** @param options of a backtest whose agent is a swarm @throws {UserError} */
@@ -59,9 +60,11 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   // The only member with money is the sum, and its own risk stage also looks between the closes.
   const isOneFunded = weights.filter((weight) => weight > 0).length === 1;
   const limitsOfSum = isOneFunded ? {} : ofSum;
-  const isInStep = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
+  const watchesSum = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
   checkBooks(options, loaded);
-  checkLayer(options, isInStep);
+  const layers = planOf(options.marketModel ?? DEFAULT_MODEL, options);
+  const sharesImpact = layers.hasImpact && weights.length > 1;
+  checkLayer(options, { watchesSum, sharesImpact });
   checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]));
   checkPeriod(swarm, options.bars.intervalMs);
 
@@ -91,7 +94,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
     };
     return { name, weight: weight / allWeights, cash: shares[at], options: withTrader(own, settings.traders?.[name]) };
   });
-  return { swarm, settings, members, limitsOfSum, isInStep };
+  return { swarm, settings, members, limitsOfSum, isInStep: watchesSum || sharesImpact, sharesImpact };
 }
 
 /** It takes the bars of all instruments, and does nothing. */
@@ -151,12 +154,15 @@ function checkBooks({ holds, book, otherBooks = [] }: BacktestOptions, { modules
     throw new UserError("--data: a swarm's backtest takes one recording of an order book: backtest each member alone");
 }
 
-function checkLayer(options: BacktestOptions, isInStep: boolean): void {
-  const { layer, hasImpact, hasTicks } = planOf(options.marketModel ?? DEFAULT_MODEL, options);
-  if (hasImpact || layer === "reactive")
+function checkLayer(
+  options: BacktestOptions,
+  { watchesSum, sharesImpact }: Record<"watchesSum" | "sharesImpact", boolean>,
+): void {
+  const { layer, hasTicks } = planOf(options.marketModel ?? DEFAULT_MODEL, options);
+  if (sharesImpact && options.book !== undefined)
     throw new UserError(
-      `--market ${layer}: in a backtest the members of a swarm would not feel each other's impact; run --market has one market for all`,
+      `--market ${layer}: on a recorded book each member of a swarm would take the same lots: use --market queue, or run --market with the recording, which has one book for all`,
     );
-  if (hasTicks && isInStep)
+  if (hasTicks && watchesSum)
     throw new UserError(`--market ${layer}: a swarm's rebalancing and loss limits look at closes, and need plain bars`);
 }

@@ -24,6 +24,8 @@ export class MemberRun implements Pace {
   readonly path = new EquityPath();
   /** While it is played in step: the close at which it waits; Infinity once it has ended. */
   pausedMs = -Infinity;
+  /** Set where it shares its impact, which is settled both before and after the members decide. */
+  pausesTwice = false;
   readonly #options: BacktestOptions;
   #begun: { readonly started: Started; readonly account: MemberAccount } | undefined;
   #playing: Asking<void> | undefined;

@@ -1,4 +1,4 @@
-// A swarm's backtest: each member is an ordinary backtest, and only columns, transfers and loss limits connect them.
+// A swarm's backtest: each member is an ordinary backtest, and only columns, transfers, loss limits and impact connect them.
 import type { RuleName } from "../../core/changed-rules.ts";
 import { UserError } from "../../core/errors.ts";
 import { payingMembers } from "../../runs/inputs/swarm-file.ts";
@@ -11,6 +11,7 @@ import { PlotBoard } from "./plot-board.ts";
 import { Rebalancer } from "./rebalancer.ts";
 import { SummedLosses } from "./summed-losses.ts";
 import type { SwarmEvents } from "./played-swarm.ts";
+import { SwarmImpact } from "./swarm-impact.ts";
 import { swarmRecord } from "./swarm-record.ts";
 import { divisionOfSwarm, rebalancedGroups } from "./member-venues.ts";
 import { venueNamesOf } from "../venues/venue-names.ts";
@@ -47,16 +48,17 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
     const division = divisionOfSwarm(funded, venueNamesOf([options.bars, ...(options.others ?? [])]), plan.settings);
     if (division.length > 0) options.onDivided?.(division, funded[0].rates.currency);
     const ordered = board.connect(runs);
+    const impact = plan.sharesImpact ? new SwarmImpact(runs) : undefined;
 
     let events: SwarmEvents = { transfers: [], rebalancings: 0, lossLimitsReached: 0 };
-    if (plan.isInStep) events = yield* playInStep(plan, ordered, options.onProgress);
+    if (plan.isInStep) events = yield* playInStep(plan, ordered, impact, options.onProgress);
     // A column answers as of a time, so a publisher can run to its end before its readers begin.
     else
       for (const run of ordered) {
         yield* run.playWhole();
         membersDone++;
       }
-    const record = yield* swarmRecord({ options, plan, runs, events });
+    const record = yield* swarmRecord({ options, plan, runs, events, impact });
     options.onMetRules?.([...metRules]);
     return record;
   } finally {
@@ -65,16 +67,17 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
   }
 }
 
-/** At each close the swarm applies its limits and transfers, and then the members decide, each after those that it reads. */
+/** At each close the swarm settles its impact, applies its limits and transfers, and then the members decide, each after those that it reads. */
 function* playInStep(
   { swarm, settings, limitsOfSum }: SwarmPlan,
   ordered: readonly MemberRun[],
+  impact: SwarmImpact | undefined,
   onProgress: BacktestOptions["onProgress"],
 ): Asking<SwarmEvents> {
   const funded = ordered.filter(({ weight }) => weight > 0).sort((a, b) => (a.name < b.name ? -1 : 1));
   const { rebalancing } = swarm;
   const rebalancers =
-    rebalancing === undefined
+    rebalancing === undefined || funded.length === 1
       ? []
       : rebalancedGroups(funded).map((runs) => new Rebalancer(runs, rebalancing, settings.cash));
   const losses = new SummedLosses(limitsOfSum, settings.cash, funded[0].stage.calendar);
@@ -85,6 +88,7 @@ function* playInStep(
 
   for (const run of ordered) yield* run.playToNextClose();
   for (let closes = 0, closeMs = nextCloseOf(ordered); closeMs < Infinity; closeMs = nextCloseOf(ordered)) {
+    impact?.settle(closeMs);
     let equity = settings.cash;
     for (const [at, run] of funded.entries()) {
       if (run.pausedMs === closeMs) profits[at] = run.account.equity - run.account.transferred - run.cash;
@@ -95,6 +99,11 @@ function* playInStep(
     for (const run of funded) if (run.pausedMs === closeMs) run.account.restrain(restraint);
     for (const rebalancer of rebalancers) rebalancer.onClose(closeMs);
     for (const run of ordered) if (run.pausedMs === closeMs) yield* run.playToNextClose();
+    if (impact !== undefined) {
+      // They have decided and paused again, so that orders for this very close meet each other too.
+      impact.settle(closeMs);
+      for (const run of ordered) if (run.pausedMs === closeMs) yield* run.playToNextClose();
+    }
     if ((++closes & 255) === 0) onProgress?.(Math.min(1, (closeMs - startMs) / (lastMs - startMs)), closeMs);
   }
   return {

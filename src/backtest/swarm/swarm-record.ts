@@ -7,6 +7,7 @@ import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { Asking } from "../bar-mail.ts";
 import type { BacktestCounts } from "../describe-backtest.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
+import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import { describeSwarm } from "./describe-swarm.ts";
 import { idleAgent } from "./member-options.ts";
 import { MemberRun } from "./member-run.ts";
@@ -18,7 +19,7 @@ import { liquidationRise } from "../portfolio/short-margin.ts";
 import { joinedReadings } from "../../runs/performance/maker/maker-result.ts";
 
 export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
-  const { options, plan, runs, events } = played;
+  const { options, plan, runs, events, impact } = played;
   const all = runs.map((run): FinishedMember => ({ run, record: run.finish() }));
   const funded = all.filter(({ run }) => run.weight > 0);
   const records = funded.map(({ record }) => record);
@@ -43,6 +44,7 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
   const makers = new Map(funded.flatMap(({ run, record: { maker } }) => (maker ? [[run.name, maker] as const] : [])));
   const ownTexts = [...new Set(all.flatMap((member) => member.record.ownTexts ?? []))];
   const costs = summedCosts(records);
+  const { hasImpact } = planOf(options.marketModel ?? DEFAULT_MODEL, options);
   const ofWeightless = payingWeightless(runs).map(
     ({ stage, started }) => [stage.agents[0].name, started.advice.paidBefore(sum.endMs)] as const,
   );
@@ -68,7 +70,9 @@ export function* swarmRecord(played: PlayedSwarm): Asking<BacktestRecord> {
     costs: { ...costs, model: costs.model + sumOf(ofWeightless, ([, paid]) => paid) },
     members: all.map((member) => {
       const transfers = events.transfers.filter((transfer) => transfer.member === member.run.name);
-      return memberTrack({ ...member, transfers }, sum.daily.timeMs);
+      const track = memberTrack({ ...member, transfers }, sum.daily.timeMs);
+      if (!hasImpact) return track;
+      return { ...track, impact: member.record.costs.impact, impactOfOthers: impact?.causedByOthers(member.run) ?? 0 };
     }),
   };
   return {

@@ -3,7 +3,7 @@ import type { Leg } from "../../desk/model/order-leg.ts";
 import { Side } from "../../model/side.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Liquidity, Offer } from "../bars/liquidity.ts";
-import type { OwnImpact } from "../bars/own-impact.ts";
+import type { Impact } from "../bars/own-impact.ts";
 import type { LevelEvent } from "../books/book-tape.ts";
 import type { LevelBook } from "../books/level-book.ts";
 import { FILTER_MASK, type PriceFilter } from "../books/logged-tape.ts";
@@ -13,7 +13,7 @@ export interface TickLiquidityOptions {
   readonly book: LevelBook | undefined;
   /** Whether takers get only what each level shows. */
   readonly hasDepth: boolean;
-  readonly impact: OwnImpact | undefined;
+  readonly impact: Impact | undefined;
 }
 
 /** The recorded market as a taker meets it. Every `side` here is the taker's. */
@@ -22,6 +22,7 @@ export class TickLiquidity implements Liquidity {
   shiftTicks: Ticks = 0;
   /** Those at which the trader waits, or has taken lots. */
   readonly ownPrices: PriceFilter = new Int32Array(FILTER_MASK + 1);
+  impact: Impact | undefined;
   readonly #options: TickLiquidityOptions;
   readonly #lastTicks: [Ticks, Ticks] = [0, 0];
   /** By price: lots that the trader took and the recording still shows. */
@@ -29,6 +30,7 @@ export class TickLiquidity implements Liquidity {
 
   constructor(options: TickLiquidityOptions) {
     this.#options = options;
+    this.impact = options.impact;
   }
 
   get midTicks(): number {
@@ -52,7 +54,7 @@ export class TickLiquidity implements Liquidity {
   }
 
   updateShift(): void {
-    this.shiftTicks = this.#options.impact?.shiftTicks(this.#lastTicks[Side.buy] || this.midTicks) ?? 0;
+    this.shiftTicks = this.impact?.shiftTicks(this.#lastTicks[Side.buy] || this.midTicks) ?? 0;
   }
 
   forgetTaken(): void {
@@ -92,21 +94,21 @@ export class TickLiquidity implements Liquidity {
   }
 
   offer(leg: Leg, _marketTicks: Ticks, filledLots: Lots, wantedLots: Lots): Offer {
-    const { hasDepth, impact } = this.#options;
+    const { hasDepth } = this.#options;
     const { side } = leg;
     const sign = signOf(side);
     const touchTicks = this.touchTicks(side);
     const levelTicks = hasDepth ? this.bestLeft(side) : touchTicks;
     const lots = hasDepth ? Math.min(wantedLots, this.lotsLeft(side, levelTicks)) : wantedLots;
     // Walking the book is part of what the law measures, so the worse of the two prices counts, not their sum.
-    const lawTicks = impact?.priceTicks(leg, touchTicks, filledLots, lots) ?? touchTicks;
+    const lawTicks = this.impact?.priceTicks(leg, touchTicks, filledLots, lots) ?? touchTicks;
     const priceTicks = sign * Math.max(sign * this.shifted(levelTicks), sign * lawTicks);
     return { lots, priceTicks, touchTicks, impactTicks: sign * (priceTicks - levelTicks) };
   }
 
   take(side: Side, lots: Lots): void {
     if (this.#options.hasDepth) this.remove(side, this.bestLeft(side), lots);
-    this.#options.impact?.add(signOf(side) * lots);
+    this.impact?.add(signOf(side) * lots);
   }
 
   /** The best recorded price with lots that the trader has not taken; 0 if there is none, or no book. */

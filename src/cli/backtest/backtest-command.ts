@@ -74,10 +74,6 @@ export async function backtestCommand(
 ): Promise<number> {
   const terminal = createTerminal(options);
   const { sources: files, settings: given, swarm } = await requestOfFlags(file, options);
-  if (swarm !== undefined && options.compare === true)
-    throw new UserError(
-      "--compare measures market impact, and a swarm's members would not feel each other's: compare each alone, or use run --market",
-    );
   const sources = {
     ...files,
     readsBook: readsBook(options),
@@ -87,7 +83,8 @@ export async function backtestCommand(
   try {
     const code = codeFiles(file);
     const loaded = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
-    const settled = { ...withUsualFees(given, loaded, options.fee), marketModel: marketModelOf(options, loaded) };
+    const marketModel = marketModelOf(options, { ...loaded, isSwarm: swarm !== undefined });
+    const settled = { ...withUsualFees(given, loaded, options.fee), marketModel };
     const unadvised = { file, inputs: loaded, settings: settled };
     await using paying = new AsyncDisposableStack();
     const advice = paying.use(

@@ -113,10 +113,12 @@ function hasMarketModel({ market, compare }: MarketFlags): boolean {
 /** `--compare` alone reports on the last layer that the data supports. @throws {UserError} for a flag without effect */
 export function marketModelOf(
   flags: MarketFlags & { readonly delay?: number },
-  data: LayerData & { readonly usualLayer?: MarketLayer | undefined },
+  data: LayerData & { readonly usualLayer?: MarketLayer | undefined; readonly isSwarm?: boolean },
 ): MarketModel | undefined {
-  const deepest =
-    flags.compare === true ? MARKET_LAYERS.findLast((layer) => obstacleTo(layer, data) === undefined) : undefined;
+  const supported = MARKET_LAYERS.findLast((layer) => obstacleTo(layer, data) === undefined);
+  // The members of a swarm share no impact on a book.
+  const last = data.isSwarm === true && data.book !== undefined ? "queue" : supported;
+  const deepest = flags.compare === true ? last : undefined;
   const latencies: Readonly<Record<string, number>> =
     typeof flags.latency === "number" ? { "*": flags.latency } : { ...flags.latency };
   const { "*": latencyMs = DEFAULT_MODEL.latencyMs, ...latencyMsAt } = latencies;

@@ -9,7 +9,10 @@ import type { MemberTrack, TrackRecord } from "./track-record.ts";
 const TELLING_RETURN_MIN = 1e-9;
 
 /** What one member of a swarm has achieved. Money is in the account's currency, and null means undefined. */
-export interface MemberResult extends Pick<MemberTrack, "name" | "weight" | "startingCash" | "transferred" | "fees"> {
+export interface MemberResult extends Pick<
+  MemberTrack,
+  "name" | "weight" | "startingCash" | "transferred" | "fees" | "impact" | "impactOfOthers"
+> {
   readonly profit: number;
   /** What it has paid for funding and borrowing, less what it has received. */
   readonly funding: number;
@@ -47,7 +50,7 @@ export function membersOf(record: TrackRecord): MemberResult[] | undefined {
     otherCosts.set(agent, (otherCosts.get(agent) ?? 0) + spread + slippage + impact);
   const days = members.map((member) => daysOf(member));
   return members.map((member, at): MemberResult => {
-    const { name, weight, startingCash, transferred, fees, growth } = member;
+    const { name, weight, startingCash, transferred, fees, impact, impactOfOthers, growth } = member;
     const ofAgents = (amounts: ReadonlyMap<string, number>): number =>
       sum(member.agents.map((agent) => amounts.get(agent) ?? 0));
     const funding = ofAgents(fundingPaid);
@@ -64,6 +67,7 @@ export function membersOf(record: TrackRecord): MemberResult[] | undefined {
       sharpe: sharpe(excessReturnsOf(growth, record.daily.cashGrowth), periodsPerYear(record)),
       fees,
       funding,
+      ...(impact !== undefined && { impact, impactOfOthers }),
       costs: fees + ofAgents(otherCosts) + (hasPairs ? 0 : funding),
       trades: sum(member.agents.map((agent) => tradesByAgent.get(agent)?.length ?? 0)),
       correlation: Number.isNaN(pearson) ? null : pearson,

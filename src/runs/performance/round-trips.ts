@@ -24,6 +24,8 @@ export interface Position {
   /** The extremes of `gainAt` so far. */
   bestGain: number;
   worstGain: number;
+  /** Set once it is closed. */
+  trip: RoundTrip | undefined;
 }
 
 /** The price of an open position, with its `pointValue` if it has one. */
@@ -83,11 +85,28 @@ export class RoundTrips {
     position.exitNotional += exitQty * price;
     position.fees += exitFee;
     if (position.heldQty > dust) return;
-    this.#onClosed(
-      tripOf(position, { exitMs: fill.timeMs, heldValue: 0, exitReason: fill.exit ?? fill.tag ?? "order" }),
-    );
+    position.trip = tripOf(position, {
+      exitMs: fill.timeMs,
+      heldValue: 0,
+      exitReason: fill.exit ?? fill.tag ?? "order",
+    });
+    this.#onClosed(position.trip);
     positions.delete(market);
     if (exitQty < qty) this.add({ ...fill, qty: withoutDust(qty - exitQty, dust), fee: fee - exitFee });
+  }
+
+  /** Adds a fill without a venue. @returns what changes its price in the trades that it is part of, also in closed ones */
+  addProvisionally(fill: TrackFill): (priceChange: number) => void {
+    const before = this.of(fill);
+    const exited = before?.first.side === fill.side ? undefined : before;
+    const exitQty = Math.min(fill.qty, exited?.heldQty ?? 0);
+    this.add(fill);
+    const after = this.of(fill);
+    const entered = after?.first.side === fill.side ? after : undefined;
+    return (priceChange) => {
+      if (exited !== undefined) reprice(exited, fill, exitQty * priceChange);
+      if (entered !== undefined) reprice(entered, fill, (fill.qty - exitQty) * priceChange);
+    };
   }
 
   /** @returns false if there is no open trade to charge */
@@ -137,6 +156,18 @@ export function noteGain(position: Position, gain: number): void {
   else if (gain < position.worstGain) position.worstGain = gain;
 }
 
+/** @param notional what the fill's part in the trade has risen by */
+function reprice(position: Position, { side, pointValue = 1 }: TrackFill, notional: number): void {
+  const isEntry = side === position.first.side;
+  position[isEntry ? "entryNotional" : "exitNotional"] += notional;
+  position.gain += (isEntry ? -notional : notional) * pointValue;
+  if (isEntry) position.enteredMoney += notional * pointValue;
+  const { trip } = position;
+  if (trip === undefined) return;
+  noteGain(position, gainAt(position, 0, pointValue));
+  Object.assign(trip, tripOf(position, { exitMs: trip.exitMs, heldValue: 0, exitReason: trip.exitReason }));
+}
+
 function costOf(position: Position, pointValue: number): number {
   return position.first.isMargined === true ? position.heldNotional * pointValue : position.heldMoney;
 }
@@ -180,12 +211,13 @@ function emptyPosition(first: TrackFill): Position {
     enteredMoney: 0,
     bestGain: 0,
     worstGain: 0,
+    trip: undefined,
   };
 }
 
 function tripOf(
   position: Position,
-  { exitMs, heldValue, exitReason }: { exitMs: number; heldValue: number; exitReason?: string },
+  { exitMs, heldValue, exitReason }: { exitMs: number; heldValue: number; exitReason?: string | undefined },
 ): RoundTrip {
   const { first, enteredQty, entryNotional, fees, funding, dividends } = position;
   const { pointValue } = first;

@@ -101,6 +101,10 @@ export interface MemberTrack {
   /** The deepest fall of that, over every mark, as a negative fraction. */
   readonly drawdown: number;
   readonly fees: number;
+  /** In a backtest with market impact: what its fills have paid for it. */
+  readonly impact?: number | undefined;
+  /** That, less what the same fills would have paid with only its own orders in the market. Negative where the others have helped. */
+  readonly impactOfOthers?: number | undefined;
   /** The swarm's figures in a rerun with this member's weight at 0. */
   readonly without?: { readonly return: number; readonly drawdown: number; readonly sharpe: number | null } | undefined;
 }

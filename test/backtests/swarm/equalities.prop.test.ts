@@ -6,42 +6,13 @@ import { otherHistory } from "../../../src/backtest/histories/other-history.ts";
 import { runBacktest } from "../../../src/backtest/run-backtest.ts";
 import { HOUR_MS } from "../../../src/core/bar-interval.ts";
 import { RandomStream } from "../../../src/core/random.ts";
-import { ALLOCATION_RULES } from "../../../src/desk/strategies/allocation-rules.ts";
 import { EquityPath } from "../../../src/runs/performance/equity-path.ts";
 import { extent } from "../../../src/testing/extent.ts";
 import { randomBacktest } from "../../../src/testing/random-backtest.ts";
 import { HISTORY_START_MS, randomBars } from "../../../src/testing/random-history.ts";
-import { randomStrategy } from "../../../src/testing/random-strategy.ts";
-import { IN_STEP, swarm } from "./swarms.ts";
+import { IN_STEP, randomSwarm, swarm } from "./swarms.ts";
 
 const SEEDS = Array.from({ length: extent({ quick: 8, suite: 30, soak: 1_500 }) }, (_, at) => at + 1);
-
-/** Three random strategies on random markets, which differ in weight, interval and symbols. */
-function randomSwarm(seed: number) {
-  const { options } = randomBacktest(seed);
-  const random = RandomStream.named(seed, "testing", "swarm");
-  const pick = <Item>(...items: Item[]): Item => items[random.integer(0, items.length - 1)];
-  const all = [options.bars, ...(options.others ?? [])];
-  const isAligned = all.every(({ firstMs }) => firstMs % HOUR_MS === 0);
-  const members = Object.fromEntries(
-    ["a", "b", "c"].map((name) => {
-      const intervalMs = options.bars.intervalMs * (isAligned ? pick(1, 1, 2) : 1);
-      const { agent, seen } = randomStrategy({
-        activity: pick(0.03, 0.2),
-        curiosity: 1,
-        reach: 0.05,
-        size: pick(0.5, 1) * (options.leverage ?? 1),
-        kind: pick("strategy", "portfolio"),
-        series: "none",
-        hours: intervalMs / HOUR_MS,
-      });
-      const symbols = pick(undefined, [pick(...all).symbol]);
-      return [name, { create: agent, seen, weight: pick(1, 2, 0.3), intervalMs, symbols }];
-    }),
-  );
-  const rebalancing = { everyMs: options.bars.intervalMs * pick(3, 24), rule: pick(...ALLOCATION_RULES) };
-  return { options: { ...options, limits: {} }, members, rebalancing, symbols: all.map(({ symbol }) => symbol) };
-}
 
 test.each(SEEDS)("without connections a member trades and sees what it would alone, seed %i", (seed) => {
   for (const limits of [{}, IN_STEP]) {

@@ -5,7 +5,6 @@ import type { RunningAgent } from "../../../src/agents/port.ts";
 import { onBarsOf } from "../../../src/agents/strategy/declared-agent.ts";
 import type { CheckSubject } from "../../../src/backtest/checks/subject.ts";
 import { memberChecks } from "../../../src/backtest/checks/without-members.ts";
-import { DEFAULT_MODEL } from "../../../src/backtest/layers/market-layers.ts";
 import { type BacktestOptions, runBacktest, runWithServices } from "../../../src/backtest/run-backtest.ts";
 import { DAY_MS, HOUR_MS } from "../../../src/core/bar-interval.ts";
 import { barsOf, type Row } from "../../../src/testing/scripted-backtest.ts";
@@ -277,11 +276,6 @@ describe("columns", () => {
     [{ a: idle(), b: idle() }, { limits: { positionsMax: 1 } }, "--limit positionsMax: a swarm cannot divide it"],
     [{ a: idle(), b: idle() }, { limits: { drawdownMax: "much" } }, "--limit drawdownMax: expected an amount"],
     [{ a: idle(), b: idle() }, { limits: { drawdownMux: 1 } }, "did you mean drawdownMax?"],
-    [
-      { a: idle(), b: idle() },
-      { marketModel: { ...DEFAULT_MODEL, layer: "impact" } },
-      "would not feel each other's impact",
-    ],
     [{ a: idle(), b: acting({ 2: () => void JSON.parse("{") }) }, {}, /^b failed in onBar at 1970-01-01 02:00/],
   ] as const)("bad input %# is named", (members, options, message) => {
     expect(() => run(swarm(members), flat(3), options)).toThrow(message);

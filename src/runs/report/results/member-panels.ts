@@ -14,6 +14,7 @@ const WHOLE_MONEY_FROM = 1_000;
 const POINTS_MAX = 600;
 const WITHOUT = "Swarm without it";
 const WITHOUT_HEAD = ["Return", "Drawdown", "Sharpe"];
+const IMPACT_HEAD = ["Impact", "Caused by others"];
 
 type Rows = readonly (readonly string[])[];
 
@@ -33,14 +34,19 @@ export function memberLines(members: readonly MemberResult[], startingCash: numb
       numberText(member.correlation),
     ]),
   ];
-  if (!hasReruns(members)) return [...fitted(own), ""];
+  const impacts = [
+    ["Member", ...IMPACT_HEAD],
+    ...members.map((member) => [shortName(member.name), ...impactCells(member, money)]),
+  ];
+  const ending = hasImpact(members) ? ["", ...fitted(impacts), ""] : [""];
+  if (!hasReruns(members)) return [...fitted(own), ...ending];
 
   const reruns = [WITHOUT_HEAD, ...members.map((member) => withoutCells(member))];
   const joined = fitted(own.map((row, at) => [...row, ` ${reruns[at][0]}`, ...reruns[at].slice(1)]));
   const [head] = joined;
-  if (head.length <= COLUMNS) return [" ".repeat(head.lastIndexOf(WITHOUT_HEAD[0])) + WITHOUT, ...joined, ""];
+  if (head.length <= COLUMNS) return [" ".repeat(head.lastIndexOf(WITHOUT_HEAD[0])) + WITHOUT, ...joined, ...ending];
   const apart = reruns.map((row, at) => [at === 0 ? "Swarm without" : own[at][0], ...row]);
-  return [...fitted(own), "", ...fitted(apart), ""];
+  return [...fitted(own), "", ...fitted(apart), ...ending];
 }
 
 function shortName(name: string): string {
@@ -50,6 +56,7 @@ function shortName(name: string): string {
 export function membersTable(members: readonly MemberResult[]): string {
   const hasTransfers = members.some(({ transferred }) => transferred !== 0);
   const hasFunding = members.some(({ funding }) => funding !== 0);
+  const showsImpact = hasImpact(members);
   const showsReruns = hasReruns(members);
   const head = [
     "Name",
@@ -62,6 +69,7 @@ export function membersTable(members: readonly MemberResult[]): string {
     "Closed",
     "Fees",
     ...(hasFunding ? ["Funding paid"] : []),
+    ...(showsImpact ? IMPACT_HEAD : []),
     "All costs",
     "Correlation",
     ...(showsReruns ? WITHOUT_HEAD.map((name) => `${name} without it`) : []),
@@ -77,6 +85,7 @@ export function membersTable(members: readonly MemberResult[]): string {
     numberText(member.trades, 0),
     moneyText(member.fees),
     ...(hasFunding ? [moneyText(member.funding)] : []),
+    ...(showsImpact ? impactCells(member, moneyText) : []),
     moneyText(member.costs),
     numberText(member.correlation),
     ...(showsReruns ? withoutCells(member) : []),
@@ -136,6 +145,14 @@ export function membersChart(record: TrackRecord, members: readonly MemberTrack[
 
 function hasReruns(members: readonly MemberResult[]): boolean {
   return members.some(({ without }) => without !== null);
+}
+
+function hasImpact(members: readonly MemberResult[]): boolean {
+  return members.some(({ impact }) => impact !== undefined);
+}
+
+function impactCells({ impact = 0, impactOfOthers = 0 }: MemberResult, money: (amount: number) => string): string[] {
+  return [money(impact), money(impactOfOthers)];
 }
 
 function withoutCells({ without }: MemberResult): string[] {
