@@ -46,6 +46,7 @@ export { median, trimmedMean } from "../agents/swarm/distrust/aggregate.ts";
 export { PeerScreen } from "../agents/swarm/distrust/peer-screen.ts";
 export type { PendingSwap } from "../agents/pending-swap.ts";
 export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
+export type { DeskFields } from "../runs/inputs/desk-fields/desk-fields-type.ts";
 export type { BarSettings } from "../agents/strategy/bar-settings.ts";
 export type { KnownText } from "../agents/strategy/own-column.ts";
 export type {

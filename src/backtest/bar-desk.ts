@@ -14,6 +14,7 @@ import { BarVenue } from "./bars/bar-venue.ts";
 import type { MarginAccount } from "./bars/margin-account.ts";
 import { BarAlgorithms } from "./bar-algorithms.ts";
 import type { BarRisk } from "./bar-risk.ts";
+import { BarWindow } from "./bar-window.ts";
 import type { IncidentKind } from "./incidents.ts";
 import type { Ticker } from "./ticker.ts";
 import { TimeInForce } from "../model/order-flags.ts";
@@ -65,6 +66,8 @@ export class BarDesk implements BarClient {
   readonly risk: BarRisk;
   readonly venue: BarVenue;
   readonly algorithms: BarAlgorithms;
+  /** Undefined without a trading window. */
+  readonly window: BarWindow | undefined;
   /** Shared by the markets of one agent, which so hears of them in order. */
   reports: (HostedFill | OrderEvent)[] = [];
   /** How many orders were denied, rejected or cut, by reason. */
@@ -100,6 +103,7 @@ export class BarDesk implements BarClient {
     this.note = note;
     this.venue = new BarVenue(this.account, rules, this);
     this.algorithms = new BarAlgorithms(this.venue.orders, this);
+    this.window = risk.hasWindow ? new BarWindow(this) : undefined;
     this.#onFill = onFill;
   }
 
@@ -117,7 +121,7 @@ export class BarDesk implements BarClient {
     const isAtLimit = this.risk.mark(closeTicks) !== undefined;
     if (isAtLimit && !this.#isAtLossLimit) this.lossLimitsReached++;
     this.#isAtLossLimit = isAtLimit;
-    if (isAtLimit) this.#cancelOpeningOrders();
+    if (isAtLimit) this.cancelOpeningOrders();
   }
 
   /** @param restraint undefined lifts it */
@@ -125,7 +129,7 @@ export class BarDesk implements BarClient {
     const { trading, scopes } = this.risk.desk;
     this.#restraint = restraint;
     trading[scopes.portfolio.number] = restraint === undefined ? "active" : "reducing";
-    if (restraint !== undefined) this.#cancelOpeningOrders();
+    if (restraint !== undefined) this.cancelOpeningOrders();
   }
 
   startDay(timeMs: number): void {
@@ -178,7 +182,7 @@ export class BarDesk implements BarClient {
     return this.account.lots !== 0 && Math.abs(this.account.lots) < REMAINDER_SHARE * this.#lastFillLots;
   }
 
-  #cancelOpeningOrders(): void {
+  cancelOpeningOrders(): void {
     let closable = Math.abs(this.account.lots);
     for (const order of this.venue.orders.all) {
       if (order.reservation === undefined) continue;
@@ -350,13 +354,14 @@ export class BarDesk implements BarClient {
       fee: feeUnits / powerOfTen(this.market.instrument.quoteDecimals),
       exit,
       ...(dustLots > 0 && { heldLots: 0 }),
+      ...(order !== undefined && order === this.window?.closing && { isUntold: true }),
     });
     if (order?.reservation !== undefined) return;
     // Working orders that were to close these lots would now open a position.
     const beyond = this.risk.beyondLimits(fill, this.nowNs);
     for (const other of this.venue.orders.all)
       if (beyond.includes(other.reservation ?? 0)) this.venue.orders.end(other, "canceled", "positionLimit");
-    if (this.#isAtLossLimit || this.#restraint !== undefined) this.#cancelOpeningOrders();
+    if (this.#isAtLossLimit || this.#restraint !== undefined) this.cancelOpeningOrders();
   }
 
   /** The risk stage does not know why a swarm restrains it. */

@@ -358,7 +358,8 @@ export class BarHost implements AgentHost {
       if ("status" in report) agent.handlers.onOrder?.(agent, report);
       else {
         this.port.laneOf(report.market).onFill(report);
-        agent.handlers.onFill?.(agent, report);
+        // The strategy layer needs it for its log of trades.
+        if (agent.strategy !== undefined || !("isUntold" in given)) agent.handlers.onFill?.(agent, report);
       }
     }
   }

@@ -70,7 +70,7 @@ export class BarLoop {
     const { market, ticker } = parts.desk;
     // The layers built on this loop move every price.
     const isLayered = new.target !== BarLoop;
-    this.#parts = isLayered ? { ...parts, staysAwake: true } : parts;
+    this.#parts = isLayered || parts.desk.window !== undefined ? { ...parts, staysAwake: true } : parts;
     this.ticker = ticker;
     this.#host = parts.host;
     this.#lane = parts.lane;
@@ -144,6 +144,7 @@ export class BarLoop {
     const ticks = this.barAtVenue(row, pauseMs);
     if (books.hasCarry) books.accrue(ticker.nowMs, ticks.open);
     if (row.openMs === bars.settledMs) this.#settle(ticks.open);
+    if (desk.window !== undefined && isTraded(ticks, row.volume)) desk.window.onPrice(ticker.nowNs, ticks.open);
     this.trade(ticks, row.volume, row.side);
   }
 
@@ -196,6 +197,7 @@ export class BarLoop {
     const ticks = this.#ticks;
     books.extremes.enterRow(row, books.pointValue);
     desk.venue.finish(ticks);
+    if (desk.window !== undefined && row.closeMs > row.openMs && isTraded(ticks, row.volume)) this.#keepWindow(row);
     books.extremes.leaveRow(row, books.pointValue);
     ticker.mayTrade = lane.hasOrders;
     this.#closeRow(row);
@@ -203,6 +205,14 @@ export class BarLoop {
     desk.expire();
     if (books.hasCarry) books.accrue(ticker.nowMs - 1, ticks.close);
     this.#fallAsleep();
+  }
+
+  /** A window that ends within a row is left at that row's close. */
+  #keepWindow({ closeMs }: Row): void {
+    const { desk, originMs } = this.#parts;
+    this.closingMs = closeMs - 1;
+    desk.window?.onPrice((this.closingMs - originMs) * 1e6, this.#ticks.close);
+    this.closingMs = undefined;
   }
 
   /** Names the prices and the time within which the venue need not see the next rows. */

@@ -1,3 +1,4 @@
+import { DAY_MS } from "../core/bar-interval.ts";
 import { UserError } from "../core/errors.ts";
 import { nearest } from "../core/suggestion.ts";
 import type { Lots, Nanos, Ticks, Units } from "../core/units.ts";
@@ -32,19 +33,13 @@ import { hasLossLimit, isLossReached } from "../desk/risk/loss-limit.ts";
 import { POSITION_CHECKS } from "../desk/risk/checks/hedge-room.ts";
 
 const AGENT = 1;
-/** These need an order book, a feed or the desk's monitor. */
-export const UNSUPPORTED: ReadonlySet<string> = new Set<LimitName>([
-  "slippageMax",
-  "referenceAgeMax",
-  "windowOpens",
-  "windowCloses",
-  "mayHold",
-  "closeAhead",
-]);
+/** These need an order book or a feed. */
+export const UNSUPPORTED: ReadonlySet<string> = new Set<LimitName>(["slippageMax", "referenceAgeMax"]);
 
 /** The desk's risk stage over bars. It judges an order at the price at which the order arrives or its stop fires. */
 export class BarRisk {
   readonly hasLossLimits: boolean;
+  readonly hasWindow: boolean;
   /** The equity at other venues, in the account's currency. Limits and sizes count it, and it pays for nothing. */
   elsewhereUnits: Units = 0;
   readonly #engine: RiskEngine;
@@ -69,10 +64,13 @@ export class BarRisk {
       currency,
       ticker,
       cashElsewhere,
+      originMs,
     }: Pick<BacktestSettings, "limits"> & {
       readonly currency: string;
       readonly ticker: Ticker;
       readonly cashElsewhere: number;
+      /** Time 0 of the ticker's clock. */
+      readonly originMs: number;
     },
     sibling?: BarRisk,
   ) {
@@ -84,11 +82,14 @@ export class BarRisk {
         : [{ ...instrument, symbol: `${instrument.symbol} rate`, base: instrument.quote, quote: currency }];
     const listing = new DeskListing([{ name: "bars", instruments: [instrument, ...home] }]);
     const roster = new Roster([{ name: "agent", strategy: "strategy" }]);
-    const own = openRiskDesk({ dayEndNs: 0, listing, roster, reportingAsset: listing.assets.indexOf(currency) });
+    // Trading windows are in UTC, as on a desk.
+    const dayEndNs = (DAY_MS - (originMs % DAY_MS)) * 1e6;
+    const own = openRiskDesk({ dayEndNs, listing, roster, reportingAsset: listing.assets.indexOf(currency) });
     const desk = sibling === undefined ? own : { ...own, rates: sibling.desk.rates };
     desk.isReconciling[0] = false;
     this.#limits = desk.scopes.portfolio.limits = parseLimits(limits, instrument);
     this.hasLossLimits = hasLossLimit(desk.scopes.portfolio);
+    this.hasWindow = (this.#limits.windowOpens ?? this.#limits.windowCloses) !== undefined;
     const { grossExposureMax, netExposureMax, positionsMax } = this.#limits;
     if ((grossExposureMax ?? netExposureMax ?? positionsMax) !== undefined)
       this.#sums = sibling === undefined ? new SummedLimits() : sibling.#sums;

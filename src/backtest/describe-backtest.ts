@@ -63,6 +63,8 @@ const HINTS: Readonly<Record<string, string>> = {
   reducingOnly: "a closing order found nothing left to close",
   postOnlyWouldTrade: "the price reached a post-only order on its way",
   restricted: "the symbol was restricted, or outside of its inUniverse",
+  outsideWindow: "the trading window, which is in UTC, was closed or about to close",
+  flattening: "the trading window was closed or about to close, and its end closes positions itself",
   hedgeRoom: "an entry is cut so that its hedge fits",
   hedgeOnly: "only agent.hedge adds to a hedge, so trade the first leg",
   maxQty: "use a larger --lot",
@@ -97,6 +99,7 @@ export function describeBacktest(
     findings: [
       ...findings,
       ...ruleFindings(settings.rules),
+      ...backtest.stage.deskFindings,
       ...freqtradeFindings(backtest),
       ...tableFindings(backtest.tables, backtest.stage),
       ...backtest.stage.columns.findings(),

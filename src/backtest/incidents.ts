@@ -172,6 +172,13 @@ const KINDS = {
     what: "closed at the opening after the symbol left the universe",
     advice: "inUniverse in --instruments sets the days",
   },
+  windowLate: {
+    check: "trading window",
+    severity: "warning",
+    noun: "position",
+    what: "closed after the trading window's end, at the next price that the data has",
+    advice: "use shorter candles, or let windowCloses (in UTC) fall on a candle's close",
+  },
   marginCall: {
     check: "margin calls",
     severity: "critical",

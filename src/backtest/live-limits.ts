@@ -7,6 +7,7 @@ import type { BacktestRecord } from "./run-backtest.ts";
 import { formatDuration } from "../core/duration.ts";
 import { NS_PER_DAY, NS_PER_HOUR, NS_PER_SECOND } from "../core/units.ts";
 import { paceUnder } from "../desk/execution/quote-pace.ts";
+import { isStatedIn } from "./stated-desk.ts";
 import { limitsText, type RateSummary } from "./ticks/order-rate.ts";
 
 /** Quotes that wait in more of their seconds than this are no longer those that the strategy states. */
@@ -19,13 +20,14 @@ export function liveLimitFindings(record: BacktestRecord): Finding[] {
   // Its own limits have cut the curve short, so it does not show how much room the strategy needs.
   if (record.counts.lossLimitsReached > 0) return [];
   const { timeMs, equity, drawdown } = record.daily;
+  const { findings = [] } = record;
   const drawdownPercent = LOSS_LIMITS.drawdown.defaultPercent;
   const dailyPercent = LOSS_LIMITS.dailyLoss.defaultPercent;
   const effects: string[] = [];
   const options: string[] = [];
 
   const breach = drawdown.findIndex((depth) => -depth >= drawdownPercent / 100);
-  if (breach >= 0) {
+  if (breach >= 0 && !isStatedIn(findings, "drawdown")) {
     const clock = new ReportClock(record);
     const refusedMs = firstEntryBelowPeak(record, drawdownPercent / 100);
     const refusal = refusedMs === undefined ? "" : `; a new trade is refused around ${clock.brief(refusedMs)}`;
@@ -38,7 +40,7 @@ export function liveLimitFindings(record: BacktestRecord): Finding[] {
 
   // The record has no low of each day, so a loss that was earned back before the close is missed.
   const badDays = equity.filter((close, day) => day > 0 && close <= equity[day - 1] * (1 - dailyPercent / 100)).length;
-  if (badDays > 0) {
+  if (badDays > 0 && !isStatedIn(findings, "dailyLoss")) {
     effects.push(`paused it on at least ${plural(badDays, "day")} (${dailyPercent}% lost)`);
     options.push("--limit dailyLossMax=none");
   }

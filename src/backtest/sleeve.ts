@@ -149,7 +149,12 @@ function openSleeve(
     ticker,
     account,
     rules,
-    risk: new BarRisk(account, rules, { limits: settings.limits, currency, ticker, cashElsewhere }, first?.desk.risk),
+    risk: new BarRisk(
+      account,
+      rules,
+      { limits: settings.limits, currency, ticker, cashElsewhere, originMs },
+      first?.desk.risk,
+    ),
     onFill: (fill) => {
       books.fill(loop.closingMs ?? ticker.nowMs, fill);
       if (lacksCoins && account.lots < 0 && fill.side === Side.sell) desk.note("spotShort");

@@ -45,6 +45,7 @@ import type { TickEvents } from "./ticks/tick-events.ts";
 import { priceOf } from "../agents/strategy/plain-numbers.ts";
 import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
 import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
+import { honouredAlone } from "./stated-desk.ts";
 import { checkModelData } from "./model-findings.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { checkWatchedRows } from "./watched-bars.ts";
@@ -154,6 +155,8 @@ export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "metRu
   readonly bookPeriod: Period | undefined;
   readonly rates: Rates;
   readonly incidents: Incidents;
+  /** What has become of the fields that the strategy sets for its desk. */
+  readonly deskFindings: readonly Finding[];
   readonly columns: BacktestColumns;
   readonly hasMarginCalls: boolean;
   /** Undefined where the first instrument's price serves as one. */
@@ -163,7 +166,9 @@ export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "metRu
 /** @throws {UserError} if the settings do not fit the data, or the agent cannot be made */
 export function stageOf(options: BacktestOptions): Stage {
   const { bars, book, name = "strategy", fromMs = -Infinity, toMs = Infinity, onProgress } = options;
-  const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
+  const asked = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
+  const honoured = honouredAlone(options.agent, asked);
+  const settings = { ...asked, limits: honoured.limits };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
   checkBooksServed(options, plan);
   const { cast, cashRate = 0 } = options;
@@ -263,6 +268,7 @@ export function stageOf(options: BacktestOptions): Stage {
     notices: new Map(),
     metRules: new Set(),
     incidents: new Incidents(),
+    deskFindings: honoured.findings,
     columns: new BacktestColumns(
       all.map((terms) => terms.bars),
       startMs,

@@ -357,6 +357,10 @@ export const CHANGED_RULES = {
     needs: "instrument-kinds",
     earlier: "`movesQuotes: false` in the strategy's `books`",
   }),
+  "desk-fields": kept(
+    4,
+    "a backtest keeps the limits of a strategy's `export const desk`, and checks its other fields",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -79,7 +79,11 @@ export function inBacktest(
 }
 
 /** On a desk at a matching engine, where a dealer quotes a tick around the prices and trades at them with a partner. */
-export function inSimulation(agent: AgentFactory, prices: Prices): World {
+export function inSimulation(
+  agent: AgentFactory,
+  prices: Prices,
+  { limits = {} }: Partial<BacktestOptions> = {},
+): World {
   const dealer = defineAgent(({ market, number }) => ({
     onStart: (self) => void self.setTimer(NS_PER_MILLISECOND),
     onTimer(self) {
@@ -100,8 +104,9 @@ export function inSimulation(agent: AgentFactory, prices: Prices): World {
   const credit = Object.keys(prices.closes)
     .map((symbol) => `${symbol}: 1000000`)
     .join(", ");
+  const ofDesk = Object.entries(limits).map(([limit, value]) => ({ scope: "portfolio", limit, value }));
   const scenario = parseScenario(
-    `${marketText(prices)}desks: [{ name: alpha, cash: { USD: 100000 }, credit: { ${credit} } }]
+    `${marketText(prices)}desks: [{ name: alpha, cash: { USD: 100000 }, credit: { ${credit} }, limits: ${JSON.stringify(ofDesk)} }]
 agents:
   - { name: mine, file: agent, desk: alpha, barInterval: 4s }
 ${Object.keys(prices.closes)

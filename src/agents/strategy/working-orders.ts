@@ -13,6 +13,8 @@ import type { PlainFill, WorkingOrder } from "./strategy-calls.ts";
 export interface HostedFill extends Fill, Pick<PlainFill, "fee" | "exit" | "tag"> {
   /** The position that it left, after a fee in the coin and dust, where that may differ from what the host says by now. */
   readonly heldLots?: Lots | undefined;
+  /** Set in a backtest for a close at the end of a trading window, of which a desk does not tell the agent either. */
+  readonly isUntold?: true;
 }
 
 /** An order's event as a desk hands it to a strategy's layer. */

@@ -141,7 +141,7 @@ export function chargeFill(
 }
 
 /** A fill at the market that no order of the agent's has asked for, with the costs of one. */
-export function forcedFill(lots: Lots, marketTicks: Ticks, exit: ExitReason, rules: FillRules): BarFill {
+export function forcedFill(lots: Lots, marketTicks: Ticks, exit: ExitReason | undefined, rules: FillRules): BarFill {
   const side = lots > 0 ? Side.buy : Side.sell;
   const priceTicks = takerTicks({ side, triggerTicks: undefined, limitTicks: undefined }, marketTicks, rules);
   const fill = { order: undefined, exit, side, priceTicks, qtyLots: Math.abs(lots), liquidity: "taker" } as const;

@@ -119,8 +119,8 @@ export class BarOrders {
     );
   }
 
-  /** Fills an order of a hedge's rule at once, with a taker's costs, unless those take it beyond its limit. */
-  force(order: BarOrder, marketTicks: Ticks, exit: ExitReason): void {
+  /** Fills an order of the desk's own at once, with a taker's costs, unless those take it beyond its limit. */
+  force(order: BarOrder, marketTicks: Ticks, exit: ExitReason | undefined): void {
     const [leg] = order.legs;
     const { side } = leg;
     const { liquidity } = this;

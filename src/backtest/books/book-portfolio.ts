@@ -146,6 +146,7 @@ export class BookPortfolio implements Joint {
     const nowMs = this.#nowMs;
     this.#updateRates();
     this.#value();
+    this.#keepWindows();
     for (const each of holdings) {
       if (each.hasPrice) each.ticker.onClose(each.markTicks);
       if (!each.hasCarry) continue;
@@ -167,6 +168,16 @@ export class BookPortfolio implements Joint {
     account.noteMargins(nowMs);
     this.#weights.onClose(nowMs);
     if (this.#marks++ % MARKS_PER_PROGRESS === 0) onProgress?.((nowMs - startMs) / (this.#endMs - startMs), nowMs);
+  }
+
+  #keepWindows(): void {
+    for (const [at, { sleeve, ticker, markTicks }] of this.holdings.entries()) {
+      const { window } = sleeve.desk;
+      if (window === undefined || this.#lanes[at].liquidity.midTicks === 0) continue;
+      window.onPrice(ticker.nowNs, markTicks);
+      this.#lanes[at].venue.stir();
+      this.#value();
+    }
   }
 
   #updateRates(): void {

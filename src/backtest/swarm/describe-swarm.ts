@@ -51,6 +51,7 @@ export function describeSwarm(
     market: `${traded}, ${lengths.map((ms) => intervalText(ms)).join(", ")} bars`,
     assumptions: [...swarmRows(played), ...memberRows(funded)],
     findings: [
+      ...played.plan.deskFindings,
       ...idleFindings(all),
       ...endedFindings(played, funded),
       ...lossFindings(played),

@@ -18,6 +18,7 @@ import { isMeantBy, venueNamesOf } from "../venues/venue-names.ts";
 import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
 import { declaresBooks } from "../books/staged-books.ts";
 import { dividedAdvice } from "../../agents/advice/adviser.ts";
+import { type Honoured, honouredInSwarm, withoutLifted } from "../stated-desk.ts";
 import { advisersOf } from "../advice/advised.ts";
 
 export interface MemberOptions {
@@ -40,6 +41,8 @@ export interface SwarmPlan {
   /** Whether members affect each other's orders through money or impact, and must therefore be played close by close. */
   readonly isInStep: boolean;
   readonly sharesImpact: boolean;
+  /** What has become of the fields that the swarm sets for its desk. */
+  readonly deskFindings: Honoured["findings"];
 }
 
 /** @param options of a backtest whose agent is a swarm @throws {UserError} */
@@ -52,15 +55,15 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const loaded = swarmOf(options.agent);
   assert(loaded !== undefined, "the agent is a swarm");
   const settings = settingsOf(options);
-  const swarm = withChanges(loaded.swarm, settings);
+  const { swarm, limits, findings } = honouredInSwarm(withChanges(loaded.swarm, settings), loaded, settings);
   const weights = swarm.members.map(({ weight }) => weight);
   const allWeights = weights.reduce((sum, weight) => sum + weight, 0);
   const shares = startingShares(settings.cash, weights);
-  const { ofSum, byMember } = limitsOfSwarm(swarm, settings.limits);
+  const { ofSum, byMember } = limitsOfSwarm(swarm, limits);
   // The only member with money is the sum, and its own risk stage also looks between the closes.
   const isOneFunded = weights.filter((weight) => weight > 0).length === 1;
-  const limitsOfSum = isOneFunded ? {} : ofSum;
-  const watchesSum = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(ofSum).length > 0);
+  const limitsOfSum = isOneFunded ? {} : withoutLifted(ofSum);
+  const watchesSum = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(limitsOfSum).length > 0);
   checkBooks(options, loaded);
   const layers = planOf(options.marketModel ?? DEFAULT_MODEL, options);
   const sharesImpact = layers.hasImpact && weights.length > 1;
@@ -86,7 +89,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
       parameters: member.parameters,
       cash,
       byVenue: venueSettingsFor(cash, swarm, settings),
-      limits: isOneFunded ? withStricter(byMember[at], ofSum) : byMember[at],
+      limits: isOneFunded ? withStricter(byMember[at], withoutLifted(ofSum)) : byMember[at],
       intervalMs: member.intervalMs ?? settings.intervalMs,
       untraded: untradedBy(member, options),
       venueOrder: member.exchanges,
@@ -94,7 +97,8 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
     };
     return { name, weight: weight / allWeights, cash: shares[at], options: withTrader(own, settings.traders?.[name]) };
   });
-  return { swarm, settings, members, limitsOfSum, isInStep: watchesSum || sharesImpact, sharesImpact };
+  const isInStep = watchesSum || sharesImpact;
+  return { swarm, settings, members, limitsOfSum, isInStep, sharesImpact, deskFindings: findings };
 }
 
 /** It takes the bars of all instruments, and does nothing. */

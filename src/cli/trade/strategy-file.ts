@@ -39,6 +39,8 @@ import {
   venueOf,
 } from "./exchange-listings.ts";
 import { readsFundingRate } from "../../backtest/strategy-sources.ts";
+import { deskExportOf } from "../../runs/inputs/desk-fields/desk-export.ts";
+import type { StatedDesk } from "../../runs/inputs/desk-fields/stated-desk.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
@@ -63,6 +65,8 @@ export interface StrategyFile {
   /** Its `export const books`. */
   readonly books?: BarSettings["books"] | undefined;
   readonly advisers?: BarSettings["advisers"] | undefined;
+  /** What it exports as `desk`. */
+  readonly desk?: StatedDesk | undefined;
   /** Neither the file nor the command line names the interval. */
   readonly lacksInterval: boolean;
   readonly warnings: readonly string[];
@@ -111,6 +115,7 @@ export async function openStrategyFile(
   const name = strategyNameOf(file);
   const create = await loadFreshAgent(path);
   const settings = barSettingsOf(create);
+  const { stated, warning } = deskExportOf(create);
   const { exchanges = [] } = flags;
   const offered = marketsByExchange({ file, settings, listed }, flags);
   const symbols = overAll(offered.map((each) => each.symbols));
@@ -163,6 +168,7 @@ export async function openStrategyFile(
   const warnings = lacksInterval
     ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
     : [];
+  if (warning !== undefined) warnings.push(warning);
   warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
   const hasPerpetuals =
     flags.exchange !== undefined && [flags.exchange, ...exchanges].some((each) => kindOfName(each) === "contract");
@@ -191,6 +197,7 @@ export async function openStrategyFile(
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     books: settings?.books,
     advisers: settings?.advisers,
+    desk: stated,
     lacksInterval,
     warnings,
     columns: [...new Set(made.columns?.map((column) => column.name))],

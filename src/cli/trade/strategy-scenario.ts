@@ -1,10 +1,9 @@
-import { Document, isCollection, visit } from "yaml";
 import { DAY_MS, HOUR_MS, intervalText, isInMonths } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { practiceInstrument, practiceMarket } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { type NamedExchange, quotesAt } from "./named-exchange.ts";
-import { type OpenedSwarm, scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
+import type { OpenedSwarm, StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
@@ -20,6 +19,9 @@ import { joinedMarkets, listedIn, type Listing, venueOf } from "./exchange-listi
 import { flagsAt } from "./exchange-options.ts";
 import { limitsOf, orderRateOf } from "./strategy-limits.ts";
 import { adviceFieldOf } from "./advice-field.ts";
+import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
+
+export type { StrategyScenario };
 
 export const CASH = 10_000;
 /** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
@@ -31,14 +33,6 @@ const SIMULATED_BARS = 200;
 /** The market moves twenty times in each bar of a swarm's fastest member. */
 const SHORTEST_BARS_MAX = 5_000;
 const SIMULATED_MS_MAX = 3 * DAY_MS;
-
-/** An ordinary scenario that a command line stands for. */
-export interface StrategyScenario {
-  readonly scenario: Scenario;
-  readonly yaml: string;
-  /** What it trades, and within which limits. */
-  readonly lines: readonly string[];
-}
 
 /** More fields of the desk, as a scenario's file has them. */
 interface DeskFields {
@@ -235,7 +229,15 @@ export function buildScenario(
   flags: StrategyFlags,
   surroundings: Surroundings,
 ): StrategyScenario {
-  if (strategy.swarm !== undefined) return buildSwarm(strategy, strategy.swarm, flags, surroundings);
+  const built = statedScenario(strategy, flags, (own, limited) =>
+    own.swarm === undefined
+      ? buildAlone(own, limited, surroundings)
+      : buildSwarm(own, own.swarm, limited, surroundings),
+  );
+  return strategy.swarm === undefined ? built : { ...built, scenario: withStandIns(built.scenario) };
+}
+
+function buildAlone(strategy: StrategyFile, flags: StrategyFlags, surroundings: Surroundings): Generated {
   const { quote, market, desk = {}, existing } = surroundings;
   const { name, symbols, parameters, isPortfolio } = strategy;
   const { cash = CASH, duration, leverage } = flags;
@@ -271,8 +273,7 @@ export function buildScenario(
     }),
   };
   return {
-    scenario: scenarioOfFields(fields),
-    yaml: yamlOf(fields),
+    fields,
     lines: [
       `${name} trades ${symbols.join(", ")}${dataText(strategy)}`,
       ...(strategy.watched.length === 0 ? [] : [`  watches  ${strategy.watched.join(", ")}`]),
@@ -313,7 +314,7 @@ function buildSwarm(
   swarm: OpenedSwarm,
   flags: StrategyFlags,
   { quote, market, desk = {}, existing }: Surroundings,
-): StrategyScenario {
+): Generated {
   const { name, symbols } = strategy;
   const { cash = CASH, duration, leverage } = flags;
   const { ofLosses, given } = limitsOf(strategy, { ...flags, cash }, existing);
@@ -365,8 +366,7 @@ function buildSwarm(
   };
   const shown = Object.entries(limits).filter(([, value]) => value !== "none");
   return {
-    scenario: withStandIns(scenarioOfFields(fields)),
-    yaml: yamlOf(fields),
+    fields,
     lines: [
       `${name} trades ${symbols.join(", ")}`,
       ...members.lines,
@@ -459,14 +459,4 @@ function creditFor(
 /** A scenario's longest unit is the hour. */
 function durationText(ms: number): string {
   return ms % HOUR_MS === 0 ? `${ms / HOUR_MS}h` : intervalText(ms);
-}
-
-function yamlOf(fields: object): string {
-  const document = new Document(fields, { aliasDuplicateObjects: false });
-  visit(document, {
-    Map: (_, map) => {
-      map.flow = !map.items.some(({ value }) => isCollection(value));
-    },
-  });
-  return document.toString({ lineWidth: 120 });
 }

@@ -36,6 +36,9 @@ export interface Limits {
 
 export type LimitName = keyof Limits;
 
+/** Limits by name, as a person writes them. */
+export type LimitTexts = Readonly<Record<string, string | number | boolean>>;
+
 export interface LimitEntry {
   readonly name: LimitName;
   readonly unit: "lots" | "money" | "millionths" | "count" | "ns" | "time of day" | "yes or no";

@@ -2,7 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
-import { forcedOutBy, isClosing } from "../risk/trading-window.ts";
+import { forcedOutBy, isClosing, WINDOW_END_CAUSE } from "../risk/trading-window.ts";
 import { awaitsOrders, closingIntent } from "./flatten.ts";
 import { TermsWatch } from "./terms-watch.ts";
 import type { AlertCause } from "./alert-book.ts";
@@ -43,7 +43,7 @@ export class WindowEnd {
     const isPool = risk.desk.listing.markets[market].swaps !== undefined;
     const mustWait = isPool ? awaitsOrders(risk.desk, { agent, market }) : working.length > 0;
     if (mustWait) return;
-    const cause = forcedOutBy(risk.desk, market, nowNs) ?? "end of the trading window";
+    const cause = forcedOutBy(risk.desk, market, nowNs) ?? WINDOW_END_CAUSE;
     const intent = closingIntent(this.#path, { agent, market }, nowNs, cause);
     if (intent !== undefined) this.#path.onIntent(intent);
   }

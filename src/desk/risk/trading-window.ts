@@ -7,6 +7,9 @@ import type { Scope } from "../model/scope.ts";
 /** How long before the end of a window positions are closed, by default. */
 export const CLOSE_AHEAD_NS: Nanos = NS_PER_MINUTE;
 
+/** Reports show it as the reason of an exit. */
+export const WINDOW_END_CAUSE = "end of the trading window";
+
 /**
  * How long a scope's window stays open: 0 while it is closed, Infinity where there is none. It opens and closes every
  * day, at midnight by default, and may last over midnight. Where both times are the same it lasts for the whole day.

@@ -18,11 +18,14 @@ import { isPythonFile, pythonModelsOf, pythonModulesOf } from "../python/python-
 import { sourceOf, viewOf } from "../code/kept-code.ts";
 import { scriptModulesOf } from "../code/script-modules.ts";
 import { isSwarmFile, isTrader, type Member, readSwarmFile, type Swarm } from "./swarm-file.ts";
+import { withDeskExport } from "./desk-fields/desk-export.ts";
 import { ofMember, swarmModuleOf } from "./swarm-module.ts";
 import { declaresAdvisers, type LoadedAdvisers } from "../../agents/advice/adviser.ts";
 
 const EXPORTS_MODELS = /^[ \t]*export const models\b/m;
 const MODEL_PATH = /["'`](\.{1,2}\/[^"'`\n]+\.(?:json|onnx))["'`]/g;
+
+type ExportName = "default" | "services" | "bars" | "books" | "advisers" | "models" | "features" | "desk";
 
 /** What an agent's file holds. */
 export interface AgentModule {
@@ -45,7 +48,7 @@ export async function loadAgent(
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   if (isPythonFile(path)) return (await import("../python/python-agent.ts")).pythonAgent(path);
   const watch = new FileWatch(view.original, timeoutNs);
-  let loaded: Partial<Record<"default" | "services" | "bars" | "books" | "advisers" | "models" | "features", unknown>>;
+  let loaded: Partial<Record<ExportName, unknown>>;
   try {
     loaded = (await watch.import(() => importAgentFile(path, copy))) as typeof loaded;
   } catch (error) {
@@ -88,11 +91,12 @@ export async function loadAgent(
       .join("\n");
   const factory = watch.factory(create as AgentFactory);
   const wrapped = plans === undefined ? factory : withModels(factory, plans);
+  const declared = onBarsOf(
+    standingFor(create as AgentFactory, wrapped),
+    withAdvisers(settingsOfExports(loaded, source), advisers),
+  );
   return {
-    create: onBarsOf(
-      standingFor(create as AgentFactory, wrapped),
-      withAdvisers(settingsOfExports(loaded, source), advisers),
-    ),
+    create: withDeskExport(declared, { path: view.original, exported: () => loaded.desk, source }),
     services: Object.fromEntries(watched),
   };
 }

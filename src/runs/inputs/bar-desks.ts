@@ -107,7 +107,7 @@ function traderColumns(scenario: Scenario, desk: string): ReadColumn[] {
 }
 
 /** Fills in what only the exchange can tell of an instrument. */
-function withAnyGrids(scenario: Scenario): Scenario {
+export function withAnyGrids(scenario: Scenario): Scenario {
   const venues = scenario.venues.map((venue) => ({
     ...venue,
     instruments: venue.instruments.map((each) => ({

@@ -1,16 +1,17 @@
 // A swarm as the user states it: a list of strategies' files, or a YAML file with `members`.
-import { dirname, parse, resolve } from "node:path";
+import { basename, dirname, parse, resolve } from "node:path";
 import * as z from "zod";
 import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { errorMessage, UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
+import { LIMITS, type LimitTexts, withSharesNamed } from "../../desk/model/limits.ts";
 import { ALLOCATION_RULES, type AllocationRule } from "../../desk/strategies/allocation-rules.ts";
 import { pathText, PROBLEMS_MAX } from "../../world/scenario/finding.ts";
 import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
 import { strictFields } from "../../world/scenario/strict-fields.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { viewOf } from "../code/kept-code.ts";
+import { readStatedDesk, type StatedDesk } from "./desk-fields/stated-desk.ts";
 import { readText } from "./read-text.ts";
 
 /** The name of a swarm that is only a list of files. */
@@ -18,9 +19,9 @@ export const LIST_NAME = "swarm";
 const MEMBERS_MAX = 200;
 const NAME = /^[A-Za-z][\w-]{0,39}$/;
 const A_NAME = "expected a name of up to 40 letters, digits, - and _ that begins with a letter";
-const HAS_MEMBERS = /^["']?members["']?[ \t]*:|^\s*\{\s*["']?(?:members|rebalance)["']?\s*:/m;
+const HAS_MEMBERS = /^["']?members["']?[ \t]*:|^\s*\{\s*["']?(?:members|rebalance|desk)["']?\s*:/m;
 
-export type LimitTexts = Readonly<Record<string, string | number | boolean>>;
+export type { LimitTexts };
 
 export interface Member {
   readonly name: string;
@@ -49,6 +50,8 @@ export interface Swarm {
   /** Sorted by name, so that the order in which they were given changes nothing. */
   readonly members: readonly Member[];
   readonly rebalancing: Rebalancing | undefined;
+  /** What its file says under `desk`. The limits that this gives to single members are among their own. */
+  readonly desk?: StatedDesk | undefined;
 }
 
 /** What a command line changes in a swarm. */
@@ -94,6 +97,7 @@ const swarmSchema = strictFields({
   }),
   rebalance: z.preprocess((value) => (value === "never" ? undefined : value), intervalSchema.optional()),
   rebalanceBy: z.enum(ALLOCATION_RULES, { error: `expected ${ALLOCATION_RULES.join(", ")}` }).optional(),
+  desk: z.record(z.string(), z.unknown(), { error: "expected fields of the desk, such as state: shadow" }).optional(),
 });
 
 /** Whether it is a YAML or JSON file with `members`. Any other such file is a scenario. */
@@ -123,7 +127,7 @@ export function readSwarmFile(file: string): Swarm {
     throw new UserError(`${file} cannot be used`, { problems });
   }
 
-  const { rebalance, rebalanceBy } = result.data;
+  const { rebalance, rebalanceBy, desk } = result.data;
   const everyMs = parseInterval(rebalance ?? "");
   if (rebalanceBy !== undefined && everyMs === undefined)
     throw new UserError(`${file}: rebalanceBy needs a period, such as rebalance: 1mo`);
@@ -138,7 +142,25 @@ export function readSwarmFile(file: string): Swarm {
     limits: withSharesNamed((given.limits ?? {}) as LimitTexts),
   }));
   const rebalancing = everyMs === undefined ? undefined : { everyMs, rule: rebalanceBy ?? "fixed" };
-  return checked({ name: parse(original).name, members, rebalancing }, file);
+  const swarm = checked({ name: parse(original).name, members, rebalancing }, file);
+  if (desk === undefined) return swarm;
+  const names = swarm.members.map(({ name }) => name);
+  return withDesk(swarm, readStatedDesk(desk, { file: basename(original), names, isSwarm: true }));
+}
+
+/** @throws {UserError} if a member has a limit in both places */
+function withDesk(swarm: Swarm, desk: StatedDesk): Swarm {
+  const ofMembers = desk.scopedLimits.filter(({ scope, at }) => scope === "strategy" && at === undefined);
+  const members = swarm.members.map((member): Member => {
+    const limits = { ...member.limits };
+    for (const { limit, value } of ofMembers.filter(({ of }) => of === member.name)) {
+      if (limit in limits) throw new UserError(`${desk.file}: desk.limits: ${limit} of ${member.name} is set twice`);
+      limits[limit] = value;
+    }
+    return { ...member, limits };
+  });
+  const scopedLimits = desk.scopedLimits.filter((limit) => !ofMembers.includes(limit));
+  return { ...swarm, members, desk: { ...desk, scopedLimits } };
 }
 
 /** Members are named after their files. @throws {UserError} if two get the same name */

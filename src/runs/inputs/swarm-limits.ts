@@ -19,21 +19,26 @@ export interface SwarmLimits {
   readonly byMember: readonly LimitTexts[];
 }
 
-/** @param given the swarm's, as `--limit` has them @throws {UserError} for one that must be set by member */
-export function limitsOfSwarm({ members }: Swarm, given: LimitTexts): SwarmLimits {
+/**
+ * @param given the swarm's, as `--limit` has them
+ * @param place what stands before a limit's name in an error
+ * @throws {UserError} for one that must be set by member
+ */
+export function limitsOfSwarm({ members }: Swarm, given: LimitTexts, place = "--limit "): SwarmLimits {
   const ofSum: Record<string, LimitTexts[string]> = {};
   const byMember = members.map(({ limits }) => ({ ...limits }));
   const weights = members.map(({ weight }) => weight);
   for (const [name, value] of Object.entries(withSharesNamed(given))) {
     if (BY_MEMBER.includes(name) && members.length > 1)
       throw new UserError(
-        `--limit ${name}: a swarm cannot divide it; set it by member in a YAML file, as in limits: { ${name}: ${value} }`,
+        `${place}${name}: a swarm cannot divide it; set it by member in a YAML file, as in limits: { ${name}: ${value} }`,
       );
     if (OF_SUM.includes(name)) {
       ofSum[name] = value;
       continue;
     }
-    const parts = BY_WEIGHT.includes(name) ? startingShares(amountOf(name, value), weights) : undefined;
+    const parts =
+      BY_WEIGHT.includes(name) && value !== "none" ? startingShares(amountOf(name, value), weights) : undefined;
     for (const [at, limits] of byMember.entries()) limits[name] = stricter(name, parts?.[at] ?? value, limits[name]);
   }
   return { ofSum, byMember };
@@ -46,7 +51,7 @@ export function stricter(
   second: LimitTexts[string] | undefined,
 ): typeof first {
   const unit = LIMITS.find((limit) => limit.name === name)?.unit;
-  if (second === undefined || unit === undefined || !name.endsWith("Max")) return first;
+  if (second === undefined || second === "none" || unit === undefined || !name.endsWith("Max")) return first;
   const firstValue = limitValue(unit, first, DECIMALS);
   const secondValue = limitValue(unit, second, DECIMALS);
   // One that cannot be read is passed on, so that its error is not lost.

@@ -16,6 +16,8 @@ import { pythonModelsOf } from "./python-modules.ts";
 import { pythonService } from "./python-service.ts";
 import { PythonTables } from "./python-tables.ts";
 import { viewOf } from "../code/kept-code.ts";
+import { withDeskExport } from "../inputs/desk-fields/desk-export.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { loadAdvisers } from "../inputs/load-advisers.ts";
 
 /** A strategy in Python. No process starts until its `bars` are read or it is asked something, which a replay never does. */
@@ -59,6 +61,11 @@ export function pythonAgent(path: string): { readonly create: AgentFactory; read
     remote: { value: remote },
     bars: { get: () => (bars ??= settingsOf(start().loaded)) },
     hasOnBars: { get: () => start().loaded.handlers.includes("onBars") },
+  });
+  withDeskExport(create, {
+    path: viewOf(path).original,
+    exported: () => start().loaded.desk,
+    source: () => boundedFile(path, BytesMax.text).toString(),
   });
   return { create, services: { [remote.service]: pythonService(path) } };
 }

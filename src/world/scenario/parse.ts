@@ -101,6 +101,13 @@ export function refuse(file: string, findings: readonly Finding[], source: YamlS
   });
 }
 
+/** What a part of the scenario's schema finds in fields that have no text. */
+export function findingsBy(schema: z.ZodType, fields: unknown): Finding[] {
+  const { error } = schema.safeParse(fields, { error: expectation, jitless: true });
+  if (error === undefined) return [];
+  return schemaFindings(error.issues.flatMap(innermost), new YamlSource(JSON.stringify(fields), "the fields"));
+}
+
 function schemaFindings(issues: readonly z.core.$ZodIssue[], source: YamlSource): Finding[] {
   return issues.flatMap((issue) => {
     const { path, message } = issue;

@@ -82,7 +82,7 @@ function refuseOverwriting(path: Path, earlier: readonly Setting[]): void {
 }
 
 /** Copies what lies on the path, because an alias may share it with other parts of the file. */
-function withField(fields: unknown, path: Path, value: unknown): unknown {
+export function withField(fields: unknown, path: Path, value: unknown): unknown {
   if (path.length === 0) return value;
   const above = path.slice(0, -1);
   const step = path[above.length];

@@ -87,6 +87,7 @@ def table_of(kind: type[IStrategy], source: Path, passed_over: list[str]) -> typ
         "bars": Bars(interval, warm_up or None, _HISTORY_BARS + warm_up),
         "_passed_over": passed_over,
         "_changed_as_written": _changed_trades(as_written),
+        "desk": getattr(kind, "desk", None),
         "size": size_of(strategy),
         "exits": exits_of(strategy),
     }

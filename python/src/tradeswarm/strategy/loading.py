@@ -7,6 +7,7 @@ import os
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from types import ModuleType
 
 from ..freqtrade import stand_in
 from ..freqtrade.choice import freqtrade_strategy_in
@@ -28,6 +29,10 @@ _BOOKS_EXAMPLE = 'books = Books(every="100ms")'
 
 
 def load_strategy(path: Path) -> type[Strategy]:
+    return load_file(path)[0]
+
+
+def load_file(path: Path) -> tuple[type[Strategy], ModuleType]:
     # Python trusts its cache to the second, and would miss a quick edit.
     sys.dont_write_bytecode = True
     source = path
@@ -43,7 +48,7 @@ def load_strategy(path: Path) -> type[Strategy]:
         exec(compile(source.read_bytes(), source, "exec"), vars(module))
         found = {each for each in vars(module).values() if Strategy in _bases(each)}
         if not found and (table := freqtrade_strategy_in(module, path, source)):
-            return table
+            return table, module
     own = {each for each in found if each.__module__ == name} or found
     leaves: list[type[Strategy]] = [each for each in own if not any(each in _bases(other) for other in own)]
     if len(leaves) != 1:
@@ -52,7 +57,7 @@ def load_strategy(path: Path) -> type[Strategy]:
     # A table has rules of its own, which need pandas.
     if not issubclass(leaves[0], TableStrategy):
         _check_class(leaves[0])
-    return leaves[0]
+    return leaves[0], module
 
 
 def settings_of(kind: type[Strategy]) -> dict[str, object]:

@@ -9,9 +9,10 @@ from typing import Any
 from ..tables.strategy import TableStrategy
 from .advisers import Advice, advisers_of
 from .base import Strategy
+from .desk_fields import DeskWithFields, declared_desk
 from .events import message_of, note_of, quote_of, signal_of
 from .link import Link
-from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_strategy, settings_of
+from .loading import BETWEEN_BARS, check_parameters, handlers_of, load_file, settings_of
 from .models import bound_models, declarations_of
 from .pipe import Pipe, camel
 from .turns import unpacked
@@ -32,9 +33,10 @@ def serve(path: str) -> bool:
             from .cut_files import cut_files
 
             cut_files(pipe)
-        kind = load_strategy(Path(path))
+        kind, module = load_file(Path(path))
+        desk = declared_desk(kind, getattr(module, "desk", None))
         if issubclass(kind, TableStrategy) and not load.get("isForTraining"):
-            return _serve_table(kind, pipe)
+            return _serve_table(kind, desk, pipe)
         handlers = [camel(name) for name in handlers_of(kind)]
         if "onBars" in handlers and "onBar" in handlers:
             handlers.remove("onBar")  # One event serves both.
@@ -44,7 +46,7 @@ def serve(path: str) -> bool:
             declared = {**declared, "advisers": advisers}
         elif load.get("offersStretches") and set(BETWEEN_BARS).isdisjoint(handlers_of(kind)):
             declared = {**declared, "takesStretches": True}
-        pipe.send({"version": _VERSION, "bars": settings_of(kind), "handlers": handlers, **declared})
+        pipe.send({"version": _VERSION, "bars": settings_of(kind), "handlers": handlers, **declared, **desk})
         made: list[Strategy] = []
         while request := pipe.receive():
             if request["kind"] == "close":
@@ -67,13 +69,13 @@ def serve(path: str) -> bool:
     return False
 
 
-def _serve_table(kind: type[TableStrategy], pipe: Pipe) -> bool:
+def _serve_table(kind: type[TableStrategy], desk: dict[str, object], pipe: Pipe) -> bool:
     if find_spec("pandas") is None:
         raise ImportError(f"a TableStrategy needs pandas, which {sys.executable} lacks: pip install pandas")
     from ..tables.serve import TableServer
 
     server = TableServer(kind)
-    pipe.send({"version": _VERSION, **server.declarations()})
+    pipe.send({"version": _VERSION, **server.declarations(), **desk})
     while request := pipe.receive():
         if request["kind"] == "close":
             return True
@@ -85,6 +87,8 @@ def _make(kind: type[Strategy], link: Link, parameters: dict[str, object]) -> St
     check_parameters(kind, parameters)
     strategy = object.__new__(kind)
     vars(strategy)["_engine_link"] = link
+    if isinstance(fields := getattr(kind, "desk", None), dict):
+        vars(strategy)["desk"] = DeskWithFields(fields, link)
     if models := bound_models(kind, link):
         vars(strategy)["models"] = models
     kind.__init__(strategy, **parameters)

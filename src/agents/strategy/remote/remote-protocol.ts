@@ -48,6 +48,7 @@ export interface Loaded {
   readonly models?: unknown;
   readonly features?: unknown;
   readonly advisers?: unknown;
+  readonly desk?: unknown;
   /** Set if `load` has offered stretches, and the other side knows them. */
   readonly takesStretches?: boolean;
   /** Set if it is a table. `declared` is what a file that was written for another program says beyond that. */

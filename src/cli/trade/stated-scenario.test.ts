@@ -1,0 +1,260 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { type BacktestOptions, type BacktestRecord, runBacktest } from "../../backtest/run-backtest.ts";
+import { HOUR_MS } from "../../core/bar-interval.ts";
+import { errorText } from "../../core/errors.ts";
+import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { DESK_REFUSALS, STRATEGY_REFUSALS } from "../../runs/inputs/desk-fields/field-rules.ts";
+import { barsOf } from "../../testing/scripted-backtest.ts";
+import { desk as deskSchema } from "../../world/scenario/desk-schema.ts";
+import { strategy as strategySchema } from "../../world/scenario/desk-signal-schema.ts";
+import { parseScenario } from "../../world/scenario/parse.ts";
+import { namedSwarm, openSwarm } from "./open-swarm.ts";
+import { openStrategyFile } from "./strategy-file.ts";
+import type { StrategyFlags } from "./strategy-options.ts";
+import { scenarioAtExchange, type StrategyScenario } from "./strategy-scenario.ts";
+
+const root = mkdtempSync(join(tmpdir(), "desk-fields-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const HOLDER = `export const bars = { interval: "1h" };
+export default ({ market }) => ({ onBar(agent) { if (agent.holding(market).qty === 0) agent.buy(market, { qty: 1 }); } });`;
+
+/** A strategy that is always long, with this export. */
+function strategy(desk: unknown, more = ""): string {
+  const file = join(mkdtempSync(join(root, "s-")), "dip.js");
+  writeFileSync(file, `export const desk = ${JSON.stringify(desk)};\n${HOLDER}\n${more}`);
+  return file;
+}
+
+/** Its members are ann and ben. */
+function swarm(desk: object | undefined, ofAnn?: object): string {
+  const file = join(mkdtempSync(join(root, "s-")), "book.yaml");
+  writeFileSync(
+    file,
+    JSON.stringify({ members: { ann: { file: strategy(ofAnn) }, ben: { file: strategy(0) } }, desk }),
+  );
+  return file;
+}
+
+async function start(
+  file: string,
+  given: StrategyFlags = {},
+): Promise<StrategyScenario & { warnings: readonly string[] }> {
+  const flags = { cash: 1_000, symbol: ["BTCUSDT"], ...given, exchange: "local" };
+  const named = namedSwarm([file], flags);
+  const opened = await (named === undefined ? openStrategyFile(file, flags) : openSwarm(named, flags));
+  return { ...(await scenarioAtExchange(opened, flags)), warnings: opened.warnings };
+}
+
+function refusal(file: string): Promise<string> {
+  return start(file).then(() => "accepted", errorText);
+}
+
+function limitsOf({ scenario }: StrategyScenario): string[] {
+  return scenario.desks[0].limits.map(({ of, limit, value, at }) => `${of} ${limit}=${value}${at ? " later" : ""}`);
+}
+
+function said({ lines }: StrategyScenario, label: string): string[] {
+  return lines.filter((line) => line.startsWith(`  ${label} `)).map((line) => line.slice(11));
+}
+
+/** Two days of flat hourly candles. */
+async function backtest(file: string, options: Partial<BacktestOptions> = {}): Promise<BacktestRecord> {
+  const candles = Array.from({ length: 48 }, () => [100, 100, 100, 100, 1_000]);
+  const bars = barsOf(candles, HOUR_MS, Date.UTC(2024, 0, 1));
+  return runBacktest({ agent: await loadFreshAgent(file), bars, ...options });
+}
+
+function exitHours({ trades }: BacktestRecord): number[] {
+  return trades.map(({ exitMs }) => new Date(exitMs + 1).getUTCHours());
+}
+
+function doubts({ findings = [] }: BacktestRecord): string[] {
+  return findings
+    .filter(({ check, severity }) => check === "desk fields" && severity === "warning")
+    .map((each) => each.sentence);
+}
+
+const BREAKER = { measure: "loss", above: 50, grade: "flatten" };
+const WEBHOOK = { to: { kind: "webhook", url: "http://127.0.0.1:9/secret" } };
+
+test("every field of a desk is either allowed or refused", () => {
+  expect(Object.keys(DESK_REFUSALS).toSorted()).toEqual(Object.keys(deskSchema.shape).toSorted());
+  expect(Object.keys(STRATEGY_REFUSALS).toSorted()).toEqual(Object.keys(strategySchema.shape).toSorted());
+});
+
+test.each([
+  { state: "shadow", criteria: { loss: 90 }, monitor: { breakers: [BREAKER], escalation: [WEBHOOK] } },
+  { state: "shadow", "criteria.loss": 90, "monitor.breakers[0]": BREAKER, "monitor.escalation[0]": WEBHOOK },
+  {
+    strategies: [{ name: "dip", state: "shadow" }],
+    "strategies.dip.criteria": { loss: 90 },
+    "monitor.breakers": [BREAKER],
+    monitor: { escalation: [WEBHOOK] },
+  },
+])("nested fields and paths join what is generated: %#", async (desk) => {
+  const started = await start(strategy(desk), { notify: ["slack"] });
+  expect(started.scenario.desks[0]).toMatchObject({
+    strategies: [{ name: "dip", budget: 1_000, state: "shadow", criteria: { loss: "90" } }],
+    monitor: { notify: ["slack"], breakers: [BREAKER], escalation: [WEBHOOK, { to: { kind: "log" } }] },
+  });
+  expect(limitsOf(started)).toEqual(limitsOf(await start(strategy(0))));
+  expect(parseScenario(started.yaml, "printed")).toEqual(started.scenario);
+  expect(started.lines.join("\n")).not.toContain("secret");
+  expect(said(started, "loosens")).toEqual([]);
+});
+
+test.each([
+  [{ critera: { loss: 1 } }, "desk.critera.loss: unknown field; did you mean criteria?"],
+  [{ criteria: { los: 1 } }, 'desk.criteria.los: unknown key; did you mean "loss"?'],
+  [{ "monitor.brekers[0].above": 1 }, 'did you mean "breakers"?'],
+  [{ limits: { dailyLosMax: 1 } }, "did you mean dailyLossMax?"],
+  [{ limits: { collarMax: 3 } }, "desk.limits.collarMax: expected percent"],
+  [{ state: "shadwo" }, "desk.state: expected"],
+  [{ cash: { USDT: 1e6 } }, "desk.cash.USDT: a file cannot set this: the money comes from --cash"],
+  [{ budget: 1e6 }, "a file cannot set this"],
+  [{ "strategies[0].budget": 1e6 }, "a strategy's budget"],
+  [{ strategies: { dip: { budget: 1e6 } } }, "a strategy's budget"],
+  [{ strategies: [{ name: "dip", budget: 1e6 }] }, "a strategy's budget"],
+  [{ "strategies[0]": { name: "other" } }, "a strategy's name"],
+  [{ "strategies[1].state": "shadow" }, "there is no such strategy"],
+  [{ strategies: null }, "a file removes nothing"],
+  [{ sharesAccount: false }, "beyond the desk's own part of the account"],
+  [{ "venues[0].address": "http://127.0.0.1:9" }, "the command line chooses"],
+  [{ "desks[0].cash.USDT": 1 }, "paths begin below the desk"],
+  [{ "limits[0].value": "90%" }, "as in limits.dailyLossMax"],
+  [
+    { limits: [{ scope: "instrument", of: "BTCUSD", limit: "collarMax", value: "1%" }] },
+    "desk.limits.collarMax.of: there",
+  ],
+])("%j is refused", async (desk, message) => {
+  expect(await refusal(strategy(desk))).toContain(message);
+});
+
+test("the command line holds against the file, and the start says so", async () => {
+  const later = { scope: "strategy", limit: "dailyLossMax", value: "none", at: "1h" };
+  const desk = {
+    "limits[0]": later,
+    limits: { dailyLossMax: "50%", positionsMax: 2 },
+    deadManSwitch: "never",
+    monitor: { notify: ["telegram"] },
+  };
+  const started = await start(strategy(desk), {
+    limit: ["dailyLossMax=20"],
+    deadManSwitch: "always",
+    notify: ["slack"],
+  });
+  expect(started.scenario.desks[0]).toMatchObject({ deadManSwitch: "always", monitor: { notify: ["slack"] } });
+  expect(limitsOf(started).filter((text) => /daily|positions/.test(text))).toEqual([
+    "dip positionsMax=2",
+    "dip dailyLossMax=20",
+  ]);
+  expect(said(started, "note")).toEqual([
+    "dailyLossMax=20 holds, and not dailyLossShareMax=50% of dip.js",
+    "--dead-man-switch holds, and not deadManSwitch of dip.js",
+    "--notify holds, and not notify of dip.js",
+    "--limit dailyLossMax=20 holds, and not limits.dailyLossMax of dip at 1h of dip.js",
+  ]);
+  expect(said(started, "loosens")).toEqual([]);
+});
+
+test.each([
+  [{ limits: { dailyLossMax: "5%", drawdownMax: 250, ordersPerSecondMax: 50 } }, []],
+  [{ limits: { dailyLossMax: "11%" } }, ["dailyLossMax of dip from 10% to 11%"]],
+  [{ limits: { drawdownMax: 251 } }, ["drawdownMax of dip from 25% to 251"]],
+  [
+    { limits: [{ scope: "strategy", limit: "drawdownShareMax", value: "none" }] },
+    ["drawdownMax of dip from 25% to none"],
+  ],
+  [
+    { limits: [{ scope: "strategy", limit: "ordersPerSecondMax", value: 51, at: "2h" }] },
+    ["ordersPerSecondMax of dip from 50 to 51 at 2h"],
+  ],
+  [{ feeds: [{ venue: "LOCAL", maxAge: "5m" }] }, ["the maxAge of LOCAL's feed from 30s to 5m"]],
+  [{ stops: "desk" }, [expect.stringMatching(/^stops/)]],
+  [{ "reconciliation.balanceDiffers": "venueWins" }, [expect.stringMatching(/^reconciliation.balanceDiffers/)]],
+])("the start prints what %j loosens", async (desk, loosened) => {
+  expect(said(await start(strategy(desk)), "loosens")).toEqual(loosened);
+});
+
+test("an export that is the program's own is left alone", async () => {
+  const plain = await start(strategy("front office"));
+  const unlike = await start(strategy({ drawers: 3 }));
+  const read = await start(strategy({ cash: 5 }, "export const size = desk.cash;"));
+  for (const { scenario } of [unlike, read]) expect(scenario.desks).toEqual(plain.scenario.desks);
+  expect([plain, unlike, read].map(({ warnings }) => warnings.join())).toEqual([
+    "",
+    "dip.js: its desk sets no field of the desk, since a desk has no drawers",
+    "dip.js: its desk sets no field of the desk, since the strategy itself reads desk.cash",
+  ]);
+});
+
+test("a swarm's file speaks for the desk, and a member's for that member", async () => {
+  const ofAnn = {
+    state: "shadow",
+    criteria: { loss: 5, fillRate: 80 },
+    limits: { positionsMax: 1, ordersPerSecondMax: 70 },
+    monitor: { breakers: [BREAKER], escalation: [WEBHOOK] },
+  };
+  const desk = { "criteria.loss": 9, limits: { drawdownMax: "40%", windowCloses: "16:00" } };
+  const started = await start(swarm(desk, ofAnn));
+  expect(started.scenario.desks[0]).toMatchObject({
+    strategies: [
+      { name: "ann", state: "shadow", criteria: { loss: "9", fillRate: 80 } },
+      { name: "ben", state: "enabled", criteria: { loss: "9" } },
+    ],
+    monitor: { breakers: [{ ...BREAKER, scope: "strategy", of: "ann" }], escalation: [{ to: { kind: "log" } }] },
+  });
+  expect(limitsOf(started)).toEqual([
+    "swarm dailyLossShareMax=10%",
+    "swarm drawdownShareMax=40%",
+    "ann ordersPerSecondMax=70",
+    "ann positionsMax=1",
+    "ann windowCloses=16:00",
+    "ben ordersPerSecondMax=50",
+    "ben windowCloses=16:00",
+  ]);
+  expect(said(started, "note").join("\n")).toMatch(
+    /left out of dip.js.*: monitor.escalation\n.*criteria.loss of book.yaml holds/,
+  );
+  expect(said(started, "loosens")).toEqual([
+    "drawdownMax of swarm from 25% to 40%",
+    "ordersPerSecondMax of ann from 50 to 70",
+  ]);
+  expect(await refusal(swarm({ "strategies.an.state": "shadow" }))).toContain("did you mean ann?");
+  expect(await refusal(swarm({ limits: { positionsMax: 1 } }))).toContain(
+    "book.yaml: desk.limits.positionsMax: a swarm cannot",
+  );
+});
+
+test("a member's none does not lift a limit of the command line", async () => {
+  const none = { limits: [{ scope: "strategy", of: "ann", limit: "orderNotionalMax", value: "none" }] };
+  expect(limitsOf(await start(swarm(none), { limit: ["orderNotionalMax=9"] }))).toContain("ann orderNotionalMax=9");
+});
+
+test("a backtest keeps the file's limits beneath its own, and names every other field", async () => {
+  const limits = { windowCloses: "16:00", slippageMax: "1%", dailyLossMax: "none" };
+  const file = strategy({ limits, state: "shadow", monitor: { breakers: [BREAKER] } });
+  const record = await backtest(file);
+  expect(exitHours(record)).toEqual([16, 16]);
+  expect(doubts(record)).toEqual([
+    "A backtest does not honour these fields of dip.js: state, monitor.breakers, limits.slippageMax. They act on a desk.",
+  ]);
+  expect(exitHours(await backtest(file, { limits: { windowCloses: "12:00" } }))).toEqual([12, 12]);
+  expect(exitHours(await backtest(file, { limits: { windowCloses: "none" } }))).toEqual([]);
+  await expect(backtest(strategy({ cash: { USD: 1 } }))).rejects.toThrow("cannot set its desk");
+});
+
+test("so does a swarm's backtest, for the swarm's file and for a member's", async () => {
+  const ofAnn = { limits: { windowCloses: "12:00" }, criteria: { loss: 5 } };
+  const own = await backtest(swarm({ stops: "desk" }, ofAnn));
+  expect(own.trades.map(({ agent }) => agent)).toEqual(["ann", "ann"]);
+  expect(doubts(own)).toEqual([
+    expect.stringContaining("book.yaml: stops."),
+    expect.stringMatching(/^ann: .*criteria.loss/),
+  ]);
+  expect(exitHours(await backtest(swarm({ limits: { windowCloses: "16:00" } }, ofAnn)))).toEqual([16, 16, 16, 16]);
+});
