@@ -71,7 +71,7 @@ class MarketImpact {
     const orders = jointOrdersOf(members.map((member) => takeDue(member, 2 * rows)));
     for (const takings of orders) this.#take(takings, repriced);
     const isLevel = ({ takings, sleeve }: MemberImpact): boolean =>
-      takings.length === 0 && sleeve.desk.ticker.rows <= rows;
+      takings.length === 0 && sleeve.desk.ticker.rows <= rows && sleeve.loop.openTicks === undefined;
     const passive = members.filter((member) => member.settledLots !== member.heldLots && isLevel(member));
     if (orders.length + passive.length === 0) return;
     for (const member of passive) this.#hold(member, member.heldLots);
