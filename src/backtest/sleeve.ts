@@ -232,6 +232,7 @@ function openSleeve(
     shared,
     staysAwake,
     events: stage.events,
+    hasRecordedLimits: settings.rules["recorded-limits"],
     movesQuotes: settings.rules["moved-quotes"],
   });
   const sleeve = { terms, desk, lane, books, host, loop, venueAt, rate: rates.of(terms) };

@@ -361,6 +361,13 @@ export const CHANGED_RULES = {
     4,
     "a backtest keeps the limits of a strategy's `export const desk`, and checks its other fields",
   ),
+  "recorded-limits": kept(
+    4,
+    "in a reactive market on ticks, a limit order takes only what the recorded prices offer too",
+    {
+      earlier: "`--rules 0.3.0`",
+    },
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -303,6 +303,19 @@ describe("own impact", () => {
     expect(blocks.cost).toBeLessThan(twap(new Array<number>(26).fill(3_846), resilient).cost);
   });
 
+  test("a limit at the bid that the agent has pushed up does not fill, which in older runs made money", () => {
+    const agent = defineAgent(({ market }) => ({
+      onStart: (self) => void self.submit(market, buy(100_000)),
+      onBar(self, { close, closeMs }) {
+        if (closeMs === 5_000) self.submit(market, { side: "sell", priceTicks: close - 5, qtyLots: 100_000 });
+      },
+    }));
+    const bars = tradesOf([...new Array<number>(9).fill(PRICE), 0.98 * PRICE]);
+    const options = { agent, bars, ...ACCOUNT, intervalMs: 1_000, marketModel: model({ layer: "reactive" }) };
+    expect(runBacktest(options).fills).toMatchObject([{ side: "buy" }]);
+    expect(runBacktest({ ...options, rules: 3 }).costs.impact).toBeLessThan(0);
+  });
+
   test("an agent cannot sell into the price that it has pushed up, nor is it marked there", () => {
     const bars = tradesOf([1.02 * PRICE, PRICE, PRICE, PRICE]);
     const steps = [{ side: "sell", priceTicks: PRICE + 10, qtyLots: 10_000 }, buy(10_000)] as const;

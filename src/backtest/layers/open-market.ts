@@ -35,6 +35,8 @@ export interface MarketParts extends Omit<LoopParts, "host"> {
   readonly startMs: number;
   /** The rule `moved-quotes`. */
   readonly movesQuotes: boolean;
+  /** The rule `recorded-limits`. */
+  readonly hasRecordedLimits: boolean;
   /** The host of an agent that has other markets already. */
   readonly shared: BarHost | undefined;
 }
@@ -73,6 +75,7 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
     queueFactor: plan.queueFactor ?? 1,
     rate,
     impact,
+    hasRecordedLimits: parts.hasRecordedLimits,
   });
   const host = shared instanceof TickHost ? shared : new TickHost(handlers, ticks, hosting, events);
   if (host === shared) host.addTicks(ticks);

@@ -19,6 +19,7 @@ interface LaneParts extends Pick<TickLane, "lane" | "book" | "latencyNs" | "rate
   readonly queue: QueueModel | undefined;
   readonly queueFactor: number;
   readonly impact: OwnImpact | undefined;
+  readonly hasRecordedLimits: boolean;
 }
 
 interface InFlight {
@@ -45,9 +46,14 @@ export class TickLane implements BookTrader {
   readonly #inFlight: InFlight[] = [];
   #isLiquidated = false;
 
-  constructor({ lane, book, latencyNs, rate, queue, queueFactor, impact }: LaneParts) {
+  constructor({ lane, book, latencyNs, rate, queue, queueFactor, impact, hasRecordedLimits }: LaneParts) {
     const { desk } = lane;
-    const liquidity = new TickLiquidity({ book: book?.levels, hasDepth: queue !== undefined, impact });
+    const liquidity = new TickLiquidity({
+      book: book?.levels,
+      hasDepth: queue !== undefined,
+      impact,
+      hasRecordedLimits,
+    });
     this.lane = lane;
     this.desk = desk;
     this.book = book;

@@ -14,6 +14,8 @@ export interface TickLiquidityOptions {
   /** Whether takers get only what each level shows. */
   readonly hasDepth: boolean;
   readonly impact: Impact | undefined;
+  /** The rule `recorded-limits`. */
+  readonly hasRecordedLimits: boolean;
 }
 
 /** The recorded market as a taker meets it. Every `side` here is the taker's. */
@@ -82,12 +84,14 @@ export class TickLiquidity implements Liquidity {
     if (lots === 0) this.countPrice(priceTicks, -1);
   }
 
-  available({ side, limitTicks }: Leg, _volumeLots: Lots, wantedLots: Lots): Lots {
+  available(leg: Leg, _volumeLots: Lots, wantedLots: Lots): Lots {
+    const { side, limitTicks } = leg;
     if (this.#options.book?.isHidden === true) return 0;
-    if (!this.#options.hasDepth) return wantedLots;
+    if (!this.#options.hasDepth) return this.#isOnlyPushedTo(leg, this.touchTicks(side)) ? 0 : wantedLots;
     let lots = 0;
     for (let price = this.touchTicks(side); price > 0 && lots < wantedLots; price = this.#next(side, price)) {
       if (limitTicks !== undefined && signOf(side) * (this.shifted(price) - limitTicks) > 0) break;
+      if (this.#isOnlyPushedTo(leg, price)) break;
       lots += this.lotsLeft(side, price);
     }
     return Math.min(lots, wantedLots);
@@ -126,6 +130,12 @@ export class TickLiquidity implements Liquidity {
     if (lots === 0) return;
     if (!this.#taken[side].has(priceTicks)) this.countPrice(priceTicks, 1);
     this.#taken[side].set(priceTicks, (this.#taken[side].get(priceTicks) ?? 0) + lots);
+  }
+
+  /** Whether only the trader's impact has brought a price within a limit. The limit would then collect all of that move. */
+  #isOnlyPushedTo({ side, limitTicks }: Leg, recordedTicks: Ticks): boolean {
+    const isPushed = this.#options.hasRecordedLimits && signOf(side) * this.shiftTicks < 0;
+    return isPushed && limitTicks !== undefined && signOf(side) * (recordedTicks - limitTicks) > 0;
   }
 
   #next(side: Side, priceTicks: Ticks): Ticks {
