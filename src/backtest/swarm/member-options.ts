@@ -66,7 +66,8 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const watchesSum = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(limitsOfSum).length > 0);
   checkBooks(options, loaded);
   const layers = planOf(options.marketModel ?? DEFAULT_MODEL, options);
-  const sharesImpact = layers.hasImpact && weights.length > 1;
+  // On a book the only member with money keeps its own impact, since none can be shared there.
+  const sharesImpact = layers.hasImpact && weights.length > 1 && !(isOneFunded && options.book !== undefined);
   checkLayer(options, { watchesSum, sharesImpact });
   checkMemberVenues(swarm, venueNamesOf([options.bars, ...(options.others ?? [])]));
   checkPeriod(swarm, options.bars.intervalMs);

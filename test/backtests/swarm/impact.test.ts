@@ -139,12 +139,14 @@ test("without impact the members' results have no such figures", () => {
   expect(run({ a: acting(), b: acting() }, { marketModel: undefined }).members?.[0]).not.toHaveProperty("impact");
 });
 
-test("a recorded book is refused, and so is a loss limit of the sum on trades", () => {
+test("a recorded book is refused for several funded members, and so is a loss limit of the sum on trades", () => {
   const made = new MadeUpRows(3);
   for (const line of ["clear &", "snapshotLevel bid 99 10 &", "snapshotLevel ask 101 10"]) made.add(line);
   const book = bookOfRows(made.columns, { tick: "1", lot: "1" });
   const bars = { ...barsOf([100, 100], HOUR_MS), kind: "trades", intervalMs: 0 } as const;
   const members = { a: acting(), b: acting() };
   expect(() => run(members, { bars, book })).toThrow("would take the same lots: use --market queue");
+  const oneFunded = { ...members, b: { create: acting(), weight: 0 } };
+  expect(run(oneFunded, { bars, book }).members).toMatchObject([{ impactOfOthers: 0 }, { impact: 0 }]);
   expect(() => run(members, { bars, limits: IN_STEP })).toThrow("need plain bars");
 });
