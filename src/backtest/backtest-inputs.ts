@@ -16,6 +16,7 @@ import { type LoadedSwarm, swarmOf } from "../runs/inputs/swarm-module.ts";
 import { checkBooksServed, declaresBooks } from "./books/staged-books.ts";
 import { isSample } from "../data/sample-names.ts";
 import { withFittedSample } from "./sample-sources.ts";
+import { refuseMakers } from "./swarm/needs-desk.ts";
 import { nearest } from "../core/suggestion.ts";
 import { isFile } from "../runs/code/source-files.ts";
 
@@ -42,6 +43,7 @@ export async function loadInputs(
   const { agent } = sources;
   const code =
     typeof agent === "string" ? await loadCode(agent) : { name: "strategy", agent, services: {}, warnings: [] };
+  refuseMakers(code.agent, { file: typeof agent === "string" ? agent : undefined, data: sources.data });
   const readsBook = sources.readsBook === true || declaresBooks(code.agent);
   const fitted = sources.data.some((source) => isSample(source))
     ? withFittedSample(sources, { ...code, file: typeof agent === "string" ? agent : undefined })

@@ -4,7 +4,10 @@ import { type BacktestSettings, settingsAt } from "../settings.ts";
 import type { ByVenue } from "../venues/venue-options.ts";
 import { bookOf, declaresBooks } from "./staged-books.ts";
 
-const BY_EXCHANGE = new Map<string | undefined, Readonly<Record<"makerFee" | "takerFee", string>>>([
+export const USUAL_FEES_BY_EXCHANGE: ReadonlyMap<
+  string | undefined,
+  Readonly<Record<"makerFee" | "takerFee", string>>
+> = new Map<string, Record<"makerFee" | "takerFee", string>>([
   ["binance", USUAL_FEES.spot],
   ["binance-usdm", USUAL_FEES.usdm],
 ]);
@@ -22,7 +25,7 @@ export function withUsualFees(
   const byVenue = { ...settings.byVenue };
   for (const bars of [inputs.bars, ...inputs.others]) {
     const { venue } = bars;
-    const usual = BY_EXCHANGE.get(bookOf(inputs, bars)?.venue);
+    const usual = USUAL_FEES_BY_EXCHANGE.get(bookOf(inputs, bars)?.venue);
     if (usual === undefined) continue;
     const fees = {
       fee: Number(usual.takerFee),

@@ -10,13 +10,13 @@ import { withSharesNamed } from "../../desk/model/limits.ts";
 import { startingShares } from "../../desk/strategies/swarm-capital.ts";
 import { type LimitTexts, type Member, type Swarm, withChanges } from "../../runs/inputs/swarm-file.ts";
 import { limitsOfSwarm, stricter } from "../../runs/inputs/swarm-limits.ts";
-import { type LoadedSwarm, ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { ofMember, swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
 import { type BacktestSettings, type FittedTrader, settingsOf } from "../settings.ts";
 import { isMeantBy, venueNamesOf } from "../venues/venue-names.ts";
 import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
-import { declaresBooks } from "../books/staged-books.ts";
+import { needsDesk, refuseMakers } from "./needs-desk.ts";
 import { dividedAdvice } from "../../agents/advice/adviser.ts";
 import { type Honoured, honouredInSwarm, withoutLifted } from "../stated-desk.ts";
 import { advisersOf } from "../advice/advised.ts";
@@ -64,7 +64,7 @@ export function planSwarm(options: BacktestOptions): SwarmPlan {
   const isOneFunded = weights.filter((weight) => weight > 0).length === 1;
   const limitsOfSum = isOneFunded ? {} : withoutLifted(ofSum);
   const watchesSum = !isOneFunded && (swarm.rebalancing !== undefined || Object.keys(limitsOfSum).length > 0);
-  checkBooks(options, loaded);
+  checkBooks(options);
   const layers = planOf(options.marketModel ?? DEFAULT_MODEL, options);
   // On a book the only member with money keeps its own impact, since none can be shared there.
   const sharesImpact = layers.hasImpact && weights.length > 1 && !(isOneFunded && options.book !== undefined);
@@ -147,12 +147,8 @@ function checkPeriod({ rebalancing }: Swarm, rowMs: number): void {
   throw new UserError(`rebalance: ${period} is shorter than the data's ${intervalText(rowMs)} bars${hint}`);
 }
 
-function checkBooks({ holds, book, otherBooks = [] }: BacktestOptions, { modules }: LoadedSwarm): void {
-  for (const [name, { create }] of modules)
-    if (declaresBooks(create))
-      throw new UserError(
-        `the member ${name} exports books, and in a swarm's backtest the members would not share a queue: backtest it alone`,
-      );
+function checkBooks({ agent, holds, book, otherBooks = [] }: BacktestOptions): void {
+  refuseMakers(agent);
   if (holds !== undefined)
     throw new UserError("--holds gives coins to one strategy, found a swarm: backtest that member alone");
   if (otherBooks.length > 0 || (book?.parts.length ?? 0) > 1)
@@ -166,8 +162,10 @@ function checkLayer(
   const { layer, hasTicks } = planOf(options.marketModel ?? DEFAULT_MODEL, options);
   if (sharesImpact && options.book !== undefined)
     throw new UserError(
-      `--market ${layer}: on a recorded book each member of a swarm would take the same lots: use --market queue, or run --market with the recording, which has one book for all`,
+      `--market ${layer}: on a recorded book each member of a swarm would take the same lots: use --market queue, or run --data with the recording, which has one book for all`,
     );
+  if (layer === "queue" && watchesSum)
+    throw needsDesk("the swarm's rebalancing and loss limits act on an order book", options.agent);
   if (hasTicks && watchesSum)
     throw new UserError(`--market ${layer}: a swarm's rebalancing and loss limits look at closes, and need plain bars`);
 }

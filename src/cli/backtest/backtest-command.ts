@@ -45,6 +45,7 @@ import { backtestText, uncheckedLine } from "./backtest-text.ts";
 import { previousRunLine } from "./previous-run-line.ts";
 import { CtrlC } from "./ctrl-c.ts";
 import { openAdvisers } from "./open-advisers.ts";
+import { NeedsDesk } from "../../backtest/swarm/needs-desk.ts";
 import { readsFundingRate } from "../../backtest/strategy-sources.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
@@ -202,6 +203,12 @@ export async function backtestCommand(
     if (options.dashboard === true)
       return await (await import("../start/dashboard-command.ts")).showBacktest(directory.path, options);
     return ExitCode.ok;
+  } catch (error) {
+    // Python expects the result of a backtest, and is told the command like any other program.
+    if (!(error instanceof NeedsDesk) || isFromPython(options)) throw error;
+    bar.clear();
+    const { backtestOnDesk } = await import("./desk-backtest.ts");
+    return await backtestOnDesk({ reason: error.reason, named, args }, options);
   } finally {
     bar.clear();
   }

@@ -18,7 +18,7 @@ const SHARED_OPTIONS = {
 
   recording: {
     flags: "--data <file>",
-    help: "imported recording to play in the scenario's recorded order book",
+    help: "imported recording of an order book to play",
     parse: pathOfNoVenue,
     use: "input",
   },

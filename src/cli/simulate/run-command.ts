@@ -48,13 +48,13 @@ export interface RunCommandOptions extends ContestOptions {
 
 /**
  * `tradeswarm run <scenario>`
- * @param built in place of the file's: the scenario of a strategy, and the options that made it
+ * @param built in place of the file's: the scenario of a strategy, the options that made it, and more fields for `--json`
  * @returns the exit code
  */
 export async function runCommand(
   file: string,
   options: RunCommandOptions,
-  built?: { readonly scenario: Scenario; readonly args: readonly string[] },
+  built?: { readonly scenario: Scenario; readonly args: readonly string[]; readonly jsonFields?: object | undefined },
 ): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
   const { scenario, settings } = built === undefined ? await openScenario(file, options) : { ...built, settings: [] };
@@ -127,7 +127,7 @@ export async function runCommand(
     };
     if (contest !== undefined) return await flyContest(contest, parts, options);
     const { summary, results, run, wallMs, exitCode } = await flyRecorded(parts);
-    if (options.json === true) terminal.outJson({ ...summary, wallMs, run });
+    if (options.json === true) terminal.outJson({ ...built?.jsonFields, ...summary, wallMs, run });
     else if (!hasTour) terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
     dashboard?.announceLinger(interrupt.signal);
     // The tour's last lines are the commands to try next.

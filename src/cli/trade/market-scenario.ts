@@ -1,6 +1,6 @@
 import { formatDuration, formatTimeOfDay } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
-import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
+import { type Nanos, NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { CALM, type Condition, conditionOf } from "../../lab/stress/conditions.ts";
 import type { ScenarioInput } from "../../lab/study/fly-scenario.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
@@ -12,33 +12,39 @@ import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { buildScenario, CASH, CREDIT_MULTIPLE, feesOf, onlyQuote, type StrategyScenario } from "./strategy-scenario.ts";
+import { flagsAt } from "./exchange-options.ts";
 import { deskNameOf } from "./desk-name.ts";
 
-/** The scenario of `--market`. */
+/** The scenario of `--market`, or the one made for the recording of `--data`. */
 export interface MarketFile {
   readonly file: string;
   readonly scenario: Scenario;
   /** As the file has them. */
   readonly fields: ScenarioInput;
-  /** A twin's comes first. */
+  /** That of a twin or a recording comes first. */
   readonly symbols: readonly string[];
+  /** Where a recording was made. `--exchange` and members may name that one. */
+  readonly exchange?: string;
 }
 
-/** @throws {UserError} unless it is a simulated market with one venue, and without agents of the user's */
-export function readMarket(file: string): MarketFile {
+/**
+ * @param data the recording that a recorded market plays
+ * @throws {UserError} unless it is a simulated or recorded market with one venue, and without agents of the user's
+ */
+export function readMarket(file: string, data?: string): MarketFile {
   if (/\.(?:tsd|csv|parquet)$/i.test(file))
     throw new UserError(`--market: expected a scenario, found ${file}: tradeswarm calibrate makes one from such data`);
   const scenario = readScenarioFile(file);
   const { venues, agents, desks, recorded, twin } = scenario;
-  if (recorded !== undefined || liveBooksOf(scenario).length > 0)
+  if ((recorded !== undefined && data === undefined) || liveBooksOf(scenario).length > 0)
     throw new UserError(
-      `--market: ${file} follows a real market: expected a simulated one, as from tradeswarm calibrate`,
+      `--market: ${file} follows a real market: expected a simulated one, as from tradeswarm calibrate${recorded === undefined ? "" : ", or play it with run --data"}`,
     );
   if (agents.length + desks.length > 0)
     throw new UserError(`--market: ${file} has agents or desks of its own: expected a market alone`);
   if (venues.length > 1) throw new UserError(`--market: ${file} has ${venues.length} venues: expected one`);
   const fields = new YamlSource(readText(file, SCENARIO_CHARS_MAX), file).value as ScenarioInput;
-  const symbols = new Set([twin ?? [], venues[0].instruments].flat().map(({ symbol }) => symbol));
+  const symbols = new Set([twin ?? recorded ?? [], venues[0].instruments].flat().map(({ symbol }) => symbol));
   return { file, scenario, fields, symbols: [...symbols] };
 }
 
@@ -49,8 +55,7 @@ export function scenarioInMarket(
   flags: StrategyFlags & { readonly seed?: number | undefined },
 ): StrategyScenario {
   const { file, fields, scenario } = market;
-  if (strategy.listings !== undefined)
-    throw new UserError(`--market: ${file} has one venue of its own, so neither --exchange nor a member can name one`);
+  checkExchanges(strategy, market);
   const { seed = scenario.seed, cash = CASH, leverage = 1, stress = [CALM] } = flags;
   const [venue] = scenario.venues;
   const traded = strategy.symbols.map((symbol) => {
@@ -62,11 +67,14 @@ export function scenarioInMarket(
     return instrument;
   });
   const duration = flags.duration === undefined ? scenario.duration : flags.duration * NS_PER_MILLISECOND;
-  for (const { name, intervalMs = 0 } of strategy.swarm?.opened ?? [strategy]) {
+  const isRecorded = scenario.recorded !== undefined;
+  const [span, longer] = isRecorded ? ["run", "recording"] : ["day", "--duration"];
+  for (const { name, intervalMs = 0, books } of strategy.swarm?.opened ?? [strategy]) {
     const barNs = intervalMs * NS_PER_MILLISECOND;
-    if (barNs >= duration)
+    // A maker has bars of a minute without asking for them, and can trade on a shorter recording.
+    if (barNs >= duration && !(isRecorded && books !== undefined))
       throw new UserError(
-        `${name} decides on bars of ${formatDuration(barNs)}, but the day lasts only ${formatDuration(duration)}: expected a longer --duration or a shorter --interval`,
+        `${name} decides on bars of ${formatDuration(barNs)}, but the ${span} lasts only ${formatDuration(duration)}: expected a longer ${longer} or a shorter --interval`,
       );
   }
   if (stress.length > 1) throw new UserError(`--stress: one run has one condition, such as ${stress.join("+")}`);
@@ -78,7 +86,8 @@ export function scenarioInMarket(
   const isPool = scenario.venues[0].localChain !== undefined;
   if (isPool && Object.keys(feesOf(flags)).length > 0)
     throw new UserError(`--fee and --maker-fee do not apply to a pool: change its feeBps in ${file}`);
-  const fees = { ...fields.venues[0].fees, ...feesOf(flags) };
+  const givenFees = feesOf(market.exchange === undefined ? flags : flagsAt(flags, market.exchange));
+  const fees = { ...fields.venues[0].fees, ...givenFees };
   const layers = [scenario.instruments ?? [], strategy.layers ?? []].flat();
   const credit = traded.map(
     ({ base, referencePrice }) =>
@@ -98,10 +107,18 @@ export function scenarioInMarket(
     },
     desk: { credit: Object.fromEntries(credit) },
   });
-  const costs = isPool
-    ? "a swap pays the pool's fee in its price, and gas"
-    : `makers pay ${fees.makerBps ?? 0} bp and takers ${fees.takerBps ?? 0} bp (--fee and --maker-fee change that)`;
+  const hasOwnFees = built.scenario.venues[0].instruments.some(({ described }) => described?.fees !== undefined);
+  if (isRecorded && hasOwnFees && Object.keys(givenFees).length > 0)
+    throw new UserError("--fee and --maker-fee: the instrument's description has fees too: state them in one place");
+  const rates = `makers pay ${fees.makerBps ?? 0} bp and takers ${fees.takerBps ?? 0} bp`;
+  const fillCosts = hasOwnFees
+    ? `${rates}, except where an instrument's description has other fees`
+    : `${rates} (--fee and --maker-fee change that)`;
+  const costs = isPool ? "a swap pays the pool's fee in its price, and gas" : fillCosts;
   const lines = [...built.lines, `  market   ${file}; ${costs}`];
+  const delayNs = delayNsOf(market, flags.latency);
+  if (isRecorded && delayNs !== undefined)
+    lines.push(`  latency  ${formatDuration(delayNs)} each way, a round trip of ${formatDuration(2 * delayNs)}`);
   const sessionNs = scenario.twin?.model.dayNs ?? NS_PER_DAY;
   if (sessionNs < Math.min(duration, NS_PER_DAY))
     lines.push(
@@ -112,11 +129,27 @@ export function scenarioInMarket(
   return { ...built, lines };
 }
 
+/** @throws {UserError} if `--exchange` or a member names a venue that the market is not */
+function checkExchanges({ listings = [] }: StrategyFile, { file, exchange }: MarketFile): void {
+  const other = listings.find((listing) => listing.exchange !== exchange);
+  if (other === undefined) return;
+  throw new UserError(
+    exchange === undefined
+      ? `--market: ${file} has one venue of its own, so neither --exchange nor a member can name one`
+      : `--data: ${file} was recorded at ${exchange}, so neither --exchange nor a member can name ${other.exchange}`,
+  );
+}
+
+/** One way. Undefined where the market's own network decides, and is not constant. */
+function delayNsOf({ scenario: { network } }: MarketFile, latencyMs: number | undefined): Nanos | undefined {
+  if (latencyMs !== undefined) return Math.round(latencyMs * NS_PER_MILLISECOND);
+  return network.kind === "constant" ? network.delay : undefined;
+}
+
 /** Only a routed network has faults. Calm days get one too, so that a pair of days differs by the outage alone. */
 function networkOf(market: MarketFile, desk: string, { outages }: Condition, latencyMs?: number): object | undefined {
   const { network, venues, population } = market.scenario;
-  const ownNs = network.kind === "constant" ? network.delay : undefined;
-  const delayNs = latencyMs === undefined ? ownNs : Math.round(latencyMs * NS_PER_MILLISECOND);
+  const delayNs = delayNsOf(market, latencyMs);
   if (delayNs === undefined) {
     if (outages.length === 0) return market.fields.network;
     throw new UserError(

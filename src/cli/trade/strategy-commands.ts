@@ -15,7 +15,7 @@ import type { RunCommandOptions } from "../simulate/run-command.ts";
 import type { NamedExchange } from "./named-exchange.ts";
 import { openStrategyFile, type StrategyFile, strategyNameOf } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
-import { readMarket, scenarioInMarket } from "./market-scenario.ts";
+import { type MarketFile, readMarket, scenarioInMarket } from "./market-scenario.ts";
 import { CASH, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
 import { ownDaysOf } from "../../world/instrument-terms.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -51,16 +51,26 @@ const SCENARIO_ONLY = [
   "withoutStandby",
 ] as const;
 
+/** Why `backtest` has handed its strategies to a desk, and what the desk leaves out. */
+interface HandedBacktest {
+  readonly why: string;
+  readonly skipped: readonly string[];
+}
+
 /** `tradeswarm run <strategy>` @returns the exit code */
-export async function runStrategyCommand(files: readonly string[], parsed: RunCommandOptions): Promise<number> {
+export async function runStrategyCommand(
+  files: readonly string[],
+  parsed: RunCommandOptions,
+  handed?: HandedBacktest,
+): Promise<number> {
   const options: StrategyFlags & RunCommandOptions = withOneLeverage({
     ...withExchangeFlags(parsed),
     exchange: undefined,
   });
   const terminal = createTerminal(options);
-  const market = options.market === undefined ? undefined : readMarket(options.market);
+  const market = await marketOf(options);
   if (market === undefined && (options.stress ?? options.latency) !== undefined)
-    throw new UserError("--stress and --latency need --market, such as a twin from tradeswarm calibrate");
+    throw new UserError("--stress and --latency need --market, such as a twin from tradeswarm calibrate, or --data");
   const strategy = await openStrategy(files, options, market?.symbols).catch((error: unknown) => {
     throw withHintOnFields(error, options);
   });
@@ -70,24 +80,34 @@ export async function runStrategyCommand(files: readonly string[], parsed: RunCo
       : scenarioInMarket(strategy, market, options);
   if (options.printScenario === true) return print(yaml);
   terminal.log(lines.join("\n"));
+  if (handed !== undefined) terminal.log(`  desk     ${handed.why}\n  skips    ${handed.skipped.join("; ")}`);
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");
   const differences = await differencesIn(scenario, files[0]);
   if (differences.length > 0) terminal.log(freqtradeText(differences));
   const { runCommand } = await import("../simulate/run-command.ts");
   const { seed = scenario.seed } = options;
   const args = [...files.slice(1), ...argsOf(planOf(options), "run")];
-  const code = await runCommand(files[0], options, { scenario: { ...scenario, seed }, args });
+  const data = market?.exchange === undefined ? options.data : market.file;
+  const jsonFields = handed && { host: "desk", ...handed };
+  const code = await runCommand(files[0], { ...options, data }, { scenario: { ...scenario, seed }, args, jsonFields });
   if (code === ExitCode.ok && options.json !== true && options.dryRun !== true)
     terminal.log(nextStep(argsAfterRun(strategy, options) ?? ["dashboard", join(options.runs, "latest")]));
   return code;
 }
 
+/** Undefined for a made-up market. @throws {UserError} */
+async function marketOf(options: StrategyFlags & RunCommandOptions): Promise<MarketFile | undefined> {
+  const { market, data } = options;
+  if (market !== undefined) return readMarket(market, data);
+  return data === undefined ? undefined : (await import("./recorded-market.ts")).recordedMarket(data, options);
+}
+
 /** After a made-up market, pairs of coins go on to their real candles. A described instrument may be no coin, whatever its name. */
 function argsAfterRun(
   { symbols, intervalMs, books, layers }: StrategyFile,
-  flags: StrategyFlags,
+  flags: StrategyFlags & RunCommandOptions,
 ): string[] | undefined {
-  if ((flags.market ?? books ?? layers) !== undefined || !arePairsOfCoins(symbols)) return undefined;
+  if ((flags.market ?? flags.data ?? books ?? layers) !== undefined || !arePairsOfCoins(symbols)) return undefined;
   const hasContracts = flags.exchanges?.some((name) => kindOfName(name) === "contract") === true;
   const isPerpetual = hasContracts || (flags.leverage ?? 1) > 1;
   return (isPerpetual ? carryDownloadArgs : downloadArgs)(symbols, intervalMs);

@@ -42,6 +42,11 @@ export function fileOfList(files: readonly string[], runs: string): string {
   return path;
 }
 
+/** Whether `fileOfList` has written this file. */
+export function isListFile(file: string): boolean {
+  return file.split(sep).at(-3) === LISTS_FOLDER;
+}
+
 /** The file of each member of a swarm, or else the strategy's own. @throws {UserError} */
 export function strategyFilesOf(file: string): string[] {
   return isSwarmFile(file) ? readSwarmFile(file).members.map((member) => member.file) : [file];
