@@ -51,7 +51,7 @@ export async function compareLayers(
       };
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      return { layer, skipped: error.message.split("\n")[0] };
+      return { layer, skipped: error.message.split("\n")[0].replace(`--market ${layer}: `, "") };
     }
   };
   const rows = [await run("free", "bars without costs", { ...NO_COSTS, marketModel: { ...model, layer: "bars" } })];

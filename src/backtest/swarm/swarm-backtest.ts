@@ -67,7 +67,10 @@ export function* swarmBacktest(options: BacktestOptions): Asking<BacktestRecord>
   }
 }
 
-/** At each close the swarm settles its impact, applies its limits and transfers, and then the members decide, each after those that it reads. */
+/**
+ * At each close the swarm settles its impact, and applies its limits and transfers. Then the members decide, each after those
+ * that it reads.
+ */
 function* playInStep(
   { swarm, settings, limitsOfSum }: SwarmPlan,
   ordered: readonly MemberRun[],
