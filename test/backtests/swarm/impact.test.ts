@@ -82,6 +82,19 @@ describe("orders of one moment", () => {
     ]);
   });
 
+  test("meet although one member pauses inside the candle, at the close of another market", () => {
+    const create = acting((agent, market) => {
+      if (market.symbol === "X")
+        agent.submit(market, { side: "buy", qty: 10_000, orderType: "stop", triggerPrice: PRICE + 10 });
+    });
+    const later = { ...barsOf([CANDLE, CANDLE, CANDLE], DAY_MS, DAY_MS / 2), symbol: "Y" };
+    const { moves } = run(
+      { a: { create, symbols: ["X"] }, b: create },
+      { bars: { ...DAYS, symbol: "X" }, others: [later] },
+    );
+    expect(moves).toEqual([10 + average(20_000), 10 + average(20_000)]);
+  });
+
   test("in different markets, or at different venues, leave each other alone", () => {
     const member = { create: acting(trade(10_000)) };
     const [x, y] = ["X", "Y"].map((symbol) => ({ ...DAYS, symbol }));
@@ -94,9 +107,9 @@ describe("orders of one moment", () => {
     );
   });
 
-  test("count in one unit, although the member with less cash has a finer lot", () => {
+  test("count in one unit, although earlier rules give the member with less cash a finer lot", () => {
     const members = { a: { create: acting(trade(30_000)), weight: 999 }, b: acting(trade(10_000)) };
-    const { moves } = run(members, { lot: undefined, cash: 1e14 });
+    const { moves } = run(members, { lot: undefined, cash: 1e14, legacyInstruments: true });
     expect(moves).toEqual([average(40_000), average(40_000)]);
   });
 });
