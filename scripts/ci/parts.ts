@@ -96,7 +96,14 @@ export const PARTS: readonly Part[] = [
   {
     name: "exchanges",
     tier: "full",
-    own: ["src/connectors", "src/exchange", "src/live/live-feed", "src/store/import"],
+    own: [
+      "src/connectors",
+      "src/exchange",
+      "src/live/live-feed",
+      "src/live/own-broker",
+      "src/store/import",
+      "examples/broker",
+    ],
   },
   { name: "modes", tier: "full", own: ["examples/strategies", "examples/swarm", "src/cli/start", "test/modes"] },
   {

@@ -27,6 +27,10 @@ export type OrderWay = (typeof ORDER_WAYS)[number];
 export interface ExchangeSpec {
   readonly name: string;
   readonly exchange: string;
+  /** The absolute path of the user's file that is this exchange. `exchange` then follows from its name. */
+  readonly brokerFile?: string | undefined;
+  /** Where a desk keeps that file and its imports, by their own paths. */
+  readonly brokerCopies?: Readonly<Record<string, string>> | undefined;
   readonly testnet?: boolean | undefined;
   /** Replaces the scheme, host and port of all of the exchange's addresses. */
   readonly address?: string | undefined;
@@ -253,6 +257,10 @@ export interface InstrumentFilters {
   readonly feePerContract?: string | undefined;
   readonly band?: string | undefined;
   readonly hours?: Pick<InstrumentDescription, "calendar" | "timeZone" | "dayEnds" | "breakFrom"> | undefined;
+  /** The hours and fees that a user's broker states. */
+  readonly described?: InstrumentDescription | undefined;
+  /** Its feed has quotes alone, so bars that are gathered from the feed are made of the mid. */
+  readonly lacksTrades?: boolean | undefined;
   /** The stops that can rest there; none if left out. */
   readonly stops?: "alone" | "withTarget" | undefined;
   /** How many of them the account may have in the market. Without it, a desk learns that from a refusal. */

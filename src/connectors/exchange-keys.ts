@@ -15,6 +15,7 @@ export function readKeys(spec: ExchangeSpec): ExchangeKeys {
 }
 
 /** The prefix of the names of an account's keys. */
-export function keyPrefixOf({ keys, exchange, testnet }: ExchangeSpec): string {
+export function keyPrefixOf({ keys, exchange, brokerFile, testnet }: ExchangeSpec): string {
+  if (brokerFile !== undefined) return keys ?? exchange.replaceAll("-", "_").toUpperCase();
   return keys ?? `${exchange.split("-")[0].toUpperCase()}${testnet === true ? "_TESTNET" : ""}`;
 }

@@ -1,6 +1,7 @@
 import { VIEM } from "../chain/packages.ts";
 import { withOptionalPackages } from "../store/optional-package.ts";
 import type { Exchange, ExchangeSpec } from "./connector.ts";
+import { assert } from "../core/assert.ts";
 import { UserError } from "../core/errors.ts";
 import { didYouMean } from "../core/suggestion.ts";
 import { USUAL_EXCHANGES } from "./connector.ts";
@@ -10,6 +11,7 @@ import { bypassProxy } from "../store/proxy.ts";
 
 /** Finds the code for a venue's `exchange`. @throws {UserError} if there is none */
 export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
+  assert(spec.brokerFile === undefined, "a user's file is opened by openAnyExchange");
   if (isLocal(spec) && spec.address === undefined)
     throw new UserError(
       `${spec.name}: the local exchange runs only beside a desk of live, or of paper without a simulated market`,

@@ -117,6 +117,7 @@ export class DeskActor implements Actor {
       // What the house holds has no stop.
       const { listing, exposure } = desk.path.risk.desk;
       const isOver = (): boolean =>
+        desk.path.execution.health[venue].fault === undefined &&
         listing.markets.every((market) => market.venue !== venue || exposure.held(HOUSE, market.number) === 0);
       return desk.monitor.alerts.raise({ name: event.kind, subject, detail: event.detail, isOver }, context.nowNs);
     }

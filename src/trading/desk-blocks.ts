@@ -111,7 +111,10 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
   const detail = health[venue].exclusionWords(nowNs);
   if (detail !== undefined) return [{ ...blockOf("venueDown", subject, { detail }), cause: REFUSES_ORDERS }, ...blocks];
   if (!health[venue].isAnswering(nowNs))
-    return [blockOf("venueDown", subject), ...blocks.filter(({ name }) => name !== "noPrices")];
+    return [
+      blockOf("venueDown", subject, { detail: health[venue].fault }),
+      ...blocks.filter(({ name }) => name !== "noPrices"),
+    ];
   return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;
 }
 

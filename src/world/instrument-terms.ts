@@ -51,7 +51,7 @@ export function termsOf(
     fees: feeScheduleOf(
       venue.fees,
       listed,
-      venue.exchange === undefined || multiplier !== undefined ? described.fees : undefined,
+      venue.exchange === undefined || (multiplier ?? venue.brokerFile) !== undefined ? described.fees : undefined,
     ),
     dayEnd: dayEndOf(scenario, described, originMs),
     days: ownDaysOf(scenario, typed),

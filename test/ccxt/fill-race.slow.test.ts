@@ -3,7 +3,7 @@ import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { AccountSnapshots } from "../../src/live/exchange-link/account-snapshots.ts";
 import { ExchangeOrders } from "../../src/live/exchange-link/exchange-orders.ts";
 import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
-import { AccountPoll } from "../../src/connectors/ccxt/account-poll.ts";
+import { AccountPoll } from "../../src/connectors/account-poll.ts";
 import { behindFront } from "./exchange-front.ts";
 
 // The account's poll and the desk's comparisons read the same list of fills, each by its own timer.

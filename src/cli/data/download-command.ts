@@ -20,7 +20,14 @@ import { isLocal } from "../../connectors/local.ts";
 import { nextStep, repeated } from "../shell/next-step.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { quotesAt, specOf, symbolAt, withOfflineHint, type NamedExchange } from "../trade/named-exchange.ts";
+import {
+  exchangeNamed,
+  quotesAt,
+  specOf,
+  symbolAt,
+  withOfflineHint,
+  type NamedExchange,
+} from "../trade/named-exchange.ts";
 import { isStrategyFile } from "../trade/strategy-options.ts";
 import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
 import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
@@ -40,13 +47,14 @@ const USUAL_SYMBOLS = "BTC ETH BNB SOL XRP ADA DOGE TRX LINK AVAX DOT LTC BCH XL
 
 /** `tradeswarm data download` @returns the exit code */
 export async function downloadCommand(names: readonly string[], given: DownloadOptions): Promise<number> {
-  const exchange = given.exchange.toLowerCase();
+  const { exchange: typed, brokerFile } = exchangeNamed(given.exchange);
+  const exchange = typed.toLowerCase();
   const isArchive = /^binance(?:-spot|-usdm)?$/.test(exchange) && given.address === undefined;
   if (!isArchive && (given.kind !== "klines" || given.market !== "spot"))
     throw new UserError(
       "--kind and --market are for Binance's archive. Elsewhere there are candles, and perpetuals have names such as --exchange okx-perp",
     );
-  const options = { ...given, exchange, ...(exchange === "binance-usdm" && { market: "usdm" as const }) };
+  const options = { ...given, exchange, brokerFile, ...(exchange === "binance-usdm" && { market: "usdm" as const }) };
   const { out = "./", withPerpetual = false } = options;
   const parts = withPerpetual ? partsOfCarry(options) : [options];
   const symbols = [...new Set(names.map((name) => symbolAt(exchange, name)))];

@@ -6,7 +6,7 @@ import { printable } from "../../core/printable.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { MadeUpPast } from "../../exchange/made-up-past.ts";
 import { ConnectorError, type CandleSpan, type ExchangeCandle, type ExchangeSpec } from "../../connectors/connector.ts";
-import { openExchange } from "../../connectors/exchanges.ts";
+import { openAnyExchange } from "../../live/exchange-link/open-any-exchange.ts";
 import { isLocal } from "../../connectors/local.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { DataTask } from "./data-task.ts";
@@ -28,7 +28,7 @@ export async function writeCandles(
   { file, bar, signal }: DataTask & { readonly file: string },
 ): Promise<void> {
   const [{ symbol }] = spec.instruments;
-  const exchange = isLocal(spec) ? { candles: madeUpCandles } : await openExchange(spec);
+  const exchange = isLocal(spec) ? { candles: madeUpCandles } : await openAnyExchange(spec);
   const read = async (part: CandleSpan, failures = 0): Promise<readonly ExchangeCandle[]> => {
     try {
       return (await exchange.candles?.(symbol, part)) ?? [];

@@ -1,15 +1,19 @@
 import { basename, resolve } from "node:path";
 import { withConsole } from "../../backtest/agent-console.ts";
+import type { ExchangeSpec } from "../../connectors/connector.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { type CodeRecord, findCode, writeCode } from "../../live/code/code-record.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { changedFiles, findAgent } from "../../live/code/kept-agents.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { findContact } from "../../live/desk/venue-contact.ts";
+import { openAnyExchange } from "../../live/exchange-link/open-any-exchange.ts";
 import { pinCode } from "../../runs/code/kept-code.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { readDeskScenario } from "../trade/live-scenario.ts";
 import { keyWarnings, takeFiles } from "../trade/start-code.ts";
@@ -47,8 +51,15 @@ async function checkStrategy(code: DeskCode, folder: DeskFolder, kept: CodeRecor
       code,
       kept.agents.map(({ name }) => name),
     );
+  const contact = findContact(folder);
+  const exchanges = contact !== undefined && "exchanges" in contact ? contact.exchanges : [];
+  const brokerFiles = exchanges.flatMap(({ brokerFile }) => brokerFile ?? []);
+  code.takeAgents(brokerFiles);
   code.pin(folder);
-  for (const { name } of code.agents.filter((agent) => isStrategyFile(agent.name))) {
+  await checkBrokers(exchanges);
+  for (const { name } of code.agents.filter(
+    (agent) => isStrategyFile(agent.name) && !brokerFiles.includes(agent.name),
+  )) {
     await loadFreshAgent(name);
     if (isPythonFile(name)) (await import("../../runs/python/python-agent.ts")).checkPythonFile(name);
   }
@@ -59,7 +70,14 @@ async function checkScenario(code: DeskCode, folder: DeskFolder, kept: CodeRecor
   if (kept?.desk !== undefined && scenario.desks.every(({ name }) => name !== kept.desk))
     throw new UserError(`${code.file} has no desk ${kept.desk}, which trades from ${folder.path}`);
   code.pin(folder);
+  await checkBrokers(exchangesOf(scenario));
   await loadFiles({ ...scenario, recorded: undefined }, resolve(code.file), undefined);
+}
+
+/** Opens the user's own brokers from the pinned copy. */
+async function checkBrokers(exchanges: readonly ExchangeSpec[]): Promise<void> {
+  for (const spec of exchanges.filter(({ brokerFile }) => brokerFile !== undefined))
+    await openAnyExchange({ ...spec, brokerCopies: undefined });
 }
 
 function changedTexts(before: CodeRecord | undefined, { file, texts }: CodeRecord): string[] {

@@ -19,7 +19,7 @@ import { haltText, isHalted } from "./halt-text.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import type { ProcessBeat } from "../../live/desk/heartbeat.ts";
-import { findContact } from "../../live/desk/venue-contact.ts";
+import { type ExchangeContact, findContact } from "../../live/desk/venue-contact.ts";
 import { announceExchanges } from "../../live/exchange-link/exchange-text.ts";
 import { askPeer } from "../../live/standby/pair/ask-peer.ts";
 import { HAS_PARENT_OWNER, isDisowned } from "../../live/desk/folder-owner.ts";
@@ -54,7 +54,7 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
   // Both are remembered, so that a desk whose folder is lost can still be halted.
   let beat: ProcessBeat | undefined;
   let contact = findContact(folder);
-  let hasKeys = false;
+  let loadedCode: string | undefined;
   // The parent command has seen that the writer of this beat does not run, so the new desk gets the time for a start.
   const staleMs = HAS_PARENT_OWNER ? readHeartbeat(folder)?.atMs : undefined;
   const isAlive = (): boolean => beat !== undefined && beat.atMs !== staleMs && mayBeAlive(beat);
@@ -63,12 +63,12 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
     beat = readHeartbeat(folder) ?? beat;
     if (beat?.life !== lifeBefore) for (const chat of chatsOf(readEscalation(folder).rules)) sender.prepare(chat);
     contact = findContact(folder) ?? contact;
-    if (contact !== undefined && "exchanges" in contact && !hasKeys) {
-      // A watcher without keys would fail only when it is needed.
+    if (contact !== undefined && "exchanges" in contact && loadedCode !== brokerCodeOf(contact.exchanges)) {
+      // A watcher without keys, or without the code of a user's broker, would fail only when it is needed.
       const { accessExchange } = await import("../../live/exchange-link/exchange-access.ts");
       for (const spec of contact.exchanges) await accessExchange(spec);
-      if (options.desk !== undefined) announceExchanges(contact);
-      hasKeys = true;
+      if (options.desk !== undefined && loadedCode === undefined) announceExchanges(contact);
+      loadedCode = brokerCodeOf(contact.exchanges);
     }
     const nowMs = performance.now();
     const silence = watch.look(beat, nowMs, isAlive);
@@ -100,4 +100,9 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
   journal.close();
   await sender.close();
   return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;
+}
+
+/** It changes with each version of a user's broker, and is empty without one. */
+function brokerCodeOf(exchanges: readonly ExchangeContact[]): string {
+  return exchanges.flatMap(({ brokerCopies = {} }) => Object.values(brokerCopies)).join();
 }

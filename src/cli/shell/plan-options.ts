@@ -3,6 +3,7 @@ import { InvalidArgumentError, type Option } from "commander";
 import { intervalText } from "../../core/bar-interval.ts";
 import { formatDuration } from "../../core/duration.ts";
 import { didYouMean } from "../../core/suggestion.ts";
+import { isBrokerFile, whyNoBrokerFile } from "../../model/broker-name.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { CHAT_SERVICES, type ChatService } from "../../desk/monitor/escalation.ts";
 import { type Holds, parseHolds } from "./holds-option.ts";
@@ -52,7 +53,7 @@ export const PLAN_OPTIONS = {
   },
   exchange: {
     flags: "--exchange <name>",
-    help: "binance, binance-usdm, okx, bybit-perp, …; local or local-usdm to rehearse; may be repeated",
+    help: "binance, binance-usdm, okx, bybit-perp, …, or your own ./broker.ts; local or local-usdm to rehearse; may be repeated",
     helpAt: { run: "name of a venue in the made-up market; may be repeated" },
     commands: ["run", ...AT_AN_EXCHANGE],
     ...LIST,
@@ -305,7 +306,9 @@ function percentText(fraction: number): string {
 }
 
 function exchangeNames(text: string, earlier: readonly string[] = []): string[] {
-  const name = text.toLowerCase();
+  const whyNoFile = whyNoBrokerFile(text);
+  if (whyNoFile !== undefined) throw new InvalidArgumentError(`${whyNoFile.replace("expected", "Expected")}.`);
+  const name = isBrokerFile(text) ? text : text.toLowerCase();
   if (earlier.includes(name)) return [...earlier];
   if (name.includes(",")) throw new InvalidArgumentError("Expected one exchange: repeat the option for more.");
   return [...earlier, name];

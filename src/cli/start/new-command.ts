@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { brokerNameOf, whyNoBrokerFile } from "../../model/broker-name.ts";
 import { pythonCommand } from "../../runs/python/python-process.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import {
@@ -127,6 +128,28 @@ export function newTraderCommand(path: string): number {
   on candles   ${COMMAND} backtest ${file}
   on paper     ${COMMAND} paper ${file}
   live         ${COMMAND} live ${file} --confirm=${deskNameOf(basename(path, ".yaml"))}`);
+  return ExitCode.ok;
+}
+
+/** `tradeswarm new broker` @returns the exit code */
+export function newBrokerCommand(path: string): number {
+  const whyNoFile = whyNoBrokerFile(`${basename(path).replace(/\.m?ts$/, "")}.ts`);
+  if (whyNoFile !== undefined) throw new UserError(`name: ${whyNoFile}`);
+  const exampleOf = (file: string): string => boundedFile(join(EXAMPLES, "broker", file), BytesMax.note).toString();
+  const [file, server] = writeFiles(path, (name) => ({
+    [`${name}.ts`]: exampleOf("broker.ts"),
+    [`${name}-server.mjs`]: exampleOf("server.mjs"),
+  }));
+  const key = `${brokerNameOf(file).replaceAll("-", "_").toUpperCase()}_API_KEY=practice`;
+  const place = `--exchange ${shellWord(file)} --symbol ACME`;
+  createTerminal({})
+    .out(`Wrote ${shellWord(file)}, and ${shellWord(server)}: a tiny broker with play money to run it against.
+
+  start that     node ${shellWord(server)}
+  prove the file ${key} ${COMMAND} check-flight ${place} --confirm
+  trade there    ${key} ${COMMAND} live dip.ts ${place} --interval 2s --cash 5000 --confirm=dip
+
+The last one needs a strategy, as from: ${COMMAND} new strategy dip`);
   return ExitCode.ok;
 }
 

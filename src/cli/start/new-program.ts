@@ -14,9 +14,15 @@ export const NEW_EXAMPLES = [
 
 export function addNewCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("create a strategy, a swarm, an agent or an AI trader from a template")
+    .description("create a strategy, a swarm, an agent, an AI trader or a broker from a template")
     .addArgument(
-      new Argument("<what>", "strategy, swarm, agent or trader").choices(["strategy", "swarm", "agent", "trader"]),
+      new Argument("<what>", "strategy, swarm, agent, trader or broker").choices([
+        "strategy",
+        "swarm",
+        "agent",
+        "trader",
+        "broker",
+      ]),
     )
     .argument("<name>", "its name, optionally with a folder, such as agents/my-agent")
     .addOption(
@@ -32,9 +38,10 @@ export function addNewCommand(command: Command, exitWith: (code: number) => void
       const extension = python || name.endsWith(".py") || isTableTemplate(from) ? "py" : "ts";
       if (what !== "strategy" && python) throw new UserError("--python is for new strategy");
       if (what !== "strategy" && from !== undefined) throw new UserError("--from is for new strategy");
-      const { newAgentCommand, newStrategyCommand, newSwarmCommand, newTraderCommand } =
+      const { newAgentCommand, newBrokerCommand, newStrategyCommand, newSwarmCommand, newTraderCommand } =
         await import("./new-command.ts");
       if (what === "trader") exitWith(newTraderCommand(name));
+      else if (what === "broker") exitWith(newBrokerCommand(name));
       else if (what === "swarm") exitWith(newSwarmCommand(name));
       else exitWith(what === "agent" ? newAgentCommand(name) : newStrategyCommand(name, from, extension));
     });

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { withConsole } from "../../backtest/agent-console.ts";
 import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { currentVersions } from "../../runs/manifest.ts";
@@ -12,6 +13,7 @@ import type { ExchangeSpec } from "../../connectors/connector.ts";
 import { exchangesOf, whyNoOrderWays } from "../../world/scenario/exchange-venues.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
+import { exchangeNamed } from "./named-exchange.ts";
 
 export interface CheckFlightOptions extends Partial<
   Pick<ExchangeSpec, "exchange" | "testnet" | "address" | "keys" | "uncheckedKey" | "orders">
@@ -41,6 +43,11 @@ const MEANINGS: Readonly<Record<CountdownFinding, string>> = {
 
 /** `tradeswarm check-flight [scenario]` @returns the exit code */
 export async function checkFlightCommand(file: string | undefined, options: CheckFlightOptions): Promise<number> {
+  // A user's broker may print.
+  return await withConsole("stderr", () => checkFlight(file, options));
+}
+
+async function checkFlight(file: string | undefined, options: CheckFlightOptions): Promise<number> {
   const terminal = createTerminal({});
   const say = (text: string): void => (options.json === true ? terminal.log(text) : terminal.out(text));
   const spec = file === undefined ? namedSpec(options) : scenarioSpec(file, options);
@@ -121,9 +128,10 @@ function namedSpec({
     throw new UserError("--address: expected only a scheme, host and port, such as http://127.0.0.1:8080");
   const whyNoWays = orders && whyNoOrderWays({ exchange });
   if (whyNoWays !== undefined) throw new UserError(`--orders ${whyNoWays}`);
+  const named = exchangeNamed(exchange);
   return {
-    name: exchange.toUpperCase(),
-    exchange,
+    name: named.exchange.toUpperCase(),
+    ...named,
     testnet,
     address,
     keys,

@@ -30,7 +30,11 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .argument("[scenario]", "scenario file with a venue at an exchange")
     .option("--venue <name>", "which of the scenario's exchanges, if it has several")
     .option("--symbol <symbol>", "symbol to trade, such as BTCUSDT (default: the venue's first)")
-    .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …", oneExchange)
+    .option(
+      "--exchange <name>",
+      "without a scenario: binance, binance-usdm, okx, bybit-perp, …, or your own ./broker.ts",
+      oneExchange,
+    )
     .addOption(sharedOption("testnet"))
     .addOption(addressOption())
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")

@@ -37,7 +37,7 @@ import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
 import type { DeskContact } from "../../live/desk/venue-contact.ts";
 import { openExchanges } from "./open-exchanges.ts";
 import type { Terminal } from "../shell/terminal.ts";
-import { liveBooksOf, withoutExchanges } from "../../world/scenario/exchange-venues.ts";
+import { brokerFilesOf, liveBooksOf, withoutExchanges } from "../../world/scenario/exchange-venues.ts";
 import type { DeskVenues } from "../../live/desk/desk-venues.ts";
 import { ServedVenues } from "../../live/desk/served-venues.ts";
 import type { Succession } from "../../live/standby/succession.ts";
@@ -129,6 +129,8 @@ async function tradeThroughChanges(setup: Omit<Trading, "contact" | "venues">): 
 async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise<number> {
   const { scenario, folder, terminal, options } = setup;
   const { name } = setup.spec;
+  // A user's broker is loaded before the agents are.
+  if (brokerFilesOf(scenario).length > 0) setup.code.pin(folder);
   if (options.venue !== undefined) {
     const contact = contactOf(scenario, name, options.venue);
     refuseExchangeFolder(folder, "--desk");

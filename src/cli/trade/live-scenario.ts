@@ -6,6 +6,7 @@ import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { brokerFilesOf } from "../../world/scenario/exchange-venues.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import type { DeskCode } from "../../live/code/desk-code.ts";
@@ -17,7 +18,7 @@ export async function readDeskScenario(
   { start, data }: Pick<LiveCommandOptions, "start" | "data"> = {},
 ): Promise<Scenario> {
   const written = readSingleRun(file, undefined, start, { isOpenEnded: true, read: code.read });
-  code.takeAgents(written.agents.map((group) => group.file));
+  code.takeAgents([...written.agents.map((group) => group.file), ...brokerFilesOf(written)]);
   const scenario = await withDesks(written, file);
   if (scenario.desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   return withRecordingDate(scenario, data);

@@ -1,3 +1,5 @@
+import { resolve } from "node:path";
+import { brokerNameOf, isBrokerFile, whyNoBrokerFile } from "../../model/broker-name.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { publicFilters } from "../../live/exchange-link/listed-scenario.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
@@ -8,7 +10,7 @@ import { withLastListings } from "../../live/exchange-link/last-listings.ts";
 import { joinedPair } from "../../core/symbol-spelling.ts";
 
 /** An exchange as a command line names it. */
-export type NamedExchange = Pick<ExchangeSpec, "exchange" | "testnet" | "address">;
+export type NamedExchange = Pick<ExchangeSpec, "exchange" | "brokerFile" | "testnet" | "address">;
 
 const OFFLINE_HINT = "Without a network, rehearse with --exchange local";
 
@@ -24,17 +26,25 @@ export function pairAt(exchange: string, symbol: string): string {
 }
 
 function joinsPairs(exchange: string): boolean {
-  return /^(?:binance|local)/.test(exchange);
+  return /^(?:binance|local(?:-usdm)?$)/.test(exchange);
+}
+
+/** The exchange that an option names, which may be a user's file. @throws {UserError} if that file will not do */
+export function exchangeNamed(typed: string): Pick<NamedExchange, "exchange" | "brokerFile"> {
+  const whyNoFile = whyNoBrokerFile(typed);
+  if (whyNoFile !== undefined) throw new UserError(`--exchange: ${whyNoFile}, found ${typed}`);
+  return isBrokerFile(typed) ? { exchange: brokerNameOf(typed), brokerFile: resolve(typed) } : { exchange: typed };
 }
 
 export function specOf(
-  { exchange, testnet, address }: NamedExchange,
+  { exchange, brokerFile, testnet, address }: NamedExchange,
   symbols: readonly string[],
   layers?: readonly InstrumentDescriptions[],
 ): ExchangeSpec {
   return {
     name: "--exchange",
     exchange,
+    brokerFile,
     testnet,
     address,
     instruments: symbols.map((symbol) => ({

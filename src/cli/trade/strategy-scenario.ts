@@ -73,7 +73,7 @@ export async function scenarioAtExchange(
     const instruments = listedIn(listing).map((symbol) => ({ symbol }));
     return {
       name: venueOf(own.exchange),
-      exchange: own.exchange,
+      exchange: own.brokerFile ?? own.exchange,
       testnet,
       address: own.address,
       uncheckedKey,

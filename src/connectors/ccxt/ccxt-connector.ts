@@ -19,7 +19,7 @@ import type {
   PriceBand,
 } from "../connector.ts";
 import { ConnectorError } from "../connector.ts";
-import { AccountPoll } from "./account-poll.ts";
+import { AccountPoll } from "../account-poll.ts";
 import type { Account, FeeRates, FillQuery, FillRow, OrderRow } from "./account.ts";
 import { baseQty, decimalOf, exchangeQty } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";

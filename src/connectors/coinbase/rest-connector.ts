@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
-import { AccountPoll } from "../ccxt/account-poll.ts";
+import { AccountPoll } from "../account-poll.ts";
 import { negated, onGrid, quotient } from "../ccxt/amounts.ts";
 import { messageOf } from "../ccxt/outcome.ts";
 import type {

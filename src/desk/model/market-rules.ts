@@ -13,6 +13,8 @@ export interface MarketRules {
   readonly kind: "spot" | "contract";
   /** The venue does not keep a contract's closing orders within the position, so two for the same lots can both fill. */
   readonly lacksReduceOnly?: boolean | undefined;
+  /** Its feed has quotes alone. */
+  readonly lacksTrades?: boolean | undefined;
   /** Whether a stop can rest there, and whether it can share its coins with a target. */
   readonly stops: "none" | "alone" | "withTarget";
   /** How many of them the account may have in the market, if that is known. */

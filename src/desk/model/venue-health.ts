@@ -35,6 +35,8 @@ export class VenueHealth {
   /** When its session last came back. */
   backNs: Nanos = -Infinity;
   keyRefusal: KeyRefusal | undefined = undefined;
+  /** What a user's broker has done wrong, for as long as that keeps its session down. */
+  fault: string | undefined = undefined;
   /** Whether it has orders under the desk's name that the journal lacks, and that nobody has accepted. */
   hasUnknownPast = false;
   /** The exchange's words for the last refusal among its failures in a row. */

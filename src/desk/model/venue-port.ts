@@ -183,7 +183,7 @@ export type SessionEvent =
   | { readonly kind: "rules"; readonly rules: readonly MarketRules[] }
   | { readonly kind: "sessionUp" }
   /** `isSilent`: the exchange has not answered at the desk's start. */
-  | { readonly kind: "sessionDown"; readonly isSilent?: true }
+  | { readonly kind: "sessionDown"; readonly isSilent?: true; readonly fault?: string }
   /** That exchange answers now. */
   | { readonly kind: "joined" };
 

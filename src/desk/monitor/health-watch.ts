@@ -131,7 +131,8 @@ export class HealthWatch {
       }
       if (health.isAwaited || silenceNs <= venueSilenceNsMax) continue;
       const isOver = (): boolean => this.silenceNs(venue, this.#lookedNs ?? nowNs) <= venueSilenceNsMax;
-      this.#raise({ name: "venueSilent", subject, detail: `no account for ${seconds(silenceNs)}`, isOver });
+      const detail = `no account for ${seconds(silenceNs)}${health.fault === undefined ? "" : `: ${health.fault}`}`;
+      this.#raise({ name: "venueSilent", subject, detail, isOver });
     }
   }
 

@@ -228,6 +228,7 @@ export class OrderPath {
         this.requestAccount(venue);
         break;
       case "sessionUp":
+        this.risk.desk.health[venue].fault = undefined;
         // Reconcile before taking new risk.
         if (this.accounts.followers.has(venue)) {
           this.risk.desk.isReconciling[venue] = true;
@@ -243,6 +244,7 @@ export class OrderPath {
         break;
       case "sessionDown":
         if (event.isSilent === true) this.risk.desk.health[venue].isSilent = true;
+        this.risk.desk.health[venue].fault = event.fault;
         if (this.accounts.followers.has(venue)) {
           // Only the account's stream is lost. Exits, cancels and queries still get through.
           this.risk.desk.health[venue].isUp = false;

@@ -7,6 +7,7 @@ import { ConnectorError, ORDER_WAYS } from "../../connectors/connector.ts";
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 import type { ExchangeAccess } from "../exchange-link/exchange-access.ts";
 import { FollowedMarket } from "../live-feed/followed-market.ts";
+import { BrokerTrials } from "./broker-trials.ts";
 import { type CountdownFinding, type CountdownTimes, CountdownTrial } from "./countdown-trial.ts";
 import type { Books } from "./flight-books.ts";
 import { cashOf, checkFees, checkStream, moneyText, readBooks, reconcile } from "./flight-books.ts";
@@ -22,14 +23,21 @@ const STEPS = [
   "order",
   "cancel",
   ...ORDER_WAYS,
+  "no such order",
+  "lost answer",
+  "immediate",
   "fill",
   "stop",
   "close",
   "fee",
+  "fills twice",
   "stream",
   "ledger",
   "reconciliation",
+  "candles",
 ] as const;
+/** Our own connectors have tests for these, and a user's file has none. */
+const BROKER_STEPS = ["no such order", "lost answer", "immediate", "fills twice", "candles"] as const;
 const COUNTDOWN_STEPS = [...FIRST_STEPS, "alone", "stop", "order", "countdown", "disarm", "close", "fee"] as const;
 type StepName = (typeof STEPS | typeof COUNTDOWN_STEPS)[number];
 /** These are taken even after Ctrl-C. */
@@ -86,7 +94,10 @@ export class CheckFlight {
   constructor(options: FlightOptions) {
     this.#options = options;
     this.#connector = options.access.connect();
-    const absent: readonly StepName[] = this.#connector.keepTo === undefined ? ORDER_WAYS : [];
+    const absent: readonly StepName[] = [
+      ...(this.#connector.keepTo === undefined ? ORDER_WAYS : []),
+      ...(options.access.spec.brokerFile === undefined ? BROKER_STEPS : []),
+    ];
     const names = (options.countdown === undefined ? STEPS : COUNTDOWN_STEPS).filter((name) => !absent.includes(name));
     const steps = names.map((name): FlightStep => ({ name, status: "skipped", detail: "not reached", ms: 0 }));
     this.#report = { result: "passed", steps, left: { orders: [], qty: "0" } };
@@ -130,11 +141,16 @@ export class CheckFlight {
       return;
     }
     if (trial !== undefined) return this.#tryCountdown(trial, trip, orders, filters);
+    const { spec } = this.#options.access;
+    const { brokerFile } = spec;
+    const broker =
+      brokerFile === undefined ? undefined : new BrokerTrials({ spec: { ...spec, brokerFile }, orders, trip, signal });
     try {
       const isIn =
         (await this.#step("order", () => trip.rest())) &&
         (await this.#step("cancel", () => trip.cancel())) &&
         (await this.#timeWays(trip, orders)) &&
+        (broker === undefined || (await this.#tryOrdersOf(broker))) &&
         (await this.#step("fill", () => trip.enter()));
       if (filters.stops === undefined)
         this.#note({
@@ -147,7 +163,16 @@ export class CheckFlight {
     } finally {
       await this.#close(trip, orders);
     }
-    if (orders.traded.length > 0) await this.#checkBooks(orders, filters, before);
+    if (orders.traded.length > 0) await this.#checkBooks(orders, filters, before, broker);
+    if (broker !== undefined) await this.#step("candles", () => broker.readCandles(this.#quote));
+  }
+
+  async #tryOrdersOf(broker: BrokerTrials): Promise<boolean> {
+    return (
+      (await this.#step("no such order", () => broker.askForNoOrder())) &&
+      (await this.#step("lost answer", () => broker.hideAnswer())) &&
+      (await this.#step("immediate", () => broker.missMarket()))
+    );
   }
 
   /** @returns whether the flight can go on, which it does also if a way has failed */
@@ -300,9 +325,16 @@ export class CheckFlight {
     return fills;
   }
 
-  async #checkBooks(orders: FlightOrders, filters: InstrumentFilters, before: Books): Promise<void> {
+  async #checkBooks(
+    orders: FlightOrders,
+    filters: InstrumentFilters,
+    before: Books,
+    broker?: BrokerTrials,
+  ): Promise<void> {
     const [connector, options] = [this.#connector, this.#options];
     const fills = await this.#checkFees(orders, filters);
+    // The later steps read them too, and would only fail more slowly.
+    if (broker !== undefined && !(await this.#step("fills twice", () => broker.readFillsAgain(fills)))) return;
     await this.#step("stream", () => patiently(() => checkStream(fills, orders), options));
     if (connector.movements === undefined)
       this.#note({ name: "ledger", status: "skipped", detail: "this exchange's ledger is not read", ms: 0 });

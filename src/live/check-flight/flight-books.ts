@@ -2,6 +2,7 @@ import type { Connector, ExchangeFill, InstrumentFilters } from "../../connector
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 import type { FlightOrders } from "./flight-orders.ts";
 import { feesIn } from "./flight-orders.ts";
+import { fixedFeeOf } from "./flight-plan.ts";
 
 /** Exchanges round balances, fees and entry prices. As a share of the amounts involved. */
 const ROUNDING = 1e-5;
@@ -56,7 +57,7 @@ export async function readBooks(
 /** @throws {Error} if the fees are well above the rate that the exchange states */
 export function checkFees(
   fills: readonly ExchangeFill[],
-  { base, quote, takerFee, multiplier }: InstrumentFilters,
+  { base, quote, takerFee, multiplier, described }: InstrumentFilters,
 ): string {
   const assets = new Set(
     fills
@@ -64,7 +65,8 @@ export function checkFees(
       .flatMap(({ fee, feeAsset }) => (Number(fee) === 0 ? [] : feeAsset)),
   );
   const paid = [...assets].map((asset) => `${feesIn(asset, fills)} ${asset}`).join(" and ") || "nothing";
-  if (multiplier !== undefined || [...assets].some((asset) => asset !== base && asset !== quote)) return paid;
+  const hasFixedFees = multiplier !== undefined || fixedFeeOf(described?.fees, 1) > 0;
+  if (hasFixedFees || [...assets].some((asset) => asset !== base && asset !== quote)) return paid;
   const rate =
     (Number(feesIn(quote, fills)) + Number(feesIn(base, fills)) * Number(fills[0].price)) / sum(fills, worthOf);
   const text = `${paid}, or ${percent(rate)}`;

@@ -19,6 +19,8 @@ export type FlightTerms = Omit<ExchangeOrderRequest, "symbol" | "clientOrderId" 
 export interface FlightOrder extends OrderReference {
   readonly clientOrderId: string;
   readonly sentMs: number;
+  /** The same by the exchange's clock. */
+  readonly sentAtMs: number;
   /** The latest that the exchange has said about it. */
   state?: ExchangeOrder | undefined;
   isAcknowledged: boolean;
@@ -68,6 +70,7 @@ export class FlightOrders implements AccountListener {
       ...ids,
       isStop: terms.stop !== undefined,
       sentMs: performance.now(),
+      sentAtMs: this.#connector.nowMs(),
       isAcknowledged: false,
     };
     this.all.add(order);

@@ -1,6 +1,7 @@
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { decimalGrid, numberOnGrid } from "../../core/decimal.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
+import type { FeeDescription } from "../../model/instrument-description.ts";
 
 /** How far from the market the resting order stays, and how far the entry may follow it. */
 export const ORDER_DISTANCE = 0.01;
@@ -45,15 +46,23 @@ export function planFlight(filters: InstrumentFilters, { bid, ask }: Quote, posi
   const lowest = bid * (exemptsReduceOnly ? 1 - STOP_DISTANCE : LOWEST_SALE);
   const closedLots = Math.max(1, stepsOf(Math.max(Number(minQty), Number(minNotional) / lowest), lot, 1));
   // Testnets state fees of zero, and an exchange may charge more than it states.
-  const lots = isContract ? closedLots : Math.ceil(closedLots / (1 - Math.max(feeRate, FEE_RATE)));
+  const paysInCash = isContract || filters.base === filters.symbol;
+  const lots = paysInCash ? closedLots : Math.ceil(closedLots / (1 - Math.max(feeRate, FEE_RATE)));
   const way = position < 0 ? -1 : 1;
   const [worstEntry, worstExit] = way > 0 ? [ask * (1 + ORDER_DISTANCE), 0] : [bid * (1 - ORDER_DISTANCE), 2 * ask];
   const qty = numberOnGrid(lots, lot);
-  const [size, fixedFees] = [qty * Number(multiplier ?? 1), 2 * qty * Number(feePerContract)];
-  const likelyCost = fixedFees + size * (ask - bid + feeRate * (ask + bid)) + (isContract ? 0 : Number(lot.text) * bid);
+  const size = qty * Number(multiplier ?? 1);
+  const fixedFees = 2 * (qty * Number(feePerContract) + fixedFeeOf(filters.described?.fees, qty));
+  const likelyCost = fixedFees + size * (ask - bid + feeRate * (ask + bid)) + (paysInCash ? 0 : Number(lot.text) * bid);
   const mostCost =
     fixedFees + size * (Math.abs(worstEntry - worstExit) + feeRate * (worstEntry + Math.max(worstExit, ask)));
   return { filters, tick, lot, way, lots, feeRate, worstEntry, worstExit, likelyCost, mostCost };
+}
+
+/** The most that an order pays besides its rate. */
+export function fixedFeeOf(fees: FeeDescription | undefined, qty: number): number {
+  const { perShare = 0, perContract = 0, perOrder = 0, minimum = 0 } = fees ?? {};
+  return Math.max(minimum, perOrder + qty * (perShare + perContract));
 }
 
 /** @param way 1 rounds up, -1 down */

@@ -7,6 +7,7 @@ import { fixSettings } from "../../connectors/fix/fix-settings.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import { type InstrumentFilters, ORDER_WAYS } from "../../connectors/connector.ts";
+import { movedCopy } from "../../runs/code/kept-code.ts";
 import { cashAt } from "../../world/scenario/division.ts";
 import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 
@@ -31,6 +32,8 @@ const leastFilters = z.object({
 const exchange = z.strictObject({
   name: z.string(),
   exchange: z.string(),
+  brokerFile: z.string().optional(),
+  brokerCopies: z.record(z.string(), z.string()).optional(),
   uncheckedKey: z.boolean().optional(),
   testnet: z.boolean().optional(),
   address: z.string().optional(),
@@ -87,8 +90,11 @@ export function readContact(folder: DeskFolder): DeskContact {
   try {
     const found = deskContact.parse(JSON.parse(text));
     // The folder may have moved.
-    for (const { name, paper } of "exchanges" in found ? found.exchanges : [])
+    for (const { name, paper, brokerCopies = {} } of "exchanges" in found ? found.exchanges : []) {
       if (paper !== undefined) paper.file = paperFile(folder, name);
+      for (const [original, copy] of Object.entries(brokerCopies))
+        brokerCopies[original] = movedCopy(copy, folder.path);
+    }
     return found;
   } catch {
     throw new UserError(`${folder.file(FILE)} cannot be understood; the desk writes it anew when it starts`);
@@ -123,7 +129,7 @@ export function contactOf(scenario: Scenario, desk: string, address: VenueContac
 export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.output<typeof exchangesContact> {
   const isShared = desks.some((spec) => spec.name === desk && isAccountShared(spec));
   const exchanges = venues.map(
-    ({ name, exchange: id, testnet, address, keys, wallet, uncheckedKey, fix, orders, instruments }) => {
+    ({ name, exchange: id, brokerFile, testnet, address, keys, wallet, uncheckedKey, fix, orders, instruments }) => {
       if (id === undefined)
         throw new UserError(
           `${name} names no exchange: add one to the scenario, or give a served market's address with --venue`,
@@ -131,6 +137,7 @@ export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.
       return {
         name,
         exchange: id,
+        ...(brokerFile !== undefined && { brokerFile }),
         testnet,
         address,
         keys,
@@ -169,7 +176,7 @@ export function paperContactOf(
     const fees = ofExchange === true ? undefined : { makerFee, takerFee };
     const cash =
       own === undefined ? {} : { ...(isSpotExchange(spec.exchange) && own.holds), ...cashAt(scenario, own, venue) };
-    const chargesBoughtAsset = /binance|^local|okx|bybit/.test(spec.exchange);
+    const chargesBoughtAsset = spec.brokerFile === undefined && /binance|^local|okx|bybit/.test(spec.exchange);
     return { ...spec, paper: { file: paperFile(folder, spec.name), cash, fees, chargesBoughtAsset } };
   });
   return { desk, exchanges };

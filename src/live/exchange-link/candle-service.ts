@@ -1,7 +1,7 @@
 import type { CandleAnswer, CandleQuestion } from "../../agents/strategy/candle-service.ts";
 import { ChainError } from "../../chain/errors.ts";
 import type { CandleSpan, ExchangeSpec } from "../../connectors/connector.ts";
-import { openExchange } from "../../connectors/exchanges.ts";
+import { openAnyExchange } from "./open-any-exchange.ts";
 import { errorMessage, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { Service } from "../../kernel/outside.ts";
@@ -98,7 +98,7 @@ export function publicCandleService(specs: readonly ExchangeSpec[]): Service {
 }
 
 async function publicCandlesOf(spec: ExchangeSpec): Promise<CandleSource> {
-  const exchange = await openExchange(spec);
+  const exchange = await openAnyExchange(spec);
   const explain = (error: unknown): string => printable(errorMessage(error));
   return { spec, candles: exchange.candles?.bind(exchange), fundingRates: exchange.fundingRates, explain };
 }

@@ -3,7 +3,7 @@ import { printable } from "../../core/printable.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
 import type { AccountFacts, Connector, Exchange, ExchangeSpec } from "../../connectors/connector.ts";
-import { openExchange } from "../../connectors/exchanges.ts";
+import { openAnyExchange } from "./open-any-exchange.ts";
 import type { LiveSource } from "../../connectors/feeds/live-source.ts";
 import { readKeys } from "../../connectors/exchange-keys.ts";
 import { fundingStepMs } from "../../connectors/funding-times.ts";
@@ -44,11 +44,11 @@ const MESSAGE_CHARS_MAX = 500;
 
 /** Loads an exchange's code and keys, and signs nothing. @throws {UserError} if either is missing */
 export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess> {
-  const exchange = withDelistings(await openExchange(spec), spec);
+  const exchange = withDelistings(await openAnyExchange(spec), spec);
   const { paper } = spec;
   if (paper === undefined && exchange.noAccounts !== undefined) throw exchange.noAccounts;
-  // A wallet signs for itself.
-  const keys = (spec.wallet ?? paper) === undefined ? readKeys(spec) : { key: "", secret: "" };
+  // A wallet signs for itself, and a user's file asks for the secrets that it needs.
+  const keys = (spec.wallet ?? spec.brokerFile ?? paper) === undefined ? readKeys(spec) : { key: "", secret: "" };
   const secrets = [keys.key, keys.secret, keys.passphrase].filter((text) => text !== "");
   return {
     spec,

@@ -41,6 +41,7 @@ import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { candleService } from "./candle-service.ts";
 import { claimFolder, hasLostFolder } from "../desk/folder-owner.ts";
+import { viewOf } from "../../runs/code/kept-code.ts";
 import { LineOutlet } from "./line-outlet.ts";
 import { RightToSend } from "./right-to-send.ts";
 import { withLastListings } from "./last-listings.ts";
@@ -133,6 +134,8 @@ export class ExchangeDesk implements DeskVenues {
     for (const [venue, spec] of contact.exchanges.entries()) {
       const account = this.#accounts[venue];
       spec.accountDigest = account.late?.digest ?? accountDigestIn(this.market, account);
+      const kept = spec.brokerFile === undefined ? undefined : viewOf(spec.brokerFile).kept;
+      if (kept !== undefined) spec.brokerCopies = kept.copies;
       for (const instrument of spec.instruments)
         instrument.lastListed = account.facts.instruments.find(({ symbol }) => symbol === instrument.symbol);
     }

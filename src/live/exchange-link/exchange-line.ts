@@ -325,9 +325,10 @@ export class ExchangeLine {
         this.#deadMan.tend();
         if (!isFirst) this.#log("the session is up again");
         tell({ kind: "sessionUp" });
-        report("the session is lost", await lost.promise);
+        const reason = await lost.promise;
+        report("the session is lost", reason);
         this.isUp = false;
-        tell({ kind: "sessionDown" });
+        this.#tellDown(reason);
         if (this.#options.cancelsOnDisconnect) this.request({ kind: "cancelAll" });
         if (performance.now() - upMs > RECONNECT_MS_MAX) pauseMs = RECONNECT_MS;
       } catch (error) {
@@ -336,11 +337,17 @@ export class ExchangeLine {
           return this.#options.onRefused(`${spec.name}: ${explain(error)}`);
         report("no session, trying again", error);
         // The desk then protects its positions by requests alone.
-        if (isFirst && this.#isReachable) tell({ kind: "sessionDown" });
+        if (isFirst && this.#isReachable) this.#tellDown(error);
       }
       if (!(await pause(pauseMs * (0.5 + Math.random() / 2)))) return;
       pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX);
     }
+  }
+
+  /** Only its author can mend a user's broker, so the desk's status says what it has done. */
+  #tellDown(reason: unknown): void {
+    const { spec, explain } = this.#options.account;
+    this.#parts.tell({ kind: "sessionDown", ...(spec.brokerFile !== undefined && { fault: explain(reason) }) });
   }
 
   /** A market that has fallen silent gives no second sign, so a read that may not be made yet is made later. */

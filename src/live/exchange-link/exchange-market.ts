@@ -2,7 +2,7 @@ import type { Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
 import { freshLevels } from "../../desk/ingest/fresh-levels.ts";
-import type { MarketEvent, PriceLevel, QuoteEvent } from "../../desk/model/market-event.ts";
+import type { InstrumentStatusEvent, MarketEvent, PriceLevel, QuoteEvent } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
 import type { LineMessage, LineStream } from "../../connectors/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
@@ -47,6 +47,7 @@ export class ExchangeMarket {
   #frameDelayNs: Nanos = 0;
   /** Undefined before the first book. */
   #trust: "doubted" | "trusted" | undefined;
+  #status: InstrumentStatusEvent["status"] | undefined;
   #sequence = 0;
   #lastTicks = 0;
   #volumeLots = 0;
@@ -236,7 +237,15 @@ export class ExchangeMarket {
       this.#lastTicks = event.priceTicks;
       this.#volumeLots += event.qtyLots;
       if (this.#streams.has("trades")) this.#send({ ...event, sequence: 0 });
-    } else if (event.kind === "status" || this.#streams.has("ticker")) this.#send(event);
+    } else if (event.kind === "status") this.#onStatus(event);
+    else if (this.#streams.has("ticker")) this.#send(event);
+  }
+
+  /** A feed that polls repeats its status. */
+  #onStatus(event: InstrumentStatusEvent): void {
+    if (event.status === this.#status) return;
+    this.#status = event.status;
+    this.#send(event);
   }
 
   #sendBook(): void {

@@ -20,6 +20,7 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
     market,
     kind: filters.isContract === true ? "contract" : "spot",
     ...(filters.lacksReduceOnly === true && { lacksReduceOnly: true }),
+    ...(filters.lacksTrades === true && { lacksTrades: true }),
     stops: filters.stops ?? "none",
     ...(filters.stopsMax !== undefined && { stopsMax: filters.stopsMax }),
     ...(filters.replacesStops === true && { replacesStops: true }),

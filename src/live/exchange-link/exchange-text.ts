@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { printable } from "../../core/printable.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import type { DeskContact } from "../desk/venue-contact.ts";
@@ -6,16 +7,17 @@ import { hasPlayMoney } from "../../connectors/local.ts";
 
 /** Says on which exchange and with whose money a command acts. */
 export function exchangeText(spec: ExchangeSpec, account = ""): string {
-  const { name, exchange, testnet, address, wallet } = spec;
+  const { name, exchange, brokerFile, testnet, address, wallet } = spec;
   if (wallet !== undefined)
     return `${name}: ${exchange}, with the funds of wallet ${wallet}${account === "" ? "" : ` (${account})`}`;
   const host = spec.fix?.host ?? (address === undefined ? "" : new URL(address).hostname);
   const place = exchange === "fix" ? `${host}:${spec.fix?.port}` : address;
-  const where = `${exchange}${testnet === true ? " testnet" : ""}${place === undefined ? "" : ` at ${place}`}`;
+  const where = `${brokerFile === undefined ? exchange : basename(brokerFile)}${testnet === true ? " testnet" : ""}${place === undefined ? "" : ` at ${place}`}`;
   if (spec.paper !== undefined) return `${name}: ${where}, which gets no order`;
   if (hasPlayMoney(spec)) return `${name}: ${where}, with play money`;
   const money = testnet === true ? "test money" : address === undefined ? "REAL MONEY" : "money";
-  return `${name}: ${where}, with the ${money} of ${account === "" ? "the account" : `account ${printable(account)}`} (key ${keyPrefixOf(spec)}_API_KEY)`;
+  const key = brokerFile === undefined ? ` (key ${keyPrefixOf(spec)}_API_KEY)` : "";
+  return `${name}: ${where}, with the ${money} of ${account === "" ? "the account" : `account ${printable(account)}`}${key}`;
 }
 
 /** Announces the real exchanges of a desk, if it has any. */

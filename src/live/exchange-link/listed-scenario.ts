@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { JournaledMarket } from "../../desk/journal/desk-identity.ts";
 import type { ExchangeSpec, InstrumentFilters } from "../../connectors/connector.ts";
-import { openExchange } from "../../connectors/exchanges.ts";
+import { openAnyExchange } from "./open-any-exchange.ts";
 import { decimalSum, FINEST_DECIMALS, nearestUnits, finestText } from "../../connectors/remote/exchange-amounts.ts";
 import { isOnGrid } from "../../world/scenario/amounts.ts";
 import { checkScenario, DURATION_NS_MAX } from "../../world/scenario/check.ts";
@@ -13,7 +13,7 @@ import { NEVER_NS } from "../../core/instants.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { contradictions } from "../../world/scenario/described-instruments.ts";
 import { fractionOf } from "../../model/instrument-description.ts";
-import { kindProblems, withFutureTerms, withListedZones } from "./listed-futures.ts";
+import { kindProblems, withListedTerms, withListedZones } from "./listed-terms.ts";
 import { ExchangeDown, startFailure } from "./exchange-wait.ts";
 import { withDelistings } from "../../connectors/delistings.ts";
 import { lastFiltersOf, withLastListings } from "./last-listings.ts";
@@ -68,7 +68,7 @@ export async function withPublicListings(
       const listed = filtersOf(typed, filters);
       const { base, quote, tick, lot } = listed;
       return {
-        ...withFutureTerms(typed, listed),
+        ...withListedTerms(typed, listed),
         base: typed.base || base,
         quote: typed.quote || quote,
         tick: typed.tick || decimalSum(tick),
@@ -83,7 +83,7 @@ export async function withPublicListings(
 /** @throws {UserError} if the exchange does not answer, or does not list a symbol */
 export async function publicFilters(spec: ExchangeSpec): Promise<readonly InstrumentFilters[]> {
   try {
-    const exchange = withDelistings(await openExchange(spec), spec);
+    const exchange = withDelistings(await openAnyExchange(spec), spec);
     const filters = (await exchange.instruments?.()) ?? [];
     const unknown = spec.instruments.find(({ symbol }) => filters.every((each) => each.symbol !== symbol));
     if (unknown === undefined) return filters;
@@ -202,7 +202,7 @@ function instrumentOf(typed: Typed, filters: InstrumentFilters, earlier: Journal
   );
   const { referencePrice, minNotional = filters.minNotional } = typed;
   return {
-    ...withFutureTerms(typed, filters),
+    ...withListedTerms(typed, filters),
     base: filters.base,
     quote: filters.quote,
     tick,

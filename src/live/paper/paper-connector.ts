@@ -250,9 +250,11 @@ export class PaperConnector implements Connector {
     );
   }
 
-  /** A future's fees, which the scenario may state. */
-  #feesOf({ symbol, multiplier }: InstrumentFilters): FeeDescription | undefined {
-    return multiplier === undefined ? undefined : this.#typed.find((each) => each.symbol === symbol)?.described?.fees;
+  /** The fees of a future or at a user's broker, which the scenario may state. A venue's own rates replace the broker's. */
+  #feesOf({ symbol, multiplier, described }: InstrumentFilters): FeeDescription | undefined {
+    if ((multiplier ?? described) === undefined) return undefined;
+    const stated = this.#typed.find((each) => each.symbol === symbol)?.described?.fees;
+    return stated ?? (this.#terms.fees === undefined ? described?.fees : undefined);
   }
 
   #ratesOf(filters: InstrumentFilters): PaperTerms["fees"] {

@@ -8,6 +8,7 @@ import { isFile, realPathOf, type SourceFile } from "./source-files.ts";
 
 /** In the folder of a run or a desk. It has a folder for each version of the code. */
 const CODE_FOLDER = "code";
+const COPY_PLACE = /^.*[\\/](code[\\/][0-9a-f]{8}[\\/].+)$/;
 
 /** The open copies, by the path of each of their files. */
 const opened = new Map<string, KeptCode>();
@@ -31,6 +32,11 @@ export class KeptCode {
   /** The innermost folder that holds all copies. */
   get folder(): string {
     return commonFolder([...this.#originals.keys()]);
+  }
+
+  /** Each copy, by the path of its original. */
+  get copies(): Record<string, string> {
+    return Object.fromEntries(Array.from(this.#originals, ([copy, original]) => [original, copy]));
   }
 
   copyOf(original: string): string | undefined {
@@ -86,6 +92,12 @@ export function keepCode(parent: string, files: readonly SourceFile[]): Map<stri
     kept.set(file.path, place);
   }
   return kept;
+}
+
+/** Where a copy lies now that the folder which keeps it has this path. */
+export function movedCopy(copy: string, parent: string): string {
+  const [, place = copy] = COPY_PLACE.exec(copy) ?? [];
+  return resolve(parent, place);
 }
 
 /** Each file's path in a folder, where they lie to each other as they do now. */

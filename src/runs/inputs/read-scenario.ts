@@ -45,7 +45,12 @@ export function readScenarioFile(file: string, onRead?: (path: string) => void, 
     onRead?.(path);
     return read(path);
   };
-  return withOwnDesks(parseScenario(text, file, readFile, use), readFile);
+  const scenario = parseScenario(text, file, readFile, use);
+  // Processes that do not know the scenario's folder load a user's broker too.
+  const venues = scenario.venues.map((venue) =>
+    venue.brokerFile === undefined ? venue : { ...venue, brokerFile: resolve(dirname(file), venue.brokerFile) },
+  );
+  return withOwnDesks({ ...scenario, venues }, readFile);
 }
 
 /** @throws {Error} */

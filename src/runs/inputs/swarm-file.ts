@@ -3,6 +3,7 @@ import { basename, dirname, parse, resolve } from "node:path";
 import * as z from "zod";
 import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { errorMessage, UserError } from "../../core/errors.ts";
+import { brokerNameOf, isBrokerFile, whyNoBrokerFile } from "../../model/broker-name.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { LIMITS, type LimitTexts, withSharesNamed } from "../../desk/model/limits.ts";
 import { ALLOCATION_RULES, type AllocationRule } from "../../desk/strategies/allocation-rules.ts";
@@ -52,6 +53,8 @@ export interface Swarm {
   readonly rebalancing: Rebalancing | undefined;
   /** What its file says under `desk`. The limits that this gives to single members are among their own. */
   readonly desk?: StatedDesk | undefined;
+  /** By exchange: the whole paths of the user's files that its members name as their exchanges. */
+  readonly brokerFiles?: Readonly<Record<string, string>>;
 }
 
 /** What a command line changes in a swarm. */
@@ -71,10 +74,10 @@ const limitSchema = z.union([z.string(), z.number(), z.boolean()], { error: "exp
 const FILE = "expected a strategy's .ts, .js or .py file, or an AI trader's .yaml file";
 const SYMBOLS = "expected a list of symbols, such as [BTCUSDT]";
 const EXCHANGE = "expected an exchange such as binance, or a list of different ones";
-const exchangeName = z.string().regex(/^[A-Za-z][\w.-]*$/, EXCHANGE);
+const exchangeName = z.string().refine((text) => /^[A-Za-z][\w.-]*$/.test(text) || isBrokerFile(text), EXCHANGE);
 const exchangesSchema = z
   .union([exchangeName, z.array(exchangeName).min(1, EXCHANGE)], { error: EXCHANGE })
-  .transform((given) => [given].flat().map((name) => name.toLowerCase()))
+  .transform((given) => [given].flat().map((name) => (isBrokerFile(name) ? name : name.toLowerCase())))
   .refine((names) => new Set(names).size === names.length, EXCHANGE);
 
 const memberSchema = strictFields({
@@ -137,12 +140,19 @@ export function readSwarmFile(file: string): Swarm {
     weight: given.weight ?? 1,
     parameters: given.parameters ?? {},
     symbols: given.symbols?.map(String),
-    ...(given.exchange && { exchanges: given.exchange }),
+    ...(given.exchange && {
+      exchanges: given.exchange.map((each) => (isBrokerFile(each) ? brokerNameOf(each) : each)),
+    }),
     intervalMs: parseInterval(given.interval ?? ""),
     limits: withSharesNamed((given.limits ?? {}) as LimitTexts),
   }));
   const rebalancing = everyMs === undefined ? undefined : { everyMs, rule: rebalanceBy ?? "fixed" };
-  const swarm = checked({ name: parse(original).name, members, rebalancing }, file);
+  const named = Object.values(result.data.members).flatMap(({ exchange = [] }) => exchange);
+  const brokerFiles = brokerFilesAmong(named, original);
+  const swarm = checked(
+    { name: parse(original).name, members, rebalancing, ...(brokerFiles && { brokerFiles }) },
+    file,
+  );
   if (desk === undefined) return swarm;
   const names = swarm.members.map(({ name }) => name);
   return withDesk(swarm, readStatedDesk(desk, { file: basename(original), names, isSwarm: true }));
@@ -161,6 +171,19 @@ function withDesk(swarm: Swarm, desk: StatedDesk): Swarm {
   });
   const scopedLimits = desk.scopedLimits.filter((limit) => !ofMembers.includes(limit));
   return { ...swarm, members, desk: { ...desk, scopedLimits } };
+}
+
+/** @throws {UserError} for a file whose name will not do, or is another's too */
+function brokerFilesAmong(exchanges: readonly string[], swarmFile: string): Swarm["brokerFiles"] {
+  const paths = new Map<string, string>();
+  for (const typed of exchanges.filter((each) => isBrokerFile(each))) {
+    const path = resolve(dirname(swarmFile), typed);
+    const isTaken = (paths.get(brokerNameOf(typed)) ?? path) !== path;
+    const problem = isTaken ? "expected another name than a second broker's file has" : whyNoBrokerFile(typed);
+    if (problem !== undefined) throw new UserError(`${swarmFile}: exchange: ${problem}, found ${typed}`);
+    paths.set(brokerNameOf(typed), path);
+  }
+  return paths.size === 0 ? undefined : Object.fromEntries(paths);
 }
 
 /** Members are named after their files. @throws {UserError} if two get the same name */

@@ -50,6 +50,12 @@ export class FileWatch {
     }
   }
 
+  /** For a file without agents, whose timeout its services would otherwise get. */
+  limitServices(timeoutNs: Nanos): this {
+    this.#owner.timeoutNs = timeoutNs;
+    return this;
+  }
+
   factory(create: AgentFactory): AgentFactory {
     return (setup) => {
       const agent = runningOwner();

@@ -7,7 +7,7 @@ import { type BarRequest, PAST_BARS_MAX } from "../../agents/strategy/strategy-p
 import { RandomStream } from "../../core/random.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { MarketEvent } from "../../desk/model/market-event.ts";
+import type { MarketEvent, QuoteEvent } from "../../desk/model/market-event.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskQuestions } from "./desk-questions.ts";
@@ -119,7 +119,7 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     if (event.kind !== "trade" && event.kind !== "quote") return;
     const market = this.#desk.options.markets[event.market];
     const isTrade = event.kind === "trade";
-    const priceTicks = this.#poolTicksAt(event.market) || (isTrade ? event.priceTicks : 0);
+    const priceTicks = this.#poolTicksAt(event.market) || (isTrade ? event.priceTicks : this.#ticksForTrade(event));
     if (priceTicks === 0) return;
     for (const feed of this.#feeds.values()) feed.onTrade(market, priceTicks, isTrade ? event.qtyLots : 0);
   }
@@ -136,6 +136,12 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   #poolTicksAt(market: number): number {
     const { listing, references } = this.#desk.path.risk.desk;
     return listing.markets[market].swaps === undefined ? 0 : Math.round(midHalfTicks(references[market]) / 2);
+  }
+
+  /** Where a feed has no trades, the mid of a quote stands in for one. 0 elsewhere. */
+  #ticksForTrade({ market, bidTicks, askTicks }: QuoteEvent): number {
+    const standsIn = this.#desk.path.risk.desk.rules[market]?.lacksTrades === true && bidTicks > 0 && askTicks > 0;
+    return standsIn ? Math.round((bidTicks + askTicks) / 2) : 0;
   }
 
   nowMs(): number {

@@ -13,13 +13,14 @@ const ETHEREUM_BLOCK_NS = 12 * NS_PER_SECOND;
 
 /** The venues that are real exchanges. */
 export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
-  return venues.flatMap(({ name, exchange, testnet, address, keys, wallet, fix, orders, instruments }) =>
+  return venues.flatMap(({ name, exchange, brokerFile, testnet, address, keys, wallet, fix, orders, instruments }) =>
     exchange === undefined
       ? []
       : [
           {
             name,
             exchange,
+            ...(brokerFile !== undefined && { brokerFile }),
             testnet,
             address,
             keys,
@@ -38,6 +39,11 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
           },
         ],
   );
+}
+
+/** The users' own files among its exchanges. */
+export function brokerFilesOf({ venues }: Scenario): string[] {
+  return venues.flatMap(({ brokerFile }) => brokerFile ?? []);
 }
 
 /** Whether an exchange only swaps coins for money, and so lends neither. A broker's or a data vendor's markets may be either. */
@@ -80,7 +86,7 @@ export function liveBooksOf(scenario: Scenario): { readonly symbol: string; read
 
 /** The scenario of a desk that trades at simulated venues in place of the exchanges. */
 export function withoutExchanges(scenario: Scenario): Scenario {
-  return { ...scenario, venues: scenario.venues.map(({ exchange: _exchange, ...venue }) => venue) };
+  return { ...scenario, venues: scenario.venues.map(({ exchange: _exchange, brokerFile: _file, ...venue }) => venue) };
 }
 
 /** The fields of an instrument that an exchange tells. */
@@ -126,7 +132,20 @@ export function checkExchanges(scenario: Scenario): Finding[] {
     ...checkHops(scenario),
     ...checkFix(scenario),
     ...checkOrderWays(scenario),
+    ...checkOwnBrokers(scenario),
   ];
+}
+
+/** What no user's broker can do. Beside other exchanges, a desk's fields hold at those. */
+function checkOwnBrokers({ venues, desks }: Scenario): Finding[] {
+  if (venues.some(({ brokerFile }) => brokerFile === undefined)) return [];
+  return desks.flatMap(({ stops, deadManSwitch = "never" }, desk): Finding[] => {
+    const at = (field: string, message: string): Finding[] => [{ path: ["desks", desk, field], message }];
+    return [
+      ...(stops === "exchange" ? at("stops", "expected desk, since no stop can rest at a broker's file") : []),
+      ...(deadManSwitch === "never" ? [] : at("deadManSwitch", "a broker's file has no dead-man switch")),
+    ];
+  });
 }
 
 function checkOrderWays({ venues }: Scenario): Finding[] {

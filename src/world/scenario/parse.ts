@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import type { Problem } from "../../core/errors.ts";
+import { brokerNameOf, isBrokerFile } from "../../model/broker-name.ts";
 import { UserError } from "../../core/errors.ts";
 import { checkScenario, DURATION_NS_MAX } from "./check.ts";
 import { expectation, innermost } from "../../core/expectation.ts";
@@ -56,9 +57,19 @@ export function parseScenario(
     ];
     throw refuse(file, findings, source);
   }
-  const { scenario, findings } = checked(withDefaults(result.data, source, use), readFile);
+  const { scenario, findings } = checked(withDefaults(withBrokerFiles(result.data), source, use), readFile);
   if (findings.length > 0) throw refuse(file, findings, source);
   return scenario;
+}
+
+/** Gives each exchange that is a user's file its name. */
+function withBrokerFiles(scenario: Scenario): Scenario {
+  const venues = scenario.venues.map((venue) =>
+    venue.exchange === undefined || !isBrokerFile(venue.exchange)
+      ? venue
+      : { ...venue, exchange: brokerNameOf(venue.exchange), brokerFile: venue.exchange },
+  );
+  return { ...scenario, venues };
 }
 
 /** Defaults that depend on other fields. */

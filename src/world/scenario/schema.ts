@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { ORDER_WAYS } from "../../connectors/connector.ts";
 import { fixSettings } from "../../connectors/fix/fix-settings.ts";
+import { isBrokerFile, whyNoBrokerFile } from "../../model/broker-name.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import { POPULATION_KINDS } from "../population-kinds.ts";
 import { desk } from "./desk-schema.ts";
@@ -85,10 +86,15 @@ const venue = z
     name: name.describe("Name of the venue"),
     exchange: z
       .string()
-      .regex(/^[a-z][a-z0-9-]{1,23}$/, "expected an exchange such as binance")
+      .check((context) => {
+        const isNamed = /^[a-z][a-z0-9-]{1,23}$/.test(context.value) || isBrokerFile(context.value);
+        const message =
+          whyNoBrokerFile(context.value) ?? (isNamed ? undefined : "expected an exchange such as binance");
+        if (message !== undefined) context.issues.push({ code: "custom", message, input: context.value });
+      })
       .optional()
       .describe(
-        "A real exchange, such as binance, okx or okx-perp: `live` trades there, and `paper` follows its books. `local` and `local-usdm` start our own",
+        "A real exchange, such as binance, okx or okx-perp: `live` trades there, and `paper` follows its books. `local` and `local-usdm` start our own, and a file such as ./broker.ts is a broker of yours",
       ),
     testnet: z.boolean().optional().describe("Whether to use the exchange's testnet"),
     address: z
@@ -135,6 +141,8 @@ const venue = z
     instruments: z.array(described).min(1).max(10_000).describe("Each has an order book of its own"),
   })
   .describe("A venue with its order books");
+/** Where `exchange` names a user's file, reading the scenario puts its path here, and its name there. */
+const readVenue: z.ZodType<z.output<typeof venue> & { readonly brokerFile?: string }, z.input<typeof venue>> = venue;
 
 const activity = z
   .strictObject({
@@ -330,7 +338,7 @@ export const scenarioSchema = z
       .describe(
         "A backtest's file of instruments, relative to the scenario, or its content; in a list, later ones win",
       ),
-    venues: z.array(venue).min(1).max(1_000).describe("Where the agents trade"),
+    venues: z.array(readVenue).min(1).max(1_000).describe("Where the agents trade"),
     network: network.prefault({ kind: "constant", delay: "0s" }),
     ledger: ledger.optional(),
     fundamentals: z.array(fundamental).default([]).describe("Values of instruments apart from their prices"),

@@ -1,13 +1,13 @@
-import type { AccountListener, Connector } from "../connector.ts";
-import { ConnectorError } from "../connector.ts";
+import type { AccountListener, Connector } from "./connector.ts";
+import { ConnectorError } from "./connector.ts";
 
 /** A fill may be listed this long after it happened. Later ones are left to reconciliation. */
 const OVERLAP_MS = 30_000;
 const IDLE_MS = 2_000;
 
 /**
- * Makes one instrument's events from REST answers. ccxt's parsers of private streams often differ from those for REST in
- * ids, signs and quantities, so a stream only says when to look.
+ * Makes one instrument's events from REST answers. A user's broker has no stream. ccxt's parsers of private streams often
+ * differ from those for REST in ids, signs and quantities, so there a stream only says when to look.
  */
 export class AccountPoll {
   readonly #connector: Connector;
@@ -24,6 +24,11 @@ export class AccountPoll {
     this.#symbol = symbol;
     this.#listener = listener;
     this.#sinceMs = connector.nowMs();
+  }
+
+  /** The exchange's ids of the orders that may still be open. */
+  get working(): string[] {
+    return [...this.#working];
   }
 
   /** Makes the next step look, and follows the order if one is given. */
@@ -66,7 +71,7 @@ export class AccountPoll {
     const clientIds = new Map(orders.map((order) => [order.orderId, order.clientOrderId]));
     for (const fill of fills)
       if (isNew(`${fill.orderId} ${fill.fillId}`))
-        this.#listener.onFill({ ...fill, clientOrderId: clientIds.get(fill.orderId) });
+        this.#listener.onFill({ ...fill, clientOrderId: clientIds.get(fill.orderId) ?? fill.clientOrderId });
     for (const order of orders) {
       if (order.status === "open") this.#working.add(order.orderId);
       else this.#working.delete(order.orderId);

@@ -1,4 +1,4 @@
-import { foreignFields } from "../../model/instrument-description.ts";
+import { foreignFields, type InstrumentDescription } from "../../model/instrument-description.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { withOpening } from "../../world/scenario/described-instruments.ts";
@@ -7,9 +7,13 @@ import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
 
 type Typed = Scenario["venues"][number]["instruments"][number];
 
-/** Adds what an exchange tells of a dated future. The scenario's fees and hours prevail. */
-export function withFutureTerms(typed: Typed, filters: InstrumentFilters): Typed {
+const OF_FUTURES: ReadonlySet<string> = new Set(["multiplier", "margin"]);
+
+/** Adds what an exchange tells of a dated future, or a user's broker of a share. The scenario's fees and hours prevail. */
+export function withListedTerms(typed: Typed, filters: InstrumentFilters): Typed {
   const { multiplier, expiresMs, feePerContract, hours } = filters;
+  if (filters.described !== undefined)
+    return { ...typed, keepsHours: true, described: withBrokerTerms(typed.described, filters.described) };
   if (multiplier === undefined) return typed;
   const fees = feePerContract !== undefined && { fees: { perContract: Number(feePerContract) } };
   const described = { ...(typed.described?.timeZone === undefined && hours), ...fees, ...typed.described };
@@ -20,6 +24,15 @@ export function withFutureTerms(typed: Typed, filters: InstrumentFilters): Typed
     keepsHours: true,
     described: withOpening({ ...described, kind: "future" }),
   };
+}
+
+/** What a user has stated of an instrument, over what a broker's file says. Hours in two zones are not mixed. */
+export function withBrokerTerms(
+  stated: InstrumentDescription | undefined,
+  listed: InstrumentDescription,
+): InstrumentDescription {
+  const isOtherZone = stated?.timeZone !== undefined && stated.timeZone !== listed.timeZone;
+  return withOpening({ ...(isOtherZone ? listed.fees && { fees: listed.fees } : listed), ...stated });
 }
 
 /** Adds the rules of the time zones that exchanges have named. */
@@ -41,7 +54,9 @@ export function kindProblems({ symbol, described = {} }: Typed, listed: Instrume
   if (listed.multiplier === undefined) {
     if (kind === "future" && listed.isContract !== true)
       problems.push(`kind is coin at ${exchange}, but is described as future`);
-    for (const field of foreignFields(described))
+    // A user's broker may list shares, with their hours and fees.
+    const foreign = foreignFields(described).filter((field) => listed.described === undefined || OF_FUTURES.has(field));
+    for (const field of foreign)
       problems.push(`${field} cannot hold at ${exchange}, which has its own rules: leave it out`);
   } else if (kind !== undefined && kind !== "future")
     problems.push(`kind is future at ${exchange}, but is described as ${kind}`);
