@@ -216,7 +216,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   addCompareCommand(command("compare").addOption(data).addOption(json).addOption(quiet), exitWith);
 
   command("features")
-    .description("replay a run and export its desk's features as Parquet, for training models")
+    .description("export a desk's features as Parquet, from a run or from paper or live, for training models")
     .addArgument(runArgument())
     .addOption(usedAs("outputFile", sharedOption("outFile").makeOptionMandatory()))
     .option("--every <duration>", "time between rows for each market", "1s")

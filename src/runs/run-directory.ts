@@ -3,8 +3,8 @@ import { dirname, join, relative, resolve } from "node:path";
 import { errorMessage, UserError } from "../core/errors.ts";
 import { syncName } from "../store/durable-name.ts";
 import { writerSuffix } from "../store/s3/store-paths.ts";
-import { contestRuns } from "./kinds/run-files.ts";
-import { kindOf, type RunKind } from "./kinds/run-kinds.ts";
+import { contestRuns, isSession } from "./kinds/run-files.ts";
+import { kindOf, type RunKind, runMeantBy } from "./kinds/run-kinds.ts";
 
 /** Runs that may begin in the same second under the same name. */
 const SAME_SECOND_MAX = 100;
@@ -61,7 +61,7 @@ export class RunDirectory {
     if (!existsSync(join(folder, "journal.tsj"))) {
       refuseContest(path);
       const kind = kindOf(folder);
-      if (kind !== undefined) throw new UserError(`${path} is ${kind.noun}, ${withoutJournal(kind)}`);
+      if (kind !== undefined) throw new UserError(`${path} is ${kind.noun}, ${withoutJournal(kind, folder)}`);
       throw new UserError(`${path} is no run: there is no journal.tsj in ${folder}`);
     }
     return new RunDirectory(realpathSync(folder));
@@ -98,10 +98,12 @@ export function refuseContest(path: string): void {
 }
 
 /** Why a run has no market's journal to read, and what to use instead. */
-function withoutJournal({ replay }: RunKind): string {
+function withoutJournal({ name, replay }: RunKind, folder: string): string {
   if (replay === "journal") return "but there is no journal.tsj in it";
-  if (replay === "tapes")
-    return "which has no simulated market: see tradeswarm report and parity, or trade with paper --simulated";
+  if (replay === "tapes" || (name === "desk" && isSession(runMeantBy(folder))))
+    return "which has only the desk's own orders, and no simulated market with everybody's: see tradeswarm report, export and parity, or trade with paper --simulated";
+  if (name === "desk")
+    return "which has no journal of a market: see tradeswarm status, or name the folder of its --results";
   return "which has no journal of a market: see tradeswarm report";
 }
 

@@ -61,9 +61,7 @@ export async function checkParity(path: string, agents?: string, candles?: BarSe
   const header = await checkTape(path);
   const onBars = candles?.covers(header) === true ? candles : undefined;
   const { files, keptCode } = await codeOfTape(header, realpathSync(dirname(path)), agents);
-  const changedFiles = files
-    .filter((file) => !existsSync(file.path) || hash("sha256", boundedFile(file.path, BytesMax.text)) !== file.sha256)
-    .map((file) => basename(file.path));
+  const changedFiles = changedFilesOf(files);
   const run = async (backtest?: SessionBacktest): Promise<Rerun> => {
     const factories = new Map<string, AgentFactory>();
     for (const file of files.filter(({ role }) => role === "agent")) {
@@ -100,8 +98,15 @@ export async function checkParity(path: string, agents?: string, candles?: BarSe
   };
 }
 
+/** The names of the files that are not as the session had them. */
+export function changedFilesOf(files: readonly ManifestFile[]): string[] {
+  return files
+    .filter((file) => !existsSync(file.path) || hash("sha256", boundedFile(file.path, BytesMax.text)) !== file.sha256)
+    .map((file) => basename(file.path));
+}
+
 /** The code that the session ran. Failing that, the files as they are now. @throws {UserError} if an agent's file is gone */
-async function codeOfTape(
+export async function codeOfTape(
   header: TapeHeader,
   run: string,
   agents: string | undefined,

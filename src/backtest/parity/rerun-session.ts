@@ -7,7 +7,7 @@ import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { Decision } from "./decisions.ts";
 import { watchDecisions } from "./decisions.ts";
-import type { TapeHeader } from "./session-tape.ts";
+import type { TapeHeader, TapeLine } from "./session-tape.ts";
 import { readTape } from "./session-tape.ts";
 import { earlierNs } from "../../core/instants.ts";
 import type { NamedRule } from "../../core/changed-rules.ts";
@@ -48,13 +48,10 @@ export async function rerunSession(
   watch(desk.desk);
   const rerun: Rerun = { inputs: 0, decisions: 0, equal: 0, hasEnded: false, difference: null, met: [] };
   for await (const line of readTape(path)) {
+    if (rerun.difference === null) desk.take(line);
     if (line[0] === "end") rerun.hasEnded = true;
-    else if (line[0] === "firstEntry") desk.lastEntry = line[1] - 1;
-    else if (line[0] === "checkpoint") desk.checkpointEntry = line[1];
-    else if (line[0] === "input") {
-      rerun.inputs++;
-      if (rerun.difference === null) desk.input(line[1], line[2], line[3]);
-    } else if (line[0] === "step") {
+    else if (line[0] === "input") rerun.inputs++;
+    else if (line[0] === "step") {
       const [, timeNs, spentNs, ...decisions] = line;
       rerun.decisions += decisions.length;
       if (rerun.difference === null) compare(rerun, decisions, desk.step(timeNs, spentNs));
@@ -64,7 +61,8 @@ export async function rerunSession(
   return rerun;
 }
 
-function correctionsMet(header: TapeHeader, desk: TapedDesk["desk"], nowNs: Nanos): NamedRule[] {
+/** The rules that were corrected after a session, and that its rerun has met so far. */
+export function correctionsMet(header: TapeHeader, desk: TapedDesk["desk"], nowNs: Nanos): NamedRule[] {
   const guards = [...desk.agents.guards.values()].filter((guard) => guard instanceof AgentGuard);
   const run = { scenario: header.scenario, desks: [desk], markets: desk.options.markets, guards, nowNs };
   return correctionsMetAtDesks(stampOfTape(header), run);
@@ -85,8 +83,8 @@ function compare(rerun: Rerun, recorded: readonly Decision[], repeated: readonly
 export class TapedDesk {
   readonly desk: StandaloneDesk["desk"];
   /** This desk makes no checkpoints, but must number its journal's entries alike. */
-  checkpointEntry = 0;
-  lastEntry = 0;
+  #checkpointEntry = 0;
+  #lastEntry = 0;
   readonly #kernel: StandaloneDesk["kernel"];
   readonly #decisions: Decision[] = [];
   #step: { timeNs: Nanos; spentNs: Nanos } | undefined;
@@ -97,7 +95,7 @@ export class TapedDesk {
       opened,
       earlier,
       onDurable: () => undefined,
-      write: () => (++this.lastEntry === this.checkpointEntry ? ++this.lastEntry : this.lastEntry),
+      write: () => (++this.#lastEntry === this.#checkpointEntry ? ++this.#lastEntry : this.#lastEntry),
     };
     const rules = rulesOfTape(header);
     const desk = prepareDesk(scenario, { name, isPaper, factories, journal, rules, isolation: DESK_ISOLATION });
@@ -112,7 +110,14 @@ export class TapedDesk {
     this.#kernel = new StandaloneDesk(scenario, { desk, timed, startNs, life: epoch }).kernel;
   }
 
-  input(timeNs: Nanos, to: number, base64: string): void {
+  /** Takes an input, or a number of the journal. It ignores other lines: a step is for `step`. */
+  take(line: TapeLine): void {
+    if (line[0] === "firstEntry") this.#lastEntry = line[1] - 1;
+    else if (line[0] === "checkpoint") this.#checkpointEntry = line[1];
+    else if (line[0] === "input") this.#input(line[1], line[2], line[3]);
+  }
+
+  #input(timeNs: Nanos, to: number, base64: string): void {
     this.#kernel.run(earlierNs(timeNs));
     this.#kernel.inject(to, new Int32Array(new Uint8Array(Buffer.from(base64, "base64")).buffer), timeNs);
   }

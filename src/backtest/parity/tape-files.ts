@@ -1,4 +1,4 @@
-import { globSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { globSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tapeName } from "../../runs/kinds/run-files.ts";
 
@@ -17,7 +17,7 @@ export interface TapeFilesOptions {
 }
 
 /**
- * The files of an epoch's tape. Only the first can be rerun, because agents remember all that they have seen. Later
+ * The files of an epoch's tape. A replay must begin with the first, because agents remember all that they have seen. Later
  * parts are a record of inputs and decisions. The oldest parts and tapes of earlier epochs make room for them.
  */
 export class TapeFiles {
@@ -50,10 +50,9 @@ export class TapeFiles {
 
   #makeRoom(): void {
     const { folder, epoch, bytesMax = BYTES_MAX, log } = this.#options;
-    const newestFirst = globSync([tapeName("*"), partName("*")], { cwd: folder })
-      .filter((name) => name !== tapeName(epoch) && /^\w+(-\d+)+\.ndjson\.gz$/.test(name))
-      .map((name) => ({ path: join(folder, name), place: [...(name.match(/\d+/g) ?? []), 1].map(Number) }))
-      .sort((a, b) => b.place[0] - a.place[0] || b.place[1] - a.place[1]);
+    const newestFirst = tapeFilesIn(folder)
+      .filter((file) => file.epoch !== epoch || file.part !== 1)
+      .toReversed();
     let bytes = 0;
     for (const { path } of newestFirst) {
       bytes += statSync(path).size;
@@ -62,6 +61,22 @@ export class TapeFiles {
       log(`${path} is deleted to make room; --keep-all keeps old tapes`);
     }
   }
+}
+
+export interface TapeFile {
+  readonly path: string;
+  readonly epoch: number;
+  /** From 1. */
+  readonly part: number;
+}
+
+/** All tapes of a desk and their further parts, oldest first. */
+export function tapeFilesIn(folder: string): TapeFile[] {
+  const files = globSync([tapeName("*"), partName("*")], { cwd: realpathSync(folder) }).flatMap((name) => {
+    const [, epoch, part = 1] = /^\w+-(\d+)(?:-(\d+))?\.ndjson\.gz$/.exec(name) ?? [];
+    return epoch === undefined ? [] : { path: join(folder, name), epoch: Number(epoch), part: Number(part) };
+  });
+  return files.sort((one, other) => one.epoch - other.epoch || one.part - other.part);
 }
 
 function partName(place: string): string {

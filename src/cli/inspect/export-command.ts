@@ -26,24 +26,9 @@ import { createTerminal, seconds, styled } from "../shell/terminal.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import type { LogQuery } from "../../runs/compliance-log/log-filter.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-
-export interface ExportCommandOptions {
-  readonly series?: boolean | undefined;
-  readonly todaysRules?: boolean | undefined;
-  readonly format?: string | undefined;
-  readonly out?: string | undefined;
-  readonly from?: string | undefined;
-  readonly to?: string | undefined;
-  readonly agent: readonly string[];
-  readonly instrument: readonly string[];
-  readonly venue: readonly string[];
-  readonly kind: readonly string[];
-  readonly source?: string | undefined;
-  readonly agents?: string | undefined;
-  readonly data?: string | undefined;
-  readonly json?: boolean | undefined;
-  readonly quiet?: boolean | undefined;
-}
+import { hasFile, isSession } from "../../runs/kinds/run-files.ts";
+import { runMeantBy } from "../../runs/kinds/run-kinds.ts";
+import type { ExportCommandOptions } from "./export-options.ts";
 
 /** `tradeswarm export <run>` @returns the exit code */
 export async function exportCommand(run: string, options: ExportCommandOptions): Promise<number> {
@@ -56,7 +41,11 @@ export async function exportCommand(run: string, options: ExportCommandOptions):
   const format = options.format ?? (out?.toLowerCase().endsWith(".parquet") === true ? "parquet" : "ndjson");
   if (out === undefined && format === "parquet") throw new UserError("--format parquet needs --out: a file to write");
   if (out === undefined && json === true) throw new UserError("--json needs --out: the log itself goes to stdout");
-  const directory = RunDirectory.open(run);
+  const meant = runMeantBy(run);
+  // A paper run in a simulated market has both, and the market's journal tells more.
+  if (isSession(meant) && !hasFile(meant, "journal.tsj"))
+    return (await import("./export-sessions.ts")).exportSessions(meant, format, options);
+  const directory = RunDirectory.open(meant);
   const name = relative(process.cwd(), directory.path);
   const outline = readOutline(directory.journal);
   const { manifest } = outline;

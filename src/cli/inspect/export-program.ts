@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import type { ExportCommandOptions } from "./export-command.ts";
+import type { ExportCommandOptions } from "./export-options.ts";
 import { collect } from "../shell/option-values.ts";
 import { usedAs, runArgument } from "../shell/path-use.ts";
 import { sharedOption } from "../shell/shared-options.ts";
@@ -9,11 +9,12 @@ export const EXPORT_EXAMPLES = [
   ["tradeswarm export runs/latest --out log.parquet", "everything that happened in the run, as a table"],
   ["tradeswarm export runs/latest --agent maker-1 --source venue | jq .kind", "what one agent did, line by line"],
   ["tradeswarm export runs/latest --kind trade --from 10:00 --to 10:30", "half an hour of trades"],
+  ["tradeswarm export desks/dip-live-binance --from 2026-01-05", "a real desk's orders, cancels, denials and fills"],
 ] as const;
 
 export function addExportCommand(command: Command, exitWith: (code: number) => void): void {
   command
-    .description("export a recorded run's compliance log, or its price and volume series")
+    .description("export the compliance log of a run or a desk, or a run's price and volume series")
     .addArgument(runArgument())
     .addOption(
       new Option("--series", "export best prices, volume and trades per second instead of the log").conflicts([
@@ -38,7 +39,10 @@ export function addExportCommand(command: Command, exitWith: (code: number) => v
       ),
     )
     .option("--todays-rules", "keep exporting an old run past the point where a corrected rule changes its outcome")
-    .option("--from <time>", "start at this time of day (10:00) or time since the start (30m)")
+    .option(
+      "--from <time>",
+      "start at this time of day (10:00) or time since the start (30m); at a desk also 2026-01-05T10:00",
+    )
     .option("--to <time>", "stop before this time")
     .option("--agent <name>", "only this agent or group of agents; may be repeated", collect, [])
     .option("--instrument <symbol>", "only this instrument; may be repeated", collect, [])

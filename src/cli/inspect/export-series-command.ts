@@ -11,7 +11,8 @@ import { type JournalOutline, readOutline, replayRun } from "../../runs/replay-r
 import { countText } from "../../runs/report/summary-section.ts";
 import { RunDirectory } from "../../runs/run-directory.ts";
 import { SERIES_FILE, writeSeries } from "../../runs/series.ts";
-import { type ExportCommandOptions, queryOf } from "./export-command.ts";
+import { queryOf } from "./export-command.ts";
+import type { ExportCommandOptions } from "./export-options.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { checkOutputName } from "../shell/output-name.ts";
 import { ProgressBar, showRun } from "../shell/progress.ts";

@@ -1,4 +1,4 @@
-import { relative } from "node:path";
+import { join, relative } from "node:path";
 import { formatDuration, parseDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -16,6 +16,24 @@ import { departureText, diverged } from "./proof-text.ts";
 import { failed } from "../simulate/recorded-flight.ts";
 import { createTerminal, seconds, styled } from "../shell/terminal.ts";
 import { checkOutputName } from "../shell/output-name.ts";
+import { withConsole } from "../../backtest/agent-console.ts";
+import type { Gap } from "../../backtest/parity/desk-sessions.ts";
+import type { Ahead } from "../../lab/features/write-parquet.ts";
+import { hasFile, isSession } from "../../runs/kinds/run-files.ts";
+import { runMeantBy } from "../../runs/kinds/run-kinds.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
+import type { ToldGap } from "./desk-tapes.ts";
+
+const NO_ROWS = "The table has no rows for the rest of that session.";
+/** What a gap in a desk's tapes means for the table. */
+const EFFECTS: Readonly<Record<Gap["kind"], string>> = {
+  trimmed: `${NO_ROWS} Without --keep-all, a desk deletes old tapes to make room.`,
+  damaged: NO_ROWS,
+  differs: NO_ROWS,
+  cutOff: "Its rows end there.",
+  changed: "The table lacks those values.",
+  corrected: "Its features are computed as they are today.",
+};
 
 export interface FeaturesCommandOptions {
   readonly out: string;
@@ -38,7 +56,9 @@ export async function featuresCommand(run: string, options: FeaturesCommandOptio
     if (aheadNs % everyNs !== 0) throw new UserError(`--ahead: ${text} is no multiple of --every ${options.every}`);
     return { aheadNs, column: `ahead_${formatDuration(aheadNs)}` };
   });
-  const directory = RunDirectory.open(run);
+  const meant = runMeantBy(run);
+  if (isOfTapes(meant, options.desk)) return featuresOfTapes(meant, { everyNs, aheads }, options);
+  const directory = RunDirectory.open(meant);
   const name = relative(process.cwd(), directory.path);
   const outline = readOutline(directory.journal);
   const { manifest } = outline;
@@ -89,6 +109,55 @@ export async function featuresCommand(run: string, options: FeaturesCommandOptio
     bar.clear();
     interrupt.release();
   }
+}
+
+/** A paper run in a simulated market has a journal too, but its desks in processes of their own are not in that. */
+function isOfTapes(run: string, desk: string | undefined): boolean {
+  if (!isSession(run)) return false;
+  return desk === undefined || !hasFile(run, "journal.tsj") || isSession(join(run, "desks", desk));
+}
+
+async function featuresOfTapes(
+  run: string,
+  { everyNs, aheads }: { readonly everyNs: Nanos; readonly aheads: readonly Ahead[] },
+  options: FeaturesCommandOptions,
+): Promise<number> {
+  const { out, agents } = options;
+  const [{ exitCodeOf, gapsVerdict, openTapes, toldGap }, { sampleSessions }, { writeParquet }] = await Promise.all([
+    import("./desk-tapes.ts"),
+    import("../../lab/features/session-features.ts"),
+    import("../../lab/features/write-parquet.ts"),
+  ]);
+  const desks = await openTapes(run, options);
+  const named = desks.filter(({ name }) => name === (options.desk ?? name));
+  if (named.length !== 1) throw new UserError(`--desk: expected ${desks.map(({ name }) => name).join(" or ")}`);
+
+  const [desk] = named;
+  const terminal = createTerminal(options);
+  const gaps: ToldGap[] = [];
+  const onGap = (gap: Gap): void => {
+    const told = toldGap(desk, gap, EFFECTS[gap.kind]);
+    gaps.push(told);
+    terminal.log(`warning: ${told.sentence}`);
+  };
+  const { signal, release } = onInterrupt();
+  const sampled = await withConsole("nowhere", () => sampleSessions(desk, { agents, everyNs, signal, onGap })).finally(
+    release,
+  );
+  if (signal.aborted) {
+    terminal.log("interrupted: nothing was written");
+    return ExitCode.interrupted;
+  }
+  await writeParquet(out, sampled, aheads, desk.originMs);
+  const { table, specs } = sampled;
+  const sessions = desk.sessions.length;
+  if (options.json === true)
+    terminal.outJson({ rows: table.rows, features: specs.length, sessions, proven: gaps.length === 0, gaps, out });
+  else {
+    const size = `${plural(table.rows, "row")} of ${plural(specs.length, "feature")}, from ${plural(sessions, "session")}`;
+    terminal.out(`${gapsVerdict(gaps)}: ${size}\nwritten to ${out}`);
+  }
+  return exitCodeOf(gaps);
 }
 
 function durationOf(option: string, text: string): Nanos {

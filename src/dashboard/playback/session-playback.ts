@@ -121,10 +121,8 @@ async function* steps(taped: TapedDesk, lines: AsyncIterable<TapeLine | undefine
   for await (const line of lines) {
     if (line === undefined) yield Infinity;
     else if (line[0] === "end") return;
-    else if (line[0] === "firstEntry") taped.lastEntry = line[1] - 1;
-    else if (line[0] === "checkpoint") taped.checkpointEntry = line[1];
-    else if (line[0] === "input") taped.input(line[1], line[2], line[3]);
-    else if (line[0] === "step") {
+    else if (line[0] !== "step") taped.take(line);
+    else {
       const [, timeNs, spentNs, ...decisions] = line;
       yield timeNs;
       if (!isDeepStrictEqual(taped.step(timeNs, spentNs), decisions))

@@ -13,11 +13,17 @@ export interface SampleOptions extends Omit<ReplayOptions, "untilNs" | "eventsMa
   readonly everyNs: Nanos;
 }
 
-export interface SampledFeatures {
+export const NO_FEATURES =
+  "neither the scenario nor an agent has declared a feature of the desk (docs/reference/desk-signal.md)";
+
+export interface FeatureRows {
   readonly table: FeatureTable;
   readonly specs: readonly FeatureSpec[];
   /** By the desk's number of the market. */
   readonly markets: readonly Market[];
+}
+
+export interface SampledFeatures extends FeatureRows {
   /** Whether the journal vouches for all of it. */
   readonly isProven: boolean;
   readonly departure?: Replayed["departure"];
@@ -41,7 +47,7 @@ export async function sampleFeatures(
       if (desk === undefined) {
         const isElsewhere = outline.manifest.scenario.desks.length > 0;
         const none = isElsewhere
-          ? "its desk traded from a process of its own, which keeps none"
+          ? "its desk traded from a process of its own, and has left no tape here: name its results"
           : "the run has no desk";
         const known = desks.length === 0 ? none : `expected ${desks.map((each) => each.name).join(" or ")}`;
         throw new UserError(`--desk: ${known}`);
@@ -50,10 +56,7 @@ export async function sampleFeatures(
     },
   });
   const { sampler } = made;
-  if (sampler === undefined || sampler.specs.length === 0)
-    throw new UserError(
-      "neither the scenario nor an agent has declared a feature of the desk (docs/reference/desk-signal.md)",
-    );
+  if (sampler === undefined || sampler.specs.length === 0) throw new UserError(NO_FEATURES);
   sampler.finish(Math.min(world.kernel.nowNs, world.endNs));
   return { table: sampler.table, specs: sampler.specs, markets: world.markets, isProven: proof === "equal", departure };
 }

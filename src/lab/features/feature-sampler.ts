@@ -21,10 +21,11 @@ export class FeatureSampler implements DeskObserver {
   readonly #degraded = new Set<number>();
   #nextNs: Nanos;
 
-  constructor(desk: Desk, everyNs: Nanos) {
+  /** @param startNs when the desk starts; samples are taken at the later multiples of `everyNs` */
+  constructor(desk: Desk, everyNs: Nanos, startNs: Nanos = 0) {
     this.#desk = desk;
     this.#everyNs = everyNs;
-    this.#nextNs = everyNs;
+    this.#nextNs = (Math.floor(startNs / everyNs) + 1) * everyNs;
     this.#markets = desk.path.portfolio.listing.markets.length;
     this.#features = new FeatureStore(this.#markets);
     this.#mids = new FeatureStore(this.#markets);

@@ -3,7 +3,7 @@ import { BIGINT, DOUBLE, DuckDBDataChunk, INTEGER, VARCHAR } from "@duckdb/node-
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
-import type { SampledFeatures } from "./export-features.ts";
+import type { FeatureRows } from "./export-features.ts";
 import { copyTo, sqlName, withDatabase } from "../../data/database.ts";
 
 /** Rows that are handed over at once: what the database works in. */
@@ -18,17 +18,20 @@ export interface Ahead {
 /**
  * Writes samples as a Parquet file: time, venue and symbol, a column for each feature, null where too little was known, and
  * for each `Ahead` the logarithm of the mid so much later over the mid now, null where the run has no sample then.
+ * @param originMs when the clock showed 0, if it has a date; it adds the column `utc`
  * @throws {UserError} when two columns have the same name, or the file cannot be written
  */
 export async function writeParquet(
   path: string,
-  sampled: SampledFeatures,
+  sampled: FeatureRows,
   aheads: readonly Ahead[] = [],
+  originMs?: number,
 ): Promise<void> {
-  checkColumns([...FIXED, ...sampled.specs.map(({ name }) => name), ...aheads.map(({ column }) => column)]);
+  const fixed = originMs === undefined ? FIXED : [...FIXED, "utc"];
+  checkColumns([...fixed, ...sampled.specs.map(({ name }) => name), ...aheads.map(({ column }) => column)]);
   await withDatabase(async (connection) => {
     await fill(connection, sampled);
-    await copyTo(connection, { query: query(sampled, aheads), path, format: "FORMAT parquet" });
+    await copyTo(connection, { query: query(sampled, aheads, originMs), path, format: "FORMAT parquet" });
   });
 }
 
@@ -43,7 +46,7 @@ export function checkColumns(names: readonly string[]): void {
   if (problems.length > 0) throw new UserError("features cannot be told apart by their names", { problems });
 }
 
-async function fill(connection: DuckDBConnection, { table, specs, markets }: SampledFeatures): Promise<void> {
+async function fill(connection: DuckDBConnection, { table, specs, markets }: FeatureRows): Promise<void> {
   await connection.run("CREATE TABLE markets (market INTEGER, venue VARCHAR, symbol VARCHAR)");
   const listed = await connection.createAppender("markets");
   const marketRows = markets.map(({ venue, symbol }, number) => [number, venue, symbol]);
@@ -69,9 +72,10 @@ async function fill(connection: DuckDBConnection, { table, specs, markets }: Sam
   appender.closeSync();
 }
 
-function query({ specs }: SampledFeatures, aheads: readonly Ahead[]): string {
+function query({ specs }: FeatureRows, aheads: readonly Ahead[], originMs: number | undefined): string {
   const columns = [
     "now.timeNs",
+    ...(originMs === undefined ? [] : [`make_timestamp(${originMs * 1000} + now.timeNs // 1000) AS utc`]),
     "venue",
     "symbol",
     ...specs.map(({ name }, place) => `now.f${place} AS ${sqlName(name)}`),

@@ -1,12 +1,10 @@
 import { mkdirSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { formatOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import { unitsText } from "../../core/units-text.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
-import { Side } from "../../model/side.ts";
-import { exitPrices, valueFill, valueFunding, watchFills } from "../../runs/events/desk-fills.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { exitPrices, fillTextOf, valueFill, valueFunding, watchFills } from "../../runs/events/desk-fills.ts";
 import { marketDaysOf } from "../../runs/performance/sources/local-calendars.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { EquityRow, FillRow, FundingRow, SessionSummary } from "../../runs/summary/session-results.ts";
@@ -236,32 +234,15 @@ export class DeskResults implements DeskObserver {
   }
 
   #addFill(fill: VenueFill, subAccount: number, cause: string | undefined): void {
-    const { roster, listing } = this.#desk.options;
-    const { venue, listed } = listing.markets[fill.market];
-    const { symbol, tick, lot } = listed.instrument;
-    const feeOf = ({ feeAsset, feeUnits }: VenueFee): Pick<FillRow, "fee" | "feeAsset"> => {
-      const { code, decimals } = listing.assets.assets[feeAsset];
-      return { fee: unitsText(BigInt(feeUnits), decimals), feeAsset: code };
-    };
-    const agent = roster.agents[subAccount];
+    const { timeNs: venueTimeNs, agent, ...text } = fillTextOf(this.#desk, fill, subAccount);
     const { nowNs } = this.#desk.acting;
     const isLate = fill.venueTimeNs < Math.max(this.#startNs, nowNs - LATE_NS);
     const row: FillRow = {
-      timeNs: fill.venueTimeNs,
+      timeNs: venueTimeNs,
       epoch: this.#options.epoch,
       agent,
       number: (this.#fillCounts.get(agent) ?? 0) + 1,
-      strategy: roster.strategies[roster.strategyOf[subAccount]] ?? null,
-      venue: listing.venues[venue],
-      symbol,
-      side: fill.side === Side.buy ? "buy" : "sell",
-      price: formatOnGrid(fill.priceTicks, tick),
-      qty: formatOnGrid(fill.qtyLots, lot),
-      ...feeOf(fill),
-      ...(fill.otherFees && { otherFees: fill.otherFees.map(feeOf) }),
-      liquidity: fill.liquidity,
-      clientOrderId: fill.clientOrderId,
-      fillId: fill.fillId,
+      ...text,
       valued: { ...valueFill(this.#desk, fill), ...(isLate && { spread: 0, slippage: 0 }) },
     };
     if (cause === undefined)

@@ -2,7 +2,7 @@ import type { SchemaElement } from "hyparquet-writer";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { INT32_MAX } from "../../core/units.ts";
-import type { DecimalGrid } from "../../core/decimal.ts";
+import { type DecimalGrid, GRID_SCALE_MAX, parseDecimal } from "../../core/decimal.ts";
 import type { AssetTable, Listed } from "../../model/listing.ts";
 
 type Amount = "price" | "qty" | "money";
@@ -68,6 +68,25 @@ export class DecimalScales {
       : { type: "INT64" as const };
     return { ...size, converted_type: "DECIMAL", scale, precision };
   }
+}
+
+/** The column of amounts whose grids are not known beforehand. */
+export const WIDE_DECIMAL: Omit<SchemaElement, "name"> = {
+  type: "FIXED_LEN_BYTE_ARRAY",
+  type_length: BYTES_OF_LARGE,
+  converted_type: "DECIMAL",
+  scale: GRID_SCALE_MAX,
+  precision: DIGITS_MAX,
+};
+
+/** Decimal text in the units of `WIDE_DECIMAL`. @throws {UserError} if that cannot hold it exactly */
+export function widelyScaled(text: string): bigint {
+  const { units, scale } = parseDecimal(text);
+  const divisor = 10n ** BigInt(scale);
+  const product = units * 10n ** BigInt(GRID_SCALE_MAX);
+  const scaled = product / divisor;
+  if (product % divisor === 0n && String(scaled).length <= DIGITS_MAX) return scaled;
+  throw new UserError(`${text} has too many digits for a Parquet column: export as ndjson`);
 }
 
 function scaleOf(amount: Amount, stepsMax: bigint, grids: readonly Pick<DecimalGrid, "stepUnits" | "scale">[]): Scale {

@@ -4,8 +4,8 @@ import { COLUMNS } from "../events/columns.ts";
 /**
  * One row of the log. It is used again for each: what a writer wants to keep, it copies.
  *
- * A `price` is in ticks, a `qty` in lots and `money` in units; `listed` gives their scales. All other values are
- * as they are written.
+ * A `price` is in ticks, a `qty` in lots and `money` in units; `listed` gives their scales. They may also be
+ * decimal text. All other values are as they are written.
  */
 export class LogRow {
   readonly values: (number | string | undefined)[] = COLUMNS.map(() => undefined);

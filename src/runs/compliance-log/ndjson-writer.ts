@@ -28,10 +28,10 @@ export class NdjsonWriter implements LogWriter {
   readonly #encoder = new TextEncoder();
   #text = "";
 
-  /** @param options `decimalsOf` an asset's smallest unit */
-  constructor(sink: ByteSink, options: { readonly decimalsOf: (asset: number) => number }) {
+  /** @param options `decimalsOf` an asset's smallest unit; not needed where all amounts come as text */
+  constructor(sink: ByteSink, options?: { readonly decimalsOf: (asset: number) => number }) {
     this.#sink = sink;
-    this.#decimalsOf = options.decimalsOf;
+    this.#decimalsOf = options?.decimalsOf ?? (() => 0);
   }
 
   write(row: LogRow): void {

@@ -3,7 +3,7 @@ import { ByteWriter, ParquetWriter } from "hyparquet-writer";
 import type { Listed } from "../../model/listing.ts";
 import type { Column } from "../events/columns.ts";
 import { COLUMNS } from "../events/columns.ts";
-import type { DecimalScales } from "./decimal-scales.ts";
+import { type DecimalScales, WIDE_DECIMAL, widelyScaled } from "./decimal-scales.ts";
 import type { LogRow, LogWriter } from "./log-row.ts";
 import type { ByteSink } from "./ndjson-writer.ts";
 
@@ -18,13 +18,14 @@ type Cell = string | bigint | null;
  */
 export class ParquetLogWriter implements LogWriter {
   readonly #sink: ByteSink;
-  readonly #scales: DecimalScales;
+  readonly #scales: DecimalScales | undefined;
   readonly #rowGroupRows: number;
   readonly #parquet: ParquetWriter;
   #columns = newColumns();
   #rows = 0;
 
-  constructor(sink: ByteSink, options: { readonly scales: DecimalScales; readonly rowGroupRows?: number }) {
+  /** @param options without `scales`, all amounts come as decimal text */
+  constructor(sink: ByteSink, options: { readonly scales?: DecimalScales; readonly rowGroupRows?: number } = {}) {
     const { scales, rowGroupRows = ROW_GROUP_ROWS } = options;
     this.#sink = sink;
     this.#scales = scales;
@@ -36,7 +37,7 @@ export class ParquetLogWriter implements LogWriter {
   write({ values, listed }: LogRow): void {
     for (let place = 0; place < values.length; place++) {
       const value = values[place];
-      this.#columns[place].push(typeof value === "number" ? this.#integer(place, value, listed) : (value ?? null));
+      this.#columns[place].push(value === undefined ? null : this.#cell(place, value, listed));
     }
     if (++this.#rows === this.#rowGroupRows) this.#flush();
   }
@@ -51,11 +52,12 @@ export class ParquetLogWriter implements LogWriter {
     this.#sink.discard();
   }
 
-  /** A number as Parquet keeps it: all of them are whole numbers of something. */
-  #integer(place: number, value: number, listed: Listed | undefined): bigint {
+  /** A value as Parquet keeps it: all numbers are whole numbers of something. */
+  #cell(place: number, value: number | string, listed: Listed | undefined): Cell {
     const { type } = COLUMNS[place];
     const isAmount = type === "price" || type === "qty" || type === "money";
-    return isAmount && listed !== undefined ? this.#scales.scaled(type, value, listed) : BigInt(value);
+    if (typeof value === "string") return isAmount ? widelyScaled(value) : value;
+    return (isAmount && listed !== undefined ? this.#scales?.scaled(type, value, listed) : undefined) ?? BigInt(value);
   }
 
   #flush(): void {
@@ -72,11 +74,11 @@ function newColumns(): Cell[][] {
   return COLUMNS.map(() => []);
 }
 
-function elementOf({ name, type }: Column, scales: DecimalScales): SchemaElement {
+function elementOf({ name, type }: Column, scales: DecimalScales | undefined): SchemaElement {
   const optional = { name, repetition_type: "OPTIONAL" } as const;
   if (type === "int") return { ...optional, type: "INT64" };
   if (type === "text" || type === "json") return { ...optional, type: "BYTE_ARRAY", converted_type: "UTF8" };
-  return { ...optional, ...scales.element(type) };
+  return { ...optional, ...(scales?.element(type) ?? WIDE_DECIMAL) };
 }
 
 /** Hands each row group on as soon as it is encoded. */

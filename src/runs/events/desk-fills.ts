@@ -1,6 +1,8 @@
+import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
@@ -14,6 +16,30 @@ import type { FundingPaid } from "../performance/trade-funding.ts";
 /** A fill in ordinary units of the desk's reporting asset, at the exchange rates of the moment. */
 export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "slippage", number>> &
   Pick<TrackFill, "tag" | "exit" | "pointValue">;
+
+interface FeeText {
+  readonly fee: string;
+  readonly feeAsset: string;
+}
+
+/** A fill with names in place of numbers, and its amounts as decimal text. The time is the venue's. */
+export interface FillText extends FeeText {
+  readonly timeNs: number;
+  readonly agent: string;
+  /** Null for the house. */
+  readonly strategy: string | null;
+  readonly venue: string;
+  readonly symbol: string;
+  readonly side: "buy" | "sell";
+  readonly price: string;
+  readonly qty: string;
+  /** Only if the venue charged in several assets. */
+  readonly otherFees?: readonly FeeText[];
+  readonly liquidity: "maker" | "taker";
+  readonly clientOrderId: string;
+  /** A reversal has the ids of the fill that it undoes, and the other side. */
+  readonly fillId: string;
+}
 
 /**
  * Reports each fill that enters an agent's books, including reversals, internal fills and fills claimed from quarantine.
@@ -45,6 +71,30 @@ export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number
   return () => {
     desk.observers.remove(observer);
     desk.memory.listeners.remove(onEntry);
+  };
+}
+
+export function fillTextOf({ options: { roster, listing } }: Desk, fill: VenueFill, agent: number): FillText {
+  const { venue, listed } = listing.markets[fill.market];
+  const { symbol, tick, lot } = listed.instrument;
+  const feeOf = ({ feeAsset, feeUnits }: VenueFee): FeeText => {
+    const { code, decimals } = listing.assets.assets[feeAsset];
+    return { fee: unitsText(BigInt(feeUnits), decimals), feeAsset: code };
+  };
+  return {
+    timeNs: fill.venueTimeNs,
+    agent: roster.agents[agent],
+    strategy: roster.strategies[roster.strategyOf[agent]] ?? null,
+    venue: listing.venues[venue],
+    symbol,
+    side: SIDE_NAMES[fill.side],
+    price: formatOnGrid(fill.priceTicks, tick),
+    qty: formatOnGrid(fill.qtyLots, lot),
+    ...feeOf(fill),
+    ...(fill.otherFees && { otherFees: fill.otherFees.map(feeOf) }),
+    liquidity: fill.liquidity,
+    clientOrderId: fill.clientOrderId,
+    fillId: fill.fillId,
   };
 }
 

@@ -1,7 +1,7 @@
 import type { LocalDays } from "../../model/trading-day.ts";
 import type { DeskSummary } from "./desk-summary.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
-import type { ValuedFill } from "../events/desk-fills.ts";
+import type { FillText, ValuedFill } from "../events/desk-fills.ts";
 import type { MakerParts } from "../performance/maker/maker-parts.ts";
 
 /** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
@@ -56,27 +56,10 @@ export interface EquityRow {
   readonly maker?: MakerParts;
 }
 
-export interface FillRow {
-  readonly timeNs: number;
+export interface FillRow extends FillText {
   readonly epoch: number;
-  readonly agent: string;
   /** Counts the agent's rows, from 1. */
   readonly number: number;
-  /** Null for the house. */
-  readonly strategy: string | null;
-  readonly venue: string;
-  readonly symbol: string;
-  readonly side: "buy" | "sell";
-  readonly price: string;
-  readonly qty: string;
-  readonly fee: string;
-  readonly feeAsset: string;
-  /** Only if the venue charged in several assets. */
-  readonly otherFees?: readonly Pick<FillRow, "fee" | "feeAsset">[];
-  readonly liquidity: "maker" | "taker";
-  readonly clientOrderId: string;
-  /** A reversal has the ids of the fill that it undoes, and the other side. */
-  readonly fillId: string;
   readonly valued?: ValuedFill;
   /** Only in a transfer, which changes a position without a trade: `fee`, `dust` or `outside`. */
   readonly cause?: string;

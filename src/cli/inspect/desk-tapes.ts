@@ -1,0 +1,65 @@
+// What `export` and `features` share when they read the tapes of a paper or live desk.
+import { type DeskSessions, type Gap, openSessions } from "../../backtest/parity/desk-sessions.ts";
+import { formatTimeOfDay } from "../../core/duration.ts";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { unixMsOf } from "../../core/iso-time.ts";
+import { printable } from "../../core/printable.ts";
+import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
+import { originUnixMsOf } from "../../live/exchange-link/exchange-journal.ts";
+import { readSummary } from "../../live/results/session-report.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
+import { styled } from "../shell/terminal.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
+
+export interface TapedResults extends DeskSessions {
+  /** When its clock showed 0. Undefined in a served market, whose clock has no date. */
+  readonly originMs: number | undefined;
+}
+
+/** A gap, as `--json` has it. */
+export interface ToldGap extends Gap {
+  readonly desk: string;
+  readonly utc: string | undefined;
+  readonly sentence: string;
+}
+
+/** @throws {UserError} */
+export async function openTapes(
+  run: string,
+  { data }: { readonly data?: string | undefined },
+): Promise<TapedResults[]> {
+  if (data !== undefined) throw new UserError(`--data is for a simulation: the tapes of ${run} hold its market data`);
+  return (await openSessions(run)).map((desk) => {
+    const [{ scenario }] = desk.headers;
+    if (exchangesOf(scenario).length === 0) return { ...desk, originMs: undefined };
+    // The tapes of early releases have no date.
+    const { date } = scenario;
+    const originMs =
+      date?.includes("T") === true ? unixMsOf(date) : originUnixMsOf(readSummary(desk.folder)?.market ?? "");
+    return { ...desk, originMs: originMs || undefined };
+  });
+}
+
+export function utcOf({ originMs }: TapedResults, timeNs: Nanos): string | undefined {
+  return originMs === undefined
+    ? undefined
+    : new Date(originMs + Math.floor(timeNs / NS_PER_MILLISECOND)).toISOString();
+}
+
+/** @param effect what the output lacks because of it, as a sentence */
+export function toldGap(desk: TapedResults, gap: Gap, effect: string): ToldGap {
+  const { epoch, fromNs, reason } = gap;
+  const utc = fromNs === undefined ? undefined : utcOf(desk, fromNs);
+  const time = fromNs === undefined ? undefined : (utc ?? formatTimeOfDay(desk.headers[0].scenario.start + fromNs, 3));
+  const sentence = `Session ${epoch} of ${desk.name}${time === undefined ? "" : `, after ${time}`}: ${reason}. ${effect}`;
+  return { desk: desk.name, ...gap, utc, sentence: printable(sentence).trim() };
+}
+
+export function gapsVerdict({ length }: readonly Gap[]): string {
+  return length === 0 ? styled("green", "whole") : styled("yellow", `with ${plural(length, "gap")}`);
+}
+
+/** As with `parity`, a tape without an end is no failure: every running desk has one. Nor is an upgrade. */
+export function exitCodeOf(gaps: readonly Gap[]): number {
+  return gaps.every(({ kind }) => kind === "cutOff" || kind === "corrected") ? ExitCode.ok : ExitCode.inconclusive;
+}
