@@ -10,7 +10,7 @@ import { randomBacktest } from "../../../src/testing/random-backtest.ts";
 import { HISTORY_START_MS, randomBars } from "../../../src/testing/random-history.ts";
 import { LAWS, randomSwarm, swarm } from "./swarms.ts";
 
-const SEEDS = Array.from({ length: extent({ quick: 5, suite: 15, soak: 600 }) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: extent({ suite: 15, soak: 600 }) }, (_, at) => at + 1);
 const lawOf = (seed: number) => Object.values(LAWS)[seed % Object.keys(LAWS).length];
 const idle = () => onBarsOf(() => ({ onBar: (): void => undefined }), {});
 
