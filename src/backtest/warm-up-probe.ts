@@ -102,6 +102,7 @@ function steppedAlone(options: BacktestOptions): Stepped {
   const stage = stageOfOne(options);
   const started = start(stage, options);
   const pace: Pace = {
+    pausesTwice: false,
     pauseAt(closeMs) {
       run.pausedMs = closeMs;
       return PAUSE;
