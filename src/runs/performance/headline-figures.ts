@@ -38,6 +38,7 @@ function equityFigures({ record, performance, sharpeInterval, benchmarkPerforman
       ...beside(gainText(held.totalReturn)),
       remark: `${signed(moneyText(netProfit(record)))} ${record.currency}`,
     },
+    ...lockedInFigures(record),
     ...(daysOf(record) >= 365 && performance.cagr !== null ? [cagr] : []),
     {
       name: "Max drawdown",
@@ -53,6 +54,12 @@ function equityFigures({ record, performance, sharpeInterval, benchmarkPerforman
         sharpeInterval === null ? "needs daily returns that vary" : `95% interval ${intervalText(sharpeInterval)}`,
     },
   ];
+}
+
+function lockedInFigures({ lockedInGain, currency }: Results["record"]): Figure[] {
+  if (lockedInGain === undefined) return [];
+  const remark = `${currency} on offsetting positions, if coins moved between the chains for free`;
+  return [{ name: "Locked-in gain", value: signed(moneyText(lockedInGain)), remark }];
 }
 
 function beside(held: string): Pick<Figure, "held"> {

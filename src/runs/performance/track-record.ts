@@ -74,6 +74,8 @@ export interface TrackDetails {
   readonly members?: readonly MemberTrack[] | undefined;
   /** Where the run had order books. */
   readonly maker?: MakerTrack | undefined;
+  /** The gain on positions in two pools that offset each other. The equity counts each as closed in its own pool. */
+  readonly lockedInGain?: number | undefined;
   /** Set if prices are made up: one sentence on how, with which every view of the results begins. */
   readonly madeUp?: string | undefined;
   /** Labels that every view of the results must show, such as "scripted stand-in". */

@@ -1,6 +1,7 @@
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { DeskAlertSummary, DeskSummary } from "../summary/desk-summary.ts";
 import { grouped } from "../summary/grouped.ts";
+import { legsText } from "../summary/locked-in.ts";
 import { feedRows } from "./feed-rows.ts";
 import { BOOK_HEAD, bookRows } from "./book-rows.ts";
 import { STRATEGY_HEAD, strategyRows } from "./strategy-rows.ts";
@@ -60,6 +61,10 @@ export function deskDetails(desk: DeskSummary): TextTable[] {
 
 function factsOf(desk: DeskSummary): readonly (readonly string[])[] {
   return [
+    ...(desk.lockedIn ?? []).map((each) => [
+      "locked-in gain",
+      `${grouped(each.gain)} ${desk.asset} on ${legsText(each)}. ${each.assumes}`,
+    ]),
     ...desk.agents.flatMap(({ name, cut }) =>
       cut === undefined ? [] : [["orders cut", `${name}: ${countsText(cut)}`]],
     ),

@@ -15,6 +15,7 @@ import { limitChangesOf } from "./limit-changes.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { EnsembleSummary } from "./ensemble-summary.ts";
 import { summarizeEnsemble } from "./ensemble-summary.ts";
+import { type LockedIn, lockedInOf } from "./locked-in.ts";
 import { type MemberSummary, summarizeMembers } from "./swarm-summary.ts";
 
 /** What a desk came to. Amounts are decimal text in the asset in which it reports. */
@@ -22,6 +23,8 @@ export interface DeskSummary extends FeedsSummary, EnsembleSummary {
   readonly name: string;
   readonly asset: string;
   readonly profit: string;
+  /** Left out unless positions in two pools offset each other. */
+  readonly lockedIn?: readonly LockedIn[];
   /** What the strategy layer had to say, and how often. */
   readonly notices?: Readonly<Record<string, number>>;
   readonly agents: readonly DeskAgentSummary[];
@@ -135,11 +138,13 @@ export function summarizeDesk(
     ];
   });
   const members = summarizeMembers(desk, text, impactOfStrategy);
+  const lockedIn = lockedInOf(desk, text);
   const alarms = Object.fromEntries(record.alarmCounts);
   return {
     name: desk.name,
     asset: code,
     profit: text(roster.agents.reduce((sum, _, agent) => sum + profitOf(agent), 0)),
+    ...(lockedIn.length > 0 && { lockedIn }),
     agents,
     ...(record.notices.size > 0 && { notices: Object.fromEntries(record.notices) }),
     ...(desk.decisions.totals.length > 0 && { aiTraders: desk.decisions.totals }),

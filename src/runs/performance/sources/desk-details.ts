@@ -1,5 +1,6 @@
 import { sum } from "../../../core/statistics/descriptive.ts";
 import type { DeskSummary } from "../../summary/desk-summary.ts";
+import { LOCKED_IN_ASSUMES } from "../../summary/locked-in.ts";
 import { modelCaveats } from "../findings/models.ts";
 import type { TrackCharge, TrackDetails } from "../track-record.ts";
 import { type AdviserSummary, adviserCaveats, advisersTable, adviserSummaries } from "../findings/advisers.ts";
@@ -30,14 +31,19 @@ export function deskAdvisers(desks: readonly Pick<DeskSummary, "agents" | "aiTra
 export function deskDetails(
   desks: readonly DeskSummary[],
   capital?: number,
-): ReturnType<typeof modelCaveats> & Pick<TrackDetails, "limitsBroken" | "assumptions" | "tables"> {
+): ReturnType<typeof modelCaveats> & Pick<TrackDetails, "limitsBroken" | "assumptions" | "tables" | "lockedInGain"> {
   const tripped = desks
     .flatMap(({ alerts }) => alerts)
     .filter(({ alert }) => alert === "breakerTripped" || alert === "lossLimitReached");
   const totals = desks.flatMap(({ aiTraders = [] }) => aiTraders);
   const advisers = deskAdvisers(desks);
   const caveats = [modelCaveats(totals.filter(({ adviser }) => adviser === undefined)), adviserCaveats(advisers)];
+  const lockedIn = desks.flatMap((desk) => desk.lockedIn ?? []);
+  const lockedInGain = sum(lockedIn.map(({ gain }) => Number(gain)));
+  const isLockedIn =
+    lockedIn.length > 0 && Number.isFinite(lockedInGain) && new Set(desks.map(({ asset }) => asset)).size === 1;
   return {
+    ...(isLockedIn && { lockedInGain }),
     stamps: caveats.flatMap(({ stamps }) => stamps),
     findings: caveats.flatMap(({ findings }) => findings),
     ...(advisers.length > 0 && { tables: [advisersTable(advisers)] }),
@@ -47,6 +53,7 @@ export function deskDetails(
         "equity",
         `The ${capital === undefined ? "accounts' opening value" : "strategies' capital"} plus the profit from trading. A desk values positions at the bid or ask; other agents at the last trade.`,
       ],
+      ...(isLockedIn ? [["locked-in gain", LOCKED_IN_ASSUMES] as const] : []),
       [
         "costs",
         "Spread and slippage are estimated from the last quote observed before each fill. Impact is not measured separately.",
