@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { url as debuggerUrl } from "node:inspector";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
+import { LOADED_BROKERS } from "../live/own-broker/loaded-brokers.ts";
 import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
 import { useRealStderr } from "./shell/heap-dump.ts";
 import { logFormat, writeAsRecords } from "./shell/json-log.ts";
@@ -22,6 +23,8 @@ const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
 const SETS_AGENTS = /^(?:--set=)?agents[=.[]/;
 /** The only argument of the engine that the Python package keeps for its calls. */
 const FOR_NOTEBOOK = "--for-notebook";
+/** How long the timers and sockets of a user's broker may keep a finished command alive. */
+const LEFT_OPEN_MS = 1_000;
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
 /**
@@ -51,7 +54,9 @@ export async function launch(args: readonly string[], launcherEnv: NodeJS.Proces
   }
   keepPausesShort();
   if (!HAS_SUPERVISOR) allowFreshStart(launcherEnv);
-  return (await import("./main.ts")).main(args);
+  const code = await (await import("./main.ts")).main(args);
+  if (LOADED_BROKERS.size > 0) setTimeout(() => process.exit(code), LEFT_OPEN_MS).unref();
+  return code;
 }
 
 function needsSupervisor(args: readonly string[]): boolean {

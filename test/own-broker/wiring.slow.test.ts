@@ -1,3 +1,4 @@
+import { appendFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { DeskFolder } from "../../src/live/desk/desk-folder.ts";
 import { readHeartbeat } from "../../src/live/desk/heartbeat.ts";
@@ -8,6 +9,8 @@ const place = new Workplace();
 
 test("a new broker passes its check flight, and the watcher and kill use the desk's copy of it", async () => {
   const broker = await tinyBroker(place);
+  // A timer, as for renewing a login, must keep no command from ending.
+  appendFileSync(place.file("bank.ts"), "setInterval(() => undefined, 1_000);");
   const flight = await place.json("check-flight", ...broker.at, "--confirm");
   expect(flight).toMatchObject({ result: "passed", exchange: "bank" });
   const working = () => broker.read<object[]>("/working/ACME");

@@ -2,7 +2,6 @@ import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
-import { brokerFilesOf } from "../../world/scenario/exchange-venues.ts";
 import type { Nanos } from "../../core/units.ts";
 import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
@@ -48,7 +47,7 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
   const terminal = createTerminal({ quiet: options.quiet });
   const code = options.codeOf === undefined ? undefined : DeskCode.ofCommand(file, new DeskFolder(options.codeOf));
   const given = readSingleRun(file, options.seed, options.start, { isOpenEnded: true, read: code?.read });
-  code?.takeAgents([...given.agents.map((group) => group.file), ...brokerFilesOf(given)]);
+  code?.takeAgents(given.agents.map((group) => group.file));
   const written = await withDesks(given, file);
   const read = await servedScenario(withTerms(written, parseTerms(options.terms)));
   if (read.desks.length === 0) throw new UserError(`${file} has no desk, so nobody could trade in its market`);

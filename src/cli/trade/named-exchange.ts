@@ -84,7 +84,7 @@ export async function quotesAt(
     const filters = await publicFilters(withLastListings(specOf(named, symbols, layers), folder));
     return [...new Set(filters.map(({ quote }) => quote))];
   } catch (error) {
-    throw withOfflineHint(error);
+    throw named.brokerFile === undefined ? withOfflineHint(error) : error;
   }
 }
 

@@ -3,6 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { needOfSimulation } from "../../live/paper/paper-folders.ts";
 import type { DeskSpec } from "../../world/scenario/desk-schema.ts";
+import { checkFollowable } from "../../world/scenario/exchange-venues.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
@@ -78,6 +79,7 @@ export async function planOfScenario(mode: Mode, file: string, options: TradeOpt
   if (count > 1 && options.cash !== undefined)
     throw new UserError(`--cash: ${file} has ${count} desks, so give each its cash there`);
   const simulation = options.simulated === true ? "--simulated is given" : needOfSimulation(scenario);
+  if (simulation !== undefined) checkFollowable(scenario, simulation);
   if (simulation === undefined && options.data !== undefined)
     throw new UserError("--data is for a recorded book, and this scenario follows an exchange");
   const desks = scenario.desks.map((spec): StartingDesk => ({

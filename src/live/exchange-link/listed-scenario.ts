@@ -6,7 +6,7 @@ import { openAnyExchange } from "./open-any-exchange.ts";
 import { decimalSum, FINEST_DECIMALS, nearestUnits, finestText } from "../../connectors/remote/exchange-amounts.ts";
 import { isOnGrid } from "../../world/scenario/amounts.ts";
 import { checkScenario, DURATION_NS_MAX } from "../../world/scenario/check.ts";
-import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
+import { checkFollowable, exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { pathText } from "../../world/scenario/finding.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { NEVER_NS } from "../../core/instants.ts";
@@ -127,6 +127,7 @@ export function listedScenario(scenario: Scenario, { filters, journaled, isPaper
 /** The scenario of a simulated market that follows its exchanges' books. @throws {UserError} */
 export async function servedScenario(scenario: Scenario): Promise<Scenario> {
   if (exchangesOf(scenario).length === 0) return scenario;
+  checkFollowable(scenario, "the scenario is served");
   const duration = scenario.duration === NEVER_NS ? DURATION_NS_MAX : scenario.duration;
   const listed = await withPublicListings(scenario);
   const venues = listed.venues.map((venue) => ({

@@ -11,7 +11,7 @@ import { FollowedMarket } from "./followed-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { RECORDED_CREDIT_UNITS } from "../../world/scenario/amounts.ts";
 import { exchangesOf, liveBooksOf } from "../../world/scenario/exchange-venues.ts";
-import { openAnyExchange } from "../exchange-link/open-any-exchange.ts";
+import { openExchange } from "../../connectors/exchanges.ts";
 
 export interface LiveBook {
   readonly name: string;
@@ -101,7 +101,7 @@ export async function openLiveBooks(scenario: Scenario): Promise<readonly LiveBo
   if (scenario.live !== undefined) return [sectionBook(scenario)];
   const books: LiveBook[] = [];
   for (const spec of exchangesOf(scenario)) {
-    const { feed } = await openAnyExchange(spec);
+    const { feed } = await openExchange(spec);
     for (const { symbol } of spec.instruments)
       books.push({ name: `${spec.exchange} ${symbol}`, feed, symbol, venue: spec.name });
   }

@@ -138,7 +138,10 @@ export class BrokerConnector implements Connector {
     const placed = await this.order(request).catch(() => undefined);
     if (placed?.reason !== undefined && placed.filledQty === "0")
       throw new ConnectorError("refused", this.#file.named(`the broker has rejected order ${clientOrderId}`));
-    this.#polls.get(symbol)?.wake(placed?.orderId);
+    const poll = this.#polls.get(symbol);
+    poll?.wake(placed?.orderId);
+    // A position gets its stop only once its fill is read. A failure ends the session by itself.
+    if (Number(placed?.filledQty) > 0 && this.#session !== undefined) poll?.step().catch(() => undefined);
     return placed;
   }
 

@@ -16,6 +16,7 @@ import { readSecrets, withoutSecrets } from "../../store/keys/secrets.ts";
 import { pathText } from "../../world/scenario/finding.ts";
 import { timeAnswer } from "./answers.ts";
 import type { Broker, BrokerSettings, BrokerTimeInForce, OpenBroker } from "./broker.ts";
+import { LOADED_BROKERS } from "./loaded-brokers.ts";
 
 const CALL_MS_MAX = 10_000;
 /** How long the file's code may keep the desk's process to itself. */
@@ -134,6 +135,7 @@ export class BrokerFile {
 
   async #import(path: string): Promise<OpenBroker> {
     if (!isFile(sourceOf(path))) throw new UserError(`there is no file ${path}; tradeswarm new broker NAME writes one`);
+    LOADED_BROKERS.add(path);
     const loaded = await this.#run("its import", () => importAgentFile(sourceOf(path), newCopy())).catch(
       (error: unknown) => {
         throw new UserError(errorMessage(error));

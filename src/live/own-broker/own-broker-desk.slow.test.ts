@@ -1,7 +1,8 @@
 // A whole desk in this process, at a user's broker that misbehaves.
 import { rmSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { NewOrder } from "../../agents/port.ts";
+import type { AgentFactory, NewOrder } from "../../agents/port.ts";
+import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { eventually, LiveDesk } from "../../testing/desk/connected-desk.ts";
@@ -15,7 +16,7 @@ const BUY: NewOrder = { side: "buy", qtyLots: 5, orderType: "market" };
 
 keepTestsApart();
 
-async function started(broker = new PlayedBroker()) {
+async function started(broker = new PlayedBroker(), options = {}, agent?: AgentFactory) {
   const rig = new LiveDesk(`
 version: 1
 name: own
@@ -28,7 +29,8 @@ desks: [{ name: alpha, reconcileEvery: 1s, cash: { USD: 5000 }, budget: 5000 }]
     await rig.stop();
     rmSync(rig.folder.path, { recursive: true });
   });
-  await rig.start();
+  rig.agent = agent;
+  await rig.start(options);
   const blocks = () => JSON.stringify(blocksOf(rig.desk, rig.desk.acting.nowNs));
   return { broker, rig, blocks };
 }
@@ -126,6 +128,25 @@ test.concurrent("while the market is closed nothing is sent, and at the opening 
   await eventually(() => expect(blocks()).toBe("[]"));
   rig.wanted.push(BUY);
   await expectAgreed(rig, [5]);
+});
+
+test.concurrent("on paper the broker's fees are charged, and it gets no order", async () => {
+  const broker = new PlayedBroker();
+  broker.methods.instrument = () => ({ currency: "USD", tick: 0.01, lot: 1, fees: { rate: "0.1%", perShare: 0.01 } });
+  const { rig } = await started(broker, { isPaper: true });
+  rig.wanted.push(BUY);
+  await expectAgreed(rig, [5]);
+  expect([rig.paperBalances(), broker.orders]).toEqual([{ ACME: 5, USD: 4_499.39995 }, []]);
+});
+
+test.concurrent("without candles, a strategy gets bars of the mid", async () => {
+  const broker = new PlayedBroker();
+  const closes: number[] = [];
+  const strategy: AgentFactory = () => ({ onBar: (_agent, { close }) => void closes.push(close) });
+  await started(broker, {}, onBarsOf(strategy, { interval: "1s" }));
+  await eventually(() => expect(closes).toContain(100));
+  broker.moveTo(101);
+  await eventually(() => expect(closes).toContain(101));
 });
 
 test("a loop without end in the file is stopped and named, and later calls work", async () => {

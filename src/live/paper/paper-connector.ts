@@ -270,7 +270,7 @@ export class PaperConnector implements Connector {
     const { multiplier, makerFee = "0", takerFee = "0", feePerContract = 0 } = filters;
     const byValue = ({ price, qty, isMaker }: Charged): bigint =>
       nearestUnits(quoteDecimals, price, qty, multiplier ?? "1", isMaker ? makerFee : takerFee);
-    if (multiplier === undefined) return (fill) => unitsText(byValue(fill), quoteDecimals);
+    if ((multiplier ?? filters.described) === undefined) return (fill) => unitsText(byValue(fill), quoteDecimals);
     const fees = this.#feesOf(filters) ?? { perContract: Number(feePerContract) };
     const [fixed, sum] = [fixedFeesOf(fees, { lot: 1, scale: 10 ** quoteDecimals }), new OrderFee()];
     const charge = (fill: Charged): number =>

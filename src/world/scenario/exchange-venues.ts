@@ -2,6 +2,7 @@ import type { Finding } from "./finding.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import type { Scenario } from "./schema.ts";
 import { DECIMAL, TICKER } from "./fields.ts";
+import { UserError } from "../../core/errors.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { SwapTerms } from "../../desk/model/swap-terms.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
@@ -44,6 +45,15 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
 /** The users' own files among its exchanges. */
 export function brokerFilesOf({ venues }: Scenario): string[] {
   return venues.flatMap(({ brokerFile }) => brokerFile ?? []);
+}
+
+/** @param why the market is simulated @throws {UserError} if it would have to follow a user's broker */
+export function checkFollowable(scenario: Scenario, why: string): void {
+  const venue = scenario.venues.find(({ brokerFile }) => brokerFile !== undefined);
+  if (venue !== undefined)
+    throw new UserError(
+      `${why}, so the market would be simulated. That cannot follow ${venue.name}, since a broker's file shows no trades`,
+    );
 }
 
 /** Whether an exchange only swaps coins for money, and so lends neither. A broker's or a data vendor's markets may be either. */
