@@ -63,7 +63,7 @@ export function honouredInSwarm(
     ...swarm.members.flatMap(({ name, limits }) => unsupportedIn(limits).map((path) => `${path} of ${name}`)),
   ];
   const own = limitsBeneath(able.desk ?? { file: "", limits: {} }, given);
-  const findings = findingsOf(desk?.file ?? swarm.name, { kept: own.limits, unmet, notes: own.notes });
+  const findings = findingsOf(desk?.file ?? swarm.name, { kept: own.limits, unmet, notes: limited.notes });
   return { swarm: limited.swarm, limits: limited.limits, findings };
 }
 

@@ -10,6 +10,7 @@ export const MAIN_OPTIONS: Readonly<Partial<Record<string, string>>> = {
   run: "symbol set interval cash fee leverage limit duration market seed pace dashboard data print-scenario json",
   paper: "exchange symbol set interval cash fee leverage limit duration notify desk fresh port print-scenario",
   live: "exchange symbol cash confirm testnet set interval leverage limit duration notify desk port print-scenario",
+  rehearse: "exchange symbol set interval cash leverage limit duration instrument desk port metrics print-scenario",
   exchange: "port host account holds permission inject pace seed duration fresh data fix-port json",
 };
 

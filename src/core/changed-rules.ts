@@ -368,6 +368,10 @@ export const CHANGED_RULES = {
       earlier: "`--rules 0.3.0`",
     },
   ),
+  "foreign-cash": kept(
+    4,
+    "on a divided desk, a venue's part is covered by its own quote asset, such as USDT beside USD",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

@@ -67,9 +67,9 @@ export const PLAN_OPTIONS = {
   },
   address: {
     flags: "--address <url>",
-    help: "connect to this URL instead of the real exchange, such as a local tradeswarm exchange; okx=URL for one of several",
+    help: "connect to this URL instead of the real exchange, such as a local tradeswarm exchange; okx=URL for one of several; fix://HOST:PORT?senderCompId=ID&targetCompId=ID for a FIX broker",
     commands: AT_AN_EXCHANGE,
-    ...perVenue(httpAddress),
+    ...perVenue((text) => (text.startsWith("fix://") && URL.canParse(text) ? text : httpAddress(text))),
   },
   symbol: {
     flags: "--symbol <symbol>",

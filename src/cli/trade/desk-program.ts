@@ -10,7 +10,6 @@ import type { KillCommandOptions } from "../operate/kill-command.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "../shell/option-values.ts";
 import type { TradeOptions } from "./trade-plan.ts";
 import type { ParityCommandOptions } from "./parity-command.ts";
-import type { RehearseOptions } from "./rehearse-command.ts";
 import { usedAs, runArgument } from "../shell/path-use.ts";
 import type { ResumeCommandOptions } from "../operate/resume-command.ts";
 import type { ServeCommandOptions } from "../simulate/serve-command.ts";
@@ -51,15 +50,22 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
       exitWith(await tradeCommand("paper", [file, ...more], withExchangeFlags(options)));
     });
 
-  command("rehearse")
-    .description("rehearse a live scenario against local mock exchanges, with a standby and no API keys")
-    .argument("<scenario>", "a scenario (YAML) with one desk")
+  addStrategyFlags(command("rehearse"))
+    .description("rehearse a live desk against local mock exchanges, with a standby and no API keys")
+    .argument("<scenario>", `${SCENARIO_OR_STRATEGY} with one desk`)
+    .argument("[members...]", MORE_MEMBERS)
     .addOption(sharedOption("desk", "state folder for the desk and the mock exchanges (default: desks/NAME-rehearsal)"))
     .addOption(sharedOption("dashboardPort"))
+    .addOption(
+      sharedOption(
+        "metrics",
+        "serve the metrics of whichever process trades, for Prometheus, at this port or host:port",
+      ),
+    )
     .addOption(quiet)
-    .action(async (file: string, options: RehearseOptions) => {
+    .action(async (file: string, more: string[], options: TradeOptions) => {
       const { rehearseCommand } = await import("./rehearse-command.ts");
-      exitWith(await rehearseCommand(file, options));
+      exitWith(await rehearseCommand([file, ...more], withExchangeFlags(options)));
     });
 
   command("report")

@@ -35,6 +35,7 @@ import { capitalOf, DeskResults } from "../../live/results/desk-results.ts";
 import { writeDecisions } from "../../runs/decisions/decision-file.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
 import type { DeskContact } from "../../live/desk/venue-contact.ts";
+import { switchedWarnings } from "./changed-guards.ts";
 import { openExchanges } from "./open-exchanges.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import { brokerFilesOf, liveBooksOf, withoutExchanges } from "../../world/scenario/exchange-venues.ts";
@@ -309,6 +310,12 @@ async function trade({
           });
     writeDecisions([desk.standalone.desk], options.results ?? folder.path);
     announceStandIns(scenario, terminal);
+    const {
+      strategies,
+      options: { roster },
+    } = desk.standalone.desk;
+    for (const text of switchedWarnings(spec, roster.strategies, strategies.switches))
+      process.stderr.write(`warning: ${text}\n`);
     await watch?.close();
     const chats = monitor.notify ?? (title === undefined ? undefined : []);
     watch = await DeskWatch.open({

@@ -11,8 +11,9 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
-import { buildScenario, CASH, CREDIT_MULTIPLE, feesOf, onlyQuote, type StrategyScenario } from "./strategy-scenario.ts";
+import { buildScenario, CASH, CREDIT_MULTIPLE, feesOf, type StrategyScenario } from "./strategy-scenario.ts";
 import { flagsAt } from "./exchange-options.ts";
+import { onlyQuote } from "./desk-currency.ts";
 import { deskNameOf } from "./desk-name.ts";
 
 /** The scenario of `--market`, or the one made for the recording of `--data`. */

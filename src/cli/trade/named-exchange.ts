@@ -7,6 +7,7 @@ import { isLocal, localPriceOf } from "../../connectors/local.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { withLastListings } from "../../live/exchange-link/last-listings.ts";
+import { reachOf } from "./fix-address.ts";
 import { joinedPair } from "../../core/symbol-spelling.ts";
 
 /** An exchange as a command line names it. */
@@ -46,7 +47,7 @@ export function specOf(
     exchange,
     brokerFile,
     testnet,
-    address,
+    ...reachOf({ exchange, address }),
     instruments: symbols.map((symbol) => ({
       symbol,
       base: "",

@@ -1,44 +1,49 @@
 import { createTerminal } from "../shell/terminal.ts";
 import { join } from "node:path";
-import { UserError } from "../../core/errors.ts";
-import { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { DeskFolder, replaceFile } from "../../live/desk/desk-folder.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { findContact } from "../../live/desk/venue-contact.ts";
 import { StandIns } from "../../live/rehearsal/stand-ins.ts";
-import { STAND_IN_KEYS } from "../../connectors/local.ts";
+import { hasPlayMoney } from "../../connectors/local.ts";
 import { attendDesks } from "./attend-desks.ts";
 import { keepTerms } from "./kept-terms.ts";
 import { readDeskScenario } from "./live-scenario.ts";
-import { settlePlan } from "./settle-terms.ts";
-import type { TradeOptions } from "./trade-plan.ts";
+import { chatsOfDesk, settlePlan } from "./settle-terms.ts";
+import type { TradeOptions, TradePlan } from "./trade-plan.ts";
 import { isScenarioFile } from "./strategy-options.ts";
 import { claimFolder } from "../../live/desk/folder-owner.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
+import { checkChats } from "../../live/alerts/chat-services.ts";
+import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
+import { commandLine } from "../shell/shell-word.ts";
+import { warnOfUnreadExports } from "./start-code.ts";
+import { strategyNameOf } from "./strategy-file.ts";
 
-export type RehearseOptions = Pick<TradeOptions, "desk" | "port" | "quiet">;
-
-/** `tradeswarm rehearse <scenario>` @returns the exit code */
-export async function rehearseCommand(file: string, options: RehearseOptions): Promise<number> {
-  if (!(await isScenarioFile([file])))
-    throw new UserError(
-      `${file}: expected a scenario (YAML) that names this strategy or swarm; docs/live/fix.md has one to copy`,
-    );
+/** `tradeswarm rehearse`, with a scenario, a strategy's file or a swarm. @returns the exit code */
+export async function rehearseCommand(files: readonly string[], options: TradeOptions): Promise<number> {
   const terminal = createTerminal(options);
-  const code = DeskCode.ofFiles(file);
-  const scenario = await readDeskScenario(file, code);
-  if (scenario.desks.length !== 1) throw new UserError(`${file}: expected one desk, found ${scenario.desks.length}`);
-  const folder = new DeskFolder(options.desk ?? join(DESKS, `${scenario.desks[0].name}-rehearsal`));
+  const asked = (await isScenarioFile(files)) ? await planOfFile(files[0], options) : await planOfMade(files, options);
+  const { scenario, code, made } = asked;
+  if (made !== undefined && options.printScenario === true) {
+    process.stdout.write(made.text);
+    return ExitCode.ok;
+  }
+  const [{ folder }] = asked.desks;
   const contact = findContact(folder);
-  if (
-    contact !== undefined &&
-    !("exchanges" in contact && contact.exchanges.every(({ keys }) => keys === STAND_IN_KEYS))
-  )
+  if (contact !== undefined && !("exchanges" in contact && contact.exchanges.every((each) => hasPlayMoney(each))))
     throw new UserError(`--desk: ${folder.path} belongs to a desk that is not a rehearsal`);
-  const plan = await settlePlan({ scenario, code, desks: [{ spec: scenario.desks[0], folder, account: "live" }] }, {});
-  const [{ kept }] = plan.desks;
+  const plan = await settlePlan(asked, { cash: made?.cash });
+  const [{ kept, spec }] = plan.desks;
+  checkChats(chatsOfDesk(spec));
   claimFolder(folder);
   if (kept !== undefined) keepTerms(folder, kept);
-  code.handOver(folder);
+  code.handOver(folder, made?.text);
+  if (made !== undefined) {
+    replaceFile(made.path, made.text);
+    terminal.log(made.lines.join("\n"));
+    for (const warning of made.warnings) process.stderr.write(`warning: ${warning}\n`);
+  }
   for (const { name, exchange = "", fix } of scenario.venues)
     if (fix !== undefined && exchange.startsWith("binance"))
       terminal.log(`${name}: its stand-in gets orders by WebSocket, not by FIX`);
@@ -46,6 +51,31 @@ export async function rehearseCommand(file: string, options: RehearseOptions): P
   delete process.env["TRADESWARM_BUS"];
   await using standIns = new StandIns(folder.file(".stand-ins"), (text) => terminal.log(text));
   const args = ["--stand-ins", JSON.stringify(await standIns.start(scenario)), "--results", folder.file("results")];
-  const title = `${scenario.name}: a rehearsal with play money`;
+  const title = [`${scenario.name}: a rehearsal with play money`, ...(made?.lines ?? [])].join("\n");
+  const file = made?.path ?? files[0];
   return await attendDesks(plan, options, { file, title, accounts: { kind: "live", args }, hasStandby: true });
+}
+
+async function planOfFile(file: string, options: TradeOptions): Promise<TradePlan> {
+  const code = DeskCode.ofFiles(file);
+  const scenario = await readDeskScenario(file, code);
+  if (scenario.desks.length !== 1) throw new UserError(`${file}: expected one desk, found ${scenario.desks.length}`);
+  await warnOfUnreadExports(scenario, file);
+  const [spec] = scenario.desks;
+  return { scenario, code, desks: [{ spec, folder: new DeskFolder(folderOf(spec.name, options)), account: "live" }] };
+}
+
+/** The desk that `live` would make of the same words. */
+async function planOfMade(files: readonly string[], options: TradeOptions): Promise<TradePlan> {
+  const { planOfStrategy } = await import("./strategy-commands.ts");
+  const desk = folderOf(files.length > 1 ? LIST_NAME : strategyNameOf(files[0]), options);
+  const { made, ...plan } = await planOfStrategy("live", files, { ...options, desk, isRehearsal: true });
+  if (made === undefined) return plan;
+  // Its first line must not lead to real accounts.
+  const again = `# To continue the same rehearsal from this file: ${commandLine(["rehearse", "FILE", "--desk", desk])}`;
+  return { ...plan, made: { ...made, text: made.text.replace(/^#.*/, () => again) } };
+}
+
+function folderOf(name: string, { desk }: TradeOptions): string {
+  return desk ?? join(DESKS, `${name}-rehearsal`);
 }

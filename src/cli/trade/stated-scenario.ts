@@ -107,7 +107,7 @@ function gather(strategy: StrategyFile, given: LimitTexts): Gathered {
     strategy: { ...strategy, swarm: { ...swarm, members: limited.swarm.members } },
     limits: limited.limits,
     desks: [...parts.map(({ stated }) => stated), ...(swarm.desk === undefined ? [] : [swarm.desk])],
-    notes: [...new Set([...limited.notes, ...leftOut])],
+    notes: [...new Set([...limited.notes, ...limited.memberNotes, ...leftOut])],
   };
 }
 

@@ -26,6 +26,7 @@ import { codeOfStart, takeFiles } from "./start-code.ts";
 import { namedSwarm, openSwarm } from "./open-swarm.ts";
 import { LIST_NAME } from "../../runs/inputs/swarm-file.ts";
 import { hasOwnExchanges } from "./cash-division.ts";
+import { changedGuardWarnings } from "./changed-guards.ts";
 import { checkRestart, earlierDeskWarnings } from "./changed-exchanges.ts";
 import { checkNamedExchanges, joinedBrokerFiles, planOf, withExchangeFlags } from "./exchange-options.ts";
 import { withOneLeverage } from "./desk-leverage.ts";
@@ -127,7 +128,7 @@ function withHintOnFields(error: unknown, { set = [] }: StrategyFlags): unknown 
 export async function planOfStrategy(mode: Mode, files: readonly string[], given: TradeOptions): Promise<TradePlan> {
   const [file] = files;
   const named = given.exchanges ?? exchangesOfMembers(files, given);
-  checkOptions(mode, files, { ...given, exchanges: named });
+  checkOptions(given.isRehearsal === true ? "paper" : mode, files, { ...given, exchanges: named });
   const exchanges = named ?? ["local"];
   const started = withOneLeverage({ ...given, exchanges, exchange: exchanges[0] });
   const prefix = `${files.length > 1 ? LIST_NAME : strategyNameOf(file)}-${mode}-`;
@@ -152,6 +153,7 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
   const restart = { mode, path: folder.path, namesParts: typeof planOf(options).cash === "object" };
   const warnings = existing?.scenario === undefined ? [] : checkRestart(existing.scenario, scenario, restart);
+  for (const last of existing?.scenario?.desks ?? []) warnings.push(...changedGuardWarnings(last, scenario.desks[0]));
   if (existing === undefined && options.desk === undefined)
     warnings.push(...earlierDeskWarnings(folder, prefix, scenario));
   const [{ name }] = scenario.desks;
@@ -294,7 +296,7 @@ function argsAfterPaper(
   }
 
   const plan = planOf({ ...options, cash: options.cash ?? FIRST_LIVE_CASH, duration: undefined });
-  // Databento takes no orders, and a broker needs a scenario.
+  // Databento takes no orders.
   if (exchange.startsWith("databento")) return ["paper", ...files, ...argsOf(plan, "paper"), "--print-scenario"];
   return ["live", ...files, ...argsOf(plan, "live"), `--confirm=${confirmationOf(files)}`];
 }

@@ -16,6 +16,8 @@ export interface StrategyFlags extends Omit<RunPlan, keyof ExchangeFlags>, Excha
   readonly rebalanceNow?: boolean | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
   readonly waitForDisk?: true | undefined;
+  /** Set by `rehearse`, which asks no real exchange. */
+  readonly isRehearsal?: true | undefined;
 }
 
 type DeskCommand = Exclude<PlanCommand, "backtest">;
@@ -41,7 +43,8 @@ const IN_SCENARIO: Partial<Record<string, string>> = {
   duration: ". Give it a line such as duration: 10m",
 };
 /** The options that a command also takes beside a scenario. */
-const BESIDE_SCENARIO: Readonly<Record<DeskCommand, readonly PlanName[]>> = {
+const BESIDE_SCENARIO: Readonly<Record<DeskCommand | "rehearse", readonly PlanName[]>> = {
+  rehearse: [],
   stress: [],
   run: ["set"],
   paper: ["cash", "notify", "telegramUser"],
@@ -50,7 +53,9 @@ const BESIDE_SCENARIO: Readonly<Record<DeskCommand, readonly PlanName[]>> = {
 
 /** Adds the options, and refuses them beside a scenario, which would ignore them. */
 export function addStrategyFlags(command: Command): Command {
-  const name = command.name() as DeskCommand;
+  const own = command.name() as keyof typeof BESIDE_SCENARIO;
+  // A rehearsal takes the words of the live start that it stands for.
+  const name = own === "rehearse" ? "live" : own;
   const isStress = name === "stress";
   const isSimulated = isStress || name === "run";
   const all = [...planNamesOf(name).map((each) => planOption(each, name)), ...startOptions(name)];
@@ -58,7 +63,7 @@ export function addStrategyFlags(command: Command): Command {
   if (isSimulated) all.push(sharedOption("holds").hideHelp());
   for (const option of all) command.addOption(option);
 
-  const options = all.filter((option) => !BESIDE_SCENARIO[name].some((each) => each === option.attributeName()));
+  const options = all.filter((option) => !BESIDE_SCENARIO[own].some((each) => each === option.attributeName()));
   if (!isStress) for (const option of options) option.helpGroup("with a strategy's file");
   return command.hook("preAction", async ({ args: files }) => {
     const [file] = files;

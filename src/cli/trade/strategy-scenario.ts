@@ -1,13 +1,11 @@
 import { DAY_MS, HOUR_MS, intervalText, isInMonths } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { practiceInstrument, practiceMarket } from "../../world/scenario/practice-market.ts";
-import type { Scenario } from "../../world/scenario/schema.ts";
-import { type NamedExchange, quotesAt } from "./named-exchange.ts";
+import type { NamedExchange } from "./named-exchange.ts";
 import type { OpenedSwarm, StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
-import type { DeskFolder } from "../../live/desk/desk-folder.ts";
 import { isSpotExchange, whyNoOrderWays } from "../../world/scenario/exchange-venues.ts";
 import { budgetText, termLine } from "./terms-text.ts";
 import { extraDataOf } from "./extra-data.ts";
@@ -20,8 +18,10 @@ import { flagsAt } from "./exchange-options.ts";
 import { limitsOf, orderRateOf } from "./strategy-limits.ts";
 import { adviceFieldOf } from "./advice-field.ts";
 import { type Generated, statedScenario, type StrategyScenario } from "./stated-scenario.ts";
+import { currencyOf, type ExistingDesk, instrumentsAt, onlyQuote, rateText } from "./desk-currency.ts";
+import { reachOf } from "./fix-address.ts";
 
-export type { StrategyScenario };
+export type { ExistingDesk, StrategyScenario };
 
 export const CASH = 10_000;
 /** Loans are this many times what the cash needs, so that the budget limits them and the loan does not. */
@@ -38,13 +38,6 @@ const SIMULATED_MS_MAX = 3 * DAY_MS;
 interface DeskFields {
   readonly credit?: Readonly<Record<string, number>> | undefined;
   readonly [field: string]: unknown;
-}
-
-/** A desk that has traded before. */
-export interface ExistingDesk {
-  readonly folder?: DeskFolder;
-  /** That of its last start, if it can be read. */
-  readonly scenario: Scenario | undefined;
 }
 
 /** Grids, minimums and fees are left to the exchange. @throws {UserError} */
@@ -68,31 +61,29 @@ export async function scenarioAtExchange(
   // Beside other exchanges, it holds at those that have the choice.
   const whyNoWays = listings.map((listing) => whyNoOrderWays(listing));
   if (flags.orders !== undefined && !whyNoWays.includes(undefined)) throw new UserError(`--orders ${whyNoWays[0]}`);
+  const currency = await currencyOf(strategy, listings, flags, existing);
+  const { quote, rates } = currency;
   const venues = listings.map((listing, at) => {
     const own = flagsAt(flags, listing.exchange);
-    const instruments = listedIn(listing).map((symbol) => ({ symbol }));
+    const instruments = instrumentsAt(listing, currency);
     return {
       name: venueOf(own.exchange),
       exchange: own.brokerFile ?? own.exchange,
       testnet,
-      address: own.address,
+      // A rehearsal replaces the session, so it needs none.
+      ...((flags.isRehearsal !== true || own.address !== undefined) && reachOf(own)),
       uncheckedKey,
       orders: whyNoWays[at] === undefined ? flags.orders : undefined,
       fees: paperFeesOf(own),
       instruments,
     };
   });
-  const quotes = new Map<string, string>();
-  for (const listing of listings.filter(({ symbols }) => symbols.length > 0)) {
-    const earlier = { known: lastQuotes(existing?.scenario, listing), folder: existing?.folder };
-    const found = await quotesAt(flagsAt(flags, listing.exchange), listing.symbols, strategy.layers, earlier);
-    quotes.set(listing.exchange, onlyQuote(found));
-  }
   // Kraken allows a read every three seconds, and a comparison takes several for each instrument.
   const kraken = venues.find((venue) => venue.exchange === "kraken");
   const reconcileEvery = kraken && `${kraken.instruments.length}m`;
-  return buildScenario(strategy, flags, {
-    quote: commonQuote(quotes),
+  const assets = [quote, ...rates.map(({ base }) => base)];
+  const built = buildScenario(strategy, flags, {
+    quote,
     market: { venues },
     desk: {
       monitor: (notify ?? telegramUser) && { notify, telegramUser },
@@ -100,29 +91,19 @@ export async function scenarioAtExchange(
       deadManSwitch: flags.deadManSwitch,
       waitForDisk: flags.waitForDisk,
       holds: flags.holds,
+      ...(rates.length > 0 && {
+        reports: quote,
+        cash: Object.fromEntries(assets.map((asset) => [asset, flags.cash ?? CASH])),
+        credit: assets.reduce<DeskFields["credit"]>((credit, asset) => creditFor(flags, asset, credit), undefined),
+      }),
     },
     existing,
   });
+  return { ...built, lines: [...built.lines, ...rates.map((rate) => termLine("rate", rateText(rate)))] };
 }
 
 function listingsOf({ listings, symbols, watched }: StrategyFile, exchange: string): readonly Listing[] {
   return listings ?? [{ exchange, symbols, watched }];
-}
-
-/** @param quotes by exchange @throws {UserError} unless they are the same */
-export function commonQuote(quotes: ReadonlyMap<string, string>): string {
-  const [quote, ...others] = new Set(quotes.values());
-  if (others.length === 0) return quote;
-  const found = Array.from(quotes, ([exchange, own]) => `${own} at ${exchange}`).join(" and ");
-  throw new UserError(`--symbol: there is no rate between ${found}: expected one quote asset, in which --cash counts`);
-}
-
-/** The quote asset of a desk's last start, if that had all of these symbols. */
-function lastQuotes(last: Scenario | undefined, { symbols }: Listing): string[] | undefined {
-  const listed = last?.venues.flatMap(({ instruments }) => instruments.map(({ symbol }) => symbol)) ?? [];
-  return symbols.every((symbol) => listed.includes(symbol))
-    ? last?.desks.flatMap(({ cash }) => Object.keys(cash))
-    : undefined;
 }
 
 /**
@@ -179,12 +160,6 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
   const idle = (strategy.swarm?.opened ?? []).filter((member) => (member.intervalMs ?? 0) > duration);
   const notes = idle.map(({ name }) => termLine("length", `no bar of ${name} closes in this run: raise --duration`));
   return { ...built, lines: [...built.lines, ...notes] };
-}
-
-export function onlyQuote(all: readonly string[]): string {
-  const quotes = [...new Set(all)];
-  if (quotes.length === 1) return quotes[0];
-  throw new UserError(`--symbol: expected one quote asset, in which --cash counts, found ${quotes.join(" and ")}`);
 }
 
 /** A day on which all instruments have begun, or else two weeks before the first one ends, and no later than `latestMs`. */

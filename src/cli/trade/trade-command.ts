@@ -27,7 +27,7 @@ import { accountWarnings, scenarioLines, termLine } from "./terms-text.ts";
 import { type Mode, planOfScenario, type TradeOptions, type TradePlan } from "./trade-plan.ts";
 import { checkListeners, listenerTerms } from "../chat/chat-listener.ts";
 import { tryChats } from "./try-chats.ts";
-import { keyWarnings } from "./start-code.ts";
+import { keyWarnings, warnOfUnreadExports } from "./start-code.ts";
 import { withConsole } from "../../backtest/agent-console.ts";
 import {
   adviceTerms,
@@ -58,6 +58,7 @@ export async function tradeCommand(mode: Mode, files: readonly string[], options
     process.stdout.write(plan.made.text);
     return ExitCode.ok;
   }
+  if (plan.made === undefined) await warnOfUnreadExports(plan.scenario, file);
   const differences = await checkedDifferences(mode, plan, file, options);
   const settled = await settlePlan(plan, { ...options, cash: plan.made?.cash ?? options.cash });
   const advised = await checkedAdvisers(settled, file, options);

@@ -1,4 +1,5 @@
 import { UserError } from "../../core/errors.ts";
+import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import { describedAsCoin } from "../../model/known-symbols.ts";
 import { LOCAL_PRICES } from "../../connectors/local.ts";
 import { instrumentOf, practiceInstrument, practiceMarket } from "../../world/scenario/practice-market.ts";
@@ -23,12 +24,7 @@ const STABLECOIN = /^USD[TC]$/;
  * @throws {UserError} if there is no stand-in for its exchange
  */
 export function standInMarket({ name, exchange = "none", instruments }: Venue, seed: number): object {
-  const played = PLAYED.get(exchange);
-  if (played === undefined)
-    throw new UserError(
-      `${name}: expected an exchange with a stand-in (${[...PLAYED.keys()].join(", ")}), found ${exchange}`,
-    );
-  const { product, ...fees } = played;
+  const { product, ...fees } = playedAs(name, exchange);
   const layers =
     exchange === "fix" ? [Object.fromEntries(instruments.map((each) => [each.symbol, contractOf(each)]))] : undefined;
   const listed = instruments.map((each) => (layers ? practiceInstrument(each.symbol, layers) : coinOf(each)));
@@ -62,6 +58,27 @@ export function standInMarket({ name, exchange = "none", instruments }: Venue, s
       STABLECOIN.test(listed[at].base) ? { ...each, sigmaTicksPerSqrtNs: 0 } : each,
     ),
   };
+}
+
+/** The quote assets that an exchange's stand-in gives these instruments. @throws {UserError} if it has no stand-in */
+export function standInQuotes(
+  exchange: string,
+  instruments: readonly { readonly symbol: string; readonly described: InstrumentDescription }[],
+): string[] {
+  playedAs("--exchange", exchange);
+  return instruments.map(({ symbol, described }) => {
+    const { currency } = exchange === "fix" ? described : describedAsCoin(symbol);
+    if (currency === undefined) throw new UserError(`${symbol}: its stand-in cannot tell the currency from that name`);
+    return currency;
+  });
+}
+
+function playedAs(place: string, exchange: string): { product: string; makerBps: number; takerBps: number } {
+  const played = PLAYED.get(exchange);
+  if (played !== undefined) return played;
+  throw new UserError(
+    `${place}: expected an exchange with a stand-in (${[...PLAYED.keys()].join(", ")}), found ${exchange}`,
+  );
 }
 
 /** Without its hours and its expiry, which the stand-in's own calendar would not fit. */

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import { isLocal } from "../../connectors/local.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { ControlAnswer } from "../../exchange/control.ts";
@@ -20,7 +21,9 @@ export class StandIns implements AsyncDisposable {
   }
 
   /** @throws {UserError} if a venue has no stand-in, or one does not start */
-  async start({ venues, seed }: Scenario): Promise<StandInPorts> {
+  async start(scenario: Scenario): Promise<StandInPorts> {
+    const { seed } = scenario;
+    const venues = scenario.venues.filter((venue) => !isLocal(venue));
     const markets = venues.map((venue) => standInMarket(venue, seed));
     mkdirSync(this.#folder, { recursive: true });
     const started = venues.map(async ({ name }, at) => [name, await this.#start(name, markets[at])] as const);

@@ -14,6 +14,7 @@ const COVERED_MIN = 0.99;
 export interface Books {
   readonly path: OrderPath;
   readonly equity: DeskEquity;
+  readonly options?: Pick<DeskOptions, "rules">;
 }
 
 /** What an agent has received less what it has paid, in the reporting asset. @param venue all if left out */
@@ -51,11 +52,23 @@ function lackingOf(books: Books, own: Budget): Units {
 
 function untradedCash(books: Books, venue?: number): Units {
   const { portfolio, risk } = books.path;
-  let cash = 0;
+  let cash = venue === undefined ? 0 : foreignCash(books, venue);
   for (const balances of venue === undefined ? portfolio.balances : [portfolio.balances[venue]])
     for (const [asset, units] of balances) if (asset === risk.desk.valuation.reportingAsset) cash += Number(units);
   for (const agent of portfolio.subAccounts.keys())
     cash -= Math.max(cashFlowOf(books, agent, venue), agent === HOUSE ? 0 : -Infinity);
+  return cash;
+}
+
+/** Where no market of a venue is paid in the reporting asset, its quote assets are its cash. */
+function foreignCash({ path: { portfolio, risk }, options }: Books, venue: number): Units {
+  const { valuation } = risk.desk;
+  const markets = portfolio.listing.markets.filter((market) => market.venue === venue);
+  const quotes = new Set(markets.map(({ listed }) => listed.quoteAsset));
+  if (quotes.has(valuation.reportingAsset) || options?.rules?.["foreign-cash"] === false) return 0;
+  let cash = 0;
+  for (const [asset, units] of portfolio.balances[venue])
+    if (quotes.has(asset)) cash += valuation.worthOf(asset, Number(units)) ?? 0;
   return cash;
 }
 

@@ -10,7 +10,10 @@ export interface SwarmWithLimits {
   readonly swarm: Swarm;
   /** Those of the command line and of the swarm's file. */
   readonly limits: LimitTexts;
+  /** The limits of the swarm's file that have given way. */
   readonly notes: readonly string[];
+  /** The same for the members' own files. */
+  readonly memberNotes: readonly string[];
 }
 
 /**
@@ -28,14 +31,17 @@ export function withStatedLimits(
   const limits = { ...ofFile.limits, ...given };
   const { byMember } = limitsOfSwarm(swarm, limits);
   const notes = [...ofFile.notes];
+  const memberNotes: string[] = [];
   const members = swarm.members.map((member, at) => {
+    if (swarm.desk !== undefined)
+      notes.push(...limitsBeneath({ file: `the member ${member.name}`, limits: member.limits }, byMember[at]).notes);
     const stated = statedBy(member.name);
     if (stated === undefined) return member;
     const own = limitsBeneath(asMember(stated, member.name).stated, byMember[at]);
-    notes.push(...own.notes);
+    memberNotes.push(...own.notes);
     return { ...member, limits: { ...own.limits, ...member.limits } };
   });
-  return { swarm: { ...swarm, members }, limits, notes };
+  return { swarm: { ...swarm, members }, limits, notes, memberNotes };
 }
 
 /** The file's one strategy under the name that it has on the desk. */
