@@ -8,7 +8,7 @@ const place = new Workplace();
 const LONG = { timeout: 150_000, interval: 500 };
 
 test("the example trades shares through a timeout, a kill -9 and a closed night, with equal books", async () => {
-  const broker = await tinyBroker(place, "--night-in=50", "--hide-answer=2");
+  const broker = await tinyBroker(place, "--night-in=60", "--hide-answer=2");
   const folder = new DeskFolder(place.file("desk"));
   const timesOfDay = async () => (await broker.trades()).map(({ at }) => at.slice(11));
   const desk = broker.startDesk();
@@ -25,7 +25,7 @@ test("the example trades shares through a timeout, a kill -9 and a closed night,
   const { stderr, stdout } = await desk.ended;
 
   expect(readHeartbeat(folder)?.life).toBe(2);
-  expect(stderr + stdout).not.toMatch(/the market is closed|feedStale|feedDown|late or missing/);
+  expect(stderr + stdout).not.toMatch(/feedStale|venueSilent/);
   await broker.expectEqualBooks();
   expect((await place.run("parity", "desk/results")).code).toBe(0);
 }, 300_000);

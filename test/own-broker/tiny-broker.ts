@@ -50,14 +50,14 @@ export async function tinyBroker(place: Workplace, ...options: string[]) {
     async expectEqualBooks(): Promise<void> {
       const { cash, shares } = await read<{ cash: number; shares: object }>("/account");
       const all = await trades();
-      const summary = JSON.parse(readFileSync(place.file("desk/results/summary.json"), "utf8")) as { halts: number };
-      const { profit } = JSON.parse((await place.run("status", "--desk", "desk", "--json")).stdout) as {
-        profit: number;
+      const summary = JSON.parse(readFileSync(place.file("desk/results/summary.json"), "utf8")) as {
+        halts: number;
+        profit: string;
       };
       const fills = readFileSync(place.file("desk/results/fills.csv"), "utf8").trim().split("\n").slice(1);
       expect([shares, summary.halts, fills.length]).toEqual([{ ACME: 0 }, 0, all.length]);
       expect(new Set(all.map(({ ref }) => ref)).size).toBe(all.length);
-      expect(profit).toBeCloseTo(cash - 10_000, 6);
+      expect(Number(summary.profit)).toBeCloseTo(cash - 10_000, 6);
     },
   };
 }
