@@ -54,6 +54,13 @@ describe("one book", () => {
     expect([fillsOf(result), profitOf(result)]).toEqual([["11 buy 2@999"], 4]);
   });
 
+  test("a trading window's end takes the quotes back, and closes the position against the book", async () => {
+    const limits = { windowCloses: "00:00:10", closeAhead: "2s" };
+    const lines = ["11 trade sell 999 1", "7000 level bid 998 7", "8000 level bid 998 8", "9000 trade sell 999 1"];
+    const result = await run(maker(bid(2)), recording(lines), { limits });
+    expect(fillsOf(result)).toEqual(["11 buy 1@999", "8000 sell 1@998"]);
+  });
+
   test("without `every`, each change is a call", async () => {
     const seen: number[] = [];
     const watch: Act = (agent, [market]) => void seen.push(agent.book(market).bids[0].qty);

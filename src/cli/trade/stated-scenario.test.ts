@@ -2,7 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import type { DeskFields } from "../../runs/inputs/desk-fields/desk-fields-type.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest } from "../../backtest/run-backtest.ts";
+import { stageOf } from "../../backtest/stage.ts";
+import { obstacleOnStage } from "../../backtest/sweep/short-cut/known-cases.ts";
 import { HOUR_MS } from "../../core/bar-interval.ts";
 import { errorText } from "../../core/errors.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
@@ -11,6 +14,7 @@ import { barsOf } from "../../testing/scripted-backtest.ts";
 import { desk as deskSchema } from "../../world/scenario/desk-schema.ts";
 import { strategy as strategySchema } from "../../world/scenario/desk-signal-schema.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
+import { changedGuardWarnings } from "./changed-guards.ts";
 import { namedSwarm, openSwarm } from "./open-swarm.ts";
 import { openStrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
@@ -80,6 +84,21 @@ function doubts({ findings = [] }: BacktestRecord): string[] {
 
 const BREAKER = { measure: "loss", above: 50, grade: "flatten" };
 const WEBHOOK = { to: { kind: "webhook", url: "http://127.0.0.1:9/secret" } };
+
+test("the exported type takes what a file may set, and no more", async () => {
+  const desk: DeskFields = {
+    state: "shadow",
+    criteria: { loss: 300 },
+    limits: { dailyLossMax: "5%" },
+    "monitor.health.lag": "1s",
+  };
+  // @ts-expect-error The money is the command line's.
+  const greedy: DeskFields = { budget: 1 };
+  expect([await refusal(strategy(desk)), await refusal(strategy(greedy))]).toEqual([
+    "accepted",
+    expect.stringContaining("--cash"),
+  ]);
+});
 
 test("every field of a desk is either allowed or refused", () => {
   expect(Object.keys(DESK_REFUSALS).toSorted()).toEqual(Object.keys(deskSchema.shape).toSorted());
@@ -248,7 +267,33 @@ test("a backtest keeps the file's limits beneath its own, and names every other 
   await expect(backtest(strategy({ cash: { USD: 1 } }))).rejects.toThrow("cannot set its desk");
 });
 
-test("so does a swarm's backtest, for the swarm's file and for a member's", async () => {
+test("a sweep's short cut, which knows no limits, is not taken for a file that has some", async () => {
+  const bars = barsOf(
+    [
+      [100, 100, 100, 100, 1_000],
+      [100, 100, 100, 100, 1_000],
+    ],
+    HOUR_MS,
+    0,
+  );
+  const agent = await loadFreshAgent(strategy({ limits: { windowCloses: "16:00" } }));
+  expect(obstacleOnStage(stageOf({ agent, bars }))).toBe("risk limits");
+});
+
+test("a restart warns of a changed state and of guards that are gone", async () => {
+  const [guarded] = (
+    await start(strategy({ state: "shadow", criteria: { loss: 5 }, monitor: { breakers: [BREAKER] } }))
+  ).scenario.desks;
+  const [bare] = (await start(strategy(0))).scenario.desks;
+  expect(changedGuardWarnings(guarded, guarded)).toEqual([]);
+  expect(changedGuardWarnings(guarded, bare)).toEqual([
+    expect.stringMatching(/was shadow, and is now enabled.*sends its orders/),
+    "this start lacks what the last one had: some of monitor.breakers, criteria.loss of dip",
+  ]);
+  expect(changedGuardWarnings(bare, guarded)).toEqual([expect.stringContaining("closes its positions")]);
+});
+
+test("a swarm's backtest keeps the limits of the swarm's file and of a member's, and names the rest", async () => {
   const ofAnn = { limits: { windowCloses: "12:00" }, criteria: { loss: 5 } };
   const own = await backtest(swarm({ stops: "desk" }, ofAnn));
   expect(own.trades.map(({ agent }) => agent)).toEqual(["ann", "ann"]);

@@ -217,7 +217,9 @@ export function obstacleInOptions(options: BacktestOptions): string | undefined 
 }
 
 /** The same for what the options have made of the only market. */
-export function obstacleOnStage({ markets, barMs, rates, benchmark }: Stage): string | undefined {
+export function obstacleOnStage({ settings, markets, barMs, rates, benchmark }: Stage): string | undefined {
+  // The strategy's own file may have set some.
+  if (Object.keys(settings.limits).length > 0) return "risk limits";
   const [terms] = markets.values();
   const ofMarket = obstacleIn(terms, MARKET);
   if (ofMarket !== undefined) return ofMarket;
