@@ -81,7 +81,7 @@ export async function runStrategyCommand(
       : scenarioInMarket(strategy, market, options);
   if (options.printScenario === true) return print(yaml);
   terminal.log(lines.join("\n"));
-  if (handed !== undefined) terminal.log(`  desk     ${handed.why}\n  skips    ${handed.skipped.join("; ")}`);
+  if (handed !== undefined) terminal.log(`  host     ${handed.why}\n  skips    ${handed.skipped.join("; ")}`);
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");
   const differences = await differencesIn(scenario, files[0]);
   if (differences.length > 0) terminal.log(freqtradeText(differences));
