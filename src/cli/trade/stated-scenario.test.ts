@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, expectTypeOf, test } from "vitest";
 import type { DeskFields } from "../../runs/inputs/desk-fields/desk-fields-type.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest } from "../../backtest/run-backtest.ts";
 import { stageOf } from "../../backtest/stage.ts";
@@ -92,12 +92,8 @@ test("the exported type takes what a file may set, and no more", async () => {
     limits: { dailyLossMax: "5%" },
     "monitor.health.lag": "1s",
   };
-  // @ts-expect-error The money is the command line's.
-  const greedy: DeskFields = { budget: 1 };
-  expect([await refusal(strategy(desk)), await refusal(strategy(greedy))]).toEqual([
-    "accepted",
-    expect.stringContaining("--cash"),
-  ]);
+  expectTypeOf<DeskFields>().not.toHaveProperty("budget");
+  expect(await refusal(strategy(desk))).toBe("accepted");
 });
 
 test("every field of a desk is either allowed or refused", () => {
