@@ -27,5 +27,7 @@ test("the example trades shares through a timeout, a kill -9 and a closed night,
   expect(readHeartbeat(folder)?.life).toBe(2);
   expect(stderr + stdout).not.toMatch(/feedStale|venueSilent/);
   await broker.expectEqualBooks();
-  expect((await place.run("parity", "desk/results")).code).toBe(0);
+  // Only the replays must agree. A backtest on the candles also trades the bars that the killed desk has missed.
+  const parity: unknown = JSON.parse((await place.run("parity", "desk/results", "--json")).stdout);
+  expect(parity).toMatchObject({ sessions: [{ difference: null }, { difference: null }] });
 }, 300_000);
