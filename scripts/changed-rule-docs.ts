@@ -1,25 +1,52 @@
-import { CHANGED_RULES, type ChangedRule, RELEASES, RULE_NAMES } from "../src/core/changed-rules.ts";
+import { CHANGED_RULES, type ChangedRule, RELEASES, RULE_NAMES, type RuleName } from "../src/core/changed-rules.ts";
 import type { GeneratedDoc } from "./generated-doc.ts";
 
-/** One region of the page on upgrades for each release. A release without its region fails `npm run docs`. */
-export const CHANGED_RULE_DOCS: readonly GeneratedDoc[] = RELEASES.map((_, edition) => ({
-  path: "docs/live/upgrades.md",
-  region: `rules-${edition}`,
-  render: () => renderChangedRules(edition),
-}));
+const FIRST_RELEASE = "f61a103";
+const EDITIONS = RELEASES.map((_, edition) => edition);
+const WITH_SETTING = RULE_NAMES.filter((name) => settingsOf(name).length > 0);
+const WITHOUT_SETTING = RULE_NAMES.filter((name) => settingsOf(name).length === 0);
 
-function renderChangedRules(edition: number): string {
-  const names = RULE_NAMES.filter((name) => CHANGED_RULES[name].edition === edition);
-  const rows = names.map((name) => {
-    const rule = CHANGED_RULES[name];
-    return `| \`${name}\` | ${rule.now} | ${earlierText(name, rule)} |`;
+/**
+ * Each rule is listed once: on the page on upgrades if a setting turns it off, and else among the corrected rules.
+ * A release that has such a setting and no region on that page fails `npm run docs`.
+ */
+export const CHANGED_RULE_DOCS: readonly GeneratedDoc[] = [
+  ...EDITIONS.filter((edition) => ofEdition(WITH_SETTING, edition).length > 0).map((edition) => ({
+    path: "docs/live/upgrades.md",
+    region: `rules-${edition}`,
+    render: () => renderRules(ofEdition(WITH_SETTING, edition)),
+  })),
+  { path: "docs/reference/corrected-rules.md", region: "corrected-rules", render: renderCorrectedRules },
+];
+
+function renderCorrectedRules(): string {
+  const sections = EDITIONS.toReversed().map((edition) => {
+    const releaseBefore = edition === 0 ? FIRST_RELEASE : RELEASES[edition - 1];
+    return `## Since ${releaseBefore}\n\n${renderRules(ofEdition(WITHOUT_SETTING, edition))}`;
   });
+  return sections.join("\n\n");
+}
+
+function renderRules(names: readonly RuleName[]): string {
+  const rows = names.map((name) => `| \`${name}\` | ${CHANGED_RULES[name].now} | ${earlierText(name)} |`);
   return ["| rule | now | for the earlier behaviour |", "| --- | --- | --- |", ...rows].join("\n");
 }
 
-function earlierText(name: string, rule: ChangedRule): string {
-  if (rule.kind === "explained") return rule.earlier ?? "none";
-  if (rule.isPart === true) return `turn off \`${rule.needs}\``;
-  const ways = [rule.isOptional && `\`--rules no-${name}\``, rule.earlier].filter((way) => way !== undefined);
-  return ways.length === 0 ? "only stored runs keep it" : ways.join(", or ");
+function ofEdition(names: readonly RuleName[], edition: number): RuleName[] {
+  return names.filter((name) => CHANGED_RULES[name].edition === edition);
+}
+
+/** The options and fields that bring the earlier behaviour back in a new run. */
+function settingsOf(name: RuleName): string[] {
+  const rule: ChangedRule = CHANGED_RULES[name];
+  const option = rule.kind === "kept" && rule.isOptional === true ? `\`--rules no-${name}\`` : undefined;
+  return [option, rule.earlier].filter((setting) => setting !== undefined);
+}
+
+function earlierText(name: RuleName): string {
+  const settings = settingsOf(name);
+  if (settings.length > 0) return settings.join(", or ");
+  const rule: ChangedRule = CHANGED_RULES[name];
+  if (rule.kind === "explained") return "none";
+  return rule.isPart === true ? `turn off \`${rule.needs}\`` : "only stored runs keep it";
 }
