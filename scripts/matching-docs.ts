@@ -14,8 +14,11 @@ export function renderReasons(): string {
   return [
     "# Reasons",
     "",
-    "Why a venue did what the owner of an order did not ask for. Codes are stable: journals and clients keep them.",
-    "They stand in word 9 of every report but trades; docs/reference/matching.md says when each is given.",
+    "These codes say why a simulated exchange rejected, canceled or changed an order. Some explain a halt, a payment or a refused subscription.",
+    "They never change, because journals and clients store them. Every report except a trade's has its code in word 9.",
+    "",
+    "The rules behind most of them are in [matching](matching.md), [venue rules](venue-rules.md), [auctions](auctions.md),",
+    "[commit and reveal](commit-reveal.md) and [pools](../ethereum/pools.md). A desk has [reasons of its own](risk-limits.md) to deny an order.",
     "",
     "| code | name | meaning |",
     "| --- | --- | --- |",
