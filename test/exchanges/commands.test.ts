@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { checkRestart, type Restart } from "../../src/cli/trade/changed-exchanges.ts";
-import { commonQuote } from "../../src/cli/trade/strategy-scenario.ts";
 import type { Summary } from "../../src/runs/summary/summary.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
@@ -103,9 +102,10 @@ test.each([
   expect((await run(`${line} --print-scenario`)).stderr).toContain(reason);
 });
 
-test("currencies without a rate are named", () => {
-  const quotes = new Map(Object.entries({ kraken: "EUR", okx: "USDT" }));
-  expect(() => commonQuote(quotes)).toThrow("EUR at kraken and USDT at okx");
+test("currencies without a rate are named", async () => {
+  const markets = "--exchange binance --exchange binance-usdm --symbol BTCEUR@binance --symbol BTCUSDT@binance-usdm";
+  const { stderr } = await run(`rehearse idle.ts ${markets} --print-scenario`);
+  expect(stderr).toContain("EUR at binance and USDT at binance-usdm");
 });
 
 test("a restart keeps its exchanges, and moves no money unless the owner says that it has been moved", async () => {
