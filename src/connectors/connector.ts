@@ -259,6 +259,8 @@ export interface InstrumentFilters {
   readonly hours?: Pick<InstrumentDescription, "calendar" | "timeZone" | "dayEnds" | "breakFrom"> | undefined;
   /** The hours and fees that a user's broker states. */
   readonly described?: InstrumentDescription | undefined;
+  /** The broker may round what each fill costs to this much of the quote asset. */
+  readonly cashStep?: string | undefined;
   /** Its feed has quotes alone, so bars that are gathered from the feed are made of the mid. */
   readonly lacksTrades?: boolean | undefined;
   /** The stops that can rest there; none if left out. */

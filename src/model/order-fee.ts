@@ -39,3 +39,9 @@ export class OrderFee {
 export function fixedFeesMax({ lotUnits, orderUnits, orderUnitsMin }: FixedFees, lots: Lots): Units {
   return lots && lots * Math.ceil(lotUnits) + Math.max(orderUnits, orderUnitsMin);
 }
+
+/** The most that an order pays besides its rate. */
+export function fixedFeeOf(fees: FeeDescription | undefined, qty: number): number {
+  const { perShare = 0, perContract = 0, perOrder = 0, minimum = 0 } = fees ?? {};
+  return Math.max(minimum, perOrder + qty * (perShare + perContract));
+}

@@ -19,6 +19,7 @@ import { isClosing, isForcedOut, openForNs } from "../desk/risk/trading-window.t
 import type { Desk } from "./desk.ts";
 
 export const WHOLE_DESK = "the whole desk";
+const FILE_FAILS = "Your broker's file has failed";
 const REFUSES_ORDERS = "The venue has refused many orders in a row";
 
 /** Why a desk is not trading, the gravest cause first. It only reads, so it may be called between events. */
@@ -110,11 +111,12 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
   if (health[venue].keyRefusal !== undefined) return blocks;
   const detail = health[venue].exclusionWords(nowNs);
   if (detail !== undefined) return [{ ...blockOf("venueDown", subject, { detail }), cause: REFUSES_ORDERS }, ...blocks];
-  if (!health[venue].isAnswering(nowNs))
-    return [
-      blockOf("venueDown", subject, { detail: health[venue].fault }),
-      ...blocks.filter(({ name }) => name !== "noPrices"),
-    ];
+  const { fault } = health[venue];
+  const down = {
+    ...blockOf("venueDown", subject, { detail: fault }),
+    ...(fault !== undefined && { cause: FILE_FAILS }),
+  };
+  if (!health[venue].isAnswering(nowNs)) return [down, ...blocks.filter(({ name }) => name !== "noPrices")];
   return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;
 }
 

@@ -461,7 +461,7 @@ export class RestingStops {
     const { stops = "none", kind } = rules[market] ?? {};
     if (this.#desk.hedges.of(agent, market) !== undefined) return HEDGED;
     if (this.waitsForQuotes({ agent, market })) return QUOTED;
-    if (stops === "none") return "the venue has no such order";
+    if (stops === "none") return "the exchange takes no stop orders";
     if (this.#host.restsStops !== true) return "the scenario keeps stops at the desk";
     const lots = exposure.held(agent, market);
     if (kind === "spot") return lots < 0 ? "the agent is short of a spot market" : undefined;

@@ -1,8 +1,8 @@
 import type { Connector, ExchangeFill, InstrumentFilters } from "../../connectors/connector.ts";
 import { decimalSum } from "../../connectors/remote/exchange-amounts.ts";
+import { fixedFeeOf } from "../../model/order-fee.ts";
 import type { FlightOrders } from "./flight-orders.ts";
 import { feesIn } from "./flight-orders.ts";
-import { fixedFeeOf } from "./flight-plan.ts";
 
 /** Exchanges round balances, fees and entry prices. As a share of the amounts involved. */
 const ROUNDING = 1e-5;
@@ -116,7 +116,9 @@ export async function reconcile(
   const cash = compare(
     "cash",
     filters.quote,
-    ROUNDING * sum(after.fills, worthOf) + ENTRY_ROUNDING * Math.abs(after.positionCost),
+    ROUNDING * sum(after.fills, worthOf) +
+      after.fills.length * Number(filters.cashStep ?? 0) +
+      ENTRY_ROUNDING * Math.abs(after.positionCost),
   );
   return `the lists explain the changes by ${coins} and ${cash}`;
 }

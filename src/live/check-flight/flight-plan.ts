@@ -1,7 +1,7 @@
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { decimalGrid, numberOnGrid } from "../../core/decimal.ts";
 import type { InstrumentFilters } from "../../connectors/connector.ts";
-import type { FeeDescription } from "../../model/instrument-description.ts";
+import { fixedFeeOf } from "../../model/order-fee.ts";
 
 /** How far from the market the resting order stays, and how far the entry may follow it. */
 export const ORDER_DISTANCE = 0.01;
@@ -57,12 +57,6 @@ export function planFlight(filters: InstrumentFilters, { bid, ask }: Quote, posi
   const mostCost =
     fixedFees + size * (Math.abs(worstEntry - worstExit) + feeRate * (worstEntry + Math.max(worstExit, ask)));
   return { filters, tick, lot, way, lots, feeRate, worstEntry, worstExit, likelyCost, mostCost };
-}
-
-/** The most that an order pays besides its rate. */
-export function fixedFeeOf(fees: FeeDescription | undefined, qty: number): number {
-  const { perShare = 0, perContract = 0, perOrder = 0, minimum = 0 } = fees ?? {};
-  return Math.max(minimum, perOrder + qty * (perShare + perContract));
 }
 
 /** @param way 1 rounds up, -1 down */

@@ -33,6 +33,9 @@ export function heldOf(terms: ExchangeTerms, holdings: ExchangeHoldings, fills: 
     const { instrument, baseAsset, quoteAsset, lotUnits, tickLotUnits } = options.listing.markets[market].listed;
     const { tick, lot } = terms.gridsOf(instrument.symbol);
     if (tick !== instrument.tick) balances[quoteAsset].roundingUnits += BigInt(qtyLots) * BigInt(tickLotUnits);
+    const cashStep = terms.filtersOf(instrument.symbol)?.cashStep;
+    if (cashStep !== undefined)
+      balances[quoteAsset].roundingUnits += nearestUnits(assets[quoteAsset].decimals, cashStep);
     if (lot === instrument.lot) continue;
     balances[baseAsset].roundingUnits += BigInt(lotUnits);
     balances[quoteAsset].roundingUnits += BigInt(priceTicks) * BigInt(tickLotUnits);

@@ -24,6 +24,7 @@ import { accountAnswer, quoteAnswer, submitAnswer } from "./answers.ts";
 import type { BrokerFile } from "./broker-file.ts";
 import type { BrokerListing } from "./broker-listing.ts";
 import { addUpTo, BrokerReports, ImpossibleTrade } from "./broker-reports.ts";
+import { PendingCancels } from "./pending-cancels.ts";
 
 /** How long an imitated IOC order may work. A broker takes a moment to pass it on to a market. */
 const IMMEDIATE_MS = 2_000;
@@ -31,6 +32,9 @@ const IMMEDIATE_MS = 2_000;
 const IDLE_POLLS = 5;
 /** Fills are asked for from this long before their order was sent, since the broker's clock may be behind. */
 const CLOCK_MARGIN_MS = 60_000;
+/** A broker may list an order's fills a moment after the order shows them, so they are asked for so often, with a pause. */
+const FILL_READS = 3;
+const REREAD_MS_MAX = 1_000;
 /** How far back the fills of an order from before a restart are looked for, until they are complete. */
 const SEARCHES_MS = [DAY_MS, 32 * DAY_MS, Infinity];
 
@@ -42,12 +46,15 @@ export class BrokerConnector implements Connector {
   readonly #file: BrokerFile;
   readonly #listing: BrokerListing;
   readonly #reports: BrokerReports;
+  readonly #cancels: PendingCancels;
   readonly #maySend: MaySend;
   readonly #closed = new AbortController();
   /** By symbol. They outlast a session, so that the next one reads what has ended it. */
   readonly #polls = new Map<string, AccountPoll>();
   /** The cancels that are due for imitated IOC orders. */
   readonly #expiries = new Set<Promise<void>>();
+  /** Orders that the broker has taken and does not show yet, and until when they may appear. */
+  readonly #unseen = new Map<OrderReference, number>();
   #listener: AccountListener | undefined;
   #session: AbortController | undefined;
   /** The first read that has found an impossible fill. No session begins until it passes. */
@@ -58,6 +65,7 @@ export class BrokerConnector implements Connector {
     this.#file = file;
     this.#listing = listing;
     this.#reports = new BrokerReports(file, listing);
+    this.#cancels = new PendingCancels(file.pollMs);
     this.#maySend = maySend;
   }
 
@@ -138,6 +146,7 @@ export class BrokerConnector implements Connector {
     const placed = await this.order(request).catch(() => undefined);
     if (placed?.reason !== undefined && placed.filledQty === "0")
       throw new ConnectorError("refused", this.#file.named(`the broker has rejected order ${clientOrderId}`));
+    if (placed === undefined) this.#unseen.set({ symbol, clientOrderId }, performance.now() + this.arrivalMs);
     const poll = this.#polls.get(symbol);
     poll?.wake(placed?.orderId);
     // A position gets its stop only once its fill is read. A failure ends the session by itself.
@@ -153,12 +162,16 @@ export class BrokerConnector implements Connector {
       });
     if (known.status !== "open") return known;
     const { symbol, orderId, clientOrderId } = known;
+    if (this.#cancels.isWaiting(orderId)) return undefined;
     checkMaySend(this.#maySend);
     const canceled = this.#file.ask("cancel", [{ symbol, orderId, clientOrderId }], z.unknown());
     await canceled.catch(() => undefined);
     const order = await this.order(known);
     // A cancel that has come too late is no fault.
-    if (order?.status === "open") await this.#watched(canceled);
+    if (order?.status === "open") {
+      await this.#watched(canceled);
+      this.#cancels.add(order);
+    }
     this.#polls.get(symbol)?.wake(orderId);
     return order;
   }
@@ -169,13 +182,21 @@ export class BrokerConnector implements Connector {
 
   async order({ symbol, orderId, clientOrderId: given }: OrderReference): Promise<ExchangeOrder | undefined> {
     const clientOrderId = given ?? this.#reports.lastReportOf(symbol, orderId)?.clientOrderId ?? "";
-    if (clientOrderId !== "") return await this.#watched(this.#reports.order(symbol, clientOrderId));
     // An order that was placed by hand matters only while it is open.
-    return (await this.openOrders(symbol)).find((order) => order.orderId === orderId);
+    if (clientOrderId === "") return (await this.openOrders(symbol)).find((order) => order.orderId === orderId);
+    const recent = this.#cancels.recentOrder(clientOrderId);
+    if (recent !== undefined) return recent;
+    const order = await this.#watched(this.#reports.order(symbol, clientOrderId));
+    if (order !== undefined) this.#cancels.onOrder(order);
+    return order;
   }
 
-  openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
-    return this.#watched(this.#reports.openOrders(symbol));
+  async openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
+    const recent = this.#cancels.recentList(symbol);
+    if (recent !== undefined) return recent;
+    const orders = await this.#watched(this.#reports.openOrders(symbol));
+    this.#cancels.onList(symbol, orders);
+    return orders;
   }
 
   async fills(symbol: string, of: FillsWanted): Promise<readonly ExchangeFill[]> {
@@ -232,7 +253,8 @@ export class BrokerConnector implements Connector {
     do {
       await sleep(IMMEDIATE_MS, undefined, { signal }).catch(() => undefined);
       try {
-        if ((await this.cancel({ symbol, clientOrderId }))?.status !== "open") return;
+        const { status = "open" } = (await this.cancel({ symbol, clientOrderId })) ?? {};
+        if (status !== "open") return;
       } catch (error) {
         const isRefused = error instanceof ConnectorError && error.outcome === "refused";
         if (isRefused && performance.now() > arrivedMs) return;
@@ -243,9 +265,13 @@ export class BrokerConnector implements Connector {
   async #fillsOf(symbol: string, orderId: string): Promise<readonly ExchangeFill[]> {
     const order = this.#reports.lastReportOf(symbol, orderId);
     const sentMs = this.#reports.sent.get(order?.clientOrderId ?? "")?.sentMs;
-    const starts = sentMs === undefined ? SEARCHES_MS.map((ms) => this.nowMs() - ms) : [sentMs - CLOCK_MARGIN_MS];
+    const starts =
+      sentMs === undefined
+        ? SEARCHES_MS.map((ms) => this.nowMs() - ms)
+        : Array<number>(FILL_READS).fill(sentMs - CLOCK_MARGIN_MS);
     let fills: readonly ExchangeFill[] = [];
-    for (const sinceMs of starts) {
+    for (const [at, sinceMs] of starts.entries()) {
+      if (at > 0 && sentMs !== undefined) await sleep(Math.min(this.#file.pollMs, REREAD_MS_MAX));
       fills = await this.#reports.fills(symbol, Math.max(0, sinceMs), orderId);
       if (order === undefined || addUpTo(fills, order)) break;
     }
@@ -257,6 +283,7 @@ export class BrokerConnector implements Connector {
     try {
       for (let round = 1; ; round++) {
         await sleep(this.#file.pollMs, undefined, { signal });
+        await this.#findUnseen();
         await this.#look(
           [...this.#polls.values()].filter((poll) => round % IDLE_POLLS === 0 || poll.working.length > 0),
         );
@@ -264,6 +291,15 @@ export class BrokerConnector implements Connector {
     } catch (error) {
       if (!signal.aborted) this.#lose(error);
     }
+  }
+
+  /** The polls follow such an order once it has an id, even if it has ended by then. */
+  async #findUnseen(): Promise<void> {
+    await askEach([...this.#unseen], async ([reference, untilMs]) => {
+      const order = await this.order(reference);
+      if (order !== undefined) this.#polls.get(order.symbol)?.wake(order.orderId);
+      if (order !== undefined || performance.now() > untilMs) this.#unseen.delete(reference);
+    });
   }
 
   async #look(polls: readonly AccountPoll[]): Promise<void> {

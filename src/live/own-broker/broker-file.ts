@@ -23,6 +23,8 @@ const CALL_MS_MAX = 10_000;
 const BLOCKING_NS_MAX = 3 * NS_PER_SECOND;
 /** An answer that takes longer tells the time worse than the last one did. */
 const SLOW_CLOCK_MS = 1_000;
+/** A kill synchronizes before each of its requests. */
+const CLOCK_PAUSE_MS = 10_000;
 const POLL_MS = { usual: 1_000, min: 50, max: 10_000 };
 const REQUIRED = ["instrument", "quote", "account", "submit", "cancel", "order", "openOrders", "fills"] as const;
 const OPTIONAL = ["candles", "time"] as const;
@@ -45,6 +47,7 @@ export class BrokerFile {
   /** Ends a loop without end, and keeps the errors of the file's own timers from ending the process. */
   #watch: FileWatch;
   #aheadMs: number | undefined;
+  #synchronizedMs = -Infinity;
 
   private constructor(path: string) {
     this.name = basename(path);
@@ -91,10 +94,11 @@ export class BrokerFile {
   }
 
   async synchronize(): Promise<void> {
-    if (!this.has("time")) return;
+    if (!this.has("time") || performance.now() - this.#synchronizedMs < CLOCK_PAUSE_MS) return;
     const askedMs = Date.now();
     const timeMs = await this.ask("time", [], timeAnswer);
     const tookMs = Date.now() - askedMs;
+    this.#synchronizedMs = performance.now();
     if (this.#aheadMs === undefined || tookMs < SLOW_CLOCK_MS)
       this.#aheadMs = Math.round(timeMs - askedMs - tookMs / 2);
   }

@@ -9,6 +9,9 @@ import { withBrokerTerms } from "../exchange-link/listed-terms.ts";
 import { instrumentAnswer } from "./answers.ts";
 import type { BrokerFile, BrokerSpec } from "./broker-file.ts";
 
+/** A broker of shares keeps its cash in whole cents, whatever a price's decimals. */
+const CENT = "0.01";
+
 interface Listed {
   readonly filters: InstrumentFilters;
   readonly hours: TradingHours;
@@ -60,7 +63,7 @@ export class BrokerListing {
         ? { feesAssumedFrom: this.#file.name }
         : { makerFee: fractionOf(makerRate).toFixed(6), takerFee: fractionOf(rate).toFixed(6) };
     const rules = { symbol, base, quote: currency, tick, lot, minQty, minNotional };
-    const filters = { ...rules, ...fees, described, lacksTrades: true };
+    const filters = { ...rules, ...fees, described, lacksTrades: true, ...(base === symbol && { cashStep: CENT }) };
 
     const stated = this.#typed.find((each) => each.symbol === symbol)?.described;
     const listed = { filters, hours: this.#hoursOf(withBrokerTerms(stated, described)) };

@@ -1,6 +1,7 @@
 // Reads a user's broker's orders and fills, and lets through only what can be true.
 import type { ExchangeFill, ExchangeOrder, InstrumentFilters } from "../../connectors/connector.ts";
 import { decimalSum, FINEST_DECIMALS, finestText, nearestUnits } from "../../connectors/remote/exchange-amounts.ts";
+import { fixedFeeOf } from "../../model/order-fee.ts";
 import { remember } from "../exchange-link/exchange-fills.ts";
 import { fillsAnswer, orderAnswer, ordersAnswer, type ReportedFill, type ReportedOrder } from "./answers.ts";
 import { type BrokerFile, BrokerMistake } from "./broker-file.ts";
@@ -11,8 +12,11 @@ import type { NewBrokerOrder } from "./broker.ts";
 const LAG_MS_MAX = 10_000;
 /** How far a broker's clock may be from ours before a fill's time counts as impossible. */
 const CLOCK_ERROR_MS_MAX = 30_000;
-/** A price that beats its limit this many times over is in another unit. */
-const PRICE_FACTOR_MAX = 10;
+/** A price that beats its limit this many times over is in another unit, and so is a fee this many times the stated one. */
+const FACTOR_MAX = 10;
+/** Taxes and a regulator's fees may come on top of the stated ones: this share of the order's value, and this amount. */
+const UNSTATED_FEE_SHARE = 0.015;
+const UNSTATED_FEE = 0.1;
 
 export interface SentOrder extends NewBrokerOrder {
   readonly sentMs: number;
@@ -208,12 +212,21 @@ function fillFault(
   if (fill.timeMs > nowMs + CLOCK_ERROR_MS_MAX) return "lies in the future: check its time zone, or add time()";
   if (sentMs !== undefined && fill.timeMs < sentMs - CLOCK_ERROR_MS_MAX)
     return "is older than its order: check its time zone, or add time()";
+  if (Math.abs(Number(fill.fee)) > feeMaxOf(fill, order, filters))
+    return "has a fee far above the `fees` of instrument(): correct one of the two";
   if (order.price === "0") return undefined;
   const [low, high] = fill.side === "buy" ? [fill.price, order.price] : [order.price, fill.price];
   if (finest(low) > finest(high)) return `is worse than its order's limit of ${decimalSum(order.price)}`;
-  if (Number(high) >= PRICE_FACTOR_MAX * Number(low))
-    return `is far from its order's limit of ${decimalSum(order.price)}`;
+  if (Number(high) >= FACTOR_MAX * Number(low)) return `is far from its order's limit of ${decimalSum(order.price)}`;
   return undefined;
+}
+
+/** Beyond this, a fee is in another unit, such as cents. It is bounded only where the instrument states its fees. */
+function feeMaxOf(fill: ReportedFill, order: ExchangeOrder, { described, quote, takerFee }: InstrumentFilters): number {
+  if (described?.fees === undefined || (fill.feeAsset ?? quote) !== quote) return Infinity;
+  const value = Number(order.qty) * Number(fill.price);
+  const stated = fixedFeeOf(described.fees, Number(order.qty)) + value * Number(takerFee);
+  return Math.max(FACTOR_MAX * stated, value * UNSTATED_FEE_SHARE) + UNSTATED_FEE;
 }
 
 /** The books hold whole ticks. What a price between two of them differs by joins the fee, so that the cash is exact. */

@@ -13,6 +13,7 @@ import { CheckFlight } from "../check-flight/check-flight.ts";
 import { accessExchange } from "../exchange-link/exchange-access.ts";
 
 const BUY: NewOrder = { side: "buy", qtyLots: 5, orderType: "market" };
+const QUIET = { onPlan: () => undefined, onStep: () => undefined, signal: new AbortController().signal };
 
 keepTestsApart();
 
@@ -112,6 +113,8 @@ test.concurrent("parts at prices between ticks, cash in whole cents and a divide
   await eventually(() => expect(rig.fillLots).toEqual([3]));
   broker.fill(broker.orders[0], 4, 98.9851);
   await expectAgreed(rig, [3, 4]);
+  for (let round = 0; round < 5; round++) await rig.ready();
+  expect(JSON.stringify(summarizeDesk(rig.desk).alerts)).not.toContain("balanceMoved");
   broker.balances.USD += 1.75;
   await rig.ready();
   rig.wanted.push({ ...BUY, side: "sell", qtyLots: 7 });
@@ -128,6 +131,29 @@ test.concurrent("while the market is closed nothing is sent, and at the opening 
   await eventually(() => expect(blocks()).toBe("[]"));
   rig.wanted.push(BUY);
   await expectAgreed(rig, [5]);
+});
+
+test.concurrent("after an outage, quotes are read again at the next poll", async () => {
+  const { broker, rig } = await started();
+  const working = { ...broker.methods };
+  let failures = 0;
+  broker.methods.quote = () => {
+    failures++;
+    throw new Error("503");
+  };
+  // With pauses that doubled, so many tries would take a quarter of an hour.
+  await eventually(() => expect(failures).toBeGreaterThan(40));
+  broker.moveTo(90);
+  Object.assign(broker.methods, working);
+  await eventually(() => expect(rig.desk.path.risk.desk.references[0].bidTicks).toBe(8_999));
+});
+
+test.concurrent("a broker that shows its orders late passes the check flight", async () => {
+  const broker = new PlayedBroker();
+  broker.methods.submit = (order) => void setTimeout(() => broker.take(order), 400);
+  const access = await accessExchange(broker.spec);
+  const { steps } = await new CheckFlight({ access, mayTrade: true, ...QUIET }).fly();
+  expect(steps.filter(({ status }) => status === "failed")).toEqual([]);
 });
 
 test.concurrent("on paper the broker's fees are charged, and it gets no order", async () => {
@@ -191,8 +217,7 @@ test.concurrent.each(Object.keys(FLAWS))("a check flight ends at the step: %s", 
   const broker = new PlayedBroker();
   FLAWS[step](broker);
   const access = await accessExchange(broker.spec);
-  const quiet = { onPlan: () => undefined, onStep: () => undefined, signal: new AbortController().signal };
-  const { steps, result } = await new CheckFlight({ access, mayTrade: true, ...quiet }).fly();
+  const { steps, result } = await new CheckFlight({ access, mayTrade: true, ...QUIET }).fly();
   expect(steps.find(({ status }) => status === "failed")?.name ?? result).toBe(step);
   expect([broker.working, broker.balances.ACME]).toEqual([[], 0]);
 });

@@ -171,6 +171,28 @@ describe("orders", () => {
     expect(await failureOf(connector.cancel({ symbol: "ACME", clientOrderId: "a2" }))).toContain("cancel() threw");
   });
 
+  test("a cancel that stays pending is repeated less and less often, and its order is read once a poll", async () => {
+    const { broker, connector } = await connected();
+    await connector.submit(RESTING);
+    await connector.close();
+    fakeTime();
+    const { methods } = broker;
+    const calls = [
+      vi.spyOn(methods, "cancel").mockReturnValue(undefined),
+      vi.spyOn(methods, "openOrders"),
+      vi.spyOn(methods, "order"),
+    ];
+    for (let ms = 0; ms < 1_000; ms += 10) {
+      for (const order of await connector.openOrders("ACME")) await connector.cancel(order);
+      expect((await connector.order(RESTING))?.status).toBe("open");
+      vi.advanceTimersByTime(10);
+    }
+    expect(calls.map(({ mock }) => mock.calls.length)).toEqual([5, 20, 1]);
+    broker.orders[0].status = "canceled";
+    vi.advanceTimersByTime(50);
+    expect([await connector.openOrders("ACME"), (await connector.order(RESTING))?.status]).toEqual([[], "canceled"]);
+  });
+
   test("what the broker lacks is imitated or refused", async () => {
     const { broker, connector } = await connected();
     await expect(connector.submit({ ...BUY, timeInForce: "FOK" })).rejects.toMatchObject({ reason: "invalidFlags" });
@@ -258,6 +280,18 @@ describe("fills", () => {
     expect(await failureOf(connector.fills("ACME", ALL))).toContain(message);
     expect(heard.at(-1)).toMatch(/^lost: played\.mjs: /);
     expect(heard[0]).toMatch(/^doubt: played\.mjs: /);
+  });
+
+  test.each([
+    [5, "passes"],
+    [100, "has a fee far above"],
+  ])("a fee of %d where 1 is stated %s", async (fee, outcome) => {
+    const broker = new PlayedBroker();
+    broker.methods.instrument = () => ({ currency: "USD", tick: 0.01, lot: 1, fees: { minimum: 1 } });
+    broker.methods.fills = () => broker.trades.map((fill) => ({ ...fill, fee }));
+    const { connector } = await connected(broker);
+    await connector.submit(BUY);
+    expect(await connector.fills("ACME", ALL).then(() => "passes", String)).toContain(outcome);
   });
 
   test("a repeated fill counts once, and one that changes its amounts or its id is named", async () => {

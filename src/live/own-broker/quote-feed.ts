@@ -58,7 +58,10 @@ function pollingLine(
       const failure = printable(errorMessage(answer.reason));
       if (failure !== lastFailure) log(failure);
       lastFailure = failure;
-      return onDown();
+      if (!isFirst) return onDown();
+      // The desk would wait longer after each failure, and stops are blind until the quotes are back.
+      timer = setTimeout(() => void poll(own, true), pollMs);
+      return;
     }
     lastFailure = "";
     timer = setTimeout(() => void poll(own, false), pollMs);
