@@ -53,6 +53,27 @@ test("Parquet has the same amounts, and the filters take dates and agents", asyn
   expect((await place.run("export", "live/results", "--todays-rules")).stderr).toContain("only what happened");
 });
 
+test("a time of day is on the desk's day, also if it lies before the start, and the span is told", async () => {
+  expect(await exported("--from", "10:00", "--to", "11:00")).toMatchObject({
+    trading: WHOLE,
+    summary: { span: "from 2026-12-28T10:00:00.000Z to 2026-12-28T11:00:00.000Z" },
+  });
+  expect((await exported("--from", "10:32:17.125")).trading).toEqual(WHOLE.slice(2));
+  const { stdout, stderr } = await place.run("export", "live/results", "--to", "10:10");
+  expect(stdout).toBe("");
+  expect(stderr).toContain("\nspan: from the start to 2026-12-28T10:10:00.000Z\n");
+});
+
+test("a time of day needs a date if the desk ran past midnight", async () => {
+  const path = place.file("live/results/summary.json");
+  const summary = JSON.parse(readFileSync(path, "utf8")) as object;
+  writeFileSync(path, JSON.stringify({ ...summary, timeNs: 14 * 3_600e9 }));
+  const { code, stderr } = await place.run("export", "live/results", "--from", "00:10");
+  expect(code).toBe(2);
+  expect(stderr).toContain("ran from 2026-12-28 to 2026-12-29, so 00:10 needs a date, such as 2026-12-29T00:10");
+  expect((await exported("--from", "2026-12-28T00:10")).trading).toEqual(WHOLE);
+});
+
 test("changed code is not replayed, unless the original is named", async () => {
   place.write("live/holder.mjs", CODE.replace('qty: "0.1"', 'qty: "0.07"'));
   expect(await exported()).toMatchObject({ code: 3, trading: FROM_TAPE, gaps: ["1 changed", "1 cutOff"] });

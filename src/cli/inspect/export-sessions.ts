@@ -4,8 +4,6 @@ import type { Gap } from "../../backtest/parity/desk-sessions.ts";
 import { groupOf, type LoggedRow, sessionLog, strategiesOf } from "../../backtest/parity/session-log.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { unixMsOf } from "../../core/iso-time.ts";
-import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { LogFilter } from "../../runs/compliance-log/log-filter.ts";
 import { parseQuery } from "../../runs/compliance-log/log-query.ts";
 import { LogRow, type LogWriter } from "../../runs/compliance-log/log-row.ts";
@@ -19,9 +17,9 @@ import { hint } from "../../world/scenario/name-checks.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { isReaderGone, StdoutSink } from "../shell/stdout-sink.ts";
 import { createTerminal } from "../shell/terminal.ts";
+import { spanOf, spanText } from "./desk-span.ts";
 import { exitCodeOf, gapsVerdict, openTapes, type TapedResults, toldGap, type ToldGap, utcOf } from "./desk-tapes.ts";
 import type { ExportCommandOptions } from "./export-options.ts";
-import { parseRunTime } from "./replay-point.ts";
 
 const ONLY_FILLS = "The log has the fills of that time, and lacks its orders.";
 const FROM_TAPE =
@@ -34,7 +32,6 @@ const EFFECTS: Readonly<Record<Gap["kind"], string>> = {
   changed: FROM_TAPE,
   corrected: "Its decisions are the tape's, but the stops that the desk placed by itself may have had other terms.",
 };
-const UTC_TIME = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?Z?)?$/;
 
 /** @returns the exit code */
 export async function exportSessions(run: string, format: string, options: ExportCommandOptions): Promise<number> {
@@ -45,6 +42,7 @@ export async function exportSessions(run: string, format: string, options: Expor
   const desks = await openTapes(run, options);
   const wanted = desks.map((desk) => filterOf(desk, desks, options));
   const terminal = createTerminal(options);
+  const span = spanText(desks[0], spanOf(desks[0], options));
   const sink = out === undefined ? new StdoutSink() : new PartialFile(out);
   const writer: LogWriter = format === "ndjson" ? new NdjsonWriter(sink) : new ParquetLogWriter(sink);
   const { signal, release } = onInterrupt();
@@ -84,9 +82,9 @@ export async function exportSessions(run: string, format: string, options: Expor
       `warning: The log has ${plural(counts.fillsOnlyOnTape, "fill")} from the tape that fills.ndjson lacks.`,
     );
   const sessions = desks.reduce((sum, desk) => sum + desk.sessions.length, 0);
-  const text = `${gapsVerdict(gaps)}: ${grouped(String(counts.rows))} of ${plural(counts.rowsInAll, "row")}, from ${plural(sessions, "session")} with ${plural(counts.fills, "fill")}`;
+  const text = `${gapsVerdict(gaps)}: ${grouped(String(counts.rows))} of ${plural(counts.rowsInAll, "row")}, from ${plural(sessions, "session")} with ${plural(counts.fills, "fill")}${span === undefined ? "" : `\nspan: ${span}`}`;
   if (out === undefined) terminal.log(text);
-  else if (json === true) terminal.outJson({ ...counts, sessions, proven: gaps.length === 0, gaps, out, format });
+  else if (json === true) terminal.outJson({ ...counts, span, sessions, proven: gaps.length === 0, gaps, out, format });
   else terminal.out(`${text}\nwritten to ${out}`);
   return exitCodeOf(gaps);
 }
@@ -109,8 +107,10 @@ function filterOf(
   const unknown = options.agent.find((name) => !known.includes(name) && !known.includes(groupOf(name)));
   if (unknown !== undefined) throw new UserError(`--agent: there is no ${unknown} in this run${hint(unknown, known)}`);
   const venues = all.flatMap(({ headers }) => headers.flatMap(({ scenario }) => scenario.venues));
-  const times = { fromNs: timeOf(desk, "--from", options.from), toNs: timeOf(desk, "--to", options.to) };
-  const query = parseQuery({ ...options, ...times, agent: [] }, { ...desk.headers[0].scenario, venues });
+  const query = parseQuery(
+    { ...options, ...spanOf(desk, options), agent: [] },
+    { ...desk.headers[0].scenario, venues },
+  );
   // An exchange may date a fill before the desk's first start.
   const filter = new LogFilter({ ...query, fromNs: query.fromNs ?? -Infinity });
   const isOfAgent = ({ by = "", strategy = "" }: LoggedRow): boolean =>
@@ -120,15 +120,4 @@ function filterOf(
     const allInstruments = instrument === undefined || undefined;
     return filter.passesHeader({ event: 0, timeNs, source, kind, venue, instrument, allInstruments }) && isOfAgent(row);
   };
-}
-
-/** A desk trades for days, so it also takes a date. @throws {UserError} */
-function timeOf({ headers, originMs }: TapedResults, option: string, text: string | undefined): Nanos | undefined {
-  if (text === undefined) return undefined;
-  const iso = text.includes("T") ? text.replace(/Z?$/, "Z") : `${text}T00:00Z`;
-  if (originMs !== undefined && UTC_TIME.test(text) && !Number.isNaN(Date.parse(iso)))
-    return (unixMsOf(iso) - originMs) * NS_PER_MILLISECOND;
-  const dated = originMs === undefined ? "" : "a time in UTC (2026-01-05T10:30), ";
-  const expected = `${dated}a time of day (10:30) or a time since the first start (45m)`;
-  return parseRunTime(text, { start: headers[0].scenario.start, duration: Infinity }, { option, expected });
 }
