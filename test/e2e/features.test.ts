@@ -33,6 +33,19 @@ describe("features", () => {
     expect(rows.at(-1)).toMatchObject({ ahead_10s: null, vwap: expect.any(Number) as number });
   });
 
+  test("a desk without features is told two lines, and each of them gives it one", async () => {
+    const idle = 'export const bars = { interval: "1s" };\nexport default () => ({ onBar() {} });\n';
+    const featuresOf = async (file: string): Promise<{ stdout: string; stderr: string }> => {
+      await place.json("run", file, "--duration", "30s", "--runs", "own");
+      return place.run("features", "own/latest", "--out", "own.parquet");
+    };
+    const { stderr } = await featuresOf(place.write("idle.mjs", idle));
+    const lineFor = (kind: string): string => new RegExp(`in a ${kind}'s file +(.*)`).exec(stderr)?.[1] ?? "";
+    const strategy = place.write("told.mjs", idle + lineFor("strategy"));
+    const swarm = place.write("told.yaml", `members: { idle: { file: idle.mjs } }\n${lineFor("swarm")}\n`);
+    for (const file of [strategy, swarm]) expect((await featuresOf(file)).stdout).toContain("rows of 1 feature");
+  });
+
   test.each([
     [["with/latest", "--ahead", "1500ms"], "--ahead: 1500ms is no multiple of --every 1s"],
     [["with/latest", "--every", "soon"], "--every: expected a duration such as 1s, found soon"],

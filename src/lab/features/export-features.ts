@@ -13,8 +13,11 @@ export interface SampleOptions extends Omit<ReplayOptions, "untilNs" | "eventsMa
   readonly everyNs: Nanos;
 }
 
-export const NO_FEATURES =
-  "neither the scenario nor an agent has declared a feature of the desk (docs/reference/desk-signal.md)";
+export const NO_FEATURES = `the desk had no features to export. Declare some, and it has them from its next start on:
+  in a strategy's file  export const desk = { features: [{ name: "flow", kind: "orderFlow" }] };
+  in a swarm's file     desk: { features: [{ name: flow, kind: orderFlow }] }
+  in a scenario         the same list, as features of its entry under desks
+A model's export const features is not exported. See docs/reference/desk-signal.md#a-table-to-train-models-on`;
 
 export interface FeatureRows {
   readonly table: FeatureTable;
