@@ -1,24 +1,13 @@
 // How a table says that it is made up: by a column, which other tools keep when they cut, join or convert it.
 import { namesText } from "../core/names-text.ts";
+import { MADE_UP_KINDS, type MadeUp, madeUpText } from "../model/made-up-kinds.ts";
+
+export { MADE_UP_KINDS, type MadeUp, madeUpText };
 
 export const MADE_UP_COLUMN = "made_up";
 
 /** The hash of examples/synthetic-1d.csv. It has no such column, because stored runs need the file to stay as it is. */
 const EXAMPLE_SHA256 = "d5e4be623bec57088987c584def0b06d75e455723ccd16e26ff2d11c6658c3dc";
-
-/** What the column may hold, and what each value means. */
-const MEANINGS = {
-  "random walk": "a random walk, with nothing to find",
-  "planted pattern": "a random walk with a planted pattern, by which each move is partly taken back",
-  simulation: "they come from a simulated market",
-  partly: "made-up rows are mixed with others, so keep the two kinds of files apart",
-  yes: "they say nothing about a real market",
-} as const;
-
-/** How the rows of a table were made up. */
-export type MadeUp = keyof typeof MEANINGS;
-
-export const MADE_UP_KINDS = Object.keys(MEANINGS) as MadeUp[];
 
 /** Judges a table by its header and its first row. @returns undefined for a table without the column */
 export function madeUpOfTable(names: readonly string[], firstRow: readonly string[]): MadeUp | undefined {
@@ -41,11 +30,6 @@ export function isMadeUpColumn(name: string): boolean {
 export function joinedMadeUp(origins: readonly (MadeUp | undefined)[]): MadeUp | undefined {
   if (new Set(origins).size <= 1) return origins.at(0);
   return origins.includes(undefined) ? "partly" : "yes";
-}
-
-/** The sentence with which every result on such prices begins. */
-export function madeUpText(madeUp: MadeUp, subject = "prices"): string {
-  return `Made-up ${subject}: ${MEANINGS[madeUp]}.`;
 }
 
 interface Series {

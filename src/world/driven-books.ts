@@ -3,6 +3,7 @@ import { decimalGrid } from "../core/decimal.ts";
 import type { Ledger } from "../market/ledger.ts";
 import type { Listed } from "../model/listing.ts";
 import { TradeWord } from "../model/report.ts";
+import type { DatasetHeader } from "../store/columnar/dataset-header.ts";
 import type { RecordingChunk } from "../store/columnar/recording-chunk.ts";
 import { LiveFlow } from "../venues/paper/live-flow.ts";
 import { gridRatio } from "../venues/simulated/grid-ratio.ts";
@@ -15,7 +16,8 @@ import type { DrivenSection } from "./scenario/driven-sections.ts";
 
 /** Recorded order flow, and the grids that it is counted in. */
 export interface DrivingRecording {
-  readonly rows: RecordingChunk;
+  /** Rows that were read from a file come with its header. */
+  readonly rows: RecordingChunk & { readonly header?: DatasetHeader };
   readonly tick: string;
   readonly lot: string;
   readonly symbol?: string;

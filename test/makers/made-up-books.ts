@@ -15,6 +15,8 @@ export interface MadeUpBook {
   /** From the venue to the recorder. */
   readonly delayMs?: number;
   readonly rowsPerChunk?: number;
+  /** Marks the file as one that was recorded at the local exchange. */
+  readonly isMadeUp?: boolean;
 }
 
 /** Ten lots at 2, 4 and 20 ticks on each side of a mid. */
@@ -35,7 +37,11 @@ export function writeRows(path: string, rows: RecordingChunk, book: MadeUpBook =
   const { venue = "binance-usdm", symbol = "BTCUSDT", tick = "1", atMs = 0, delayMs = 0, rowsPerChunk = 4 } = book;
   mkdirSync(dirname(path), { recursive: true });
   const writer = new RecordingWriter(path, {
-    source: { kind: "made up", files: [{ name: "none", sha256: "0".repeat(64), bytes: 0 }] },
+    source: {
+      kind: "made up",
+      files: [{ name: "none", sha256: "0".repeat(64), bytes: 0 }],
+      ...(book.isMadeUp === true && { isMadeUp: true }),
+    },
     instrument: { symbol, venue, tick, lot: "1", tickFrom: "given", lotFrom: "given", bookTick: tick },
     startUnixNs: String(BigInt(START_MS + atMs) * 1_000_000n),
     timeNote: "made up",

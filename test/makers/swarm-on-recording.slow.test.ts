@@ -71,6 +71,38 @@ agents:
   expect(JSON.parse(stdout)).toMatchObject({ host: "desk", skipped: expect.any(Array) as unknown, members, maker });
 });
 
+test("a book of the local exchange is called made up in the terminal, the report and --json", async () => {
+  const label = "Made-up prices: they come from a simulated market.";
+  const local = writeRows(place.file("local/book.tsd"), ROWS, { isMadeUp: true });
+  expect((await place.run("backtest", ...FILES, "--data", local)).stdout).toContain(`${label}\nswarm on`);
+  expect(readFileSync(place.file("runs/latest/report.html"), "utf8")).toContain(label);
+  expect(await place.json("run", "ann.mjs", "--data", local)).toHaveProperty("madeUp", label);
+  expect(await place.json("backtest", ...SWARM)).not.toHaveProperty("madeUp");
+});
+
+test("the result names its report, a tripped breaker, and alerts that were not sent", async () => {
+  place.write(
+    "guarded.yaml",
+    `members: { ann: { file: ann.mjs }, bob: { file: bob.mjs } }
+desk:
+  monitor.breakers: [{ measure: loss, above: 1, grade: flatten }]
+`,
+  );
+  const fall = rowsOf([...snapshot(0), "500 trade sell 998 1", ...snapshot(1_000, 990), "4500 level bid 960 9"]);
+  const { stdout } = await place.run("backtest", "guarded.yaml", "--data", writeRows(place.file("fall.tsd"), fall));
+  expect(stdout).toMatch(/alert notifications +log \d+ were due; a simulation sends none/);
+  expect(stdout).toMatch(/Verdict.*warning +A circuit breaker tripped after [\d.]+s \(flatten/s);
+  expect(readFileSync(place.file(/\nReport: (.*)\n$/.exec(stdout)?.[1] ?? ""), "utf8")).toContain("breaker tripped");
+});
+
+test("export says where a member's fills are", async () => {
+  expect((await place.run("backtest", ...SWARM)).stdout).not.toContain("circuit breaker");
+  const { code, stderr } = await place.run("export", "runs/latest", "--agent", "ann");
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/ann trades under the name of its desk.*--agent swarm.*fills\.csv/);
+  expect(readFileSync(place.file("runs/latest/fills.csv"), "utf8")).toContain(",ann.BTCUSDT-1,");
+});
+
 test("a swarm of takers keeps its host, unless it watches its losses on the book", async () => {
   const taker = 'export const bars = { interval: "1s" }; export default () => ({ onBar() {} });';
   const args = [place.write("cy.mjs", taker), place.write("di.mjs", taker), "--data", BOOK, "--market", "queue"];

@@ -72,7 +72,7 @@ export async function backtestOnDesk(handover: Handover, options: Options): Prom
   const plan = planOnDesk(options, exchange);
   return runStrategyCommand(
     named,
-    { ...plan, data: path, seed, dashboard, port, runs, json, quiet },
+    { ...plan, data: path, seed, dashboard, port, runs, json, quiet, namesReport: true },
     { why, skipped: SKIPPED },
   );
 }

@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { readFaultScript } from "../../runs/inputs/fault-script.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
@@ -42,6 +42,8 @@ export interface RunCommandOptions extends ContestOptions {
   readonly dashboard?: boolean | undefined;
   readonly port?: DashboardAddress | undefined;
   readonly sendAlerts?: boolean | undefined;
+  /** Ends with the path of the report, as a backtest does. */
+  readonly namesReport?: boolean | undefined;
   readonly runs: string;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -130,8 +132,9 @@ export async function runCommand(
     };
     if (contest !== undefined) return await flyContest(contest, parts, options);
     const { summary, results, run, wallMs, exitCode } = await flyRecorded(parts);
+    const report = options.namesReport === true ? `\nReport: ${join(run, "report.html")}` : "";
     if (options.json === true) terminal.outJson({ ...built?.jsonFields, ...summary, wallMs, run });
-    else if (!hasTour) terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
+    else if (!hasTour) terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}${report}`);
     dashboard?.announceLinger(interrupt.signal);
     // The tour's last lines are the commands to try next.
     if (hasTour && options.json !== true) terminal.out(`\n${tourEnding(summary, run)}`);

@@ -14,13 +14,16 @@ export function summaryText(summary: Summary, wallMs: number, results?: Results)
   const speed = summary.simulatedNs / 1e9 / seconds;
   const title = `${summary.scenario}: ${timeText(summary.simulatedNs)} simulated in ${seconds.toFixed(2)} s`;
   const pace = `${grouped(String(summary.agents))} agents, ${grouped(String(summary.events))} events, ${compact(summary.events / seconds)} events/s, ${compact(speed)} x real time`;
+  const verdict = results === undefined || summary.rivals !== undefined ? [] : [resultsText(results)];
   return [
+    // A verdict begins with this sentence itself.
+    ...(summary.madeUp === undefined || verdict.length > 0 ? [] : [summary.madeUp]),
     ...(summary.lookAhead === undefined ? [] : [styled("yellow", `warning: ${summary.lookAhead}`)]),
     styled("bold", title),
     `  ${pace}, seed ${summary.seed}${summary.ended === "interrupted" ? styled("yellow", ", interrupted") : ""}`,
     "",
     ...summarySections(summary).flatMap((section) => [sectionText(section), ""]),
-    ...(results === undefined || summary.rivals !== undefined ? [] : [resultsText(results)]),
+    ...verdict,
     `journal hash  ${summary.tape}`,
   ].join("\n");
 }

@@ -35,7 +35,12 @@ export function parseQuery(request: LogRequest, scenario: Scenario): LogQuery {
   if (fromNs !== undefined && toNs !== undefined && toNs <= fromNs) {
     problems.push({ path: "--to", message: "expected a time after --from" });
   }
-  const agents = agentsOf(scenario, request.agent, check);
+  const agents = agentsOf(scenario, request.agent, (name, known) => {
+    const desk = known.includes(name) ? undefined : deskOf(scenario, name);
+    if (desk === undefined) return check("agent", [name], known);
+    const message = `${name} trades under the name of its desk, so the log cannot tell its orders apart: use --agent ${desk}, or read the fills by member in the run's fills.csv`;
+    problems.push({ path: "--agent", message });
+  });
   check("instrument", request.instrument, symbolsOf(scenario));
   const venues = scenario.venues.map(({ name }) => name);
   check("venue", request.venue, venues);
@@ -57,7 +62,7 @@ export function parseQuery(request: LogRequest, scenario: Scenario): LogQuery {
 function agentsOf(
   scenario: Scenario,
   found: readonly string[],
-  check: (option: string, found: readonly string[], known: readonly string[]) => void,
+  check: (name: string, known: readonly string[]) => void,
 ): string[] {
   const { desks, venues } = scenario;
   const sessions = desks.filter(({ remote }) => remote).map(({ name }) => ({ name, count: venues.length }));
@@ -68,10 +73,17 @@ function agentsOf(
   return found.flatMap((name) => {
     const group = groups.find((one) => one.name === name);
     if (group !== undefined) return Array.from({ length: group.count }, (_, index) => agentNameOf(name, index + 1));
-    if (!groups.some((one) => isAgentOf(one, name)))
-      check("agent", [name], [...groups.map((one) => one.name), ...others]);
+    if (!groups.some((one) => isAgentOf(one, name))) check(name, [...groups.map((one) => one.name), ...others]);
     return [name];
   });
+}
+
+/** The desk inside the simulation that hosts this strategy, group or agent, if there is one. */
+function deskOf(scenario: Scenario, name: string): string | undefined {
+  const hosted = groupsOf(scenario).find(
+    ({ spec }) => spec.desk !== undefined && (spec.strategy === name || spec.name === name || isAgentOf(spec, name)),
+  );
+  return scenario.desks.find((desk) => desk.name === hosted?.spec.desk && !desk.remote)?.name;
 }
 
 function symbolsOf({ venues }: Scenario): readonly string[] {

@@ -14,8 +14,11 @@ import type { TextTable } from "./table.ts";
 import { advisersTable } from "../performance/findings/advisers.ts";
 import { deskAdvisers } from "../performance/sources/desk-details.ts";
 
+/** Where a desk ran: in a simulation, or by itself on paper or live. */
+type Setting = "simulation" | "real";
+
 /** What a desk came to: by agent, by strategy, by large order, and whatever a person should look at. */
-export function deskSection(desk: DeskSummary): SummarySection {
+export function deskSection(desk: DeskSummary, setting: Setting = "real"): SummarySection {
   const agents = desk.agents.map(({ name, strategy, profit, intents, fills, denied }) => [
     name,
     strategy,
@@ -33,12 +36,12 @@ export function deskSection(desk: DeskSummary): SummarySection {
   return {
     title: `Desk ${desk.name}: ${grouped(desk.profit)} ${desk.asset}`,
     subject: `desk ${desk.name}`,
-    tables: [...tables.filter(({ rows }) => rows.length > 0), ...deskDetails(desk)],
+    tables: [...tables.filter(({ rows }) => rows.length > 0), ...deskDetails(desk, setting)],
   };
 }
 
 /** The tables that do not divide its profit: models, large orders, checks and alerts. */
-export function deskDetails(desk: DeskSummary): TextTable[] {
+export function deskDetails(desk: DeskSummary, setting: Setting = "real"): TextTable[] {
   const executions = desk.executions.map((each) => [
     each.agent,
     each.algorithm,
@@ -53,13 +56,13 @@ export function deskDetails(desk: DeskSummary): TextTable[] {
     { head: [], rows: traders.flatMap(decisionRows), align: "left" },
     { head: advisers.head.with(0, "adviser"), rows: advisers.rows },
     { head: ["", "algorithm", "filled", "of", "slippage", "shortfall"], rows: executions },
-    { head: [], rows: factsOf(desk), align: "left" },
+    { head: [], rows: factsOf(desk, setting), align: "left" },
     { head: ["alert", "from", "about", "what to do"], rows: desk.alerts.map(alertRow), align: "left" },
   ];
   return tables.filter(({ rows }) => rows.length > 0);
 }
 
-function factsOf(desk: DeskSummary): readonly (readonly string[])[] {
+function factsOf(desk: DeskSummary, setting: Setting): readonly (readonly string[])[] {
   return [
     ...(desk.lockedIn ?? []).map((each) => [
       "locked-in gain",
@@ -82,9 +85,15 @@ function factsOf(desk: DeskSummary): readonly (readonly string[])[] {
         "limit changed",
         `${timeText(atNs)} by ${by}: ${limit} of ${scopeText({ kind: scope, name: of })} from ${before} to ${value}`,
       ]),
-    ["alert notifications", countsText(desk.notifications)],
+    ["alert notifications", notificationsText(desk, setting)],
     ...auditRows(desk.audit),
   ];
+}
+
+function notificationsText({ notifications }: DeskSummary, setting: Setting): string {
+  const counts = countsText(notifications);
+  if (setting === "real" || Object.keys(notifications).length === 0) return counts;
+  return `${counts} were due; a simulation sends none, unless run has --tell-alerts`;
 }
 
 function auditRows(audit: DeskSummary["audit"]): readonly (readonly string[])[] {

@@ -38,7 +38,8 @@ export function renderReport(world: World, summary: Summary, manifest: Manifest,
     ...behaviourSections(summary.behaviour),
     originSection(summary, manifest),
   ];
-  const body = `${hasVerdict ? resultsHtml(results) : ""}
+  const stamp = summary.madeUp === undefined ? "" : `<p class="facts">${escape(summary.madeUp)}</p>`;
+  const body = `${hasVerdict ? resultsHtml(results) : stamp}
 <header>
 <h1>${escape(summary.scenario)}</h1>
 <p>${escape(manifest.scenario.description)}</p>

@@ -28,7 +28,7 @@ export function summarySections(summary: Summary): readonly SummarySection[] {
     ...(groups.length === 0 ? [] : [groupSection(groups)]),
     ...(summary.places === undefined ? [] : [placeSection(summary.places)]),
     ...(summary.setAside === undefined ? [] : [setAsideSection(summary.setAside)]),
-    ...desks.map(deskSection),
+    ...desks.map((desk) => deskSection(desk, "simulation")),
     ...(recorded === undefined ? [] : [recordedSection(recorded)]),
     ...(network === undefined ? [] : [networkSection(network)]),
     ...peersSections(summary.peers),

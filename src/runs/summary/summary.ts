@@ -1,6 +1,7 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
+import { madeUpText } from "../../model/made-up-kinds.ts";
 import type { NetworkAlert } from "../../network/faults/network-alerts.ts";
 import type { DropCause, NetworkCounts } from "../../network/network-counts.ts";
 import { DROP_CAUSES } from "../../network/network-counts.ts";
@@ -42,6 +43,8 @@ import type { MakerResult } from "../performance/maker/maker-result.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
+  /** Set if the run plays a recording of made-up prices: one sentence that says so. */
+  readonly madeUp?: string;
   readonly scenario: string;
   readonly seed: number;
   /** Why: its time was over, nothing was left to happen, so many events were asked for, Ctrl-C, or an actor failed. */
@@ -192,6 +195,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
       group.accounts.reduce((sum, owner) => sum + BigInt(state.accounts[owner].balances[asset]), 0n),
     );
   return {
+    ...(world.recording?.rows.header?.source.isMadeUp === true && { madeUp: madeUpText("simulation") }),
     scenario: world.scenario.name,
     seed: world.scenario.seed,
     ended,

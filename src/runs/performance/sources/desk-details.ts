@@ -1,8 +1,10 @@
+import { formatDuration } from "../../../core/duration.ts";
+import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { sum } from "../../../core/statistics/descriptive.ts";
 import type { DeskSummary } from "../../summary/desk-summary.ts";
 import { LOCKED_IN_ASSUMES } from "../../summary/locked-in.ts";
 import { modelCaveats } from "../findings/models.ts";
-import type { TrackCharge, TrackDetails } from "../track-record.ts";
+import type { Finding, TrackCharge, TrackDetails } from "../track-record.ts";
 import { type AdviserSummary, adviserCaveats, advisersTable, adviserSummaries } from "../findings/advisers.ts";
 
 /** Costs that a desk's profit includes, but that belong to no fill. */
@@ -25,6 +27,20 @@ export function deskAdvisers(desks: readonly Pick<DeskSummary, "agents" | "aiTra
   const hasSeveral = new Set(strategyOf.values()).size > 1;
   const totals = desks.flatMap(({ aiTraders = [] }) => aiTraders);
   return adviserSummaries(totals, (agent) => (hasSeveral ? strategyOf.get(agent) : undefined));
+}
+
+/** Tells of the first circuit breaker that tripped at each desk of a simulation, since trading was not free from then on. */
+export function breakerFindings(desks: readonly DeskSummary[]): Finding[] {
+  return desks.flatMap(({ name, alerts }): Finding[] => {
+    const trips = alerts.filter(({ alert }) => alert === "breakerTripped").toSorted((a, b) => a.sinceNs - b.sinceNs);
+    if (trips.length === 0) return [];
+    const [{ sinceNs, endedNs, subject, detail }] = trips;
+    const after = formatDuration(Math.round(sinceNs / NS_PER_MILLISECOND) * NS_PER_MILLISECOND);
+    const held = endedNs === null ? ", and held to the end" : "";
+    const more = trips.length > 1 ? ` It was the first of ${trips.length}.` : "";
+    const sentence = `A circuit breaker${desks.length > 1 ? ` of ${name}` : ""} tripped after ${after} (${subject}, ${detail})${held}.${more} The figures include the time in which it kept the strategy from trading.`;
+    return [{ check: "breaker", severity: "warning", sentence }];
+  });
 }
 
 /** The parts of a track record that simulated runs and desk processes describe in the same way. */

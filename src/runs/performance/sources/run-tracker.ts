@@ -15,7 +15,7 @@ import { executionCosts } from "../execution-costs.ts";
 import { moneyText } from "../figure-text.ts";
 import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
-import { deskCharges, deskDetails } from "./desk-details.ts";
+import { breakerFindings, deskCharges, deskDetails } from "./desk-details.ts";
 import { calendarIn, marketCalendarsOf, type MarketDays, marketDaysOf } from "./local-calendars.ts";
 import { localDaysOf } from "../../../world/instrument-terms.ts";
 import { tradedTitle } from "./traded-title.ts";
@@ -125,6 +125,7 @@ export class RunTracker {
     const record = recorder.finish(
       {
         ...details,
+        ...(summary.madeUp !== undefined && { madeUp: summary.madeUp }),
         name: this.#parties.map(({ name }) => name).join(", "),
         mode: recording === undefined ? otherMode : "recording",
         instrument: benchmark,
@@ -134,7 +135,7 @@ export class RunTracker {
         maker: this.#makerTrack(endNs, charges),
         plots: this.#plots.list(),
         isUndated: (scenario.recorded?.startsAt ?? scenario.date) === undefined,
-        findings: [...details.findings, ...this.#findings(summary)],
+        findings: [...details.findings, ...breakerFindings(desks), ...this.#findings(summary)],
       },
       this.#exitPrices(),
     );
