@@ -26,6 +26,8 @@ export const DeskAction = {
   resetPeaks: 10,
   /** `item` is the market, and `value` the price in ticks. `scope` is the agent that gives up its position, or the house for all that is stuck. */
   giveUp: 11,
+  /** Lifts the halt of the last shutdown at `scope`, and no other kill. */
+  endShutdown: 12,
 } as const;
 export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];
 

@@ -116,7 +116,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
   }, HEARTBEAT_MS);
   const onSignal = (): void => {
     // Its last kill is how a desk ends, and no reason to begin stopped.
-    write(() => latch.settle(EVERYTHING));
+    write(() => keeper.end(EVERYTHING));
     void lastOrders(desk, operate, log).then(() => {
       const isClear = standalone.desk.path.execution.orders.working.length === 0;
       const loneTarget = isClear ? "is canceled until the desk is back" : "may still rest";

@@ -241,3 +241,24 @@ test("the end of the watcher's halt leaves what was latched in the same moment",
   latch.drop(passing);
   expect(latch.read()).toEqual(lasting);
 });
+
+test.each(["before", "after"])("a kill from %s a shutdown holds without a gap while the desk starts again", (when) => {
+  const two = new TwoProcesses(SCENARIO);
+  const { keeper, turn, kills } = stage(two);
+  const { kill, path } = two.standalone.desk;
+  const by = when === "before" ? "circuit breaker: loss" : "operator";
+  // The latch has not seen this one when the desk is asked to end.
+  if (when === "before") kill.engage(path.risk.desk.scopes.portfolio, "flatten", { by, nowNs: 0 });
+  keeper.end(EVERYTHING);
+  kill.engage(path.risk.desk.scopes.portfolio, "halt", { by: "shutdown", nowNs: 0 });
+  if (when === "after") latch.engage(killOf("portfolio", "portfolio", "flatten"));
+
+  const killCounts: number[] = [];
+  kill.listeners.add(() => killCounts.push(kill.engaged.length));
+  keeper.begin();
+  turn();
+  keeper.follow();
+  expect(killCounts).not.toContain(0);
+  expect(kills()).toMatchObject([{ grade: "flatten", by }]);
+  expect([latch.read().length, latch.settled]).toEqual([1, []]);
+});

@@ -1,6 +1,6 @@
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
-import { OUTSIDE_HANDS, OWN_GUARD, isAutomatic } from "../../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS, OWN_GUARD, SHUTDOWN, isAutomatic, isPassing } from "../../desk/monitor/kill-switch.ts";
 import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../desk/monitor/volatility-halts.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
@@ -37,14 +37,27 @@ export class LatchKeeper {
     this.#latched = latched;
     const engaged = this.#engaged();
     const { settled } = this.#latch;
+    // Releasing such a scope and stopping it again would let it trade in between.
+    const staying = settled.filter((scope) => staysStopped(scope, { engaged, latched }));
+    const isLifted = (kill: LatchedKill): boolean =>
+      staying.some((scope) => isAt(scope, kill)) ? kill.by === SHUTDOWN : settled.some((scope) => isAt(scope, kill));
     this.#lifted = this.#desk.kill.engaged.filter(
-      (kill) => kill.by !== VOLATILITY_HALT && settled.some((scope) => isAt(scope, latchedKillOf(kill))),
+      (kill) => kill.by !== VOLATILITY_HALT && isLifted(latchedKillOf(kill)),
     );
-    const left = engaged.filter((kill) => !settled.some((scope) => isAt(scope, kill)));
-    for (const kill of engaged) if (!left.includes(kill)) this.#operate(DeskAction.releaseKill, kill);
+    const left = engaged.filter((kill) => !isLifted(kill));
+    for (const kill of engaged.filter(isLifted)) {
+      if (!staying.some((scope) => isAt(scope, kill))) this.#operate(DeskAction.releaseKill, kill);
+    }
     for (const kill of latched) {
       if (!left.some((held) => isSame(held, kill))) this.#operate(DeskAction.engageKill, kill);
     }
+    for (const scope of staying) this.#operate(DeskAction.endShutdown, scope);
+  }
+
+  /** Makes the next start lift the halt with which the desk is about to end, but no kill that holds now. */
+  end(scope: LatchedScope): void {
+    this.follow();
+    this.#latch.settle(scope);
   }
 
   /** Persists the desk's own kills and releases, and applies those latched by other processes. */
@@ -112,4 +125,12 @@ export class LatchKeeper {
 
 function latchedKillOf({ scope, grade, by }: Kill): LatchedKill {
   return { scope: scope.kind, name: scope.name, grade, by, at: new Date().toISOString() };
+}
+
+/** Whether a scope waits for a person, and nothing but the halt of a shutdown has ended there. */
+function staysStopped(scope: LatchedScope, kills: Record<"engaged" | "latched", readonly LatchedKill[]>): boolean {
+  const engaged = kills.engaged.filter((kill) => isAt(scope, kill) && kill.by !== SHUTDOWN);
+  const latched = kills.latched.filter((kill) => isAt(scope, kill));
+  if (latched.every(isPassing) || latched.some(({ by }) => by === SHUTDOWN)) return false;
+  return engaged.every((kill) => latched.some((held) => isSame(held, kill)));
 }
