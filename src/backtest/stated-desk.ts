@@ -11,7 +11,7 @@ import {
 } from "../runs/inputs/desk-fields/member-desks.ts";
 import { leavesOf } from "../runs/inputs/desk-fields/merged-fields.ts";
 import type { StatedDesk } from "../runs/inputs/desk-fields/stated-desk.ts";
-import { limitsBeneath } from "../runs/inputs/desk-fields/stated-limits.ts";
+import { type LimitsLeft, limitsBeneath } from "../runs/inputs/desk-fields/stated-limits.ts";
 import type { LimitTexts, Swarm } from "../runs/inputs/swarm-file.ts";
 import type { LoadedSwarm } from "../runs/inputs/swarm-module.ts";
 import type { Finding } from "../runs/performance/track-record.ts";
@@ -32,26 +32,25 @@ export function honouredAlone(agent: AgentFactory<never>, { limits: given, rules
   if (stated === undefined)
     return { limits: withoutLifted(given), findings: warning === undefined ? [] : [findingOf("note", warning)] };
   const own = limitsBeneath({ ...stated, limits: supported(limitsOfWhole(stated)) }, given);
-  const unmet = unmetOf(
-    stated,
-    limitsOfWhole(stated),
-    stated.scopedLimits.filter((limit) => !isOfWhole(limit)),
-  );
+  const inShadow = [...stated.strategies].flatMap(([name, fields]) => (fields["state"] === "shadow" ? name : []));
   return {
     limits: withoutLifted({ ...own.limits, ...given }),
-    findings: findingsOf(stated.file, { kept: own.limits, unmet, notes: own.notes }),
+    findings: [...notesOf(stated.file, own), ...unmetWarning([unmetOfStrategy(stated)], inShadow)],
   };
 }
 
-/** Each member's own backtest names what it cannot honour of that member's file. @throws {UserError} */
+/** One warning names what cannot be honoured of the swarm's file and of its members'. @throws {UserError} */
 export function honouredInSwarm(
   swarm: Swarm,
   { modules }: LoadedSwarm,
   { limits: given, rules }: BacktestSettings,
 ): Honoured & { readonly swarm: Swarm } {
-  const statedBy = (name: string): StatedDesk | undefined => {
+  const exportOf = (name: string): StatedDesk | undefined => {
     const create = modules.get(name)?.create;
-    const stated = create && exportUnder(rules, create).stated;
+    return create && exportUnder(rules, create).stated;
+  };
+  const statedBy = (name: string): StatedDesk | undefined => {
+    const stated = exportOf(name);
     return stated && { ...stated, limits: supported(limitsOfWhole(stated)), scopedLimits: [] };
   };
   const { desk } = swarm;
@@ -63,7 +62,17 @@ export function honouredInSwarm(
     ...swarm.members.flatMap(({ name, limits }) => unsupportedIn(limits).map((path) => `${path} of ${name}`)),
   ];
   const own = limitsBeneath(able.desk ?? { file: "", limits: {} }, given);
-  const findings = findingsOf(desk?.file ?? swarm.name, { kept: own.limits, unmet, notes: limited.notes });
+  const file = desk?.file ?? swarm.name;
+  const names = swarm.members.map(({ name }) => name);
+  const inShadow = names.filter((name) => {
+    const [ofMember] = exportOf(name)?.strategies.values() ?? [];
+    return (desk?.strategies.get(name)?.["state"] ?? ofMember?.["state"]) === "shadow";
+  });
+  const ofMembers = names.flatMap((name) => exportOf(name) ?? []).map((stated) => unmetOfStrategy(stated));
+  const findings = [
+    ...notesOf(file, { limits: own.limits, notes: limited.notes }),
+    ...unmetWarning([...ofMembers, { file, paths: unmet }], inShadow),
+  ];
   return { swarm: limited.swarm, limits: limited.limits, findings };
 }
 
@@ -75,6 +84,11 @@ export function withoutLifted(limits: LimitTexts): LimitTexts {
 /** Whether a file has spoken about this limit, so that a desk would not have its default. */
 export function isStatedIn(findings: readonly Finding[], name: string): boolean {
   return findings.some(({ check, sentence }) => check === CHECK && sentence.includes(name));
+}
+
+/** Whether it is the warning about fields that are not honoured, which a swarm gives once for all of its members. */
+export function isOfUnmetFields({ check, severity }: Finding): boolean {
+  return check === CHECK && severity === "warning";
 }
 
 function exportUnder(rules: Rules, agent: AgentFactory<never>): DeskExport {
@@ -91,31 +105,42 @@ function unsupportedIn(limits: LimitTexts): string[] {
 
 function unmetOf({ strategies, fields }: StatedDesk, limits: LimitTexts, scoped: StatedDesk["scopedLimits"]): string[] {
   const leaves = [...strategies.values(), fields].flatMap((own) => leavesOf(own));
+  const paths = [...new Set(leaves.map(([path]) => path))];
   return [
-    ...new Set(leaves.map(([path]) => path)),
+    ...paths.filter((path) => path === "state"),
+    ...paths.filter((path) => path !== "state"),
     ...unsupportedIn(limits),
     ...scoped.map((limit) => scopedLimitText(limit)),
   ];
 }
 
-interface Outcome {
-  readonly kept: LimitTexts;
-  readonly unmet: readonly string[];
-  readonly notes: readonly string[];
+/** The fields of a file that a backtest does not honour. */
+interface Unmet {
+  readonly file: string;
+  readonly paths: readonly string[];
 }
 
-function findingsOf(file: string, { kept, unmet, notes }: Outcome): Finding[] {
+function unmetOfStrategy(stated: StatedDesk): Unmet {
+  const scoped = stated.scopedLimits.filter((limit) => !isOfWhole(limit));
+  return { file: stated.file, paths: unmetOf(stated, limitsOfWhole(stated), scoped) };
+}
+
+function notesOf(file: string, { limits, notes }: LimitsLeft): Finding[] {
   const findings = notes.map((note) => findingOf("note", note));
-  const limits = Object.entries(kept).map((limit) => limit.join("="));
-  if (limits.length > 0) findings.push(findingOf("note", `The limits of ${file} hold: ${limits.join(", ")}`));
-  if (unmet.length > 0)
-    findings.push(
-      findingOf(
-        "warning",
-        `A backtest does not honour these fields of ${file}: ${unmet.join(", ")}. They act on a desk`,
-      ),
-    );
+  const kept = Object.entries(limits).map((limit) => limit.join("="));
+  if (kept.length > 0) findings.push(findingOf("note", `The limits of ${file} hold: ${kept.join(", ")}`));
   return findings;
+}
+
+/** @param inShadow the strategies that would send nothing on a desk */
+function unmetWarning(files: readonly Unmet[], inShadow: readonly string[]): Finding[] {
+  const lists = files.flatMap(({ file, paths }) => (paths.length === 0 ? [] : `of ${file}: ${paths.join(", ")}`));
+  if (lists.length === 0) return [];
+  const sentences = [`A backtest does not honour these fields ${[...new Set(lists)].join("; ")}`, "They act on a desk"];
+  const [starts, trades] = inShadow.length === 1 ? ["starts", "trades"] : ["start", "trade"];
+  if (inShadow.length > 0)
+    sentences.unshift(`${inShadow.join(", ")} ${starts} in shadow on a desk, but ${trades} in a backtest all the same`);
+  return [findingOf("warning", sentences.join(". "))];
 }
 
 function findingOf(severity: Finding["severity"], text: string): Finding {

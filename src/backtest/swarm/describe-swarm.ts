@@ -1,4 +1,5 @@
 // What the report says about a swarm: what all members have in common once, and the rest by name.
+import { isOfUnmetFields } from "../stated-desk.ts";
 import { bySymbol } from "../../agents/strategy/universe.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { namesText } from "../../core/names-text.ts";
@@ -97,6 +98,7 @@ function memberRows(funded: readonly FinishedMember[]): [string, string][] {
 function memberFindings(all: readonly FinishedMember[]): Finding[] {
   const found = all.flatMap(({ run, record }) =>
     (record.findings ?? [])
+      .filter((finding) => !isOfUnmetFields(finding))
       .filter(({ check }) => run.weight > 0 || CHECKS_OF_PLOTS.has(check))
       .map((finding) => ({ member: run.name, finding })),
   );

@@ -149,6 +149,23 @@ test.each([
   expect(await refusal(strategy(desk))).toContain(message);
 });
 
+test.each([
+  [{ "monitor.breakers": [{ measure: "loss", above: "5%" }] }, "breakers[0].above: expected an amount such as 2500.50"],
+  [{ criteria: { loss: "5%" } }, "criteria.loss: expected an amount of money"],
+  [{ criteria: { fillRate: 0.8 } }, "criteria.fillRate: expected percent from 1 on, found 0.8; did you mean 80?"],
+  [{ limits: { drawdownMax: 0.15 } }, "limits.drawdownMax: 0.15 would be an amount of money; did you mean 15%?"],
+  [{ "monitor.escalation": [{ ...WEBHOOK, alerts: ["breakerTriped"] }] }, 'did you mean "breakerTripped"?'],
+])("%j is refused as its file is read", async (desk, message) => {
+  const ofSwarm = await refusal(swarm(desk, { state: "shadow" }));
+  expect(ofSwarm).toContain(message);
+  expect(ofSwarm).toContain("book.yaml cannot set its desk");
+  expect(await backtest(strategy(desk)).then(() => "accepted", errorText)).toContain(message);
+});
+
+test("a loss limit of a fraction of a coin is written in quotes", async () => {
+  expect(limitsOf(await start(strategy({ limits: { drawdownMax: "0.15" } })))).toContain("dip drawdownMax=0.15");
+});
+
 test("the command line holds against the file, and the start says so", async () => {
   const later = { scope: "strategy", limit: "dailyLossMax", value: "none", at: "1h" };
   const desk = {
@@ -256,7 +273,7 @@ test("a backtest keeps the file's limits beneath its own, and names every other 
   const record = await backtest(file);
   expect(exitHours(record)).toEqual([16, 16]);
   expect(doubts(record)).toEqual([
-    "A backtest does not honour these fields of dip.js: state, monitor.breakers, limits.slippageMax. They act on a desk.",
+    "dip starts in shadow on a desk, but trades in a backtest all the same. A backtest does not honour these fields of dip.js: state, monitor.breakers, limits.slippageMax. They act on a desk.",
   ]);
   expect(exitHours(await backtest(file, { limits: { windowCloses: "12:00" } }))).toEqual([12, 12]);
   expect(exitHours(await backtest(file, { limits: { windowCloses: "none" } }))).toEqual([]);
@@ -290,12 +307,13 @@ test("a restart warns of a changed state and of guards that are gone", async () 
 });
 
 test("a swarm's backtest keeps the limits of the swarm's file and of a member's, and names the rest", async () => {
-  const ofAnn = { limits: { windowCloses: "12:00" }, criteria: { loss: 5 } };
+  const ofAnn = { limits: { windowCloses: "12:00" }, criteria: { loss: 5 }, state: "shadow" };
   const own = await backtest(swarm({ stops: "desk" }, ofAnn));
   expect(own.trades.map(({ agent }) => agent)).toEqual(["ann", "ann"]);
   expect(doubts(own)).toEqual([
-    expect.stringContaining("book.yaml: stops."),
-    expect.stringMatching(/^ann: .*criteria.loss/),
+    "ann starts in shadow on a desk, but trades in a backtest all the same. A backtest does not honour these fields of dip.js: state, criteria.loss; of book.yaml: stops. They act on a desk.",
   ]);
+  const overruled = await backtest(swarm({ "strategies.ann.state": "enabled" }, ofAnn));
+  expect(doubts(overruled)).toEqual([expect.stringMatching(/^A backtest does not honour/)]);
   expect(exitHours(await backtest(swarm({ limits: { windowCloses: "16:00" } }, ofAnn)))).toEqual([16, 16, 16, 16]);
 });

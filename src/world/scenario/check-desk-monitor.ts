@@ -18,11 +18,19 @@ function checkBreakers(scenario: Scenario, desk: DeskSpec, path: Finding["path"]
   return desk.monitor.breakers.flatMap((breaker, place) => {
     const there = [...path, "breakers", place];
     const found = checkScope(scenario, desk, breaker).map((message) => ({ path: [...there, "of"], message }));
-    const unit = BREAKER_MEASURES.find(({ name }) => name === breaker.measure)?.unit ?? "count";
-    if (limitValue(unit, breaker.above, decimals) === undefined)
-      found.push({ path: [...there, "above"], message: `${expectedValue(unit)}, found ${String(breaker.above)}` });
+    const message = thresholdProblem(breaker, decimals);
+    if (message !== undefined) found.push({ path: [...there, "above"], message });
     return found;
   });
+}
+
+/** Why a breaker's `above` is not in the unit of its measure. @param decimals of the reporting asset */
+export function thresholdProblem(
+  { measure, above }: { readonly measure: string; readonly above: number | string },
+  decimals: number,
+): string | undefined {
+  const unit = BREAKER_MEASURES.find(({ name }) => name === measure)?.unit ?? "count";
+  return limitValue(unit, above, decimals) === undefined ? `${expectedValue(unit)}, found ${above}` : undefined;
 }
 
 function checkHalts(scenario: Scenario, desk: DeskSpec, path: Finding["path"]): Finding[] {

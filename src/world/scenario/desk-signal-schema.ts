@@ -2,7 +2,7 @@ import { z } from "zod";
 import { FEATURE_KIND_NAMES } from "../../desk/signal/features/feature-kinds.ts";
 import { QUIET_STEPS_MAX } from "../../desk/signal/features/steps.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
-import { decimalFromZero, duration, name, positiveDuration } from "./fields.ts";
+import { duration, money, name, positiveDuration } from "./fields.ts";
 
 export const feature = z
   .strictObject({
@@ -33,7 +33,7 @@ export const strategy = z
       .describe("Whether it trades; in shadow it decides, sends nothing and is scored"),
     criteria: z
       .strictObject({
-        loss: decimalFromZero.optional().describe("Least loss since it was last enabled, in the reporting asset"),
+        loss: money.optional().describe("Most that it may lose since it was last enabled, in the reporting asset"),
         fillRate: percent.optional().describe("Least share of what it orders that is filled, in percent"),
         slippage: percent.optional().describe("Most that fills cost beyond the mid at the decision, in percent of it"),
         errorRate: percent.optional().describe("Most orders that venues reject, in percent"),

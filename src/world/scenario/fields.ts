@@ -16,17 +16,25 @@ const BYTES = "expected a size such as 64kB, 256KiB or 1MB (whole bytes)";
 export const TICKER = "expected a name as text: a letter or digit, then up to 63 letters, digits, '.', '_' or '-'";
 const NAME = "expected a name: a letter, then up to 63 letters, digits, '.', '_' or '-'";
 
-/** An exact decimal number, as text; YAML's numbers are taken as they are written. */
-export const decimal = z
-  .union([z.string(), z.number()], { error: DECIMAL })
-  .meta({ examples: ["0.01"] })
-  .transform((value) => (typeof value === "number" ? (plainDecimal(String(value)) ?? "") : value))
-  .refine(isDecimalText, { error: DECIMAL, abort: true });
+function decimalOr(
+  error: string,
+): z.ZodPipe<z.ZodUnion<readonly [z.ZodString, z.ZodNumber]>, z.ZodTransform<string, string | number>> {
+  return z
+    .union([z.string(), z.number()], { error })
+    .meta({ examples: ["0.01"] })
+    .transform((value) => (typeof value === "number" ? (plainDecimal(String(value)) ?? "") : value))
+    .refine(isDecimalText, { error, abort: true });
+}
 
+function fromZero(schema: typeof decimal): typeof decimal {
+  return schema.refine((text) => Number(text) >= 0, { error: "expected a number of at least 0" });
+}
+
+/** An exact decimal number, as text; YAML's numbers are taken as they are written. */
+export const decimal = decimalOr(DECIMAL);
 export const positiveDecimal = decimal.refine((text) => Number(text) > 0, { error: "expected a number above 0" });
-export const decimalFromZero = decimal.refine((text) => Number(text) >= 0, {
-  error: "expected a number of at least 0",
-});
+export const decimalFromZero = fromZero(decimal);
+export const money = fromZero(decimalOr("expected an amount of money such as 2500.50"));
 
 /** A duration such as `50ns`, `1.5ms`, `6h30m`; in nanoseconds once read. */
 export const duration = z

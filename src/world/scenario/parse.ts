@@ -27,6 +27,8 @@ export interface ScenarioUse {
   readonly isOpenEnded?: boolean;
 }
 
+const CHOICES_AT_A_GLANCE = 7;
+
 /**
  * Reads a scenario.
  * @param text YAML
@@ -133,9 +135,15 @@ function schemaFindings(issues: readonly z.core.$ZodIssue[], source: YamlSource)
 }
 
 function suggestionFor(issue: z.core.$ZodIssue, found: unknown): string {
-  if (issue.code !== "invalid_union" || typeof found !== "string" || !("options" in issue)) return "";
-  const suggestion = nearest(found, (issue.options ?? []).map(String));
+  if (typeof found !== "string") return "";
+  const suggestion = nearest(found, unseenChoices(issue).map(String));
   return suggestion === undefined ? "" : `; did you mean ${JSON.stringify(suggestion)}?`;
+}
+
+/** The choices among which a typo is worth a suggestion. A few values are taken in at a glance. */
+function unseenChoices(issue: z.core.$ZodIssue): readonly unknown[] {
+  if (issue.code === "invalid_value") return issue.values.length > CHOICES_AT_A_GLANCE ? issue.values : [];
+  return issue.code === "invalid_union" && "options" in issue ? (issue.options ?? []) : [];
 }
 
 /**

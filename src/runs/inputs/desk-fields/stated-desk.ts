@@ -4,6 +4,7 @@ import { type Problem, UserError } from "../../../core/errors.ts";
 import { didYouMean } from "../../../core/suggestion.ts";
 import { LIMITS, type LimitTexts, LOSS_LIMITS, withSharesNamed } from "../../../desk/model/limits.ts";
 import { expectedValue, limitValue } from "../../../world/desk/limit-value.ts";
+import { thresholdProblem } from "../../../world/scenario/check-desk-monitor.ts";
 import { desk as deskSchema } from "../../../world/scenario/desk-schema.ts";
 import { fieldAt, resolvePath } from "../../../world/scenario/field-path.ts";
 import { type Path, pathText, PROBLEMS_MAX } from "../../../world/scenario/finding.ts";
@@ -104,7 +105,18 @@ export function readStatedDesk(given: Fields, stating: Stating): StatedDesk {
   for (const [at, breaker] of owned?.entries() ?? [])
     attempt(`monitor.breakers[${at}]`, () => {
       if (breaker.scope !== undefined) breaker.of = ownerOf(breaker, stating);
+      const message = thresholdProblem(breaker, DECIMALS);
+      if (message !== undefined) problems.push({ path: `desk.monitor.breakers[${at}].above`, message });
     });
+  for (const [at, { criteria }] of ofStrategies.entries()) {
+    const fillRate = criteria?.fillRate ?? 0;
+    if (!isFraction(fillRate)) continue;
+    const path = `desk.${shortPathOf([...DESK, "strategies", at, "criteria", "fillRate"], scenario, stating)}`;
+    problems.push({
+      path,
+      message: `expected percent from 1 on, found ${fillRate}; did you mean ${percentOf(fillRate)}?`,
+    });
+  }
   refuseProblems();
 
   const ofMonitor = { ...monitor, ...(owned && { breakers: owned }), ...(escalation.length > 0 && { escalation }) };
@@ -174,7 +186,20 @@ function checkedLimit(name: string, value: unknown): [name: string, value: Limit
   const isPlain = typeof value === "string" || typeof value === "number" || typeof value === "boolean";
   if (!isPlain || (value !== "none" && limitValue(unit, value, DECIMALS) === undefined))
     throw new UserError(`${expectedValue(unit)}, found ${JSON.stringify(value)}`);
+  const isLossInMoney = unit === "money" && LOSS_NAMES.includes(named);
+  if (isLossInMoney && typeof value === "number" && isFraction(value))
+    throw new UserError(
+      `${value} would be an amount of money; did you mean ${percentOf(value)}%? For that amount, write "${value}" in quotes`,
+    );
   return [named, value];
+}
+
+function isFraction(value: number): boolean {
+  return value > 0 && value < 1;
+}
+
+function percentOf(fraction: number): number {
+  return Number((100 * fraction).toPrecision(12));
 }
 
 /** The `of` of a limit or a breaker. A lone strategy need not name itself. */
