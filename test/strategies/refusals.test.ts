@@ -3,6 +3,8 @@ import { describe, expect, test } from "vitest";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../src/core/units.ts";
 import { blockText } from "../../src/desk/model/block-kinds.ts";
 import type { OutgoingOrder, VenueRefusal } from "../../src/desk/model/venue-port.ts";
+import { STRATEGY_STATES } from "../../src/desk/model/strategy-state.ts";
+import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
 import { blocksOf } from "../../src/trading/desk-blocks.ts";
 import { type Call, PERP, PairRig } from "../hedges/pair-rig.ts";
 
@@ -94,6 +96,23 @@ describe("an overload", () => {
     rig.call((agent, _, perp) => agent.close(perp)).run(55);
     expect([rig.holds, rig.raised("exitBlocked")]).toEqual([[0, 0], alerts]);
   });
+});
+
+test.each([
+  ["enabled", 1],
+  ["shadow", 0],
+] as const)("an order that is given up while its strategy is %s makes %i notifications", (state, count) => {
+  const rig = unhedged();
+  const notified: string[] = [];
+  rig.desk.monitor.notify = ({ alert }) => void notified.push(alert.kind.name);
+  const scope = rig.desk.path.risk.desk.scopes.find("strategy", rig.desk.roster.strategies[0])?.number;
+  rig.hand(deskOperation(DeskAction.switchStrategy, { scope, grade: STRATEGY_STATES.indexOf(state) }));
+  rig
+    .run(5)
+    .call((agent, _, perp) => agent.buy(perp, { qty: 1e6 }))
+    .run(10);
+  expect(rig.raised("orderGivenUp")).toHaveLength(1);
+  expect(notified.filter((name) => name === "orderGivenUp")).toHaveLength(count);
 });
 
 describe("the exchange's words", () => {

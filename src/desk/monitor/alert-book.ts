@@ -21,6 +21,8 @@ export interface Alert {
   /** How often its cause came. */
   readonly count: number;
   readonly endedNs: Nanos | undefined;
+  /** Whether it is only about orders in shadow, so that nobody is notified. */
+  readonly isInShadow?: boolean;
 }
 
 interface ActiveAlert extends Alert {
@@ -31,6 +33,7 @@ interface ActiveAlert extends Alert {
   clearedNs: Nanos | undefined;
   isOver: (() => boolean) | undefined;
   settleNs: Nanos;
+  isInShadow?: boolean;
 }
 
 export interface AlertCause {
@@ -41,6 +44,8 @@ export interface AlertCause {
   readonly isOver?: () => boolean;
   /** How long the cause must stay away; 0 if it is ended explicitly. */
   readonly settleNs?: Nanos;
+  /** Whether it is about an order in shadow. */
+  readonly isInShadow?: boolean;
 }
 
 /** The alerts of a desk: the same cause again is the same alert, until it has been gone for a while. */
@@ -76,7 +81,7 @@ export class AlertBook {
     return alert?.isOver !== undefined && alert.clearedNs !== undefined;
   }
 
-  raise({ name, subject, detail, isOver, settleNs = SETTLE_NS }: AlertCause, nowNs: Nanos): void {
+  raise({ name, subject, detail, isOver, settleNs = SETTLE_NS, isInShadow = false }: AlertCause, nowNs: Nanos): void {
     const key = `${name} ${subject}`;
     const known = this.#active.get(key);
     const clearedNs = isOver === undefined ? nowNs : undefined;
@@ -84,6 +89,7 @@ export class AlertBook {
       // A lasting cause is found at each check, but counts once.
       if (known.clearedNs !== undefined) known.count++;
       Object.assign(known, { detail, clearedNs, isOver });
+      known.isInShadow &&= isInShadow;
       return;
     }
     if (this.#active.size >= ALERTS_ACTIVE_MAX) {
@@ -93,7 +99,7 @@ export class AlertBook {
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
     const kind = alertKind(name);
     const begun = { kind, subject, detail, sinceNs: nowNs, count: 1, endedNs: undefined };
-    this.#active.set(key, { ...begun, clearedNs, isOver, settleNs });
+    this.#active.set(key, { ...begun, clearedNs, isOver, settleNs, ...(isInShadow && { isInShadow }) });
   }
 
   /** Looks which causes are gone. @returns the alerts that are over with it */

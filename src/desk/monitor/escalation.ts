@@ -71,7 +71,7 @@ export class Escalation {
 
   tick(alerts: AlertBook, nowNs: Nanos): void {
     for (const alert of alerts.settle(nowNs)) this.#notifyEnd(alert, nowNs);
-    for (const alert of alerts.active) this.#apply(alert, nowNs);
+    for (const alert of alerts.active) if (alert.isInShadow !== true) this.#apply(alert, nowNs);
   }
 
   #apply(alert: Alert, nowNs: Nanos): void {

@@ -18,8 +18,9 @@ export function readGauges(desk: Desk, metrics: Metrics, nowNs: number): void {
   readPredictions(desk, metrics);
   for (const { scope, grade } of desk.kill.engaged)
     metrics.kills.set({ desk: name, scope: scope.kind, of: scope.name, grade }, 1);
-  for (const { kind } of desk.monitor.alerts.active)
-    metrics.alerts.inc({ desk: name, alert: kind.name, severity: kind.severity, runbook: kind.runbook });
+  for (const { kind, isInShadow = false } of desk.monitor.alerts.active)
+    if (!isInShadow)
+      metrics.alerts.inc({ desk: name, alert: kind.name, severity: kind.severity, runbook: kind.runbook });
 }
 
 /** Forgets what may be there no more when it is read again. */

@@ -435,7 +435,12 @@ export class DeskPort implements StrategyPort, StrategyStore {
     );
     const agent = this.#made.name;
     const lasting = orderId !== undefined && { isOver: (): boolean => memory.orderOf(agent, orderId) === undefined };
-    desk.alerts.raise({ name, subject: `${agent} ${symbol} at ${venue}`, detail, ...lasting }, desk.nowNs());
+    // It is raised in shadow too, because agents read the desk's alerts.
+    const isInShadow = name === "orderGivenUp" && desk.strategies.shadowOf(this.#agent) !== undefined;
+    desk.alerts.raise(
+      { name, subject: `${agent} ${symbol} at ${venue}`, detail, isInShadow, ...lasting },
+      desk.nowNs(),
+    );
   }
 
   after(delayMs: number, run: () => void): void {
