@@ -1,4 +1,5 @@
 import type { Block, BlockName } from "../desk/model/block-kinds.ts";
+import { SHUTDOWN } from "../desk/monitor/kill-switch.ts";
 import { marketText } from "../desk/monitor/market-text.ts";
 import type { Desk } from "./desk.ts";
 import { blockSubjectOf } from "./desk-blocks.ts";
@@ -54,8 +55,9 @@ function holdsAt(desk: Desk, blocks: readonly Block[], { agent, market }: { agen
   const scopes = risk.scopes.of(market, agent);
   const venue = risk.listing.venues[risk.listing.markets[market].venue];
   const subjects = new Set([...scopes.map(blockSubjectOf), venue, marketText(risk, market)]);
+  // A shutdown counts only by its block, which the table at a desk's end leaves out.
   const ofKills = desk.kill.engaged
-    .filter(({ scope }) => scopes.includes(scope))
+    .filter(({ scope, by }) => scopes.includes(scope) && by !== SHUTDOWN)
     .map(({ grade }) => ({ reduceOnly: "paused", halt: "halted", flatten: "flattening" } as const)[grade]);
   const ofBlocks = blocks
     .filter(({ name, subject, waitsFor }) => subjects.has(subject) && waitsFor !== "nextOrder" && !NO_HOLDS.has(name))

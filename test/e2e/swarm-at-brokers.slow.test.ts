@@ -78,3 +78,14 @@ test("live takes the same words, with the sessions' addresses", async () => {
   const reach = addresses.flatMap((address) => ["--address", address]);
   await expectEntries(start("live", ...BOOK, ...reach, "--unchecked-key", "--confirm=book"));
 });
+
+test("a rehearsal ends once when its duration is over, and the standby does not take over", async () => {
+  place.write("idle.js", 'export const bars = { interval: "1s" };\nexport default () => ({ onBar() {} });');
+  const words = ["idle.js", "--exchange", "local", "--symbol", "BTCUSDT", "--cash", "1000", "--duration", "4s"];
+  for (const epoch of [1, 2]) {
+    const { code, stdout, stderr } = await start("rehearse", ...words).ended;
+    expect(stderr.match(/trades, epoch \d+/g)).toEqual([`trades, epoch ${epoch}`]);
+    expect(stdout.match(/^Desk idle/gm)).toHaveLength(1);
+    expect(code).toBe(0);
+  }
+});

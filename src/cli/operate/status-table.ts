@@ -81,8 +81,8 @@ function stateText({ members, strategies }: DeskSummary, name: string): string |
   const strategy = strategies.find((each) => each.name === name);
   const shown = member ?? (strategy?.state === "enabled" ? strategy : undefined);
   const state = shown === undefined ? strategy?.state : memberStateText(shown);
-  // The reason is that of its last switch, and not of what holds it back.
-  if (shown?.hold !== undefined && strategy?.state === "enabled") return state;
+  // The reason is that of its last switch, and explains only why it is not enabled.
+  if (strategy?.state === "enabled") return state;
   return strategy?.reason === undefined ? state : `${state}: ${strategy.reason}`;
 }
 

@@ -8,6 +8,9 @@ import { statusOf } from "../../live/desk/desk-status.ts";
 import { deskScenarioText } from "../../testing/desk/desk-scenario-text.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { World } from "../../world/world.ts";
+import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import { deskEndingText, withLastingHolds } from "../trade/desk-ending.ts";
+import { LiveScreen } from "../trade/live-screen.ts";
 import { statusText } from "./status-text.ts";
 
 test("a desk's status shows active strategies, the sources of its profit, and unclaimed fills", () => {
@@ -40,6 +43,36 @@ test("a desk's status shows active strategies, the sources of its profit, and un
   expect(text).toContain("and 2 more");
   // What is wrong stands above everything else.
   expect(text.indexOf("fill 1 waits")).toBeLessThan(text.indexOf("P&L"));
+});
+
+test("a strategy in shadow holds back only itself, and a desk's last table shows the kills that outlast it", () => {
+  const switches = "[{ at: 30s, to: shadow }, { at: 41s, to: enabled }]";
+  const fields = `    strategies: [{ name: making, switches: ${switches} }]
+    kill: [{ at: 46s, grade: reduceOnly, scope: strategy, of: making }]\n`;
+  const world = new World(parseScenario(deskScenarioText(fields), "desk.yaml"), {
+    journal: discardingJournal,
+    factories: new Map(),
+  });
+  const [desk] = world.desks;
+  const statusAt = (seconds: number): DeskStatus => {
+    world.kernel.run(seconds * NS_PER_SECOND);
+    return statusOf(desk, { life: 1, nowNs: world.kernel.nowNs, sessions: [] });
+  };
+  const inShadow = statusAt(40);
+  expect(statusText(inShadow)).toContain("partly held back");
+  const lines: string[] = [];
+  const stream = { isTTY: false, write: (text: string) => lines.push(text) > 0 };
+  new LiveScreen({ title: "", isQuiet: false, stream }).show([{ name: "desk", status: inShadow }]);
+  expect(lines.at(-1)).toMatch(/, making in shadow\n$/);
+  expect(statusText(statusAt(45))).toMatch(/\n +making +enabled +/);
+
+  statusAt(50);
+  const { portfolio } = desk.path.risk.desk.scopes;
+  const shutdown = { kind: "killEngaged", grade: "halt", by: "shutdown", atNs: 0, orders: [] } as const;
+  desk.kill.follow({ ...shutdown, scope: portfolio.kind, name: portfolio.name });
+  const ending = deskEndingText(withLastingHolds(summarizeDesk(desk), desk));
+  expect(ending).toMatch(/\n +making +paused +/);
+  expect(ending).toMatch(/\n +\w+ +enabled +/);
 });
 
 test("a desk's status shows each position's owner", () => {

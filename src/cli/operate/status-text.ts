@@ -161,7 +161,7 @@ function tradingText(status: DeskStatus): string {
 /** Undefined unless orders wait for a person or for a fault to pass. */
 export function heldBackText({ blocks, strategies }: DeskStatus): string | undefined {
   if (!blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery")) return undefined;
-  const heldCount = strategies.filter(({ hold }) => hold !== undefined).length;
+  const heldCount = strategies.filter(({ hold, state }) => hold !== undefined || state !== "enabled").length;
   return heldCount > 0 && heldCount < strategies.length ? "partly held back" : "held back";
 }
 

@@ -2,6 +2,9 @@ import { deskDetails } from "../../runs/report/desk-section.ts";
 import { countsText } from "../../runs/report/summary-section.ts";
 import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
 import { withShownNames } from "../../runs/summary/shown-names.ts";
+import { blocksOf } from "../../trading/desk-blocks.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { withHolds } from "../../trading/strategy-holds.ts";
 import { amountText, statusTable } from "../operate/status-table.ts";
 import { tableText } from "../shell/table-text.ts";
 import { styled } from "../shell/terminal.ts";
@@ -18,4 +21,14 @@ export function deskEndingText(desk: DeskSummary): string {
     ...deskDetails(desk).map((table) => tableText(table)),
   ];
   return withShownNames(lines.join("\n"), desk);
+}
+
+/** Adds what will hold each strategy back at the next start too, which the halt of the shutdown does not. */
+export function withLastingHolds(summary: DeskSummary, desk: Desk): DeskSummary {
+  const blocks = blocksOf(desk, desk.acting.nowNs).filter(({ waitsFor }) => waitsFor === "person");
+  return {
+    ...summary,
+    strategies: withHolds(summary.strategies, desk, blocks),
+    ...(summary.members && { members: withHolds(summary.members, desk, blocks) }),
+  };
 }

@@ -9,6 +9,7 @@ import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
 import { attendDesk } from "../../live/desk/attend-desk.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";
+import { RehearsalEnd } from "../../live/rehearsal/rehearsal-end.ts";
 import { tellOverdrawn } from "../../live/desk/overdrawn-members.ts";
 import { DeskProcess } from "../../live/desk/desk-process.ts";
 import {
@@ -64,7 +65,7 @@ import { resultFigures } from "../../runs/performance/results.ts";
 import { DeskCode } from "../../live/code/desk-code.ts";
 import { SharedCode, standbyWith } from "../../live/code/follow-code.ts";
 import { codePlaceOf, confirmCode, openCode } from "./start-code.ts";
-import { deskEndingText } from "./desk-ending.ts";
+import { deskEndingText, withLastingHolds } from "./desk-ending.ts";
 import { madeUpText } from "../../data/made-up.ts";
 import { hasPlayMoney } from "../../connectors/local.ts";
 
@@ -262,6 +263,8 @@ async function trade({
       });
     const mode = options.paper === true ? "PAPER" : "LIVE";
     const feed = Promise.withResolvers<DashboardFeed>();
+    const rehearsalEnd = options.standIns === undefined ? undefined : new RehearsalEnd(folder);
+    const dismissed = new AbortController();
     const desk = await DeskProcess.start(
       {
         scenario,
@@ -281,11 +284,14 @@ async function trade({
         startsOver: pair === undefined,
         heldTerm,
         role: options.standby === true || pair !== undefined ? "standby" : "leader",
+        onVacant: () => rehearsalEnd?.hasCome === true && dismissed.abort(),
         log,
       },
-      interrupt.signal,
+      AbortSignal.any([interrupt.signal, dismissed.signal]),
     );
-    if (desk === undefined) return ExitCode.interrupted;
+    if (desk === undefined) return dismissed.signal.aborted ? ExitCode.ok : ExitCode.interrupted;
+    const announceEnd = (): void => void (desk.isLeader && rehearsalEnd?.announce(log));
+    venues.over?.addEventListener("abort", announceEnd, { once: true });
     started = desk;
     onStarted?.();
     const title = titleOf(scenario);
@@ -358,7 +364,7 @@ async function trade({
       const ofDesk =
         title === undefined
           ? sectionText(deskSection({ ...summary, name }))
-          : deskEndingText({ ...summary, name: title });
+          : deskEndingText(withLastingHolds({ ...summary, name: title }, desk.standalone.desk));
       const ofResults = report === undefined ? [] : [withTitle(report.text, scenario)];
       terminal.out([ofDesk, ...peersSections(peers).map(sectionText), ...ofResults].join("\n\n"));
     }

@@ -111,10 +111,13 @@ export class LiveScreen {
   }
 }
 
-function stoppageText({ kills, blocks }: DeskStatus): string {
+function stoppageText({ kills, blocks, strategies }: DeskStatus): string {
   if (kills.length > 0) return isPaused(kills) ? ", PAUSED" : ", STOPPED";
-  const block = blocks.find(({ waitsFor }) => waitsFor === "person");
-  return block === undefined ? "" : `, HELD BACK (${block.name})`;
+  const block = blocks.find(({ name, waitsFor }) => waitsFor === "person" && name !== "switchedOff");
+  if (block !== undefined) return `, HELD BACK (${block.name})`;
+  const off = strategies.filter(({ state }) => state !== "enabled");
+  if (off.length > 3) return `, ${off.length} of ${strategies.length} strategies in shadow or disabled`;
+  return off.map(({ name, state }) => `, ${name} ${state === "shadow" ? "in shadow" : state}`).join("");
 }
 
 function heldText({ holdings, positions }: DeskStatus): string {

@@ -4,6 +4,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { DeskFolder, replaceFile } from "../../live/desk/desk-folder.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { findContact } from "../../live/desk/venue-contact.ts";
+import { RehearsalEnd } from "../../live/rehearsal/rehearsal-end.ts";
 import { StandIns } from "../../live/rehearsal/stand-ins.ts";
 import { hasPlayMoney } from "../../connectors/local.ts";
 import { attendDesks } from "./attend-desks.ts";
@@ -37,6 +38,7 @@ export async function rehearseCommand(files: readonly string[], options: TradeOp
   const [{ kept, spec }] = plan.desks;
   checkChats(chatsOfDesk(spec));
   claimFolder(folder);
+  new RehearsalEnd(folder).forget();
   if (kept !== undefined) keepTerms(folder, kept);
   code.handOver(folder, made?.text);
   if (made !== undefined) {

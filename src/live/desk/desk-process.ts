@@ -31,7 +31,7 @@ import type { OpenBusLink } from "../bus/bus-link.ts";
 import { DeskBus } from "../bus/desk-bus.ts";
 import { connectPeers } from "../peers/connect-peers.ts";
 import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
-import type { Succession } from "../standby/succession.ts";
+import type { Succession, SuccessionEvents } from "../standby/succession.ts";
 import { sharedFolder } from "../standby/succession.ts";
 import { Relisted, StartOver } from "../standby/start-over.ts";
 import { carriedOver } from "../../world/desk/earlier-desk.ts";
@@ -58,6 +58,7 @@ export interface DeskProcessOptions {
   readonly heldTerm?: number | undefined;
   /** Among processes that share the journal's file, if left out. */
   readonly succession?: Succession | undefined;
+  readonly onVacant?: SuccessionEvents["onVacant"];
   /** Connects it to desks on other hosts. */
   readonly bus?: OpenBusLink | undefined;
   /** Where to record the session for `tradeswarm parity`. */
@@ -222,6 +223,7 @@ export class DeskProcess {
       if (role === "standby" && options.heldTerm === undefined) log(`${name} follows`);
       const epoch = await succession.awaitLead(journal, memory, {
         signal,
+        onVacant: options.onVacant,
         onSafe: (entry) => notify(journalChange(entry)),
         onLost: (loss) => lose(LOSSES[loss]),
         onAlone: () => notify(journalChange("failing")),

@@ -15,6 +15,7 @@ export async function followAndLead(
   journal: DeskJournalFile,
   memory: DeskMemory,
   signal: AbortSignal,
+  onVacant?: () => void,
 ): Promise<number | undefined> {
   while (!signal.aborted) {
     for (const journaled of journal.earlier) memory.follow(journaled);
@@ -22,7 +23,9 @@ export async function followAndLead(
       throw new UserError("the standby remembers otherwise than the desk that it follows: start it again", {
         exitCode: ExitCode.failed,
       });
-    const term = journal.isVacant ? journal.lead() : undefined;
+    const { isVacant } = journal;
+    if (isVacant) onVacant?.();
+    const term = isVacant && !signal.aborted ? journal.lead() : undefined;
     if (term !== undefined) return term;
     await sleep(LOOK_MS);
   }

@@ -5,6 +5,8 @@ import type { LeaseEvents, PairStatus } from "./pair/pair-lease.ts";
 
 export interface SuccessionEvents extends LeaseEvents {
   readonly signal: AbortSignal;
+  /** Called before a standby in a shared folder takes the lead. It may still abort the signal. */
+  readonly onVacant?: (() => void) | undefined;
 }
 
 /** How the lead passes from one process of a desk to the next. */
@@ -28,7 +30,7 @@ export function sharedFolder(role: "leader" | "standby"): Succession {
     isLeader: true,
     awaitLead: (journal, memory, given) => {
       events = given;
-      return role === "standby" ? followAndLead(journal, memory, given.signal) : leadAtOnce(journal);
+      return role === "standby" ? followAndLead(journal, memory, given.signal, given.onVacant) : leadAtOnce(journal);
     },
     onDurable: (entry) => events?.onSafe(entry),
   };
