@@ -36,7 +36,8 @@ test("a start in shadow holds until a switch, a breaker flattens, and only a des
   const paper = (): Started => place.start("paper", "buyer.js", "--symbol", "BTCUSDT", "--desk", "desk");
   place.write("buyer.js", buyer({ state: "shadow", monitor }));
   const first = paper();
-  await first.waitForLog("trades, epoch 1");
+  // The desk announces its epoch before it answers requests, and this line comes from an answer.
+  await first.waitForLog("orders working, buyer in shadow");
   expect(await place.json("status", "--desk", "desk")).toMatchObject({ strategies: [{ state: "shadow" }] });
   await place.run("switch", "buyer", "enabled", "--desk", "desk");
   await first.waitForLog("EXIT buyer");
