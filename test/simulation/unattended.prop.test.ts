@@ -118,7 +118,9 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
       if (bareLots < account.rules.stepLots) continue;
       const { problem, waitingQty } = holdingsOf(rig.desk).find((each) => each.agent === `a-${agent}`) ?? {};
       expect(String(problem), `${bareLots} lots without a stop are named`).toMatch(
-        bareLots <= 3 * DUST_LOTS ? /no such|other side|other orders|too few/ : /no such|other side|other orders/,
+        bareLots <= 3 * DUST_LOTS
+          ? /no stop orders|other side|other orders|too few/
+          : /no stop orders|other side|other orders/,
       );
       if (waitingQty === undefined) expect(rig.alerts).toContain("stopNotResting");
       else expect(rig.desk.monitor.alerts.counts.has("stopWaits")).toBe(true);
