@@ -71,6 +71,8 @@ function bid(subject: ConnectorSubject, priceTicks: number): NewOrder {
 async function started(subject: ConnectorSubject, options?: TestExchangeOptions): Promise<ConnectedDesk> {
   const rig = await ConnectedDesk.open(subject, options);
   await rig.start();
+  // An order that is refused for want of a session would use up one of the attempts that the cases count on.
+  await eventually(() => expect(rig.isConnected).toBe(true));
   return rig;
 }
 

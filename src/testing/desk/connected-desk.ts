@@ -100,6 +100,11 @@ export class LiveDesk {
     return this.#process.standalone.desk;
   }
 
+  /** Whether the session with every exchange is up. Until then the desk refuses entries, though it can read the account. */
+  get isConnected(): boolean {
+    return this.#process?.sessions.every(({ isUp }) => isUp) === true;
+  }
+
   async start(options: Parameters<LiveDesk["launch"]>[0] = {}): Promise<void> {
     await this.launch(options);
     await this.ready();
