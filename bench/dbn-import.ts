@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { zstdCompressSync } from "node:zlib";
-import { importRecording } from "../src/data/import-recording.ts";
+import { importRecording } from "../src/data/recordings/import-recording.ts";
 import { fileSource, inspectInput } from "../src/store/import/input-file.ts";
 
 const [path, days = "1"] = process.argv.slice(2);

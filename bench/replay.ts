@@ -8,7 +8,7 @@ import { RowFlag, RowKind } from "../src/store/columnar/recording-chunk.ts";
 import type { RecordingChunk } from "../src/store/columnar/recording-chunk.ts";
 import { openDataset, readDataset } from "../src/store/columnar/recording-reader.ts";
 import { RecordingWriter } from "../src/store/columnar/recording-writer.ts";
-import { importRecording } from "../src/data/import-recording.ts";
+import { importRecording } from "../src/data/recordings/import-recording.ts";
 import { RecordedFlow } from "../src/venues/simulated/recorded-flow.ts";
 import { recordingPath } from "../test/recordings.ts";
 import { cpuSecondsOf } from "./event-queue.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { assert } from "../src/core/assert.ts";
 import { settingsOf } from "../src/backtest/settings.ts";
-import { HOUR_MS } from "../src/data/bar-time.ts";
+import { HOUR_MS } from "../src/data/time/bar-time.ts";
 import { openBars } from "../src/data/bars.ts";
 import { judgeSweep } from "../src/backtest/sweep/judge-sweep.ts";
 import { runSweep } from "../src/backtest/sweep/run-sweep.ts";

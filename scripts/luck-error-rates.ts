@@ -1,7 +1,7 @@
 /** Measures how often `--luck` sees an edge, by family of strategy, for docs/backtesting/luck.md. */
 import { parseArgs } from "node:util";
 import { backtest } from "../src/api/lab.ts";
-import { loadData } from "../src/backtest/backtest-data.ts";
+import { loadData } from "../src/backtest/inputs/backtest-data.ts";
 import { returnsOf } from "../src/runs/performance/statistics/returns.ts";
 import { FAMILIES } from "../test/histories/families.ts";
 import { marketOf, NOISES, shuffled } from "../test/histories/markets.ts";

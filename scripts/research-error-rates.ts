@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { loadData } from "../src/backtest/backtest-data.ts";
+import { loadData } from "../src/backtest/inputs/backtest-data.ts";
 import { settingsOf } from "../src/backtest/settings.ts";
 import { testCandidate } from "../src/lab/research/conclusion.ts";
 import { runTrial } from "../src/lab/research/run-trial.ts";

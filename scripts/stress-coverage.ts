@@ -1,7 +1,7 @@
 /** Counts the real months that were worse than `stress` foresaw from the years before, for docs/backtesting/stress.md. */
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { loadInputs } from "../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../src/backtest/inputs/backtest-inputs.ts";
 import { settingsOf } from "../src/backtest/settings.ts";
 import { DEFAULT_HISTORIES } from "../src/backtest/histories/history-counts.ts";
 import { runStress } from "../src/backtest/stress/run-stress.ts";

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 
 import { inject } from "vitest";
 
-import { importRecording } from "../src/data/import-recording.ts";
+import { importRecording } from "../src/data/recordings/import-recording.ts";
 import type { ImportSummary } from "../src/store/import/import-types.ts";
 
 export interface Imported {

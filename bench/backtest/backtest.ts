@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
-import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { openBars } from "../../src/data/bars.ts";
 import { performanceOf } from "../../src/runs/performance/performance.ts";
 import { cpuSecondsOf } from "../event-queue.ts";

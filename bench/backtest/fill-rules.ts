@@ -1,4 +1,4 @@
-import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { type Candle, FEE, type Plan, type Trade, type Trial } from "./random-trades.ts";
 
 /** The ways in which a peer departs from tradeswarm, under their names in docs/backtesting/peers.md. */

@@ -1,8 +1,8 @@
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
-import { HOUR_MS } from "../../src/data/bar-time.ts";
-import { barsOfArrays } from "../../src/data/bars-of-arrays.ts";
+import { HOUR_MS } from "../../src/data/time/bar-time.ts";
+import { barsOfArrays } from "../../src/data/series/bars-of-arrays.ts";
 import { sessionDays } from "./candles.ts";
 
 /** As in peers.py. */

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { type BenchRow, spreadOf } from "../row.ts";
 import { writeCandles } from "./candles.ts";
 import { CHECKOUT } from "./command-cost.ts";

@@ -2,7 +2,7 @@ import { ok } from "node:assert";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import type { Performance } from "../../src/runs/performance/performance.ts";
 import { type BenchRow, median, spreadOf } from "../row.ts";
 import { writeCandles, writeShares } from "./candles.ts";

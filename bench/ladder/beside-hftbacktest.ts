@@ -2,7 +2,7 @@ import { ok } from "node:assert";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type BacktestInputs, loadCode, loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { type BacktestInputs, loadCode, loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { DEFAULT_MODEL } from "../../src/backtest/layers/market-layers.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { sum } from "../../src/core/statistics/descriptive.ts";

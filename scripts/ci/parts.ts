@@ -133,7 +133,7 @@ export const PARTS: readonly Part[] = [
     own: [
       "python/src/tradeswarm/freqtrade",
       "src/runs/freqtrade",
-      "src/backtest/declared-search.ts",
+      "src/backtest/sweep/declared-search.ts",
       "src/cli/trade/freqtrade-differences.ts",
       "test/freqtrade",
     ],

@@ -1,5 +1,5 @@
 /** Backtests and sweeps from a program. */
-export type { BarArrays, BarRow } from "../data/bars-of-arrays.ts";
+export type { BarArrays, BarRow } from "../data/series/bars-of-arrays.ts";
 export type { BacktestCall, BacktestResult } from "../backtest/program/backtest.ts";
 export { backtest } from "../backtest/program/backtest.ts";
 export type { SweepCall, SweepResult } from "../backtest/program/sweep.ts";

@@ -15,7 +15,7 @@ export {
 } from "../store/columnar/recording-chunk.ts";
 export { openDataset, readDataset, type Recording, RecordingReader } from "../store/columnar/recording-reader.ts";
 export { RecordingWriter } from "../store/columnar/recording-writer.ts";
-export { importRecording } from "../data/import-recording.ts";
+export { importRecording } from "../data/recordings/import-recording.ts";
 export type { ImportGap, ImportOptions, ImportProgress, ImportSummary } from "../store/import/import-types.ts";
 export { type LineFault, QUARANTINE_CODES, type QuarantineCode } from "../store/import/quarantine.ts";
 

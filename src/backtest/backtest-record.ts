@@ -1,18 +1,18 @@
 // What a backtest takes, and what it gives.
 import type { AgentAccount } from "../agents/agent-account.ts";
 import type { TrackRecord } from "../runs/performance/track-record.ts";
-import type { ComputedTables } from "./backtest-tables.ts";
-import type { BacktestCounts } from "./describe-backtest.ts";
+import type { ComputedTables } from "./host/backtest-tables.ts";
+import type { BacktestCounts } from "./results/describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
 import type { CandleTrader } from "./settings.ts";
-import type { Sleeve } from "./sleeve.ts";
+import type { Sleeve } from "./engine/sleeve.ts";
 import type { OpenColumn } from "../agents/strategy/own-column.ts";
-import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
+import type { BacktestOptions as StageOptions, Stage } from "./engine/stage.ts";
 import type { VenueSummary } from "./venues/backtest-venues.ts";
 import type { ShortMargin } from "./portfolio/short-margin.ts";
 import type { RateSummary } from "./ticks/order-rate.ts";
 import type { AdviserSummary } from "../runs/performance/findings/advisers.ts";
-import type { AskModel } from "./answers.ts";
+import type { AskModel } from "./model-calls/answers.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** Set if an adviser has a model. */

@@ -4,7 +4,7 @@ import type { DecimalOrder } from "../agents/new-order.ts";
 import { extent } from "../testing/extent.ts";
 import type { Step } from "../testing/scripted-backtest.ts";
 import { scriptedBacktest } from "../testing/scripted-backtest.ts";
-import { HOUR_MS } from "../data/bar-time.ts";
+import { HOUR_MS } from "../data/time/bar-time.ts";
 
 const price = fc.integer({ min: 85, max: 115 });
 const qty = fc.integer({ min: 1, max: 12 });

@@ -5,7 +5,7 @@ import type { DecimalOrder } from "../agents/new-order.ts";
 import type { Row, Step } from "../testing/scripted-backtest.ts";
 import { barsOf, scriptedBacktest } from "../testing/scripted-backtest.ts";
 import { OPEN_ORDERS_MAX } from "./bars/bar-orders.ts";
-import { DAY_MS, HOUR_MS } from "../data/bar-time.ts";
+import { DAY_MS, HOUR_MS } from "../data/time/bar-time.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
 import { runBacktest } from "./run-backtest.ts";
 

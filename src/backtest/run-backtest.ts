@@ -8,17 +8,17 @@ import {
   recaller,
   refuseNew,
   type RecordedAnswer,
-} from "./answers.ts";
-import type { BarDesk } from "./bar-desk.ts";
-import type { Asking } from "./bar-mail.ts";
-import { Interrupted, type Interruption, playInterruptibly } from "./interruption.ts";
-import { play } from "./play.ts";
+} from "./model-calls/answers.ts";
+import type { BarDesk } from "./orders/bar-desk.ts";
+import type { Asking } from "./host/bar-mail.ts";
+import { Interrupted, type Interruption, playInterruptibly } from "./engine/interruption.ts";
+import { play } from "./engine/play.ts";
 import type { BacktestOptions, BacktestRecord } from "./backtest-record.ts";
-import { stageOf } from "./stage.ts";
+import { stageOf } from "./engine/stage.ts";
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
-import { BarCursor, type Row } from "./bar-cursor.ts";
-import { speltAsBars } from "./spellings.ts";
-import { recordOf, start } from "./started-backtest.ts";
+import { BarCursor, type Row } from "./engine/bar-cursor.ts";
+import { speltAsBars } from "./inputs/spellings.ts";
+import { recordOf, start } from "./engine/started-backtest.ts";
 import { swarmBacktest } from "./swarm/swarm-backtest.ts";
 import { swarmOf } from "../runs/inputs/swarm-module.ts";
 import { advisersOf } from "./advice/advised.ts";

@@ -1,6 +1,6 @@
 import { Command, CommanderError } from "commander";
 import { ExitCode } from "../core/errors.ts";
-import { withConsole } from "../backtest/agent-console.ts";
+import { withConsole } from "../backtest/host/agent-console.ts";
 import { HELP_ALL, useHelp } from "./help.ts";
 import { createProgram, EXAMPLES } from "./program.ts";
 import { prepareProcess } from "./shell/prepare-process.ts";

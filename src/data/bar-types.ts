@@ -1,9 +1,9 @@
-import type { Defect } from "./defects.ts";
+import type { Defect } from "./checks/defects.ts";
 import type { ContractTerms } from "../model/contract-terms.ts";
-import type { Spool } from "./row-spool.ts";
+import type { Spool } from "./series/row-spool.ts";
 import type { FurtherTables, OwnTable } from "./own/table-types.ts";
 import type { Rules } from "../core/rules.ts";
-import type { MadeUp } from "./made-up.ts";
+import type { MadeUp } from "./samples/made-up.ts";
 
 /** Candles or trades of one instrument, in time order. A trade is a bar with one price. */
 export interface Bars extends BarFacts {

@@ -3,14 +3,14 @@ import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
 import { rulesOf } from "../core/rules.ts";
 import type { BarOptions, Funding } from "./bar-types.ts";
-import { inherited } from "./defects.ts";
-import { rateRowsOf, settleRates } from "./settle-rates.ts";
-import { instrumentsOf, joined } from "./join-readings.ts";
-import { readFiles } from "./read-files.ts";
-import { type Reading, type Readings, withoutOtherKind } from "./readings.ts";
-import { blocksOf, RowSlot } from "./row-spool.ts";
-import { settleSeries, sortedRows } from "./settle-series.ts";
-import type { SpooledBars } from "./spooled-bars.ts";
+import { inherited } from "./checks/defects.ts";
+import { rateRowsOf, settleRates } from "./funding/settle-rates.ts";
+import { instrumentsOf, joined } from "./series/join-readings.ts";
+import { readFiles } from "./formats/read-files.ts";
+import { type Reading, type Readings, withoutOtherKind } from "./formats/readings.ts";
+import { blocksOf, RowSlot } from "./series/row-spool.ts";
+import { settleSeries, sortedRows } from "./series/settle-series.ts";
+import type { SpooledBars } from "./series/spooled-bars.ts";
 
 export type { BarChunk, BarFacts, BarOptions, Bars, Funding } from "./bar-types.ts";
 

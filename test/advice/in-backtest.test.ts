@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defineAgent, type OwnHandlers } from "../../src/agents/define-agent.ts";
 import type { Answer } from "../../src/agents/port.ts";
-import { CappedModel } from "../../src/backtest/capped-model.ts";
+import { CappedModel } from "../../src/backtest/model-calls/capped-model.ts";
 import { backtest } from "../../src/backtest/program/backtest.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { RandomStream } from "../../src/core/random.ts";

@@ -3,7 +3,7 @@ import { NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import type { ModelAnswer, ModelRequest } from "../../src/agents/ai/model-protocol.ts";
 import type { Facts } from "../../src/agents/decision-event.ts";
 import { DAY_MS } from "../../src/core/bar-interval.ts";
-import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { settingsOf } from "../../src/backtest/settings.ts";
 import type { GivenSettings } from "../../src/backtest/settings.ts";
 import { pairingOf, regimesOf } from "../../src/backtest/trader/evaluation.ts";

@@ -1,7 +1,7 @@
 // Each `Next:` line follows from the verdict, and is run as it stands.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { BacktestSummary } from "../../src/backtest/backtest-output.ts";
+import type { BacktestSummary } from "../../src/backtest/results/backtest-output.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

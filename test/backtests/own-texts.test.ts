@@ -6,11 +6,11 @@ import { expect, test } from "vitest";
 
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { backtest, type BacktestCall } from "../../src/backtest/program/backtest.ts";
-import { loadData } from "../../src/backtest/backtest-data.ts";
+import { loadData } from "../../src/backtest/inputs/backtest-data.ts";
 import { otherHistory } from "../../src/backtest/histories/other-history.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { sweep } from "../../src/backtest/program/sweep.ts";
-import { sqlPath, withDatabase } from "../../src/data/database.ts";
+import { sqlPath, withDatabase } from "../../src/data/formats/database.ts";
 import { HOUR_MS } from "../../src/core/bar-interval.ts";
 import { cli, fileOf, folderOf, START_MS } from "../data/files.ts";
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import { backtest } from "../../src/backtest/program/backtest.ts";
-import { SAMPLES } from "../../src/data/sample-names.ts";
-import { sampleTable } from "../../src/data/sample-tables.ts";
+import { SAMPLES } from "../../src/data/samples/sample-names.ts";
+import { sampleTable } from "../../src/data/samples/sample-tables.ts";
 import { cli, folderOf } from "../data/files.ts";
 
 const EXAMPLES = join(import.meta.dirname, "../../examples");

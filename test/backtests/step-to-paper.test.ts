@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { runChecked } from "../../src/backtest/checked-backtest.ts";
 import { type BacktestFlags, requestOfFlags } from "../../src/cli/backtest/backtest-options.ts";
 import { stepToPaper } from "../../src/cli/backtest/steps-after.ts";

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 
 import { defineAgent } from "../../src/api/agents.ts";
 import { backtest, type BarRow, sweep, type SweepCall } from "../../src/api/lab.ts";
-import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { workersFor } from "../../src/backtest/program/workers.ts";
 import { settingsOf } from "../../src/backtest/settings.ts";
 import { runSweep } from "../../src/backtest/sweep/run-sweep.ts";

@@ -5,7 +5,7 @@ import { defineAgent } from "../../src/api/agents.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { openBars } from "../../src/data/bars.ts";
-import { resample } from "../../src/data/resample.ts";
+import { resample } from "../../src/data/series/resample.ts";
 import { cli, fileOf, folderOf, HEADER, rowsOf, scratch } from "../data/files.ts";
 
 const MINUTE_MS = 60_000;

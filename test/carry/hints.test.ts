@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { openSeries } from "../../src/data/bars.ts";
-import { writeBars } from "../../src/data/write-bars.ts";
+import { writeBars } from "../../src/data/series/write-bars.ts";
 import { Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();

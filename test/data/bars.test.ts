@@ -4,9 +4,9 @@ import { tableFromArrays, tableToIPC } from "@uwdata/flechette";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { HOUR_MS } from "../../src/data/bar-time.ts";
+import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { type Bars, openBars, openFunding } from "../../src/data/bars.ts";
-import { resample } from "../../src/data/resample.ts";
+import { resample } from "../../src/data/series/resample.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { fileOf, HEADER, hoursCsv, rowsOf, START_MS as T } from "./files.ts";
 

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 import { backtest, sweep } from "../../src/api/lab.ts";
 import type { BarOptions } from "../../src/data/bars.ts";
-import { chooseFiles } from "../../src/data/folder-choice.ts";
+import { chooseFiles } from "../../src/data/folders/folder-choice.ts";
 import { cli, fileOf, HEADER, scratch, START_MS, weekday } from "./files.ts";
 
 const HOUR_MS = 3_600_000;

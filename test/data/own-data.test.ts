@@ -5,8 +5,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 
 import { UserError } from "../../src/core/errors.ts";
-import { timeText } from "../../src/data/bar-time.ts";
-import { copyTo, withDatabase } from "../../src/data/database.ts";
+import { timeText } from "../../src/data/time/bar-time.ts";
+import { copyTo, withDatabase } from "../../src/data/formats/database.ts";
 import { extraFiles } from "../../src/data/own/extra-files.ts";
 import { ownRows } from "../../src/data/own/own-table.ts";
 import { type OwnFileOptions, readOwnData } from "../../src/data/own/read-own-data.ts";

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import { tableFromArrays, tableToIPC } from "@uwdata/flechette";
 import { expect, test } from "vitest";
 
-import { copyTo, withDatabase } from "../../src/data/database.ts";
+import { copyTo, withDatabase } from "../../src/data/formats/database.ts";
 import { readOwnData } from "../../src/data/own/read-own-data.ts";
 import { jsonRowsAtLeast } from "../../src/data/own/table-limits.ts";
 import { fileOf, scratch } from "./files.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 
 import type { SeriesTerms } from "../../src/data/bar-types.ts";
 import { type Bars, openBars } from "../../src/data/bars.ts";
-import { resample } from "../../src/data/resample.ts";
+import { resample } from "../../src/data/series/resample.ts";
 import { cli, closesOf, daysCsv, fileOf, rowsOf, scratch, weekday } from "./files.ts";
 import { rulesOf } from "../../src/core/rules.ts";
 

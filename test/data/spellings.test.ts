@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { backtest, sweep } from "../../src/api/lab.ts";
 import { symbolAt } from "../../src/cli/trade/named-exchange.ts";
 import { openBars } from "../../src/data/bars.ts";
-import { openUniverse } from "../../src/data/universe.ts";
+import { openUniverse } from "../../src/data/folders/universe.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { cli, closesOf, fileOf, folderOf, HEADER, hoursCsv, scratch, START_MS } from "./files.ts";
 import { rulesOf } from "../../src/core/rules.ts";

@@ -2,7 +2,7 @@ import { appendFileSync, globSync, readFileSync, truncateSync, writeFileSync } f
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
-import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { settingsOf } from "../../src/backtest/settings.ts";
 import { RunCache } from "../../src/backtest/sweep/run-cache.ts";
 import type { JudgedSweep } from "../../src/backtest/sweep/judge-sweep.ts";

@@ -2,10 +2,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import type { BarOptions } from "../../src/data/bar-types.ts";
-import { barsOfArrays } from "../../src/data/bars-of-arrays.ts";
-import { copyTo, sqlPath, withDatabase } from "../../src/data/database.ts";
-import { parseColumns } from "../../src/data/named-columns.ts";
-import { openUniverse } from "../../src/data/universe.ts";
+import { barsOfArrays } from "../../src/data/series/bars-of-arrays.ts";
+import { copyTo, sqlPath, withDatabase } from "../../src/data/formats/database.ts";
+import { parseColumns } from "../../src/data/columns/named-columns.ts";
+import { openUniverse } from "../../src/data/folders/universe.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { cli, closesOf, daysCsv, fileOf, folderOf, rowsOf, scratch, weekday } from "./files.ts";
 import { rulesOf } from "../../src/core/rules.ts";

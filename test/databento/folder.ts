@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
 import type { ImportOptions, ImportSummary } from "../../src/store/import/import-types.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";

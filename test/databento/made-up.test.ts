@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
 import { UserError } from "../../src/core/errors.ts";
 import { openBars } from "../../src/data/bars.ts";
-import { openUniverse } from "../../src/data/universe.ts";
-import { writeBars } from "../../src/data/write-bars.ts";
+import { openUniverse } from "../../src/data/folders/universe.ts";
+import { writeBars } from "../../src/data/series/write-bars.ts";
 import { RowKind } from "../../src/store/columnar/recording-chunk.ts";
 import { extent } from "../../src/testing/extent.ts";
 import {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { backtest } from "../../src/api/lab.ts";
-import { importRawData } from "../../src/data/raw-data.ts";
+import { importRawData } from "../../src/data/recordings/raw-data.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { loadRecording } from "../../src/runs/inputs/load-recording.ts";
 import { dbnHead, definitionRecord, orderRecord } from "../../src/testing/made-up-dbn.ts";

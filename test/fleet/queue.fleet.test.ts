@@ -238,7 +238,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     for (const name of ["bin", "src", "package.json"])
       cpSync(join(ROOT, name), checkout.file(name), { recursive: true });
     symlinkSync(join(ROOT, "node_modules"), checkout.file("node_modules"));
-    appendFileSync(checkout.file("src/backtest/bar-loop.ts"), "// edited\n");
+    appendFileSync(checkout.file("src/backtest/engine/bar-loop.ts"), "// edited\n");
     const other = worker(patientPlace({ launcher: checkout.file("bin/tradeswarm.js") }));
     await other.waitForLog("takes jobs");
     home.env["TRADESWARM_OUTAGE_TIMEOUT"] = "3s";

@@ -9,7 +9,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { UserError } from "../../src/core/errors.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
 import { parseBinanceLine } from "../../src/connectors/binance/frame.ts";
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import type { ImportSummary } from "../../src/store/import/import-types.ts";
 import { parseLobsterLevels } from "../../src/store/import/lobster-levels.ts";
 import { parseLobsterMessage } from "../../src/store/import/lobster-message.ts";

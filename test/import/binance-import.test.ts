@@ -8,7 +8,7 @@ import { DecimalError } from "../../src/core/decimal.ts";
 import { UserError } from "../../src/core/errors.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
 import { HEAD_LINES_MAX } from "../../src/store/import/line-reader.ts";
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import { INSTRUMENTS_MAX } from "../../src/connectors/binance/import/scan.ts";
 import { GAPS_LISTED_MAX, type ImportOptions, type ImportSummary } from "../../src/store/import/import-types.ts";
 import { LINE_BYTES_MAX } from "../../src/store/import/line-splitter.ts";

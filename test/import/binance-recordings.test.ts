@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 
 import { RowFlag, RowKind } from "../../src/store/columnar/recording-chunk.ts";
 import { readDataset, type Recording } from "../../src/store/columnar/recording-reader.ts";
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import type { ImportProgress, ImportSummary } from "../../src/store/import/import-types.ts";
 import { imported } from "../imported.ts";
 import { describeWithRecording } from "../recordings.ts";

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 
 import { describe, expect, test } from "vitest";
 
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
 import type { ImportOptions } from "../../src/store/import/import-types.ts";
 import { diffLine, quoteLine, snapshotLine, tradeLine, WHOLE_RECORDING } from "./binance-lines.ts";

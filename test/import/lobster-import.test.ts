@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import type { ImportOptions, ImportProgress, ImportSummary } from "../../src/store/import/import-types.ts";
 import { RecordingWriter } from "../../src/store/columnar/recording-writer.ts";
 import { LINE_BYTES_MAX } from "../../src/store/import/line-splitter.ts";

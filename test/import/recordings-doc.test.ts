@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { RECORDING_COLUMNS, RowFlag, RowKind } from "../../src/store/columnar/recording-chunk.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
 import { RecordingWriter } from "../../src/store/columnar/recording-writer.ts";
-import { importRecording } from "../../src/data/import-recording.ts";
+import { importRecording } from "../../src/data/recordings/import-recording.ts";
 import { QUARANTINE_CODES } from "../../src/store/import/quarantine.ts";
 import { WHOLE_RECORDING } from "./binance-lines.ts";
 import { scratchFolder } from "./scratch-folder.ts";

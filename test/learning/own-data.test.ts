@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { type ModelAnswer, type ModelRequest, NO_USAGE } from "../../src/agents/ai/model-protocol.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { type DataSources, loadData } from "../../src/backtest/backtest-data.ts";
+import { type DataSources, loadData } from "../../src/backtest/inputs/backtest-data.ts";
 import { settingsOf } from "../../src/backtest/settings.ts";
 import { loadCandles } from "../../src/backtest/trader/cast-trader.ts";
 import { fitTrader, tradedSeries } from "../../src/backtest/trader/fit-trader.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { Workplace } from "../e2e/command-line.ts";
-import { importRawData } from "../../src/data/raw-data.ts";
+import { importRawData } from "../../src/data/recordings/raw-data.ts";
 
 export const RAW_BOOKS = "market/binance-raw-l2";
 

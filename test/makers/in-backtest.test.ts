@@ -5,7 +5,7 @@ import type { BacktestCall, BacktestResult } from "../../src/backtest/program/ba
 import { DAY_MS } from "../../src/core/bar-interval.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { type MadeUpBook, rowsOf, snapshot, START_MS, writeRows } from "./made-up-books.ts";
-import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import { DEFAULT_MODEL } from "../../src/backtest/layers/market-layers.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 

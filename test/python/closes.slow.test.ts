@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Progress } from "../../src/agents/strategy/remote/remote-protocol.ts";
 import { StrategyProxy } from "../../src/agents/strategy/remote/strategy-proxy.ts";
-import { OrderTape } from "../../src/backtest/order-tape.ts";
+import { OrderTape } from "../../src/backtest/orders/order-tape.ts";
 import { type BacktestOptions, runBacktest } from "../../src/backtest/run-backtest.ts";
 import { HOUR_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";

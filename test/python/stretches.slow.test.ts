@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { Stretches } from "../../src/agents/strategy/remote/stretches.ts";
 import { HOUR_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import { BarPort } from "../../src/backtest/bar-port.ts";
+import { BarPort } from "../../src/backtest/host/bar-port.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import type { BacktestOptions, BacktestRecord } from "../../src/backtest/run-backtest.ts";
 import type { Bars } from "../../src/data/bar-types.ts";

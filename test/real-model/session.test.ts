@@ -11,7 +11,7 @@ import { parseDocument } from "yaml";
 import { readDecisions } from "../../src/runs/decisions/decision-file.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 import { EXAMPLES, firstDays, modelFlags } from "../advice/served-model.ts";
-import { CACHE_FILE } from "../../src/backtest/capped-model.ts";
+import { CACHE_FILE } from "../../src/backtest/model-calls/capped-model.ts";
 
 /** What `fetch.sh` has filled. */
 const FOLDER = process.env["TRADESWARM_TEST_MODEL"] ?? "";

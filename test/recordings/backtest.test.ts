@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import type { DecimalOrder } from "../../src/agents/new-order.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
-import { DAY_MS } from "../../src/data/bar-time.ts";
+import { DAY_MS } from "../../src/data/time/bar-time.ts";
 import { openBars } from "../../src/data/bars.ts";
 import { scriptedBacktest } from "../../src/testing/scripted-backtest.ts";
 import { describeWithRecording } from "../recordings.ts";

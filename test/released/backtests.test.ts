@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { readBacktestManifest } from "../../src/backtest/backtest-manifest.ts";
-import { OrderTape, resultHash } from "../../src/backtest/order-tape.ts";
-import { reloadInputs } from "../../src/backtest/reload-inputs.ts";
+import { readBacktestManifest } from "../../src/backtest/replay/backtest-manifest.ts";
+import { OrderTape, resultHash } from "../../src/backtest/orders/order-tape.ts";
+import { reloadInputs } from "../../src/backtest/replay/reload-inputs.ts";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
 import { Workplace } from "../e2e/command-line.ts";
 

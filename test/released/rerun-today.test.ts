@@ -2,9 +2,9 @@ import { globSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 
-import { readBacktestManifest } from "../../src/backtest/backtest-manifest.ts";
-import { reloadInputs } from "../../src/backtest/reload-inputs.ts";
-import { rerunToday, RULES_BESIDE_READING } from "../../src/backtest/rerun-today.ts";
+import { readBacktestManifest } from "../../src/backtest/replay/backtest-manifest.ts";
+import { reloadInputs } from "../../src/backtest/replay/reload-inputs.ts";
+import { rerunToday, RULES_BESIDE_READING } from "../../src/backtest/replay/rerun-today.ts";
 import { CHANGED_RULES, KEPT_RULES } from "../../src/core/changed-rules.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 
@@ -57,6 +57,6 @@ test("no reader of data asks for a rule that is said not to change reading, or f
   }).join("|");
   const asks = new RegExp(String.raw`\["(?:${names})"\]|rules(?:Of\(\w+\))?\.(?:${names})\b`);
   const readers = globSync(["src/data/**/*.ts", "src/backtest/{*-data,funding-by-symbol,spellings}.ts"], { cwd: ROOT });
-  expect(readers).toContain(join("src/data/settle-days.ts"));
+  expect(readers).toContain(join("src/data/time/settle-days.ts"));
   expect(readers.filter((file) => asks.test(readFileSync(join(ROOT, file), "utf8")))).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { expect, onTestFinished, test } from "vitest";
 import { settingsOf } from "../../src/backtest/settings.ts";
-import { barsOfArrays } from "../../src/data/bars-of-arrays.ts";
+import { barsOfArrays } from "../../src/data/series/bars-of-arrays.ts";
 import { TrialRunner } from "../../src/lab/research/trial-runner.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";
 import { apiError, claudeMessage, modelServer } from "../ai/model-server.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { loadData } from "../../src/backtest/backtest-data.ts";
+import { loadData } from "../../src/backtest/inputs/backtest-data.ts";
 import { settingsOf } from "../../src/backtest/settings.ts";
 import { runTrial } from "../../src/lab/research/run-trial.ts";
 import type { Proposal } from "../../src/lab/research/search-files.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runBacktest } from "../../src/backtest/run-backtest.ts";
-import { barsOfArrays } from "../../src/data/bars-of-arrays.ts";
+import { barsOfArrays } from "../../src/data/series/bars-of-arrays.ts";
 import { backtest, tradingOf } from "../../src/backtest/program/backtest.ts";
 import { proxyAgent } from "../../src/lab/research/sandbox/proxy-agent.ts";
 import { checkedScript } from "../../src/lab/research/sandbox/subset.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
-import { loadInputs } from "../../src/backtest/backtest-inputs.ts";
+import { loadInputs } from "../../src/backtest/inputs/backtest-inputs.ts";
 import type { BacktestRecord } from "../../src/backtest/run-backtest.ts";
 import { openBacktest, runBacktest } from "../../src/backtest/run-backtest.ts";
 import { joinFolds } from "../../src/backtest/sweep/walk-forward.ts";

@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import type { AgentFactory } from "../../src/agents/port.ts";
-import { OrderTape } from "../../src/backtest/order-tape.ts";
+import { OrderTape } from "../../src/backtest/orders/order-tape.ts";
 import { type BacktestOptions, runBacktest } from "../../src/backtest/run-backtest.ts";
-import { Stretch } from "../../src/backtest/stretch.ts";
+import { Stretch } from "../../src/backtest/engine/stretch.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import type { Bars } from "../../src/data/bar-types.ts";

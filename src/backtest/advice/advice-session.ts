@@ -12,10 +12,16 @@ import { namesText } from "../../core/names-text.ts";
 import { DECISIONS_FILE } from "../../runs/decisions/decision-file.ts";
 import { adviceSettingsOf } from "../../runs/inputs/advice-options.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
-import type { BacktestInputs } from "../backtest-inputs.ts";
-import { CACHE_FILE, CappedModel, type CappedModelOptions, UNPRICED_TOKENS_MAX, USD_MAX } from "../capped-model.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
+import {
+  CACHE_FILE,
+  CappedModel,
+  type CappedModelOptions,
+  UNPRICED_TOKENS_MAX,
+  USD_MAX,
+} from "../model-calls/capped-model.ts";
 import type { CheckedBacktest } from "../checked-backtest.ts";
-import type { Interruption } from "../interruption.ts";
+import type { Interruption } from "../engine/interruption.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { type AdviceRequest, advisersOf, type NamedAdviser } from "./advised.ts";
 import { compareWithFixed } from "./against.ts";

@@ -11,8 +11,8 @@ import { DAY_MS } from "../../core/bar-interval.ts";
 import { firstFrom } from "../../core/first-from.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
-import type { Sleeve } from "../sleeve.ts";
-import type { Stage } from "../stage.ts";
+import type { Sleeve } from "../engine/sleeve.ts";
+import type { Stage } from "../engine/stage.ts";
 
 /** Serves the advisers of a backtest's strategy, and takes their cost from its account. */
 export class BarAdvice {

@@ -2,7 +2,7 @@
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
-import type { AskModel } from "../answers.ts";
+import type { AskModel } from "../model-calls/answers.ts";
 
 /**
  * @param onStop gets what has stopped the model. The thread then gets no answer, and must be ended.

@@ -5,9 +5,9 @@ import { estimate, sideOf } from "../../runs/performance/statistics/estimate.ts"
 import type { Estimate } from "../../runs/performance/statistics/estimate.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
-import { edgesOf, returnsOf } from "../period-returns.ts";
+import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import { type FixedAnswers, fixedText } from "./fixed-answers.ts";
-import { dayText } from "../../data/time-zones.ts";
+import { dayText } from "../../data/time/time-zones.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
 
 const STEPS_MS = { week: WEEK_MS, day: DAY_MS, hour: HOUR_MS, minute: 60_000 } as const;

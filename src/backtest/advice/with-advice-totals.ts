@@ -1,7 +1,7 @@
 import { adviserCaveats, advisersTable, adviserSummaries } from "../../runs/performance/findings/advisers.ts";
 import { DecisionLog } from "../../trading/decision-log.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
-import type { Asking } from "../bar-mail.ts";
+import type { Asking } from "../host/bar-mail.ts";
 
 const NEVER_ASKED = {
   check: "advisers",

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../core/duration.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { type Period, type RecordedBook, wholePeriodsOf } from "./recorded-book.ts";

@@ -5,8 +5,8 @@ import { namesText } from "../../core/names-text.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
-import { dataFinding } from "../../data/data-findings.ts";
-import { importRecording, isRecording } from "../../data/import-recording.ts";
+import { dataFinding } from "../../data/checks/data-findings.ts";
+import { importRecording, isRecording } from "../../data/recordings/import-recording.ts";
 import { type BookFile, bookFilesAt } from "./open-books.ts";
 
 /** The book in DBN files, if they have one. What its import notes is added to the findings. @throws {UserError} */

@@ -6,7 +6,7 @@ import { snapToWhole } from "../../core/nearly-whole.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { moneyText } from "../../runs/performance/figure-text.ts";
 import type { Holding } from "../portfolio/holding.ts";
-import type { Stage } from "../stage.ts";
+import type { Stage } from "../engine/stage.ts";
 import { firstMidTicks, isSpotBook } from "./staged-books.ts";
 
 /** Buys them out of the cash at the first mid, without a fee or a fill. @throws {UserError} */

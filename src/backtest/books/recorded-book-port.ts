@@ -6,7 +6,7 @@ import { leastSaleLots, saleRulesOf } from "../../desk/model/dust.ts";
 import type { PriceLevel } from "../../desk/model/market-event.ts";
 import type { QuoteMoves } from "../../desk/model/market-rules.ts";
 import { Side, type SideName } from "../../model/side.ts";
-import { BarTimers } from "../bar-timers.ts";
+import { BarTimers } from "../host/bar-timers.ts";
 import type { TickEvents } from "../ticks/tick-events.ts";
 import type { PlayedBook } from "./played-book.ts";
 

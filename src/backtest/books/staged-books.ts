@@ -8,7 +8,7 @@ import { namesText } from "../../core/names-text.ts";
 import { rulesOfMarketModel } from "../../core/stored-rules.ts";
 import type { Ticks } from "../../core/units.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { isKnownSpotExchange } from "../../data/recorded-venues.ts";
+import { isKnownSpotExchange } from "../../data/recordings/recorded-venues.ts";
 import { Side } from "../../model/side.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
 import type { LayerPlan } from "../layers/market-layers.ts";

@@ -1,5 +1,5 @@
 import { USUAL_FEES } from "../../connectors/binance/usual-fees.ts";
-import type { BacktestInputs } from "../backtest-inputs.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import { type BacktestSettings, settingsAt } from "../settings.ts";
 import type { ByVenue } from "../venues/venue-options.ts";
 import { bookOf, declaresBooks } from "./staged-books.ts";

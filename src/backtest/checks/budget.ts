@@ -1,7 +1,7 @@
 // The reruns for delay and ambiguous bars are whole. In a large backtest, those for look-ahead and warm-up share one more pass.
 import { firstFrom } from "../../core/first-from.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { withAllRows } from "../bar-cursor.ts";
+import { withAllRows } from "../engine/bar-cursor.ts";
 import type { BacktestRecord } from "../backtest-record.ts";
 
 /** Up to so many candles, all reruns together are short. */

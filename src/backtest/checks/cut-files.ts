@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { parseInstant } from "../../store/import/instant-text.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
 import { runningOwner } from "../../runs/watchdog/watched-call.ts";
-import { unixMs } from "../../data/field-text.ts";
+import { unixMs } from "../../data/formats/field-text.ts";
 import { PYTHON_FILES } from "../../runs/python/awaited-python.ts";
 import { holdsSeries } from "./unseen-data.ts";
 

@@ -1,15 +1,15 @@
 import { UserError } from "../../core/errors.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { timeText } from "../../data/bar-time.ts";
-import type { Checkpoint } from "../order-tape.ts";
-import { DENSE_CHECKPOINTS, firstDifference, OrderTape } from "../order-tape.ts";
+import { timeText } from "../../data/time/bar-time.ts";
+import type { Checkpoint } from "../orders/order-tape.ts";
+import { DENSE_CHECKPOINTS, firstDifference, OrderTape } from "../orders/order-tape.ts";
 import { BUDGET_ADVICE, type CandleBudget } from "./budget.ts";
 import { FileCutter } from "./cut-files.ts";
 import type { CheckSubject } from "./subject.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import { namesText } from "../../core/names-text.ts";
-import { makingText, stampingText } from "../extra-data.ts";
-import { NewQuestion } from "../answers.ts";
+import { makingText, stampingText } from "../inputs/extra-data.ts";
+import { NewQuestion } from "../model-calls/answers.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;

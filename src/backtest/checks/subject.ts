@@ -1,5 +1,5 @@
-import type { ComputedTables } from "../backtest-tables.ts";
-import type { Checkpoint } from "../order-tape.ts";
+import type { ComputedTables } from "../host/backtest-tables.ts";
+import type { Checkpoint } from "../orders/order-tape.ts";
 import type { BacktestOptions, BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { CandleBudget } from "./budget.ts";
@@ -7,8 +7,8 @@ import type { OutsideTest } from "./outside-tests.ts";
 import type { UnseenData } from "./unseen-data.ts";
 import type { UserError } from "../../core/errors.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { NewQuestion } from "../answers.ts";
-import { ModelStop } from "../model-stop.ts";
+import { NewQuestion } from "../model-calls/answers.ts";
+import { ModelStop } from "../model-calls/model-stop.ts";
 
 /** A finished backtest, and the means to run it again. */
 export interface CheckSubject {

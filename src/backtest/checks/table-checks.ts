@@ -1,8 +1,8 @@
 // A table is checked by computing it again on what a desk would see, which needs no rerun.
 import { assert } from "../../core/assert.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import type { ComputedTables } from "../backtest-tables.ts";
-import { makingText } from "../extra-data.ts";
+import type { ComputedTables } from "../host/backtest-tables.ts";
+import { makingText } from "../inputs/extra-data.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 
 /** The worst first. */

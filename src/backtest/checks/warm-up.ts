@@ -1,5 +1,5 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { namesText } from "../../core/names-text.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { heldAfter, heldAfterEach } from "../../runs/performance/held-quantity.ts";

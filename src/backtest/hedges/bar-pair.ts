@@ -14,7 +14,7 @@ import {
 } from "../../desk/model/hedge.ts";
 import { FOR_HEDGE, FOR_UNWINDING } from "../../desk/model/order-label.ts";
 import { SIDE_NAMES, Side, oppositeOf } from "../../model/side.ts";
-import type { LegGuard } from "../bar-desk.ts";
+import type { LegGuard } from "../orders/bar-desk.ts";
 import { type BarOrder, barOrder, leastLotsAt, onlyReduces, signOf, takerTicks } from "../bars/bar-order.ts";
 import type { Holding } from "../portfolio/holding.ts";
 import type { VenueAccounts } from "../portfolio/venue-accounts.ts";

@@ -1,7 +1,7 @@
 import { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
 import { assert } from "../../core/assert.ts";
-import type { ColumnOptions } from "../backtest-columns.ts";
-import { closeOfRow } from "../bar-cursor.ts";
+import type { ColumnOptions } from "../inputs/backtest-columns.ts";
+import { closeOfRow } from "../engine/bar-cursor.ts";
 import type { RealSeries } from "./real-series.ts";
 
 /** Columns that were computed from another history's prices, as JSON. */

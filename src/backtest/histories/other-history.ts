@@ -3,10 +3,10 @@ import { UserError } from "../../core/errors.ts";
 import { RandomStream } from "../../core/random.ts";
 import { type MarketTerms, termsOf } from "../instruments/market-terms.ts";
 import { type GivenSettings, settingsOf } from "../settings.ts";
-import { speltAsBars } from "../spellings.ts";
-import type { BacktestOptions } from "../stage.ts";
+import { speltAsBars } from "../inputs/spellings.ts";
+import type { BacktestOptions } from "../engine/stage.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
-import { sharedSessions } from "../../data/market-calendar.ts";
+import { sharedSessions } from "../../data/time/market-calendar.ts";
 import { Coins, flippedMoves } from "./coin-flips.ts";
 import { type ComputedColumns, replacingColumns } from "./computed-columns.ts";
 import { movedColumn } from "./day-draw.ts";
@@ -16,7 +16,7 @@ import { longestRowMs, RealSeries } from "./real-series.ts";
 import { RedrawnDays } from "./redrawn-days.ts";
 import { type Strike, struckMoves } from "./strike.ts";
 import { restoreBasis } from "./real-basis.ts";
-import { movedTexts } from "../backtest-texts.ts";
+import { movedTexts } from "../inputs/backtest-texts.ts";
 
 interface Draw {
   /** `flipped` has no edge: coins decide each candle's direction. `redrawn` is made of blocks of real days. */

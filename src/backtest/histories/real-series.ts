@@ -1,6 +1,6 @@
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { firstFrom } from "../../core/first-from.ts";
-import { withAllRows } from "../bar-cursor.ts";
+import { withAllRows } from "../engine/bar-cursor.ts";
 import { adjustmentOf, type MarketTerms } from "../instruments/market-terms.ts";
 import type { BarChunk, Bars } from "../../data/bar-types.ts";
 

@@ -6,13 +6,13 @@ import type { InstrumentDescription, InstrumentDescriptions } from "../../model/
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { CorporateAction } from "../../data/bar-types.ts";
-import { blocksOf, copyRow, ROW_SLOTS, SpoolWriter } from "../../data/row-spool.ts";
-import { blocksWithin, chunksOf, extentOf, spooledBars } from "../../data/spooled-bars.ts";
-import type { SpooledBars } from "../../data/spooled-bars.ts";
-import { daysOf } from "../../data/market-calendar.ts";
-import { calendarOf } from "../../data/time-zones.ts";
+import { blocksOf, copyRow, ROW_SLOTS, SpoolWriter } from "../../data/series/row-spool.ts";
+import { blocksWithin, chunksOf, extentOf, spooledBars } from "../../data/series/spooled-bars.ts";
+import type { SpooledBars } from "../../data/series/spooled-bars.ts";
+import { daysOf } from "../../data/time/market-calendar.ts";
+import { calendarOf } from "../../data/time/time-zones.ts";
 
 /** Replaces the contracts of each future that is to roll by one series of the contract that is held, at its own prices. @throws {UserError} */
 export function chainContracts(

@@ -7,8 +7,8 @@ import type { InstrumentDescription, InstrumentKind } from "../../model/instrume
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import type { Calendar, CalendarOptions, Period } from "../../runs/performance/calendar.ts";
 import type { Bars, CorporateAction, SessionHours } from "../../data/bar-types.ts";
-import { daysOf } from "../../data/market-calendar.ts";
-import { calendarOf } from "../../data/time-zones.ts";
+import { daysOf } from "../../data/time/market-calendar.ts";
+import { calendarOf } from "../../data/time/time-zones.ts";
 import { type BacktestSettings, settingsAt } from "../settings.ts";
 import { describedAsCoin, describedInBacktest } from "../../model/known-symbols.ts";
 import { dayNamed } from "./market-days.ts";

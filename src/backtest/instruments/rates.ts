@@ -3,10 +3,10 @@ import { bySymbol } from "../../agents/strategy/universe.ts";
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { SUBUNITS } from "../../model/known-symbols.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import type { MarketTerms } from "./market-terms.ts";
-import { BarCursor } from "../bar-cursor.ts";
+import { BarCursor } from "../engine/bar-cursor.ts";
 
 /** The account's currency, where the instruments have several. */
 const PREFERRED = ["USD", "USDT", "USDC", "EUR", "GBP"];

@@ -1,9 +1,9 @@
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { daysSinceMonday, type TradingDays } from "../../core/trading-days.ts";
 import type { Rules } from "../../core/rules.ts";
-import { rangeOf } from "../../data/bar-grids.ts";
+import { rangeOf } from "../../data/series/bar-grids.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { calendarOf, countByWeekday } from "../../data/time-zones.ts";
+import { calendarOf, countByWeekday } from "../../data/time/time-zones.ts";
 
 /** What one pass over a series shows. */
 export interface Survey {

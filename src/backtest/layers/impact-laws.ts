@@ -2,7 +2,7 @@ import { stepsPerUnit } from "../../core/decimal.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { realizedImpact } from "../../desk/execution/algorithms/market-impact.ts";
-import type { BarDesk } from "../bar-desk.ts";
+import type { BarDesk } from "../orders/bar-desk.ts";
 import { OwnImpact } from "../bars/own-impact.ts";
 import { Propagator } from "../bars/propagator.ts";
 import { dailyImpact } from "./daily-impact.ts";

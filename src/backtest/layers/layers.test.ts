@@ -9,7 +9,7 @@ import { barsOf, scriptedBacktest } from "../../testing/scripted-backtest.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { checkLookAhead } from "../checks/look-ahead.ts";
 import type { CheckSubject } from "../checks/subject.ts";
-import { OrderTape } from "../order-tape.ts";
+import { OrderTape } from "../orders/order-tape.ts";
 import type { BacktestOptions } from "../run-backtest.ts";
 import { runBacktest } from "../run-backtest.ts";
 import { settingsOf } from "../settings.ts";

@@ -1,9 +1,9 @@
 import { numberOnGrid } from "../../core/decimal.ts";
 import type { TickBar } from "../bars/bar-order.ts";
 import type { Impact } from "../bars/own-impact.ts";
-import type { Row } from "../bar-cursor.ts";
-import type { LoopParts } from "../bar-loop.ts";
-import { BarLoop } from "../bar-loop.ts";
+import type { Row } from "../engine/bar-cursor.ts";
+import type { LoopParts } from "../engine/bar-loop.ts";
+import { BarLoop } from "../engine/bar-loop.ts";
 
 interface ReactiveParts extends LoopParts {
   readonly impact: Impact;

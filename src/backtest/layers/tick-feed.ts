@@ -8,7 +8,7 @@ import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { LevelEvent } from "../books/book-tape.ts";
 import type { LevelBook } from "../books/level-book.ts";
 import type { TickLiquidity } from "../ticks/tick-liquidity.ts";
-import type { BarFeatures } from "../bar-features.ts";
+import type { BarFeatures } from "../host/bar-features.ts";
 
 interface Subscription extends Required<FeedOptions> {
   dueNs: Nanos;

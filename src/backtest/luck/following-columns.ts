@@ -4,7 +4,7 @@ import { firstFrom } from "../../core/first-from.ts";
 import { ln } from "../../core/portable-math.ts";
 import { correlation } from "../../core/statistics/descriptive.ts";
 import { marketColumn } from "../../data/own/market-columns.ts";
-import { closeOfRow } from "../bar-cursor.ts";
+import { closeOfRow } from "../engine/bar-cursor.ts";
 import type { RealSeries } from "../histories/real-series.ts";
 import { withBareSymbol } from "../venues/venue-names.ts";
 

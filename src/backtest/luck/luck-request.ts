@@ -1,5 +1,5 @@
-import type { BacktestInputs } from "../backtest-inputs.ts";
-import { checkCostConfirmed } from "../paid-calls.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
+import { checkCostConfirmed } from "../model-calls/paid-calls.ts";
 import { checkCandles } from "../histories/other-history.ts";
 import { UserError } from "../../core/errors.ts";
 

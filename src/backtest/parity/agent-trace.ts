@@ -3,7 +3,7 @@ import type { AgentCode } from "../../agents/guard/isolation.ts";
 import type { AgentHandlers, AgentSetup, Answer, Fill, OrderEvent, RunningAgent } from "../../agents/port.ts";
 import type { Nanos } from "../../core/units.ts";
 import { RISK_CHECKS } from "../../desk/risk/checks.ts";
-import { keyOf, type RecordedAnswer } from "../answers.ts";
+import { keyOf, type RecordedAnswer } from "../model-calls/answers.ts";
 
 const ON_BARS = new Set(["onStart", "onBar", "onBars", "onOrder", "onFill", "onNote"]);
 

@@ -18,7 +18,7 @@ import type { Bars } from "../../data/bar-types.ts";
 import { barOrderOf, compareOnBars, type BarComparison, type BarOrder, type SessionFacts } from "./compare-on-bars.ts";
 import { type SessionTerms, sessionTermsOf, spansVenues } from "./venue-terms.ts";
 import { type Openers, SessionColumns } from "./session-columns.ts";
-import { fundingOfBars } from "../funding-by-symbol.ts";
+import { fundingOfBars } from "../funding/funding-by-symbol.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import { budgetOfMember } from "../../desk/strategies/capital-steps.ts";
 import { marketName } from "../../agents/market-name.ts";

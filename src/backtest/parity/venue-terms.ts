@@ -5,7 +5,7 @@ import { rulesOfInstrument } from "../../core/stored-rules.ts";
 import { UserError } from "../../core/errors.ts";
 import { venueSharesOf } from "../../world/scenario/division.ts";
 import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
-import type { BacktestOptions } from "../stage.ts";
+import type { BacktestOptions } from "../engine/stage.ts";
 
 export type VenueTerms = Pick<StoredSettings, "fee" | "makerFee" | "instruments" | "rulesOff">;
 type Venue = Scenario["venues"][number];

@@ -1,6 +1,6 @@
 import { adjustmentOf, isMargined, isMemberAt, type MarketTerms } from "../instruments/market-terms.ts";
 import type { Rate, Rates } from "../instruments/rates.ts";
-import { BarCursor } from "../bar-cursor.ts";
+import { BarCursor } from "../engine/bar-cursor.ts";
 
 /** Where the index begins. */
 export const BENCHMARK_START = 100;

@@ -1,7 +1,7 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import { assert } from "../../core/assert.ts";
-import type { Stage } from "../stage.ts";
+import type { Stage } from "../engine/stage.ts";
 import type { Holding } from "./holding.ts";
 import type { VenueAccounts } from "./venue-accounts.ts";
 

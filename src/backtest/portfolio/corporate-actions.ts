@@ -7,7 +7,7 @@ import { Side } from "../../model/side.ts";
 import { onlyReduces } from "../bars/bar-order.ts";
 import type { BarOrder } from "../bars/bar-order.ts";
 import type { CorporateAction } from "../../data/bar-types.ts";
-import type { BarDesk } from "../bar-desk.ts";
+import type { BarDesk } from "../orders/bar-desk.ts";
 import { adjustmentOf } from "../instruments/market-terms.ts";
 import type { Holding } from "./holding.ts";
 

@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import { STALE_MS } from "../ticker.ts";
+import { STALE_MS } from "../engine/ticker.ts";
 import type { Holding } from "./holding.ts";
 import type { VenueAccounts } from "./venue-accounts.ts";
 

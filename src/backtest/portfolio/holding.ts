@@ -5,11 +5,11 @@ import { numberOnGrid, powerOfTen, stepsPerUnit } from "../../core/decimal.ts";
 import type { Ticks } from "../../core/units.ts";
 import type { ByLeg } from "../../desk/model/hedge.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
-import type { BarLoop } from "../bar-loop.ts";
-import type { Lane } from "../bar-port.ts";
-import type { BarRisk } from "../bar-risk.ts";
-import type { Sleeve } from "../sleeve.ts";
-import type { Ticker } from "../ticker.ts";
+import type { BarLoop } from "../engine/bar-loop.ts";
+import type { Lane } from "../host/bar-port.ts";
+import type { BarRisk } from "../orders/bar-risk.ts";
+import type { Sleeve } from "../engine/sleeve.ts";
+import type { Ticker } from "../engine/ticker.ts";
 import { TiledCursor } from "./tiled-cursor.ts";
 
 /** What the value of a position in the account's currency depends on, beside the price. The margin is that to keep a lot. */

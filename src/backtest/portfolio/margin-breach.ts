@@ -1,4 +1,4 @@
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BacktestVenue } from "../venues/backtest-venues.ts";

@@ -2,7 +2,7 @@ import { type Caps, type Purchase, allot, costOfAll, inTurn } from "../../agents
 import { cutToFit } from "../../agents/strategy/targets.ts";
 import { bySymbol } from "../../agents/strategy/universe.ts";
 import { FEE_RESERVE_MILLIONTHS } from "../../desk/risk/given.ts";
-import { TRIM_MAX } from "../bar-desk.ts";
+import { TRIM_MAX } from "../orders/bar-desk.ts";
 import { type BarOrder, signOf, takerTicks } from "../bars/bar-order.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";

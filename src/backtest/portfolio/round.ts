@@ -1,7 +1,7 @@
 // Copies of a strategy in another process get a close in a round: each takes its bar and waits, and then each decides in
 // its turn. So one request can tell the process of all. What a copy sees does not depend on the decisions of the earlier
 // ones, since their orders trade only later. Whatever else could come between two turns ends the round early.
-import type { BarHost } from "../bar-host.ts";
+import type { BarHost } from "../host/bar-host.ts";
 import type { Holding } from "./holding.ts";
 
 /** After some calls the rest of a round is sent anew, and a wide one does not fit the processor's cache. */

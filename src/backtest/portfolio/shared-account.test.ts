@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from "vitest";
 
 import { MarginAccount } from "../bars/margin-account.ts";
-import { TRIM_MAX } from "../bar-desk.ts";
-import type { BarDesk } from "../bar-desk.ts";
+import { TRIM_MAX } from "../orders/bar-desk.ts";
+import type { BarDesk } from "../orders/bar-desk.ts";
 import { type GivenSettings, settingsOf } from "../settings.ts";
 import type { Holding } from "./holding.ts";
 import { buy } from "./purchases.ts";

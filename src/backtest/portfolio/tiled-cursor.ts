@@ -2,7 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import { assert } from "../../core/assert.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { BarCursor, closeOfRow, type Row } from "../bar-cursor.ts";
+import { BarCursor, closeOfRow, type Row } from "../engine/bar-cursor.ts";
 
 const TILE_ROWS = 32;
 const ROW_NUMBERS = 8;

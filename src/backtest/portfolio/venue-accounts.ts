@@ -1,4 +1,4 @@
-import type { CashInterest } from "../cash-interest.ts";
+import type { CashInterest } from "../engine/cash-interest.ts";
 import type { BacktestVenue } from "../venues/backtest-venues.ts";
 import type { Holding } from "./holding.ts";
 import { SharedAccount } from "./shared-account.ts";

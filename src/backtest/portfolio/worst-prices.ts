@@ -2,7 +2,7 @@
 // margin is also judged with all positions at their worst prices at once. That changes no fill and no sum.
 import type { Ticks } from "../../core/units.ts";
 import { isReached } from "../bars/bar-order.ts";
-import type { Incidents } from "../incidents.ts";
+import type { Incidents } from "../results/incidents.ts";
 import type { Holding } from "./holding.ts";
 import type { MarginBreach } from "./margin-breach.ts";
 import type { VenueAccount } from "./venue-accounts.ts";

@@ -1,5 +1,5 @@
 import { isObject } from "../../agents/guard/shape.ts";
-import type { ExtraSource } from "../extra-data.ts";
+import type { ExtraSource } from "../inputs/extra-data.ts";
 import { delayMsOf, extraFiles } from "../../data/own/extra-files.ts";
 
 /** A file, rows such as `{ date: "2024-01-02", mood: 0.4 }`, or columns of equal length. */

@@ -1,8 +1,8 @@
 import { availableParallelism } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import * as z from "zod";
-import type { BacktestInputs } from "../backtest-inputs.ts";
-import { closeProcesses } from "../close-processes.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
+import { closeProcesses } from "../host/close-processes.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { HISTORIES_MAX } from "../histories/history-counts.ts";
 import type { LuckRequest } from "../luck/luck-request.ts";

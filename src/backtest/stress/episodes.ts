@@ -1,6 +1,6 @@
 import { DAY_MS, type Period } from "../../core/bar-interval.ts";
 import { sum } from "../../core/statistics/descriptive.ts";
-import { closeOfRow } from "../bar-cursor.ts";
+import { closeOfRow } from "../engine/bar-cursor.ts";
 import { isMargined } from "../instruments/market-terms.ts";
 import type { Rates } from "../instruments/rates.ts";
 import { dateLeadMs, type RealSeries } from "../histories/real-series.ts";

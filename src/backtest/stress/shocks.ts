@@ -1,7 +1,7 @@
 import { DAY_MS, HOUR_MS, intervalText, parseFixedInterval, WEEK_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Rates } from "../instruments/rates.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { longestRowMs, type RealSeries } from "../histories/real-series.ts";
 import type { Strike } from "../histories/strike.ts";
 import { percentOf } from "./stress-size.ts";

@@ -5,7 +5,7 @@ import { amountText, moneyText, percentText, plural, signed, spanText } from "..
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { ReportClock } from "../../runs/report/results/clock.ts";
 import type { ReportTable } from "../../runs/report/table.ts";
-import { OWN_DATA } from "../extra-data.ts";
+import { OWN_DATA } from "../inputs/extra-data.ts";
 import { derivedColumnFindings } from "../luck/backtest-luck.ts";
 import { type Holdings, positionText } from "./positions.ts";
 import type { CandleStress } from "./run-stress.ts";

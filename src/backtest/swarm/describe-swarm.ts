@@ -1,14 +1,14 @@
 // What the report says about a swarm: what all members have in common once, and the rest by name.
-import { isOfUnmetFields } from "../stated-desk.ts";
+import { isOfUnmetFields } from "../orders/stated-desk.ts";
 import { bySymbol } from "../../agents/strategy/universe.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { namesText } from "../../core/names-text.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { moneyText, plural } from "../../runs/performance/figure-text.ts";
 import type { Finding, TrackDetails, TrackFill } from "../../runs/performance/track-record.ts";
-import { BarCursor } from "../bar-cursor.ts";
-import { OWN_DATA } from "../extra-data.ts";
-import { DELISTING_ADVICE } from "../incidents.ts";
+import { BarCursor } from "../engine/bar-cursor.ts";
+import { OWN_DATA } from "../inputs/extra-data.ts";
+import { DELISTING_ADVICE } from "../results/incidents.ts";
 import { lastingToTheEnd } from "../instruments/account-days.ts";
 import { rateText } from "../instruments/describe-instruments.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";

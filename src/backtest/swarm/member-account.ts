@@ -2,12 +2,12 @@ import { requestOf } from "../../agents/order-request.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Lots } from "../../core/units.ts";
 import { FOR_REBALANCING, isForRebalancing } from "../../desk/model/order-label.ts";
-import type { Restraint } from "../bar-desk.ts";
+import type { Restraint } from "../orders/bar-desk.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import { markAloneAnew, type Sleeve } from "../sleeve.ts";
-import type { Stage } from "../stage.ts";
-import type { Started } from "../started-backtest.ts";
+import { markAloneAnew, type Sleeve } from "../engine/sleeve.ts";
+import type { Stage } from "../engine/stage.ts";
+import type { Started } from "../engine/started-backtest.ts";
 import type { VenueAccount } from "../portfolio/venue-accounts.ts";
 
 /** A member's money at one venue. */

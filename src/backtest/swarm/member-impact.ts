@@ -1,13 +1,13 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
-import type { ProvisionalFill } from "../backtest-books.ts";
+import type { ProvisionalFill } from "../engine/backtest-books.ts";
 import { signOf, takerTicks } from "../bars/bar-order.ts";
 import type { Impact, OwnImpact } from "../bars/own-impact.ts";
 import { type Flow, flowOf, impactOf } from "../layers/impact-laws.ts";
 import type { LayerPlan } from "../layers/market-layers.ts";
 import { shareImpact } from "../layers/open-market.ts";
-import type { Sleeve } from "../sleeve.ts";
+import type { Sleeve } from "../engine/sleeve.ts";
 import type { OrderPart } from "./joint-order.ts";
 import type { MemberRun } from "./member-run.ts";
 

@@ -18,7 +18,7 @@ import { isMeantBy, venueNamesOf } from "../venues/venue-names.ts";
 import { checkMemberVenues, venueSettingsFor } from "./member-venues.ts";
 import { needsDesk, refuseMakers } from "./needs-desk.ts";
 import { dividedAdvice } from "../../agents/advice/adviser.ts";
-import { type Honoured, honouredInSwarm, withoutLifted } from "../stated-desk.ts";
+import { type Honoured, honouredInSwarm, withoutLifted } from "../orders/stated-desk.ts";
 import { advisersOf } from "../advice/advised.ts";
 
 export interface MemberOptions {

@@ -1,14 +1,14 @@
 import { UserError } from "../../core/errors.ts";
 import { EquityPath } from "../../runs/performance/equity-path.ts";
 import { ofMember, serviceOfMember } from "../../runs/inputs/swarm-module.ts";
-import type { BarQuestion } from "../answers.ts";
-import type { Asking, Pace } from "../bar-mail.ts";
+import type { BarQuestion } from "../model-calls/answers.ts";
+import type { Asking, Pace } from "../host/bar-mail.ts";
 import type { MarketTerms } from "../instruments/market-terms.ts";
-import { play, playInStep } from "../play.ts";
+import { play, playInStep } from "../engine/play.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
-import { speltAsBars } from "../spellings.ts";
-import { type Stage, stageOf } from "../stage.ts";
-import { recordOf, start, type Started } from "../started-backtest.ts";
+import { speltAsBars } from "../inputs/spellings.ts";
+import { type Stage, stageOf } from "../engine/stage.ts";
+import { recordOf, start, type Started } from "../engine/started-backtest.ts";
 import { MemberAccount } from "./member-account.ts";
 import type { MemberOptions } from "./member-options.ts";
 

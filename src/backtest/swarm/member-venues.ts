@@ -3,7 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
 import type { BacktestSettings } from "../settings.ts";
-import type { Stage } from "../stage.ts";
+import type { Stage } from "../engine/stage.ts";
 import { partsOf, type VenuePart, type VenueSummary } from "../venues/backtest-venues.ts";
 import { checkVenue } from "../venues/venue-options.ts";
 

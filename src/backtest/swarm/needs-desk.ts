@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { shellQuoted } from "../../core/shell-quote.ts";
-import { datasetsAt } from "../../data/recording-files.ts";
+import { datasetsAt } from "../../data/recordings/recording-files.ts";
 import { isListFile } from "../../runs/inputs/swarm-list.ts";
 import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import { declaresBooks } from "../books/staged-books.ts";

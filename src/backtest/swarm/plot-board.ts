@@ -2,8 +2,8 @@ import { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
 import { memberColumnOf, publisherFor, readingOrder } from "../../agents/strategy/member-columns.ts";
 import type { ColumnRequest } from "../../agents/strategy/own-column.ts";
 import { assert } from "../../core/assert.ts";
-import type { BarHost } from "../bar-host.ts";
-import type { Stage } from "../stage.ts";
+import type { BarHost } from "../host/bar-host.ts";
+import type { Stage } from "../engine/stage.ts";
 import type { MemberRun } from "./member-run.ts";
 
 /** Carries what members plot to those that read it as a column. */

@@ -3,7 +3,7 @@ import { LOSS_LIMITS, type LossKind } from "../../desk/model/limits.ts";
 import type { LimitTexts } from "../../runs/inputs/swarm-file.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
-import type { Restraint } from "../bar-desk.ts";
+import type { Restraint } from "../orders/bar-desk.ts";
 
 const DECIMALS = 8;
 const AT_DRAWDOWN: Restraint = { reason: "drawdown", untilMs: Infinity };

@@ -2,8 +2,8 @@
 import type { RuleName } from "../../core/changed-rules.ts";
 import { UserError } from "../../core/errors.ts";
 import { payingMembers } from "../../runs/inputs/swarm-file.ts";
-import type { BarCommand } from "../bar-command.ts";
-import type { Asking } from "../bar-mail.ts";
+import type { BarCommand } from "../host/bar-command.ts";
+import type { Asking } from "../host/bar-mail.ts";
 import type { BacktestOptions, BacktestRecord } from "../backtest-record.ts";
 import { planSwarm, type SwarmPlan } from "./member-options.ts";
 import { MemberRun } from "./member-run.ts";
@@ -15,7 +15,7 @@ import { SwarmImpact } from "./swarm-impact.ts";
 import { swarmRecord } from "./swarm-record.ts";
 import { divisionOfSwarm, rebalancedGroups } from "./member-venues.ts";
 import { venueNamesOf } from "../venues/venue-names.ts";
-import { closeProcesses } from "../close-processes.ts";
+import { closeProcesses } from "../host/close-processes.ts";
 
 type SentCommand = readonly [timeMs: number, command: BarCommand, symbol: string | undefined];
 

@@ -5,7 +5,7 @@ import type { OwnImpact } from "../bars/own-impact.ts";
 import { type Flow, impactOf } from "../layers/impact-laws.ts";
 import { DEFAULT_MODEL, planOf } from "../layers/market-layers.ts";
 import { ReactiveBarLoop } from "../layers/reactive-bar-loop.ts";
-import type { Sleeve } from "../sleeve.ts";
+import type { Sleeve } from "../engine/sleeve.ts";
 import { takeJointly } from "./joint-order.ts";
 import { MemberImpact, type Taking } from "./member-impact.ts";
 import type { MemberRun } from "./member-run.ts";

@@ -1,7 +1,7 @@
 // Finds the slowest variant's start before a search is run, so that no variant has to run twice.
 import { assert } from "../../core/assert.ts";
-import type { LateStart } from "../fair-start.ts";
-import type { WarmUpNeeds } from "../warm-up-probe.ts";
+import type { LateStart } from "../engine/fair-start.ts";
+import type { WarmUpNeeds } from "../engine/warm-up-probe.ts";
 import { inParallel, type Lane } from "./lanes.ts";
 import type { Failure, RunTask } from "./run-variant.ts";
 import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";

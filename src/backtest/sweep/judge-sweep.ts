@@ -1,5 +1,5 @@
 import { deviation } from "../../core/statistics/descriptive.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { numberText, plural } from "../../runs/performance/figure-text.ts";
 import { periodsPerYear } from "../../runs/performance/performance.ts";
 import { type Results, resultsOf } from "../../runs/performance/results.ts";

@@ -2,7 +2,7 @@ import { keepTables } from "../../runs/python/kept-tables.ts";
 import type { SeriesSupply } from "../luck/series-supply.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { SweepThread } from "./sweep-thread.ts";
-import type { AskModel } from "../answers.ts";
+import type { AskModel } from "../model-calls/answers.ts";
 
 /** A batch should take about this long. Its runs show as progress, and reach the cache, only at its end. */
 const BATCH_MS = 200;

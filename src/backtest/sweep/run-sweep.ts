@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestRecord } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
-import { DAY_MS } from "../../data/bar-time.ts";
+import { DAY_MS } from "../../data/time/bar-time.ts";
 import { type History, type HistoryRecipe, otherHistory } from "../histories/other-history.ts";
 import { type Achieved, type Luck, type LuckOutcome, mostlyHolds, testLuck } from "../luck/luck.ts";
 import { withPremises } from "../luck/premises.ts";

@@ -14,8 +14,8 @@ import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "
 import { type Objective, trainingScores, type Windows } from "./walk-forward.ts";
 import { needsReturns, type Scored } from "./ranking.ts";
 import { rulesOf } from "../../core/rules.ts";
-import type { LateStart } from "../fair-start.ts";
-import { mayCallOut } from "../paid-calls.ts";
+import type { LateStart } from "../engine/fair-start.ts";
+import { mayCallOut } from "../model-calls/paid-calls.ts";
 import { findCommonStart, nextStart, type Start, type StartSearch } from "./common-start.ts";
 import { unpackWalked, type WalkedRecord } from "./walked-record.ts";
 import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";

@@ -28,7 +28,7 @@ import { parametersText } from "./space.ts";
 import type { Watched, WorkerData, WorkerMessage, WorkerTask } from "./sweep-worker.ts";
 import type { WarmUpAnswer, WarmUpTask } from "./warm-up-tasks.ts";
 import { serveModel } from "../advice/model-channel.ts";
-import type { AskModel } from "../answers.ts";
+import type { AskModel } from "../model-calls/answers.ts";
 
 export const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
 const LOOK_MS = 100;

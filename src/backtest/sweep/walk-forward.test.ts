@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
-import { DAY_MS } from "../../data/bar-time.ts";
+import { DAY_MS } from "../../data/time/bar-time.ts";
 import { type Choice, joinFolds, trainingScores } from "./walk-forward.ts";
 
 const WINDOWS = { trainDays: 2, testDays: 1 };

@@ -9,7 +9,7 @@ import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { Value } from "./space.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { BarCursor } from "../bar-cursor.ts";
+import { BarCursor } from "../engine/bar-cursor.ts";
 import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
 import type { Scored } from "./ranking.ts";
 import type { WalkedRecord } from "./walked-record.ts";

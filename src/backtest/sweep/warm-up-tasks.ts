@@ -2,8 +2,8 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { UserError } from "../../core/errors.ts";
-import { closeProcesses } from "../close-processes.ts";
-import { declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../warm-up-probe.ts";
+import { closeProcesses } from "../host/close-processes.ts";
+import { declaredNeeds, type ProbedStart, probeStart, type WarmUpNeeds } from "../engine/warm-up-probe.ts";
 import { beginVariant, type Failure, failureOf, type RunTask, type SharedOptions } from "./run-variant.ts";
 
 /** Asks what several variants need, or where the warm-up of one ends. */

@@ -2,7 +2,7 @@ import type { Market } from "../../agents/market.ts";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { PlayedBook } from "../books/played-book.ts";
-import type { Ticker } from "../ticker.ts";
+import type { Ticker } from "../engine/ticker.ts";
 import type { OrderRate } from "./order-rate.ts";
 import type { TickLane } from "./tick-lane.ts";
 

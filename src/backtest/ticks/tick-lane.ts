@@ -1,9 +1,9 @@
 import { isQuoteId } from "../../agents/strategy/books/quote-ids.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
-import type { BarCommand } from "../bar-command.ts";
-import type { BarDesk } from "../bar-desk.ts";
-import type { Lane } from "../bar-port.ts";
+import type { BarCommand } from "../host/bar-command.ts";
+import type { BarDesk } from "../orders/bar-desk.ts";
+import type { Lane } from "../host/bar-port.ts";
 import { type BarOrder, barOrder, onlyReduces } from "../bars/bar-order.ts";
 import type { OwnImpact } from "../bars/own-impact.ts";
 import type { LevelEvent } from "../books/book-tape.ts";

@@ -17,11 +17,11 @@ import { PositionPlan } from "../../desk/model/position-plan.ts";
 import type { Asset } from "../../model/listing.ts";
 import { Side } from "../../model/side.ts";
 import { barOrder, takerTicks } from "../bars/bar-order.ts";
-import type { BarHost } from "../bar-host.ts";
-import type { BarPort } from "../bar-port.ts";
-import type { BarRisk } from "../bar-risk.ts";
-import type { Sleeve } from "../sleeve.ts";
-import type { Stage } from "../stage.ts";
+import type { BarHost } from "../host/bar-host.ts";
+import type { BarPort } from "../host/bar-port.ts";
+import type { BarRisk } from "../orders/bar-risk.ts";
+import type { Sleeve } from "../engine/sleeve.ts";
+import type { Stage } from "../engine/stage.ts";
 
 const SCOPE = { kind: "portfolio", name: "portfolio" } as const;
 const PLAIN_ORDER = requestOf("", { side: "buy", orderType: "market", qtyLots: 1 }, 0);

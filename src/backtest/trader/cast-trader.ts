@@ -1,6 +1,6 @@
-import type { DataSources } from "../backtest-data.ts";
-import { loadInputs } from "../backtest-inputs.ts";
-import type { BacktestInputs } from "../backtest-inputs.ts";
+import type { DataSources } from "../inputs/backtest-data.ts";
+import { loadInputs } from "../inputs/backtest-inputs.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import type { CandleTrader } from "../settings.ts";
 import { castingOf } from "./trader-casting.ts";
 

@@ -3,7 +3,7 @@ import { meanOrNull } from "../../core/statistics/descriptive.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { pairedDifference, sideOf } from "../../runs/performance/statistics/estimate.ts";
 import type { Difference } from "../../runs/performance/statistics/estimate.ts";
-import { edgesOf, returnsOf } from "../period-returns.ts";
+import { edgesOf, returnsOf } from "../results/period-returns.ts";
 import type { TraderRun } from "./run-trader.ts";
 
 /** Shorter runs are divided into weeks. */

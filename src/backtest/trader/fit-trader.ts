@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, intervalText, WEEK_MS } from "../../core/bar-interval.
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
-import type { BacktestData } from "../backtest-data.ts";
+import type { BacktestData } from "../inputs/backtest-data.ts";
 
 const USUAL_BAR_MS = 4 * HOUR_MS;
 const SYMBOLS_MAX = 20;

@@ -5,7 +5,7 @@ import { stepsPerUnit } from "../../core/decimal.ts";
 import { RandomStream } from "../../core/random.ts";
 import type { RoundTrip, TrackRecord } from "../../runs/performance/track-record.ts";
 import type { BarFacts } from "../../data/bar-types.ts";
-import type { BacktestInputs } from "../backtest-inputs.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
 import { runBacktest } from "../run-backtest.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { tradedSeries } from "./fit-trader.ts";

@@ -11,7 +11,7 @@ import { isSpotExchange } from "../../world/scenario/exchange-venues.ts";
 import { venueNameOf } from "../../world/scenario/groups.ts";
 import { evidentAsset } from "../../world/scenario/stated-cash.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { UNSUPPORTED } from "../bar-risk.ts";
+import { UNSUPPORTED } from "../orders/bar-risk.ts";
 import type { BacktestSettings } from "../settings.ts";
 
 const TO_SWARM =

@@ -5,11 +5,11 @@ import { UserError } from "../../core/errors.ts";
 import { DECISIONS_FILE } from "../../runs/decisions/decision-file.ts";
 import { hashFile } from "../../runs/inputs/load-files.ts";
 import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
-import type { RecordedAnswer } from "../answers.ts";
-import type { DataSources } from "../backtest-data.ts";
-import type { BacktestInputs } from "../backtest-inputs.ts";
-import type { StoredTrader } from "../backtest-manifest.ts";
-import { storeBacktest } from "../backtest-output.ts";
+import type { RecordedAnswer } from "../model-calls/answers.ts";
+import type { DataSources } from "../inputs/backtest-data.ts";
+import type { BacktestInputs } from "../inputs/backtest-inputs.ts";
+import type { StoredTrader } from "../replay/backtest-manifest.ts";
+import { storeBacktest } from "../results/backtest-output.ts";
 import { loadCandles, withTrader } from "./cast-trader.ts";
 import type { TraderRun } from "./run-trader.ts";
 

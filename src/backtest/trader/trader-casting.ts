@@ -1,6 +1,6 @@
 import { aiTrader } from "../../agents/ai/ai-trader.ts";
 import { disguiseOf } from "../../agents/ai/history.ts";
-import type { BacktestAgent, Casting } from "../backtest-agents.ts";
+import type { BacktestAgent, Casting } from "../host/backtest-agents.ts";
 import type { BacktestOptions } from "../backtest-record.ts";
 import type { CandleTrader } from "../settings.ts";
 import { BarAccount } from "./bar-account.ts";

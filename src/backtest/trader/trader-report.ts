@@ -8,7 +8,7 @@ import type { BacktestRecord } from "../run-backtest.ts";
 import { outcomeOf } from "./evaluation.ts";
 import type { Baselines, Outcome, Pairing, Regimes } from "./evaluation.ts";
 import type { TraderRun } from "./run-trader.ts";
-import { uncheckedColumns } from "../extra-data.ts";
+import { uncheckedColumns } from "../inputs/extra-data.ts";
 
 export interface Evaluation {
   readonly baselines: Baselines;

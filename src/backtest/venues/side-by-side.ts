@@ -1,9 +1,9 @@
 import { pairKey } from "../../core/symbol-spelling.ts";
 import type { BarFacts, BarOptions } from "../../data/bar-types.ts";
 import { openSeries } from "../../data/bars.ts";
-import { dataFilesAt } from "../../data/folder-choice.ts";
-import { SEAM_ROWS_PER_FILE } from "../../data/settle-series.ts";
-import { downloadOf } from "../../data/venue-files.ts";
+import { dataFilesAt } from "../../data/folders/folder-choice.ts";
+import { SEAM_ROWS_PER_FILE } from "../../data/series/settle-series.ts";
+import { downloadOf } from "../../data/folders/venue-files.ts";
 
 export type FileAtVenue = Readonly<Record<"venue" | "path", string>>;
 

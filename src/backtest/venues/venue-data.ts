@@ -6,17 +6,23 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import type { BarOptions, Funding } from "../../data/bar-types.ts";
-import { dataFinding, readingNote } from "../../data/data-findings.ts";
-import { chooseFiles, fundingFiles } from "../../data/folder-choice.ts";
-import { spooledBars, type SpooledBars } from "../../data/spooled-bars.ts";
-import { openUniverse } from "../../data/universe.ts";
-import { downloadOf } from "../../data/venue-files.ts";
+import { dataFinding, readingNote } from "../../data/checks/data-findings.ts";
+import { chooseFiles, fundingFiles } from "../../data/folders/folder-choice.ts";
+import { spooledBars, type SpooledBars } from "../../data/series/spooled-bars.ts";
+import { openUniverse } from "../../data/folders/universe.ts";
+import { downloadOf } from "../../data/folders/venue-files.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { describedAs } from "../../model/respelt-descriptions.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { fundingBeside, fundingOf, fundingOptionsOf, joinedFunding, openFundingOf } from "../funding-by-symbol.ts";
+import {
+  fundingBeside,
+  fundingOf,
+  fundingOptionsOf,
+  joinedFunding,
+  openFundingOf,
+} from "../funding/funding-by-symbol.ts";
 import { chainContracts } from "../instruments/contract-chain.ts";
-import { namedAsWanted } from "../spellings.ts";
+import { namedAsWanted } from "../inputs/spellings.ts";
 import { checkVenue } from "./venue-options.ts";
 import { type FileAtVenue, twinDownloads } from "./side-by-side.ts";
 import { isNamedForContracts } from "../../model/venue-kind.ts";

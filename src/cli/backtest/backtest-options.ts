@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
 import { errorMessage, UserError } from "../../core/errors.ts";
-import type { BacktestSources } from "../../backtest/backtest-inputs.ts";
-import type { BacktestRequest } from "../../backtest/backtest-request.ts";
+import type { BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
+import type { BacktestRequest } from "../../backtest/inputs/backtest-request.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import { collect, milliseconds, wholeNumber, rate } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
@@ -10,7 +10,7 @@ import { type Rules, rulesOf } from "../../core/rules.ts";
 import { RELEASES } from "../../core/changed-rules.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
 import type { Swarm } from "../../runs/inputs/swarm-file.ts";
-import { DEFAULT_SAMPLE, SAMPLES } from "../../data/sample-names.ts";
+import { DEFAULT_SAMPLE, SAMPLES } from "../../data/samples/sample-names.ts";
 import { byVenue, pathByVenue } from "../shell/venue-values.ts";
 import { sharedOption } from "../shell/shared-options.ts";
 import { planOption } from "../shell/plan-options.ts";
@@ -154,9 +154,9 @@ export async function requestOfFlags(
     );
   // Loaded late, because every command reads this file.
   const [{ settleRequest }, { parseColumns }, { askedSwarm, namesExchanges }] = await Promise.all([
-    import("../../backtest/backtest-request.ts"),
-    import("../../data/named-columns.ts"),
-    import("../../backtest/asked-swarm.ts"),
+    import("../../backtest/inputs/backtest-request.ts"),
+    import("../../data/columns/named-columns.ts"),
+    import("../../backtest/swarm/asked-swarm.ts"),
   ]);
   const fixedRates = pairs("--rate", flags.rate) as Record<string, number>;
   const wrong = Object.entries(fixedRates).find(([, value]) => !(Number.isFinite(value) && value > 0));

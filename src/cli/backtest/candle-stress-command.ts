@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
-import { loadInputs } from "../../backtest/backtest-inputs.ts";
-import { codeFiles } from "../../backtest/backtest-manifest.ts";
-import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
+import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
+import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
+import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
 import { checkCandles, HISTORY_RULES } from "../../backtest/histories/other-history.ts";
 import { type CandleStress, runsAtMost, runStress, type StressPlan } from "../../backtest/stress/run-stress.ts";
 import { DEFAULT_SHOCKS, shockOf } from "../../backtest/stress/shocks.ts";

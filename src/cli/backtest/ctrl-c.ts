@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
-import { Interrupted, type Interruption } from "../../backtest/interruption.ts";
+import { Interrupted, type Interruption } from "../../backtest/engine/interruption.ts";
 import { abandonCall } from "../../runs/watchdog/watched-call.ts";
 import { REPEATED_SIGNAL_MS } from "../shell/interrupt.ts";
 

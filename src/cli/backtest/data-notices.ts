@@ -1,5 +1,5 @@
-import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
-import { isPrintedNote, ownNotes } from "../../backtest/extra-data.ts";
+import type { BacktestInputs } from "../../backtest/inputs/backtest-inputs.ts";
+import { isPrintedNote, ownNotes } from "../../backtest/inputs/extra-data.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";

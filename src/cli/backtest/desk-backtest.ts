@@ -2,9 +2,9 @@
 import { DEFAULT_MODEL } from "../../backtest/layers/market-layers.ts";
 import type { ByVenue } from "../../backtest/venues/venue-options.ts";
 import { UserError } from "../../core/errors.ts";
-import { exchangeOf } from "../../data/recorded-venues.ts";
-import { isSample } from "../../data/sample-names.ts";
-import { splitVenuePath } from "../../data/venue-files.ts";
+import { exchangeOf } from "../../data/recordings/recorded-venues.ts";
+import { isSample } from "../../data/samples/sample-names.ts";
+import { splitVenuePath } from "../../data/folders/venue-files.ts";
 import type { RunPlan } from "../shell/plan-options.ts";
 import type { RunCommandOptions } from "../simulate/run-command.ts";
 import { onlyBookAt } from "../trade/recorded-market.ts";

@@ -3,7 +3,7 @@ import { type BacktestSettings, settingsAt } from "../../backtest/settings.ts";
 import type { ByVenue } from "../../backtest/venues/venue-options.ts";
 import { USUAL_EXCHANGES } from "../../connectors/connector.ts";
 import { joinedPair, namesPerpetual, withoutPerpetualMark } from "../../core/symbol-spelling.ts";
-import { isKnownExchange } from "../../data/venue-files.ts";
+import { isKnownExchange } from "../../data/folders/venue-files.ts";
 import { kindOfName } from "../../model/venue-kind.ts";
 import { arePairsOfCoins } from "../shell/next-step.ts";
 import type { RunPlan } from "../shell/plan-options.ts";

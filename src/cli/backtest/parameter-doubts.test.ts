@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { startKeepsNothing, useInSource } from "../../agents/parameters/use-in-source.ts";
-import { readsFundingRate } from "../../backtest/strategy-sources.ts";
+import { readsFundingRate } from "../../backtest/replay/strategy-sources.ts";
 import { parameterDoubts } from "./parameter-doubts.ts";
 
 const SOURCE = `/** With a stop. */ ({ parameters: { stoploss = 0.03, trail = true, side = "long" } }) => {}`;

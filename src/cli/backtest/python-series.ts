@@ -1,7 +1,7 @@
 // The engine's side of python/src/tradeswarm/series/copies.py. The function stays in the notebook that has started this command.
 import { appendFileSync, writeFileSync } from "node:fs";
 import { addAbortSignal } from "node:stream";
-import { withAllRows } from "../../backtest/bar-cursor.ts";
+import { withAllRows } from "../../backtest/engine/bar-cursor.ts";
 import type { History } from "../../backtest/histories/other-history.ts";
 import { type SeriesAnswer, SeriesSupply } from "../../backtest/luck/series-supply.ts";
 import { UserError } from "../../core/errors.ts";

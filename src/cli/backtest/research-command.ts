@@ -2,7 +2,7 @@ import { issuesText } from "../../agents/ai/closed-schema.ts";
 import { historyStamp } from "../../agents/ai/history.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { loadData } from "../../backtest/backtest-data.ts";
+import { loadData } from "../../backtest/inputs/backtest-data.ts";
 import { dayOf } from "../../lab/research/hold-out.ts";
 import { modelChoice } from "../../lab/research/model-choice.ts";
 import { expectedCostText, modelTrial, usdText } from "../../lab/research/model-researcher.ts";
@@ -21,9 +21,9 @@ import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
-import { makingText, ownNotes } from "../../backtest/extra-data.ts";
+import { makingText, ownNotes } from "../../backtest/inputs/extra-data.ts";
 import { isVendorColumn } from "../../data/own/further-table.ts";
-import { madeUpOf } from "../../data/made-up.ts";
+import { madeUpOf } from "../../data/samples/made-up.ts";
 
 export interface ResearchOptions extends BacktestFlags {
   readonly trials: number;

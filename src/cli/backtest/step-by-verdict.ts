@@ -1,5 +1,5 @@
 // Chooses the `Next:` line of a backtest and of a stress test.
-import type { BacktestData } from "../../backtest/backtest-data.ts";
+import type { BacktestData } from "../../backtest/inputs/backtest-data.ts";
 import { checkRequest } from "../../backtest/luck/luck-request.ts";
 import { type Luck, lackOfHistory, LUCK_DAYS_MIN } from "../../backtest/luck/luck.ts";
 import { bareSymbolOf } from "../../backtest/venues/venue-names.ts";

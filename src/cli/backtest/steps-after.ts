@@ -4,15 +4,15 @@ import { swarmOf } from "../../runs/inputs/swarm-module.ts";
 import type { TestedMarket } from "./paper-venues.ts";
 import { carriedPlan } from "./carried-plan.ts";
 import { stepToDesk } from "./desk-step.ts";
-import { namesExchanges } from "../../backtest/asked-swarm.ts";
-import { fundingOf } from "../../backtest/funding-by-symbol.ts";
+import { namesExchanges } from "../../backtest/swarm/asked-swarm.ts";
+import { fundingOf } from "../../backtest/funding/funding-by-symbol.ts";
 import { bareSymbolOf } from "../../backtest/venues/venue-names.ts";
 import { parseInterval } from "../../core/bar-interval.ts";
-import type { BacktestInputs } from "../../backtest/backtest-inputs.ts";
+import type { BacktestInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import type { BacktestRecord } from "../../backtest/backtest-record.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
-import { downloadOf, isKnownExchange } from "../../data/venue-files.ts";
+import { downloadOf, isKnownExchange } from "../../data/folders/venue-files.ts";
 
 export interface Tested {
   readonly record: BacktestRecord;

@@ -1,11 +1,11 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
-import { checkSweptSwarm } from "../../backtest/asked-swarm.ts";
-import { loadInputs } from "../../backtest/backtest-inputs.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
+import { checkSweptSwarm } from "../../backtest/swarm/asked-swarm.ts";
+import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import { judgeSweep, type JudgedSweep } from "../../backtest/sweep/judge-sweep.ts";
 import { checkSearch, runsOfSearch, runSweep, type SweepPlan } from "../../backtest/sweep/run-sweep.ts";
-import { chooseSearch } from "../../backtest/declared-search.ts";
+import { chooseSearch } from "../../backtest/sweep/declared-search.ts";
 import { storeSweep } from "../../backtest/sweep/sweep-output.ts";
 import { rankingRows, sweepHeadline, sweepSubtitle } from "../../backtest/sweep/sweep-tables.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -18,10 +18,10 @@ import { checkRequest, type LuckRequest } from "../../backtest/luck/luck-request
 import { CONFIRM_COST } from "./luck-options.ts";
 import { withWorkers } from "./with-workers.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
-import { OWN_DATA } from "../../backtest/extra-data.ts";
+import { OWN_DATA } from "../../backtest/inputs/extra-data.ts";
 import { WORST_PRICES } from "../../backtest/portfolio/margin-breach.ts";
 import { DataNotices } from "./data-notices.ts";
-import { codeFiles } from "../../backtest/backtest-manifest.ts";
+import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import { fileOfList } from "../../runs/inputs/swarm-list.ts";
 import { memberLines } from "../../runs/report/results/member-panels.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { codeFiles } from "../../backtest/backtest-manifest.ts";
-import { backtestSummary } from "../../backtest/backtest-output.ts";
+import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
+import { backtestSummary } from "../../backtest/results/backtest-output.ts";
 import { baselinesOf, comparisonOf, regimesOf } from "../../backtest/trader/evaluation.ts";
 import { randomBaselines } from "../../backtest/trader/random-baseline.ts";
 import { storeSwarmWithTraders, storeTrader } from "../../backtest/trader/stored-trader.ts";
@@ -32,8 +32,8 @@ import { planSwarmTraders } from "./trader-swarm.ts";
 import { planTraders } from "./trader-plan.ts";
 import type { TraderFlags, TraderPlan } from "./trader-plan.ts";
 import { type CacheReach, TraderRuns } from "./trader-runs.ts";
-import { ownNotes } from "../../backtest/extra-data.ts";
-import { CACHE_FILE } from "../../backtest/capped-model.ts";
+import { ownNotes } from "../../backtest/inputs/extra-data.ts";
+import { CACHE_FILE } from "../../backtest/model-calls/capped-model.ts";
 
 export interface TraderCommandOptions extends BacktestCommandOptions, TraderFlags {
   readonly dryRun?: boolean;

@@ -4,7 +4,7 @@ import { knownCostMicroUsd, tokensOf } from "../../agents/ai/prices.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { pairKey } from "../../core/symbol-spelling.ts";
 import { UserError } from "../../core/errors.ts";
-import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestInputs, BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import { rateText } from "../../backtest/instruments/describe-instruments.ts";
 import { openBacktest } from "../../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
@@ -27,7 +27,7 @@ import type { BacktestFlags } from "./backtest-options.ts";
 import { extraTables, numericExtraNames } from "../../data/own/market-columns.ts";
 import { COLUMNS_MAX, type TraderSettings } from "../../agents/ai/settings.ts";
 import { holdsText } from "../../data/own/table-texts.ts";
-import { UNPRICED_TOKENS_MAX, USD_MAX } from "../../backtest/capped-model.ts";
+import { UNPRICED_TOKENS_MAX, USD_MAX } from "../../backtest/model-calls/capped-model.ts";
 import type { AdviceFlags } from "./advice-flags.ts";
 
 export interface TraderFlags extends AdviceFlags, BacktestFlags {

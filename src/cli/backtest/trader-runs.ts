@@ -2,14 +2,14 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ModelAnswer, ModelRequest } from "../../agents/ai/model-protocol.ts";
 import { UserError } from "../../core/errors.ts";
-import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
+import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
 import type { BacktestRecord } from "../../backtest/run-backtest.ts";
-import { CappedModel } from "../../backtest/capped-model.ts";
-import { ModelStop } from "../../backtest/model-stop.ts";
+import { CappedModel } from "../../backtest/model-calls/capped-model.ts";
+import { ModelStop } from "../../backtest/model-calls/model-stop.ts";
 import { runTrader } from "../../backtest/trader/run-trader.ts";
 import type { TraderRun } from "../../backtest/trader/run-trader.ts";
 import { modelFindings } from "../../backtest/trader/trader-report.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { LuckRequest } from "../../backtest/luck/luck-request.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
 import {

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestInputs, BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { Workers } from "../../backtest/sweep/lanes.ts";
 import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";

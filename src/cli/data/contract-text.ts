@@ -1,5 +1,5 @@
 import { printable } from "../../core/printable.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { ContractTerms } from "../../model/contract-terms.ts";
 
 export function contractText({

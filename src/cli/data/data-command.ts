@@ -1,14 +1,14 @@
 import { printable } from "../../core/printable.ts";
-import { intervalText, timeText } from "../../data/bar-time.ts";
+import { intervalText, timeText } from "../../data/time/bar-time.ts";
 import { openBars, openSeries } from "../../data/bars.ts";
-import { type CatalogueEntry, openCatalogue, recordingFacts } from "../../data/catalogue.ts";
-import { withDatabase } from "../../data/database.ts";
-import { resample } from "../../data/resample.ts";
-import { openAllSeries } from "../../data/universe.ts";
+import { type CatalogueEntry, openCatalogue, recordingFacts } from "../../data/folders/catalogue.ts";
+import { withDatabase } from "../../data/formats/database.ts";
+import { resample } from "../../data/series/resample.ts";
+import { openAllSeries } from "../../data/folders/universe.ts";
 import { type DataOptions, dataTask, factsText, outputPath, saveBars, stemOf } from "./data-task.ts";
 import { table } from "../shell/terminal.ts";
 import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
-import { NoMarketData } from "../../data/readings.ts";
+import { NoMarketData } from "../../data/formats/readings.ts";
 import { columnNames } from "../../data/own/market-columns.ts";
 
 export type ResampleOptions = DataOptions & { readonly interval: string; readonly alignTo?: string | undefined };

@@ -8,9 +8,9 @@ import {
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { openSeries } from "../../data/bars.ts";
-import { openCatalogue } from "../../data/catalogue.ts";
-import { copyTo, withDatabase } from "../../data/database.ts";
-import { formatOf, loadBars } from "../../data/write-bars.ts";
+import { openCatalogue } from "../../data/folders/catalogue.ts";
+import { copyTo, withDatabase } from "../../data/formats/database.ts";
+import { formatOf, loadBars } from "../../data/series/write-bars.ts";
 import { type DataAnswer, type DataOptions, dataTask, outputPath } from "./data-task.ts";
 import { createTerminal, table } from "../shell/terminal.ts";
 

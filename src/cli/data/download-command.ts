@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { DAY_MS, parseFixedInterval, startOfBar } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { openSeries } from "../../data/bars.ts";
 import {
   addMissingDays,
@@ -11,8 +11,8 @@ import {
   findMultiple,
   NotInArchive,
   type ArchiveRequest,
-} from "../../data/binance-archive.ts";
-import { TABLE_FORMATS } from "../../data/write-bars.ts";
+} from "../../data/download/binance-archive.ts";
+import { TABLE_FORMATS } from "../../data/series/write-bars.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
@@ -31,7 +31,7 @@ import {
 import { isStrategyFile } from "../trade/strategy-options.ts";
 import { dataTask, saveBars, type DataAnswer, type DataOptions, type DataTask } from "./data-task.ts";
 import { writeCandles, writeMadeUpFunding } from "./exchange-candles.ts";
-import { openAllSeries } from "../../data/universe.ts";
+import { openAllSeries } from "../../data/folders/universe.ts";
 
 const DEFINES_STRATEGY = /export const bars\b|export default defineAgent|^class \w+\((?:tradeswarm\.)?Strategy\)/m;
 const READS_BOOKS = /^export const books\b|^ +books = /m;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { decimalGrid } from "../../core/decimal.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { MadeUpPast } from "../../exchange/made-up-past.ts";
 import { ConnectorError, type CandleSpan, type ExchangeCandle, type ExchangeSpec } from "../../connectors/connector.ts";
 import { openAnyExchange } from "../../live/exchange-link/open-any-exchange.ts";
@@ -11,7 +11,7 @@ import { isLocal } from "../../connectors/local.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { DataTask } from "./data-task.ts";
 import { DAY_MS, HOUR_MS, startOfBar } from "../../core/bar-interval.ts";
-import { MADE_UP_COLUMN, type MadeUp } from "../../data/made-up.ts";
+import { MADE_UP_COLUMN, type MadeUp } from "../../data/samples/made-up.ts";
 
 /** Between two looks at Ctrl-C. */
 const CANDLES_AT_ONCE = 3_000;

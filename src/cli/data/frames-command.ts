@@ -1,10 +1,10 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { loadData } from "../../backtest/backtest-data.ts";
+import { loadData } from "../../backtest/inputs/backtest-data.ts";
 import { isVendorColumn } from "../../data/own/further-table.ts";
 import { columnNames, extraNames, loadColumns, marketColumn } from "../../data/own/market-columns.ts";
-import type { SpooledBars } from "../../data/spooled-bars.ts";
+import type { SpooledBars } from "../../data/series/spooled-bars.ts";
 import { requestOfFlags } from "../backtest/backtest-options.ts";
 import type { BacktestFlags } from "../backtest/backtest-options.ts";
 import { createTerminal } from "../shell/terminal.ts";

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { openSeries } from "../../data/bars.ts";
-import { importRecording, isRecording } from "../../data/import-recording.ts";
-import { WORKBOOK } from "../../data/folder-choice.ts";
+import { importRecording, isRecording } from "../../data/recordings/import-recording.ts";
+import { WORKBOOK } from "../../data/folders/folder-choice.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { ImportSummary } from "../../store/import/import-types.ts";
 import { type DataOptions, dataTask, outputPath, saveBars, stemOf } from "./data-task.ts";

@@ -4,7 +4,7 @@ import { extname, join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { ActorFailure } from "../../kernel/actor-failure.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
-import { exportSeries } from "../../data/export-series.ts";
+import { exportSeries } from "../../data/recordings/export-series.ts";
 import { reloadFiles } from "../../runs/inputs/load-files.ts";
 import { Divergence } from "../../runs/journal-verifier.ts";
 import { type JournalOutline, readOutline, replayRun } from "../../runs/replay-run.ts";

@@ -1,5 +1,5 @@
 // `tradeswarm export` of a paper or live desk.
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import type { Gap } from "../../backtest/parity/desk-sessions.ts";
 import { groupOf, type LoggedRow, sessionLog, strategiesOf } from "../../backtest/parity/session-log.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";

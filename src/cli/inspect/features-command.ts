@@ -16,7 +16,7 @@ import { departureText, diverged } from "./proof-text.ts";
 import { failed } from "../simulate/recorded-flight.ts";
 import { createTerminal, seconds, styled } from "../shell/terminal.ts";
 import { checkOutputName } from "../shell/output-name.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import type { Gap } from "../../backtest/parity/desk-sessions.ts";
 import type { Ahead } from "../../lab/features/write-parquet.ts";
 import { hasFile, isSession } from "../../runs/kinds/run-files.ts";

@@ -5,7 +5,7 @@ import { messageOf } from "../../agents/guard/isolation.ts";
 import { noteOf, policyOf } from "../../agents/tasks/policy-agent.ts";
 import { type Settings, taskOf } from "../../agents/tasks/tasks.ts";
 import { UserError } from "../../core/errors.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { policyAgentText } from "../../lab/environments/agent-files.ts";
 import { EnvironmentServer } from "../../lab/environments/environment-server.ts";
 import type { Environment } from "../../lab/environments/environment.ts";

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { resolve } from "node:path";
 import { namesText } from "../../core/names-text.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { collectSamples, type SampleTable } from "../../lab/train/collect-samples.ts";
 import { trainModel } from "../../lab/train/train-model.ts";
 import { type Declarations, loadDeclarations, loadTrainingData } from "../../lab/train/training-inputs.ts";
@@ -20,10 +20,10 @@ import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { requestOfFlags, type BacktestFlags } from "../backtest/backtest-options.ts";
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { OWN_DATA, ownNotes, uncheckedColumns } from "../../backtest/extra-data.ts";
+import { OWN_DATA, ownNotes, uncheckedColumns } from "../../backtest/inputs/extra-data.ts";
 import { withOutsideTests } from "../../backtest/checks/look-ahead.ts";
 import { outsideTestsOf, type PythonFlags } from "../backtest/python-flags.ts";
-import { madeUpOf } from "../../data/made-up.ts";
+import { madeUpOf } from "../../data/samples/made-up.ts";
 
 /** Features that are functions are tried for so many of the symbols. */
 const TRIAL_SYMBOLS = 3;

@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import type { ExchangeSpec } from "../../connectors/connector.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";

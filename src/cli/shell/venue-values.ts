@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { InvalidArgumentError } from "commander";
 import type { ByVenue } from "../../backtest/venues/venue-options.ts";
-import { splitVenuePath } from "../../data/venue-files.ts";
+import { splitVenuePath } from "../../data/folders/venue-files.ts";
 
 const AT_VENUE = /^([a-z][\w.-]*)=(.*)$/is;
 

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { parseColumns } from "../../data/named-columns.ts";
+import { parseColumns } from "../../data/columns/named-columns.ts";
 import { type CalibrateOptions, calibrate } from "../../lab/twin/calibrate.ts";
 import { twinFindings } from "../../lab/twin/report/findings.ts";
 import { twinPage } from "../../lab/twin/report/twin-page.ts";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { refuseUnableRemote } from "../../runs/inputs/unable-remote.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { UserError } from "../../core/errors.ts";
 import { loadRunFiles } from "../../data/followed/desk-sources.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";

@@ -1,7 +1,7 @@
 import { statSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
-import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
+import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
 import { RUNS_MAX } from "../../backtest/sweep/space.ts";
 import { installLocalChain } from "../../chain/local/install.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { formatDuration } from "../../core/duration.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import { checkCostConfirmed } from "../../backtest/paid-calls.ts";
+import { checkCostConfirmed } from "../../backtest/model-calls/paid-calls.ts";
 import { CALM, conditionOf, DEFAULT_STRESSES } from "../../lab/stress/conditions.ts";
 import { stressFindings } from "../../lab/stress/stress-findings.ts";
 import { stressPage, stressSections, stressTitle, worstDayText } from "../../lab/stress/stress-report.ts";
@@ -29,7 +29,7 @@ import type { StrategyFlags } from "../trade/strategy-options.ts";
 import { costText } from "./contest-flight.ts";
 import { runSeparately, type SeparateRun } from "./separate-runs.ts";
 import { sectionText } from "./summary-text.ts";
-import { codeFiles } from "../../backtest/backtest-manifest.ts";
+import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import { keepFiles } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 

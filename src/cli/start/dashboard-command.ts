@@ -6,7 +6,7 @@ import { RecordedSource } from "../../dashboard/recorded-source.ts";
 import type { ArchiveOptions } from "../../dashboard/run-archive.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { ProjectSource } from "../../dashboard/project/project-source.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { shellWord } from "../shell/shell-word.ts";

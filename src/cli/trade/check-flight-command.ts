@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { errorMessage, ExitCode, UserError } from "../../core/errors.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { currentVersions } from "../../runs/manifest.ts";

@@ -93,13 +93,13 @@ export async function acceptRawData(command: Command): Promise<void> {
   if (data === undefined || !READS_RAW.has(command.name())) return;
   // Backtests read DBN themselves, because it may hold bars or several instruments.
   if (["backtest", "sweep"].includes(command.name())) {
-    const { withRawImported } = await import("../../data/raw-markets.ts");
+    const { withRawImported } = await import("../../data/recordings/raw-markets.ts");
     command.setOptionValue("data", await withRawImported([data].flat(), () => runs));
     return;
   }
   const isDbn = await holdsDbn([data].flat()[0]);
   if (!isDbn && ![data].flat().every((path) => /\.raw(\.gz)?$/.test(path))) return;
-  const { importRawData } = await import("../../data/raw-data.ts");
+  const { importRawData } = await import("../../data/recordings/raw-data.ts");
   const imported = await importRawData([data].flat(), runs);
   command.setOptionValue("data", Array.isArray(data) ? [imported] : imported);
 }

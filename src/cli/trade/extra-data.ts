@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { checkSources, sourcesOf } from "../../data/followed/desk-sources.ts";
 import { extraFiles } from "../../data/own/extra-files.ts";
 import type { DeskFolder } from "../../live/desk/desk-folder.ts";

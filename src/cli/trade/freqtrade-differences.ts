@@ -1,7 +1,7 @@
 // What the Freqtrade files of a scenario do otherwise here, and the consent that a live desk needs for that.
 import { dirname, parse, resolve } from "node:path";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { MINUTE_MS, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";

@@ -66,7 +66,7 @@ import { DeskCode } from "../../live/code/desk-code.ts";
 import { SharedCode, standbyWith } from "../../live/code/follow-code.ts";
 import { codePlaceOf, confirmCode, openCode } from "./start-code.ts";
 import { deskEndingText, withLastingHolds } from "./desk-ending.ts";
-import { madeUpText } from "../../data/made-up.ts";
+import { madeUpText } from "../../data/samples/made-up.ts";
 import { hasPlayMoney } from "../../connectors/local.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */

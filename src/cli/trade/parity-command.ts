@@ -8,9 +8,9 @@ import type { Decision } from "../../backtest/parity/decisions.ts";
 import type { Parity } from "../../backtest/parity/parity.ts";
 import { checkParity, findTapes } from "../../backtest/parity/parity.ts";
 import { numberText, plural } from "../../runs/performance/figure-text.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import { BarSession, type CandleBacktest } from "../../backtest/parity/bar-session.ts";
 
 export interface ParityCommandOptions {

@@ -9,7 +9,7 @@ import { formatTimeOfDay } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
-import { exchangeOf, isInverse } from "../../data/recorded-venues.ts";
+import { exchangeOf, isInverse } from "../../data/recordings/recorded-venues.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { readDatasetSummary } from "../../store/columnar/dataset-footer.ts";
 import type { DatasetHeader } from "../../store/columnar/dataset-header.ts";

@@ -10,7 +10,7 @@ import { resolve } from "node:path";
 import { commandLine } from "../shell/shell-word.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
 import { viewOf } from "../../runs/code/kept-code.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import { unreadExportWarnings } from "../../runs/inputs/desk-fields/unread-exports.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { isSwarmFile, readSwarmFile } from "../../runs/inputs/swarm-file.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, expectTypeOf, test } from "vitest";
 import type { DeskFields } from "../../runs/inputs/desk-fields/desk-fields-type.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest } from "../../backtest/run-backtest.ts";
-import { stageOf } from "../../backtest/stage.ts";
+import { stageOf } from "../../backtest/engine/stage.ts";
 import { obstacleOnStage } from "../../backtest/sweep/short-cut/known-cases.ts";
 import { HOUR_MS } from "../../core/bar-interval.ts";
 import { errorText } from "../../core/errors.ts";

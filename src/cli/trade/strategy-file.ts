@@ -38,7 +38,7 @@ import {
   symbolsAt,
   venueOf,
 } from "./exchange-listings.ts";
-import { readsFundingRate } from "../../backtest/strategy-sources.ts";
+import { readsFundingRate } from "../../backtest/replay/strategy-sources.ts";
 import { deskExportOf } from "../../runs/inputs/desk-fields/desk-export.ts";
 import type { StatedDesk } from "../../runs/inputs/desk-fields/stated-desk.ts";
 import { kindOfName } from "../../model/venue-kind.ts";

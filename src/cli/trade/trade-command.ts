@@ -28,7 +28,7 @@ import { type Mode, planOfScenario, type TradeOptions, type TradePlan } from "./
 import { checkListeners, listenerTerms } from "../chat/chat-listener.ts";
 import { tryChats } from "./try-chats.ts";
 import { keyWarnings, warnOfUnreadExports } from "./start-code.ts";
-import { withConsole } from "../../backtest/agent-console.ts";
+import { withConsole } from "../../backtest/host/agent-console.ts";
 import {
   adviceTerms,
   type AdvisedGroup,

@@ -1,4 +1,4 @@
-import { BarCursor } from "../../backtest/bar-cursor.ts";
+import { BarCursor } from "../../backtest/engine/bar-cursor.ts";
 import { instrumentsOf } from "../../backtest/histories/other-history.ts";
 import { Rates } from "../../backtest/instruments/rates.ts";
 import type { BacktestOptions, BacktestRecord } from "../../backtest/run-backtest.ts";

@@ -2,9 +2,9 @@ import type { DuckDBConnection } from "@duckdb/node-api";
 
 import { UserError } from "../../core/errors.ts";
 import type { InputFile } from "../../store/import/input-file.ts";
-import { sqlPath, withDatabase } from "../database.ts";
-import { featherTable, numberOrText } from "../read-binary.ts";
-import { PLAIN_DIALECT } from "../table-reader.ts";
+import { sqlPath, withDatabase } from "../formats/database.ts";
+import { featherTable, numberOrText } from "../formats/read-binary.ts";
+import { PLAIN_DIALECT } from "../formats/table-reader.ts";
 import { type Cell, cellOf, type OpenTable } from "./cells.ts";
 import { checkTableSize } from "./table-limits.ts";
 

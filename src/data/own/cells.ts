@@ -1,6 +1,6 @@
 import type { Dialect } from "../../store/import/delimited-text.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
-import { readNumber, TWO_WAY_NUMBER } from "../field-text.ts";
+import { readNumber, TWO_WAY_NUMBER } from "../formats/field-text.ts";
 import type { TableHead } from "./table-types.ts";
 
 /** Times of any type are given as text or as Unix times. */

@@ -1,7 +1,7 @@
 import { deserialize, serialize } from "node:v8";
 
 import { UserError } from "../../core/errors.ts";
-import { readFiles } from "../read-files.ts";
+import { readFiles } from "../formats/read-files.ts";
 import { FurtherCollector } from "./further-table.ts";
 import type { FurtherTable } from "./table-types.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";

@@ -1,14 +1,14 @@
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
-import type { BarColumns } from "../bar-columns.ts";
+import type { BarColumns } from "../columns/bar-columns.ts";
 import type { BarOptions } from "../bar-types.ts";
-import { isRateColumn } from "../rate-columns.ts";
+import { isRateColumn } from "../funding/rate-columns.ts";
 import { type Cell, cellOf, lineText, noNumberText, numberOf } from "./cells.ts";
 import { isKnownAt } from "./column-roles.ts";
 import { readStamps } from "./stamps.ts";
 import type { FurtherTable, TableColumn, TableHead } from "./table-types.ts";
-import { isMadeUpColumn } from "../made-up.ts";
+import { isMadeUpColumn } from "../samples/made-up.ts";
 
 /** A candle's time once more, or the number of its row. */
 const NO_FIGURE =

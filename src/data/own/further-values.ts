@@ -7,8 +7,8 @@ import { sharedCompileCache } from "../../runs/compile-cache.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
-import { LINES_PER_FILE } from "../defects.ts";
-import { type Block, RowSlot } from "../row-spool.ts";
+import { LINES_PER_FILE } from "../checks/defects.ts";
+import { type Block, RowSlot } from "../series/row-spool.ts";
 import type { FurtherReply, FurtherRequest } from "./further-main.ts";
 import type { FurtherTable, FurtherTables } from "./table-types.ts";
 

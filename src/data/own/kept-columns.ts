@@ -1,5 +1,5 @@
 import { columnKey } from "../../store/import/delimited-text.ts";
-import { blocksWithin } from "../spooled-bars.ts";
+import { blocksWithin } from "../series/spooled-bars.ts";
 import { isVendorColumn } from "./further-table.ts";
 import { furtherFault, furtherNames, furtherValues, loadFurther } from "./further-values.ts";
 import type { FurtherTable } from "./table-types.ts";

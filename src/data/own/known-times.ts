@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS, intervalText } from "../bar-time.ts";
+import { DAY_MS, HOUR_MS, intervalText } from "../time/bar-time.ts";
 import type { Stamps } from "./stamps.ts";
 
 /** What a table says about when its rows were known. */

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { AsOfColumn, type DatedValues } from "../../agents/own-data/as-of-column.ts";
 import { ambiguousColumn, EVERY_MARKET, marketKey } from "../../agents/own-data/column-names.ts";
 import { UserError } from "../../core/errors.ts";
-import { blocksOf, RowSlot } from "../row-spool.ts";
+import { blocksOf, RowSlot } from "../series/row-spool.ts";
 import { furtherFault, furtherNames, furtherValues, loadFurther } from "./further-values.ts";
 import type { OwnTable, TableColumn } from "./table-types.ts";
 import type { BarSource } from "../bar-types.ts";

@@ -1,7 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import { FIELDS_MAX } from "../../store/import/delimited-text.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
-import { PLAIN_DIALECT } from "../table-reader.ts";
+import { PLAIN_DIALECT } from "../formats/table-reader.ts";
 import { cellOf, lineText, type OpenTable } from "./cells.ts";
 import { rolesOf } from "./column-roles.ts";
 import { isStampLike } from "./stamps.ts";

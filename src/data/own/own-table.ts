@@ -3,7 +3,7 @@ import type { OwnRow } from "../../agents/own-data/own-data.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
-import { timeText } from "../bar-time.ts";
+import { timeText } from "../time/bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { type AddRow, type Cell, isEmptyCell, lineText, NESTED, noNumberText, numberOf } from "./cells.ts";
 import { type ColumnRoles, rolesOf, isKnownAt, otherTimeNames } from "./column-roles.ts";

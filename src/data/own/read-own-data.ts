@@ -3,13 +3,13 @@ import { statSync } from "node:fs";
 import { UserError } from "../../core/errors.ts";
 import { fileSource, inspectInput, isText } from "../../store/import/input-file.ts";
 import type { TextSource } from "../../store/import/line-reader.ts";
-import { WORKBOOK } from "../folder-choice.ts";
+import { WORKBOOK } from "../folders/folder-choice.ts";
 import type { OpenTable } from "./cells.ts";
 import { readObjectCells } from "./object-cells.ts";
 import { OwnTableBuilder, type OwnTableOptions } from "./own-table.ts";
 import { NoTable, readTextCells } from "./text-cells.ts";
 import type { OwnTable } from "./table-types.ts";
-import { DECIMAL_MARKS } from "../field-text.ts";
+import { DECIMAL_MARKS } from "../formats/field-text.ts";
 
 export interface OwnFileOptions extends OwnTableOptions {
   /** Whether another program may be writing the file. A last line without its end then waits, and the file may be empty. */
@@ -57,7 +57,10 @@ async function readFileCells(path: string, open: OpenTable, isFollowed: boolean)
   if (file.packing === "zip") {
     // Among hours, a midnight must not pass for a bare date.
     if (WORKBOOK.test(file.name))
-      return readParts(await (await import("../read-workbook.ts")).sheetsOf(path, { writesMidnight: true }), open);
+      return readParts(
+        await (await import("../formats/read-workbook.ts")).sheetsOf(path, { writesMidnight: true }),
+        open,
+      );
     const { withInputs } = await import("../../store/import/open-inputs.ts");
     return withInputs([path], (entries) => readParts(entries, open));
   }

@@ -1,11 +1,11 @@
 import { UserError } from "../../core/errors.ts";
 import { rulesOf } from "../../core/rules.ts";
-import { looksLikeTime } from "../bar-columns.ts";
-import { DAY_MS, HOUR_MS } from "../bar-time.ts";
+import { looksLikeTime } from "../columns/bar-columns.ts";
+import { DAY_MS, HOUR_MS } from "../time/bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
-import { DateOrderFinder } from "../date-order.ts";
-import { readTime, writtenOffsetMs } from "../field-text.ts";
-import { calendarOf } from "../time-zones.ts";
+import { DateOrderFinder } from "../time/date-order.ts";
+import { readTime, writtenOffsetMs } from "../formats/field-text.ts";
+import { calendarOf } from "../time/time-zones.ts";
 import { isMidnightOrdinary } from "./bare-midnights.ts";
 import { type Cell, isEmptyCell, lineText } from "./cells.ts";
 import type { TableHead } from "./table-types.ts";

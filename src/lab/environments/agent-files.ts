@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Task } from "../../agents/tasks/task.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
-import { codeFiles } from "../../backtest/backtest-manifest.ts";
+import { codeFiles } from "../../backtest/replay/backtest-manifest.ts";
 import type { Learner } from "./environment.ts";
 
 export function learnerFileOf({ name }: Learner): string {

@@ -10,9 +10,9 @@ import { CandleCourse } from "./candle-course.ts";
 import type { Environment } from "./environment.ts";
 import { HoldOut, holdOutShare } from "./hold-out.ts";
 import { numericExtraNames } from "../../data/own/market-columns.ts";
-import { ownNotes } from "../../backtest/extra-data.ts";
+import { ownNotes } from "../../backtest/inputs/extra-data.ts";
 import { ObservedSeries } from "./observed-series.ts";
-import { BarCursor } from "../../backtest/bar-cursor.ts";
+import { BarCursor } from "../../backtest/engine/bar-cursor.ts";
 import { rewardVersion } from "./rewards/reward-version.ts";
 
 /** The options of a backtest that a policy's file keeps, and those that belong to the data. */

@@ -6,7 +6,7 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import { printable } from "../../core/printable.ts";
 import { deviation, mean } from "../../core/statistics/descriptive.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { BarSource } from "../../data/bar-types.ts";
 import { isVendorColumn } from "../../data/own/further-table.ts";
 import { columnNames, loadColumns, marketColumn } from "../../data/own/market-columns.ts";

@@ -4,7 +4,7 @@ import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { FeatureRows } from "./export-features.ts";
-import { copyTo, sqlName, withDatabase } from "../../data/database.ts";
+import { copyTo, sqlName, withDatabase } from "../../data/formats/database.ts";
 
 /** Rows that are handed over at once: what the database works in. */
 const CHUNK_ROWS = 2_048;

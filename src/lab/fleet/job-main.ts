@@ -8,9 +8,9 @@ import { hashFile } from "../../runs/inputs/load-files.ts";
 import { mirror } from "../../store/s3/mirror.ts";
 import { openStore } from "../../store/s3/open-store.ts";
 import { isStoreUrl } from "../../store/s3/store-paths.ts";
-import { loadInputs } from "../../backtest/backtest-inputs.ts";
+import { loadInputs } from "../../backtest/inputs/backtest-inputs.ts";
 import { runChecked } from "../../backtest/checked-backtest.ts";
-import { spooledBars } from "../../data/spooled-bars.ts";
+import { spooledBars } from "../../data/series/spooled-bars.ts";
 import { runAlone } from "../compare/run-alone.ts";
 import { figuresOf, runArgs } from "../scenario-sweep/run-figures.ts";
 import { runHere } from "../study/run-study.ts";
@@ -19,7 +19,7 @@ import { sweepInputsOf } from "../../backtest/sweep/run-variant.ts";
 import { SweepThread } from "../../backtest/sweep/sweep-thread.ts";
 import type { AgentWork, Outcome, Results, ScenarioWork, StudyWork, Task, Work } from "./work.ts";
 import { avoidCompilerFault } from "../../runs/compiler-fault.ts";
-import { isSample } from "../../data/sample-names.ts";
+import { isSample } from "../../data/samples/sample-names.ts";
 
 avoidCompilerFault();
 

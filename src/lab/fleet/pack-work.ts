@@ -9,17 +9,17 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
-import type { BacktestInputs, BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestInputs, BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
-import { chooseFiles } from "../../data/folder-choice.ts";
+import { chooseFiles } from "../../data/folders/folder-choice.ts";
 import type { StudyInput } from "../study/study.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { importedPackages } from "../../backtest/sweep/imported-packages.ts";
 import type { AgentWork, Parcel, ScenarioWork, StudyWork, Work } from "./work.ts";
 import { placesInCode } from "../../runs/code/kept-code.ts";
 import type { BarOptions } from "../../data/bar-types.ts";
-import { wantedBy } from "../../backtest/backtest-inputs.ts";
-import { isSample } from "../../data/sample-names.ts";
+import { wantedBy } from "../../backtest/inputs/backtest-inputs.ts";
+import { isSample } from "../../data/samples/sample-names.ts";
 
 const MIB = 2 ** 20;
 /** Redis keeps them in memory. */

@@ -1,5 +1,5 @@
 import type { Finding } from "../../runs/performance/track-record.ts";
-import type { BacktestSources } from "../../backtest/backtest-inputs.ts";
+import type { BacktestSources } from "../../backtest/inputs/backtest-inputs.ts";
 import type { CheckedBacktest, Checks } from "../../backtest/checked-backtest.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { BarFacts, Funding } from "../../data/bar-types.ts";

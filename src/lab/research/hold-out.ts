@@ -4,7 +4,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { correlation, quantile } from "../../core/statistics/descriptive.ts";
 import { returnsOf } from "../../runs/performance/statistics/returns.ts";
-import { DAY_MS, timeText } from "../../data/bar-time.ts";
+import { DAY_MS, timeText } from "../../data/time/bar-time.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { readWhole, writeWhole } from "./search-files.ts";
 

@@ -1,7 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import type { Bars, BarSource } from "../../data/bar-types.ts";
 import { extraNames, marketColumn, numericNames } from "../../data/own/market-columns.ts";
-import { BarCursor } from "../../backtest/bar-cursor.ts";
+import { BarCursor } from "../../backtest/engine/bar-cursor.ts";
 
 const DESCRIBED_MAX = 100;
 

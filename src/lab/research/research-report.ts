@@ -14,7 +14,7 @@ import { usdText } from "./model-researcher.ts";
 import type { ResearchTrial } from "./search-files.ts";
 import type { Search } from "./search.ts";
 import { bestOf, deflated } from "./verdict.ts";
-import { madeUpOf } from "../../data/made-up.ts";
+import { madeUpOf } from "../../data/samples/made-up.ts";
 
 export const READ_IT =
   "Read the strategy before you run it: outside of research it has no sandbox, and all your rights.";

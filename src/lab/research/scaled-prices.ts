@@ -3,7 +3,7 @@ import { parseDecimal } from "../../core/decimal.ts";
 import type { InstrumentDescription, MarginAmount } from "../../model/instrument-description.ts";
 import { inheritTerms, type MarketTerms } from "../../backtest/instruments/market-terms.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
-import type { BacktestOptions } from "../../backtest/stage.ts";
+import type { BacktestOptions } from "../../backtest/engine/stage.ts";
 import type { BarChunk, Bars } from "../../data/bar-types.ts";
 import { type History, realSeriesOf } from "../../backtest/histories/other-history.ts";
 import type { RealSeries } from "../../backtest/histories/real-series.ts";

@@ -1,5 +1,5 @@
 import type { Period } from "../../core/bar-interval.ts";
-import type { BacktestData } from "../../backtest/backtest-data.ts";
+import type { BacktestData } from "../../backtest/inputs/backtest-data.ts";
 import type { BacktestSettings } from "../../backtest/settings.ts";
 import type { HoldOut } from "./hold-out.ts";
 import type { TrialAnswer, TrialJob } from "./run-trial.ts";

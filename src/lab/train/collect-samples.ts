@@ -7,12 +7,12 @@ import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { intervalText, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Sample } from "../../learning/samples.ts";
-import type { BacktestData } from "../../backtest/backtest-data.ts";
+import type { BacktestData } from "../../backtest/inputs/backtest-data.ts";
 import { DEFAULT_MODEL } from "../../backtest/layers/market-layers.ts";
 import { runBacktest } from "../../backtest/run-backtest.ts";
 import type { GivenSettings } from "../../backtest/settings.ts";
 import { numericExtraNames } from "../../data/own/market-columns.ts";
-import { OWN_DATA } from "../../backtest/extra-data.ts";
+import { OWN_DATA } from "../../backtest/inputs/extra-data.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 
 /** About 1.2 GB. A row costs as much as 30 values besides its own. */

@@ -11,10 +11,10 @@ import { pythonDeclarations } from "../../runs/python/python-agent.ts";
 import { isPythonFile } from "../../runs/python/python-modules.ts";
 import { FileWatch } from "../../runs/watchdog/file-watch.ts";
 import { inspectInput, isText } from "../../store/import/input-file.ts";
-import { loadData } from "../../backtest/backtest-data.ts";
-import type { BacktestData, DataSources } from "../../backtest/backtest-data.ts";
-import { dataFinding } from "../../data/data-findings.ts";
-import { importRecording, isRecording } from "../../data/import-recording.ts";
+import { loadData } from "../../backtest/inputs/backtest-data.ts";
+import type { BacktestData, DataSources } from "../../backtest/inputs/backtest-data.ts";
+import { dataFinding } from "../../data/checks/data-findings.ts";
+import { importRecording, isRecording } from "../../data/recordings/import-recording.ts";
 import type { SampleRequest } from "./collect-samples.ts";
 import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
 

@@ -1,7 +1,7 @@
 import { intervalText } from "../../core/bar-interval.ts";
 import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { timeText } from "../../data/bar-time.ts";
+import { timeText } from "../../data/time/bar-time.ts";
 import type { Estimate } from "./judge-forecasts.ts";
 import type { TrainingReport } from "./train-model.ts";
 

@@ -1,6 +1,6 @@
 import { DuckDBTimestampTZValue } from "@duckdb/node-api";
 import { labelOf } from "../../learning/samples.ts";
-import { copyTo, sqlName, withDatabase } from "../../data/database.ts";
+import { copyTo, sqlName, withDatabase } from "../../data/formats/database.ts";
 import { checkColumns } from "../features/write-parquet.ts";
 import type { Split } from "./split-by-time.ts";
 

@@ -5,7 +5,7 @@ import { UserError } from "../../core/errors.ts";
 import { readDataset } from "../../store/columnar/recording-reader.ts";
 import type { BarOptions } from "../../data/bars.ts";
 import { openBars } from "../../data/bars.ts";
-import { importRecording, isRecording } from "../../data/import-recording.ts";
+import { importRecording, isRecording } from "../../data/recordings/import-recording.ts";
 import type { CandleOptions } from "./candle-twin.ts";
 import { twinOfCandles } from "./candle-twin.ts";
 import { twinOfRecording } from "./recording-twin.ts";

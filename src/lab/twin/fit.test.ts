@@ -9,7 +9,7 @@ import { writeQueueMarket } from "../../testing/queue-market.ts";
 import { FEATURE_NAMES, Feature } from "../../venues/twin/model.ts";
 import { Table } from "../../venues/twin/table.ts";
 import { openBars } from "../../data/bars.ts";
-import { importRecording } from "../../data/import-recording.ts";
+import { importRecording } from "../../data/recordings/import-recording.ts";
 import { isImprovement } from "./adverse-selection.ts";
 import { blockAt, halvesOf } from "./blocks.ts";
 import { calibrate } from "./calibrate.ts";

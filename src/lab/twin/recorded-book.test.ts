@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
 import { readDataset } from "../../store/columnar/recording-reader.ts";
 import { writeQueueMarket } from "../../testing/queue-market.ts";
-import { importRecording } from "../../data/import-recording.ts";
+import { importRecording } from "../../data/recordings/import-recording.ts";
 import { lacksSnapshot, showsBook, withOpeningBook } from "./recorded-book.ts";
 import { tapeRecording } from "./tape-markets.ts";
 

@@ -8,13 +8,13 @@ import type { Leg } from "../../../desk/model/order-leg.ts";
 import { isPriceOf } from "../../../model/instrument.ts";
 import type { ReasonName } from "../../../model/reason.ts";
 import { SIDE_NAMES } from "../../../model/side.ts";
-import type { Row } from "../../bar-cursor.ts";
-import { TRIM_MAX } from "../../bar-desk.ts";
-import { isTraded } from "../../bar-loop.ts";
+import type { Row } from "../../engine/bar-cursor.ts";
+import { TRIM_MAX } from "../../orders/bar-desk.ts";
+import { isTraded } from "../../engine/bar-loop.ts";
 import { type BarClient, type BarFill, type BarOrder, barOrder, signOf, takerTicks } from "../../bars/bar-order.ts";
 import { BarVenue } from "../../bars/bar-venue.ts";
 import { fitBand, keepClearOfLiquidation, type QuietBand } from "../../bars/quiet-band.ts";
-import type { Sleeve } from "../../sleeve.ts";
+import type { Sleeve } from "../../engine/sleeve.ts";
 import type { PeriodRows } from "./period-rows.ts";
 
 export const LIQUIDATION = "a liquidation";

@@ -6,7 +6,7 @@ import type { BarFacts } from "../../../data/bar-types.ts";
 import type { BacktestOptions } from "../../backtest-record.ts";
 import type { MarketTerms } from "../../instruments/market-terms.ts";
 import { rulesOf } from "../../../core/rules.ts";
-import type { Stage } from "../../stage.ts";
+import type { Stage } from "../../engine/stage.ts";
 
 /** Every value is fine, because only the parts that the short cut shares with the whole engine read it. */
 const ANY = Symbol("any");

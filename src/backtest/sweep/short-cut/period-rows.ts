@@ -3,7 +3,7 @@ import { assert } from "../../../core/assert.ts";
 import { firstFrom } from "../../../core/first-from.ts";
 import type { BarChunk, Bars } from "../../../data/bar-types.ts";
 import type { Calendar } from "../../../runs/performance/calendar.ts";
-import { BarCursor } from "../../bar-cursor.ts";
+import { BarCursor } from "../../engine/bar-cursor.ts";
 
 /** A table's candles as one chunk. The rows from before the period have only their openings and prices. */
 export interface PeriodRows extends BarChunk {

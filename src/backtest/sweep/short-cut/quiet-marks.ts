@@ -1,4 +1,4 @@
-import type { Sleeve } from "../../sleeve.ts";
+import type { Sleeve } from "../../engine/sleeve.ts";
 import type { PeriodRows } from "./period-rows.ts";
 
 /**

@@ -6,7 +6,7 @@ import { Flag } from "../../../agents/strategy/tables/follow-row.ts";
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import { RandomStream } from "../../../core/random.ts";
 import { tableAgent } from "../../../testing/random-table-run.ts";
-import { loadInputs } from "../../backtest-inputs.ts";
+import { loadInputs } from "../../inputs/backtest-inputs.ts";
 import type { CheckedBacktest } from "../../checked-backtest.ts";
 import { withLuck } from "../../luck/backtest-luck.ts";
 import { workersFor } from "../../program/workers.ts";

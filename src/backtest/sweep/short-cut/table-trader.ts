@@ -9,7 +9,7 @@ import type { TableTerms } from "../../../agents/strategy/tables/table-source.ts
 import { signalRowOf } from "../../../agents/strategy/tables/whole-table.ts";
 import type { Mutable } from "../../../core/mutable.ts";
 import { signOf } from "../../bars/bar-order.ts";
-import type { Sleeve } from "../../sleeve.ts";
+import type { Sleeve } from "../../engine/sleeve.ts";
 import { type BareDesk, REFUSED } from "./bare-desk.ts";
 
 /** Has the engine's own sums of equity and gain, at a close that the strategy layer has not seen. */

@@ -5,8 +5,8 @@ import type { Leg } from "../../../desk/model/order-leg.ts";
 import { OrderFee } from "../../../model/order-fee.ts";
 import { Side } from "../../../model/side.ts";
 import { chargeFill, takerTicks } from "../../../backtest/bars/bar-order.ts";
-import type { BarDesk } from "../../../backtest/bar-desk.ts";
-import { BarPort } from "../../../backtest/bar-port.ts";
+import type { BarDesk } from "../../../backtest/orders/bar-desk.ts";
+import { BarPort } from "../../../backtest/host/bar-port.ts";
 
 /** Fees, slippage and impact of closing all positions at the last close of a finished backtest, in the account's currency. */
 export function closingCost(agent: HostedAgent): number {

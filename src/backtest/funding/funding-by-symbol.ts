@@ -1,0 +1,169 @@
+import { basename } from "node:path";
+import { UserError } from "../../core/errors.ts";
+import { type BarOptions, type Funding, openFunding } from "../../data/bars.ts";
+import { namesText } from "../../core/names-text.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { readingNote } from "../../data/checks/data-findings.ts";
+import { type FileChoice, isSeriesOf, marketOfSeries } from "../../data/folders/folder-choice.ts";
+import type { Bar } from "../../agents/bar.ts";
+import { NoMarketData } from "../../data/formats/readings.ts";
+import { NoBars } from "../../data/series/settle-series.ts";
+import { pairKey, spellingsIn } from "../../core/symbol-spelling.ts";
+import { type FundingOptions, openCheckedFunding, rateFindings } from "./checked-funding.ts";
+import { Fit, fitOf, marketInName } from "./funding-names.ts";
+import { rulesOf } from "../../core/rules.ts";
+
+/** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
+export async function openFundingOf(
+  paths: readonly string[],
+  symbols: readonly string[],
+  options: FundingOptions,
+): Promise<Funding> {
+  const isOf = (file: string, symbol: string): boolean =>
+    isNamedAfter(file, symbol) ||
+    (rulesOf(options)["files-as-meant"] && (isSeriesOf(file, symbol) || beginsWithPair(file, symbol)));
+  const isFileAMarket =
+    rulesOf(options)["files-as-meant"] && paths.length > 1 && paths.every((file) => file.includes("-funding_rate."));
+  const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
+  if (rulesOf(options)["checked-rates"]) {
+    const ownerOf = (file: string): string | undefined => {
+      const name = marketInName(file) ?? basename(file).split(/[-_.]/)[0];
+      const fitting = (fit: number): string | undefined => longestFirst.find((symbol) => fitOf(name, symbol) === fit);
+      return longestFirst.find((symbol) => isOf(file, symbol)) ?? fitting(Fit.samePair) ?? fitting(Fit.sameCoin);
+    };
+    const checked = await openCheckedFunding(Map.groupBy(paths, ownerOf), symbols, { ...options, sample: { symbols } });
+    options.findings.push(...rateFindings(checked));
+    return joinedFunding(checked);
+  }
+  if (symbols.length === 1 && !isFileAMarket) {
+    try {
+      return await openFunding(paths, options);
+    } catch (error) {
+      // The folder may also hold the rates of instruments that are not traded.
+      if (!paths.some((file) => isOf(file, symbols[0]))) throw error;
+    }
+  }
+  const files = Map.groupBy(paths, (file) => longestFirst.find((symbol) => isOf(file, symbol)));
+  const all: (Funding & { readonly symbol: string })[] = [];
+  for (const [symbol, own] of files)
+    if (symbol !== undefined) all.push({ symbol, ...(await openFunding(own, options)) });
+  if (all.length === 0)
+    throw new UserError(
+      `--funding: expected files named after the instruments, such as ${symbols[0]}.csv, found ${namesText(paths)}`,
+    );
+  return joinedFunding(all);
+}
+
+/** Reads the funding rates that Freqtrade keeps beside its futures, and says which markets pay none. @throws {UserError} */
+export async function fundingBeside(
+  { files, funding: paths }: FileChoice,
+  symbols: readonly string[],
+  { findings, ...options }: FundingOptions,
+): Promise<Funding | undefined> {
+  const futures = files.filter((file) => /-futures\.[a-z.]+$/.test(file));
+  const listedAs = spellingsIn(symbols);
+  // A spot market beside its perpetual pays none.
+  const isOf = (file: string, symbol: string): boolean =>
+    files.length === 1 || listedAs(marketOfSeries(file)) === symbol;
+  const perpetuals = symbols.filter((symbol) => futures.some((file) => isOf(file, symbol)));
+  const ratesOf = (symbol: string): string[] => paths.filter((file) => isOf(file, symbol));
+  const all: (Funding & { readonly symbol: string })[] = [];
+  const unpaid: string[] = [];
+  for (const symbol of perpetuals) {
+    const rates = await ratesIn(ratesOf(symbol), options);
+    if (rates === undefined) unpaid.push(symbol);
+    else all.push({ symbol, ...rates });
+  }
+  if (unpaid.length > 0)
+    findings.push(readingNote(`No funding is paid on ${namesText(unpaid)}: --funding takes a folder with its rates.`));
+  if (all.length === 0) return undefined;
+  const names = namesText(all.flatMap(({ symbol }) => ratesOf(symbol)).map((file) => basename(file)));
+  findings.push(readingNote(`Funding is paid at the rates of ${names}: --funding takes others.`));
+  if (rulesOf(options)["checked-rates"]) findings.push(...rateFindings(all));
+  return joinedFunding(all);
+}
+
+/** How a backtest with these options reads its funding rates. */
+export function fundingOptionsOf(options: BarOptions, findings: Finding[]): FundingOptions {
+  const { timeZone, dateOrder, decimalMark, rules } = options;
+  const shared = { timeZone, dateOrder, decimalMark, rules, findings };
+  if (!rulesOf(options)["checked-rates"]) return shared;
+  const { fundingUnit, fundingIntervalMs, fundingColumns, fundingTimeZone, termsOf } = options;
+  return {
+    ...shared,
+    wantsRates: true,
+    fundingUnit,
+    fundingIntervalMs,
+    fundingTimeZone,
+    columns: fundingColumns,
+    timeZone: fundingTimeZone ?? timeZone,
+    // What else is stated about a market, such as its zone, concerns its candles.
+    termsOf: (symbol) => ({ formerly: termsOf?.(symbol).formerly }),
+  };
+}
+
+/** Freqtrade leaves an empty file where an exchange has given no rates. */
+async function ratesIn(paths: readonly string[], options: BarOptions): Promise<Funding | undefined> {
+  try {
+    return paths.length === 0 ? undefined : await openFunding(paths, options);
+  } catch (error) {
+    if (error instanceof NoMarketData || error instanceof NoBars) return undefined;
+    throw error;
+  }
+}
+
+/** Rates from which each of these bars gets the value that it has in this field. */
+export function fundingOfBars(
+  series: readonly (readonly Bar[])[],
+  nameOf = (market: Bar["market"]): string => market.symbol,
+  field: "fundingRate" | "fundingPaid" = "fundingRate",
+): Funding | undefined {
+  const all = series
+    .map((bars) => (field === "fundingPaid" ? bars : bars.filter(({ fundingRate }) => fundingRate !== undefined)))
+    .filter((bars) => bars.length > 0)
+    .map((bars) => ({
+      symbol: nameOf(bars[0].market),
+      timeMs: Float64Array.from(bars, ({ closeMs }) => closeMs - 1),
+      rate: Float64Array.from(bars, (bar) => bar[field] ?? NaN),
+      defects: [],
+    }));
+  return all.length === 0 ? undefined : joinedFunding(all);
+}
+
+export function joinedFunding(all: readonly (Funding & { readonly symbol: string })[]): Funding {
+  let to = 0;
+  const madeUp = all.find((each) => each.madeUp !== undefined)?.madeUp;
+  return {
+    ...(madeUp !== undefined && { madeUp }),
+    timeMs: Float64Array.from(all.flatMap(({ timeMs }) => Array.from(timeMs))),
+    rate: Float64Array.from(all.flatMap(({ rate }) => Array.from(rate))),
+    defects: all.flatMap(({ defects }) => defects),
+    parts: all.map(({ symbol, rate }) => ({ symbol, from: to, to: (to += rate.length) })),
+  };
+}
+
+/** A file's name may have `_` for the punctuation of a symbol such as BTC/USDT. */
+function isNamedAfter(file: string, symbol: string): boolean {
+  const names = [symbol, symbol.replaceAll(/[^\p{L}\p{N}.=^-]/gu, "_")];
+  return names.some((name) => [".", "-", "_"].some((mark) => basename(file).startsWith(name + mark)));
+}
+
+/** Whether a file's first one or two words spell the pair, as in BTCUSDT_funding.csv or BTC-USDT.csv. */
+function beginsWithPair(file: string, symbol: string): boolean {
+  const words = basename(file).split(/[-_.]/);
+  return [words[0], words.slice(0, 2).join("_")].some((start) => pairKey(start) === pairKey(symbol));
+}
+
+export function fundingOf(funding: Funding | undefined, symbol: string): Funding | undefined {
+  if (funding?.parts === undefined) return funding;
+  const part = funding.parts.find((each) => each.symbol === symbol);
+  const { timeMs, rate, defects, madeUp } = funding;
+  return (
+    part && {
+      timeMs: timeMs.subarray(part.from, part.to),
+      rate: rate.subarray(part.from, part.to),
+      defects,
+      ...(madeUp !== undefined && { madeUp }),
+    }
+  );
+}

@@ -1,0 +1,99 @@
+// Computes the decisions of a strategy that is a table, before its agents start.
+import type { Market } from "../../agents/market.ts";
+import { type Remote, remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import { furtherColumnsOf, nameInFrame } from "../../agents/strategy/tables/frame-columns.ts";
+import type { Candles } from "../../agents/strategy/tables/table-rows.ts";
+import type { TableJob } from "../../agents/strategy/tables/table-source.ts";
+import { assert } from "../../core/assert.ts";
+import { UserError } from "../../core/errors.ts";
+import type { BarPort } from "./bar-port.ts";
+import type { Sleeve } from "../engine/sleeve.ts";
+import type { Stage } from "../engine/stage.ts";
+import { wholePrices } from "./whole-candles.ts";
+
+/** The tables of one backtest, or of one member of a swarm. */
+export interface ComputedTables extends TableJob {
+  /** Of the strategy's file, or of the member. */
+  readonly name: string;
+  readonly remote: Remote;
+}
+
+/** Gives each agent's port its table. @returns undefined for other strategies @throws {UserError} */
+export function computeTables(stage: Stage, sleeves: readonly Sleeve[]): ComputedTables | undefined {
+  const { options, name, startMs } = stage;
+  const remote = remoteOf(options.agent);
+  const source = remote?.tables();
+  if (remote === undefined || source === undefined) return undefined;
+  if (options.book !== undefined)
+    throw new UserError(`--data: ${name} is a table, which needs candles, found an order book: give it candles`);
+  if (!stage.settings.rules["strategy-layer"])
+    throw new UserError(`--rules: ${name} is a table, which needs the rule strategy-layer: leave that on`);
+  if (options.hasTableWindows === true) return undefined;
+
+  const { parameters, timeoutMs } = stage.settings;
+  const { words } = source.made(parameters);
+  const hosts = [...new Set(sleeves.map(({ host }) => host))];
+  const wanted = { words, ownColumns: stage.columns.numericNames(words, hosts[0].port) };
+  const isInSwarm = options.plottedColumn !== undefined;
+  const toMs = Math.min(
+    stage.toMs,
+    Math.max(...sleeves.map(({ terms: { bars } }) => bars.lastMs + Math.max(1, bars.intervalMs))),
+  );
+  const all: Candles[] = [];
+  for (const [at, { port, agent }] of hosts.entries()) {
+    const { universe, markets } = stage.agents[at];
+    assert(universe !== undefined, "a table is a strategy");
+    const hasWeights = stage.agents[at].handlers.onBars !== undefined;
+    const candles = (hasWeights ? universe.markets : markets.slice(0, 1)).map((market) => ({
+      market,
+      symbol: universe.nameOf(market),
+      ...columnsOf(market, { stage, port, wanted, toMs }),
+    }));
+    const rows = named(agent.name, () =>
+      hasWeights
+        ? source.weights(parameters, candles, { timeoutMs })
+        : source.signals(parameters, candles[0], { timeoutMs, hasPlots: stage.plots !== undefined || isInSwarm }),
+    );
+    // Other members read plots at once, and those of several copies are recorded in the order of their times.
+    const plotsInStep = "plots" in rows && rows.plots.size > 0 && (isInSwarm || sleeves.length > 1);
+    port.table = { candles, rows, maySkip: options.staysAwake !== true && !plotsInStep };
+    all.push(...candles);
+  }
+  const ownColumns = stage.columns.madeByUser.map((column) => nameInFrame(column));
+  return { name, remote, parameters, candles: all, startMs, ownColumns };
+}
+
+interface Reading {
+  readonly stage: Stage;
+  readonly port: BarPort;
+  /** The end of the last row of any market. */
+  readonly toMs: number;
+  readonly wanted: Parameters<typeof furtherColumnsOf>[2];
+}
+
+function columnsOf(market: Market, { stage, port, wanted, toMs }: Reading): Omit<Candles, "market" | "symbol"> {
+  const prices = wholePrices(port.laneAsItIs(market).terms, market, { barMs: stage.barMs, toMs });
+  const further = furtherColumnsOf(market, port, wanted);
+  if (further.length === 0) return prices;
+
+  const { openMs, closeMs } = prices;
+  const rates = port.newRatesOf(market);
+  const values = further.map(() => new Float64Array(openMs.length));
+  for (let row = 0; row < openMs.length; row++) {
+    const times = { market, openMs: openMs[row], closeMs: closeMs[row], open: 0, high: 0, low: 0, close: 0, volume: 0 };
+    const bar = rates?.withRate(times) ?? times;
+    for (let at = 0; at < further.length; at++) values[at][row] = further[at][1](bar);
+  }
+  return {
+    ...prices,
+    columns: new Map([...prices.columns, ...further.map(([name], at) => [name, values[at]] as const)]),
+  };
+}
+
+function named<Result>(name: string, compute: () => Result): Result {
+  try {
+    return compute();
+  } catch (error) {
+    throw error instanceof UserError ? new UserError(`${name} failed: ${error.message}`) : error;
+  }
+}

@@ -1,0 +1,221 @@
+import { hash } from "node:crypto";
+import { namesText } from "../../core/names-text.ts";
+import { UserError } from "../../core/errors.ts";
+import { descriptionOf, keysFor, type InstrumentDescriptions } from "../../model/instrument-description.ts";
+import { pairNamed } from "../../model/known-symbols.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import type { BarFacts, BarOptions, Overrules, RateOverrules, SeriesTerms } from "../../data/bar-types.ts";
+import { barsOfArrays, type BarArrays } from "../../data/series/bars-of-arrays.ts";
+import { dataFinding, dataFindings, READING, readingNote } from "../../data/checks/data-findings.ts";
+import { NoBars } from "../../data/series/settle-series.ts";
+import { spooledBars, type SpooledBars } from "../../data/series/spooled-bars.ts";
+import { openUniverse } from "../../data/folders/universe.ts";
+import { fundingBeside, fundingOptionsOf, openFundingOf } from "../funding/funding-by-symbol.ts";
+import { unpaidFindings } from "../funding/funding-findings.ts";
+import { chainContracts } from "../instruments/contract-chain.ts";
+import { bookBehind, bookFilesAt } from "../books/open-books.ts";
+import type { GivenSettings } from "../settings.ts";
+import type { BacktestOptions } from "../engine/stage.ts";
+import { holdsDbn } from "../../connectors/databento/import/holds-dbn.ts";
+import { type ExtraSource, loadExtraData } from "./extra-data.ts";
+import { chooseFiles, fundingFiles } from "../../data/folders/folder-choice.ts";
+import { describedAs, respeltDescriptions } from "../../model/respelt-descriptions.ts";
+import { respelt } from "../../core/symbol-spelling.ts";
+import { rulesOf } from "../../core/rules.ts";
+import { namedAsWanted } from "./spellings.ts";
+import { openVenues, type VenueData, type VenueTag } from "../venues/venue-data.ts";
+import { withBareSymbol } from "../venues/venue-names.ts";
+import { gapFindings } from "../books/book-gaps.ts";
+
+/** A file or a folder, or a program's bars by symbol. */
+export type DataSource = string | Readonly<Record<string, BarArrays>>;
+
+/** The data of a backtest, and how to read it. */
+export interface DataSources<Source extends DataSource = string> extends Pick<GivenSettings, "instruments" | "rules"> {
+  readonly data: readonly Source[];
+  readonly funding?: string | undefined;
+  readonly extraData?: readonly ExtraSource[] | undefined;
+  readonly reading: Pick<
+    BarOptions,
+    | "symbol"
+    | "timeZone"
+    | "dateOrder"
+    | "fromMs"
+    | "toMs"
+    | "columns"
+    | "wantedIntervalMs"
+    | "wantedSymbols"
+    | "sample"
+    | keyof Overrules
+    | keyof RateOverrules
+  > & {
+    /** Of the last items of `data`, which are not traded. */
+    readonly roles?: readonly BarFacts["role"][];
+    /** Of the other items, in a backtest that keeps an account at each venue. */
+    readonly venues?: readonly VenueTag[];
+  };
+  /** Whether to load the order book too, if the data has one. */
+  readonly readsBook?: boolean;
+}
+
+export interface BacktestData extends Pick<BacktestOptions, "book" | "otherBooks" | "funding"> {
+  readonly bars: SpooledBars;
+  readonly others: readonly SpooledBars[];
+  /** Of all instruments' data. */
+  readonly sha256: string;
+  /** Of each file of `extraData`. */
+  readonly extraSha256s?: readonly string[];
+  readonly dataFindings: readonly Finding[];
+}
+
+/** @throws {UserError} */
+export async function loadData(
+  sources: DataSources<DataSource>,
+  onProgress?: BarOptions["onProgress"],
+): Promise<BacktestData> {
+  const {
+    data,
+    instruments = [],
+    reading: { roles = [], venues: tags, ...reading },
+  } = sources;
+  const { timeZone, dateOrder, decimalMark } = reading;
+  const rules = rulesOf(sources);
+  const isAsMeant = rules["files-as-meant"];
+  const shared = {
+    timeZone,
+    dateOrder,
+    decimalMark,
+    rules,
+    termsOf: (symbol: string): SeriesTerms =>
+      descriptionOf(isAsMeant ? describedAs(instruments, symbol) : instruments, symbol),
+  };
+  const own = data.slice(0, data.length - roles.length);
+  const paths = own.filter((source) => typeof source === "string");
+  const options = { ...reading, ...shared, onProgress, wantsRates: false, endsAtDelisting: true };
+  const priced = paths.map((path, at) => ({ path, ...tags?.[at] })).filter(({ isFunding }) => isFunding !== true);
+  const bookFiles = sources.readsBook === true ? bookFilesAt(priced) : [];
+  const atVenues = tags && (await openVenues({ paths, tags, instruments, hasBooks: bookFiles.length > 0 }, options));
+  const { read, traded, findings } = atVenues ?? (await openTraded(own, instruments, options));
+  const naming = { ...shared, wantedSymbols: reading.wantedSymbols, findings };
+  if (traded.every(({ count }) => count < 2))
+    throw new UserError(
+      `${paths.at(0) ?? "data"}: expected at least 2 ${traded[0].kind}, one to decide on and one to trade in, found 1`,
+    );
+
+  const series = [...traded];
+  for (const [role, given] of Map.groupBy(data.slice(own.length), (_, at) => roles[at])) {
+    const more = await open(given, shared);
+    const nameOf = (symbol: string): string =>
+      role === "rates"
+        ? pairNamed(
+            symbol,
+            given.some((path) => typeof path === "string" && path.includes("eurofxref")),
+          )
+        : symbol;
+    if (role === "benchmark" && more.series.length > 1)
+      throw new UserError(
+        `--benchmark: expected one instrument, found ${namesText(more.series.map(({ symbol }) => symbol))}`,
+      );
+    series.push(
+      ...(role === "benchmark" ? namedAsWanted(more.series, naming) : more.series).map(({ source }) =>
+        spooledBars({ ...source, facts: { ...source.facts, symbol: nameOf(source.facts.symbol), role } }),
+      ),
+    );
+    for (const finding of more.findings) {
+      // These two options concern only the traded data.
+      const sentence = finding.sentence.replace(/--stamps|--price-scale/, "tradeswarm data import $&");
+      if (finding.severity !== "note" || finding.check === READING)
+        findings.push({ ...finding, sentence: `--${role}: ${sentence}` });
+    }
+  }
+  const symbols = traded.map(({ symbol }) => symbol);
+  const choice = chooseFiles(atVenues === undefined ? paths : [], { ...reading, ...shared });
+  findings.push(...choice.notes.map((note) => readingNote(note)));
+  const ofRates = fundingOptionsOf(options, findings);
+  const funding =
+    atVenues?.funding ??
+    (sources.funding === undefined
+      ? await fundingBeside(choice, symbols, ofRates)
+      : await openFundingOf(fundingFiles(sources.funding, ofRates), symbols, ofRates));
+  findings.push(...unpaidFindings(traded, funding, reading));
+  const bare = series.map(({ source }) => spooledBars(withBareSymbol(source)));
+  const extra = await loadExtraData(sources.extraData ?? [], bare, { timeZone, dateOrder, decimalMark, rules });
+  const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));
+  if (sources.readsBook === true && paths.length > 0 && atVenues === undefined && (await holdsDbn(paths[0]))) {
+    const { openDbnBook } = await import("../books/dbn-book.ts");
+    bookFiles.push(...(await openDbnBook(paths, { symbols, findings, onProgress })));
+  }
+  const [book, ...otherBooks] = traded.map((each) => bookBehind(each, bookFiles, reading));
+  const booked = [book, ...otherBooks].flatMap((each, at) =>
+    each === undefined ? [] : [[symbols[at], each] as const],
+  );
+  findings.push(...gapFindings(new Map(booked)));
+  const finalSymbols = bare.map(({ symbol }) => symbol);
+  const readSymbols = respelt(
+    read.map(({ symbol }) => symbol),
+    finalSymbols,
+  );
+  const known = [...readSymbols, ...finalSymbols];
+  const described = isAsMeant ? respeltDescriptions(instruments, known) : instruments;
+  return {
+    bars,
+    others,
+    sha256: others.length === 0 ? bars.sha256 : hash("sha256", series.map(({ sha256 }) => sha256).join("")),
+    dataFindings: [...unusedFindings(described, known, bare), ...findings, ...extra.findings],
+    extraSha256s: extra.sha256s,
+    funding,
+    book,
+    ...(book !== undefined && otherBooks.length > 0 && { otherBooks }),
+  };
+}
+
+async function openTraded(
+  sources: readonly DataSource[],
+  instruments: readonly InstrumentDescriptions[],
+  options: BarOptions,
+): Promise<VenueData> {
+  const { series: read, findings } = await open(sources, options);
+  const traded = namedAsWanted(chainContracts(read, instruments, findings), { ...options, findings });
+  return { read, traded, findings };
+}
+
+async function open(sources: readonly DataSource[], options: BarOptions): ReturnType<typeof openUniverse> {
+  const paths = sources.filter((source) => typeof source === "string");
+  if (paths.length === sources.length) return openUniverse(paths, options);
+  const absent: NoBars[] = [];
+  const series = sources
+    .flatMap((source) => Object.entries(source as Exclude<DataSource, string>))
+    .flatMap(([symbol, arrays]) => {
+      try {
+        return barsOfArrays(symbol, arrays, options);
+      } catch (error) {
+        if (!(error instanceof NoBars)) throw error;
+        absent.push(error);
+        return [];
+      }
+    });
+  if (series.length === 0) throw absent.at(0) ?? new UserError("data: expected bars by symbol, found none");
+  return {
+    series,
+    findings: [
+      ...absent.map(({ message }) => dataFinding("warning", `Left out: ${message}.`)),
+      ...dataFindings(series),
+    ],
+  };
+}
+
+/** A misspelt symbol would leave its instrument as it was inferred. */
+function unusedFindings(
+  layers: readonly InstrumentDescriptions[],
+  symbols: readonly string[],
+  series: readonly BarFacts[],
+): Finding[] {
+  const unused = layers.flatMap((all) => {
+    const atVenues = series.flatMap(({ symbol, venue }) => keysFor(all, symbol, venue));
+    const used = new Set([...atVenues, ...symbols.flatMap((symbol) => keysFor(all, symbol))]);
+    return Object.keys(all).filter((key) => !used.has(key));
+  });
+  if (unused.length === 0) return [];
+  const sentence = `What is stated about ${namesText([...new Set(unused)])} was not used: the data's symbols are ${namesText([...new Set(symbols)])}.`;
+  return [{ check: "instruments", severity: "warning", sentence }];
+}

@@ -1,0 +1,132 @@
+import { globSync } from "node:fs";
+import { extname, join, parse, resolve } from "node:path";
+import type { AgentFactory } from "../../agents/port.ts";
+import { UserError } from "../../core/errors.ts";
+import { rulesOf } from "../../core/rules.ts";
+import type { Services } from "../../kernel/outside.ts";
+import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
+import type { BarOptions } from "../../data/bars.ts";
+import { loadData } from "./backtest-data.ts";
+import type { BacktestData, DataSource, DataSources } from "./backtest-data.ts";
+import type { BacktestOptions } from "../run-backtest.ts";
+import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
+import { DAY_MS, isInMonths, parseInterval } from "../../core/bar-interval.ts";
+import { isSwarmFile, isTrader } from "../../runs/inputs/swarm-file.ts";
+import { type LoadedSwarm, swarmOf } from "../../runs/inputs/swarm-module.ts";
+import { checkBooksServed, declaresBooks } from "../books/staged-books.ts";
+import { isSample } from "../../data/samples/sample-names.ts";
+import { withFittedSample } from "./sample-sources.ts";
+import { refuseMakers } from "../swarm/needs-desk.ts";
+import { nearest } from "../../core/suggestion.ts";
+import { isFile } from "../../runs/code/source-files.ts";
+
+/** The files of a backtest, and how to read them. */
+export interface BacktestSources extends DataSources {
+  readonly agent: string;
+}
+
+export interface BacktestInputs
+  extends BacktestData, Pick<BacktestOptions, "agent" | "cast" | "accountOf" | "castingOf" | "askModel"> {
+  readonly services: Services;
+  readonly name: string;
+  /** Where that is not bars. */
+  readonly usualLayer?: "queue";
+  /** What the user should know before the run. */
+  readonly warnings: readonly string[];
+}
+
+/** Loads the agent first, because a mistake there shows sooner than one in a long file. @throws {UserError} */
+export async function loadInputs(
+  sources: DataSources<DataSource> & { readonly agent: string | AgentFactory<never> },
+  onProgress?: BarOptions["onProgress"],
+): Promise<BacktestInputs> {
+  const { agent } = sources;
+  const code =
+    typeof agent === "string" ? await loadCode(agent) : { name: "strategy", agent, services: {}, warnings: [] };
+  refuseMakers(code.agent, { file: typeof agent === "string" ? agent : undefined, data: sources.data });
+  const readsBook = sources.readsBook === true || declaresBooks(code.agent);
+  const fitted = sources.data.some((source) => isSample(source))
+    ? withFittedSample(sources, { ...code, file: typeof agent === "string" ? agent : undefined })
+    : sources;
+  const data = await loadData({ ...fitted, readsBook, reading: wantedBy(code.agent, fitted.reading) }, onProgress);
+  const warnings = [
+    ...code.warnings,
+    ...data.dataFindings.filter(({ severity }) => severity !== "note").map(({ sentence }) => sentence),
+    // Under today's rules, the defects of rates are among those findings.
+    ...(rulesOf(sources)["checked-rates"] ? [] : (data.funding?.defects ?? [])).map(
+      ({ sentence }) => `funding: ${sentence}`,
+    ),
+  ];
+  const inputs = { ...code, ...data, warnings };
+  if (!declaresBooks(code.agent)) return inputs;
+  checkBooksServed(inputs, { layer: "queue", hasTicks: true });
+  return { ...inputs, usualLayer: "queue" };
+}
+
+/** Adds the interval and the markets that a strategy declares. Its settings are checked later, and may still be anything. */
+export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["reading"]): DataSources["reading"] {
+  const loaded = swarmOf(agent);
+  if (loaded !== undefined) return wantedBySwarm(loaded, reading);
+  const { interval, symbols, watch } = barSettingsOf(agent) ?? {};
+  const named = [symbols, watch].flatMap((list) => (Array.isArray(list) ? list.map(String) : []));
+  return {
+    ...reading,
+    wantedIntervalMs: reading.wantedIntervalMs ?? parseInterval(String(interval)),
+    wantedSymbols: named.length > 0 ? named : undefined,
+  };
+}
+
+/** Rows that make the bars of all members, and the markets of all. A member that names none takes what there is. */
+function wantedBySwarm({ swarm, modules }: LoadedSwarm, reading: DataSources["reading"]): DataSources["reading"] {
+  const wishes = swarm.members.map(({ name, intervalMs, symbols }) => {
+    const create = modules.get(name)?.create;
+    const given = { ...reading, wantedIntervalMs: intervalMs ?? reading.wantedIntervalMs };
+    const own = create === undefined ? given : wantedBy(create, given);
+    const namesTraded = symbols !== undefined || (create && barSettingsOf(create)?.symbols) !== undefined;
+    return {
+      intervalMs: own.wantedIntervalMs,
+      symbols: [...(own.wantedSymbols ?? []), ...(symbols ?? [])],
+      namesTraded,
+    };
+  });
+  const lengths = wishes.flatMap(({ intervalMs }) => intervalMs ?? []);
+  const named = [...new Set(wishes.flatMap(({ symbols }) => symbols))];
+  return {
+    ...reading,
+    wantedIntervalMs: lengths.length === wishes.length ? lengths.reduce(commonRowMs) : undefined,
+    wantedSymbols: wishes.every(({ namesTraded }) => namesTraded) ? named : undefined,
+  };
+}
+
+/** The longest rows that make bars of both lengths. */
+function commonRowMs(oneMs: number, otherMs: number): number {
+  if (oneMs === otherMs) return oneMs;
+  let [divisor, rest] = [oneMs, otherMs].map((ms) => (isInMonths(ms) ? DAY_MS : ms));
+  while (rest > 0) [divisor, rest] = [rest, divisor % rest];
+  return divisor;
+}
+
+/** Each call loads the agent anew, so that no state of its module passes from one run to the next. */
+export async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {
+  if (!/^\.(?:[cm]?[jt]s|py)$/.test(extname(file)) && !isSwarmFile(file))
+    throw new UserError(`expected an agent's .ts, .js or .py file, found ${file}${strategyHint(file)}`);
+  if (!isFile(resolve(file))) throw new UserError(`there is no file ${resolve(file)}${strategyHint(file)}`);
+  const timers = timersPending();
+  const { create: agent, services } = await loadFreshModule(resolve(file));
+  const warning = `${file} starts a timer at its top level. A backtest does not wait for it, and takes no orders from it: use agent.setTimer`;
+  const code = { name: parse(file).name, agent, services, warnings: timersPending() > timers ? [warning] : [] };
+  if (swarmOf(agent)?.swarm.members.some((member) => isTrader(member)) !== true) return code;
+  return { ...code, castingOf: (await import("../trader/trader-casting.ts")).castingOf };
+}
+
+/** Names the strategy's file that may have been meant, or else the command that writes one. */
+function strategyHint(file: string): string {
+  const { dir, name } = parse(file);
+  const present = globSync("*.{ts,js,py,yaml}", { cwd: dir || "." }).map((each) => join(dir, each));
+  const meant = present.find((each) => parse(each).name === name) ?? nearest(file, present);
+  return meant === undefined ? ": tradeswarm new strategy NAME writes one" : `; did you mean ${meant}?`;
+}
+
+function timersPending(): number {
+  return process.getActiveResourcesInfo().filter((kind) => kind === "Timeout" || kind === "Immediate").length;
+}

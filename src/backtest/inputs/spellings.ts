@@ -1,0 +1,47 @@
+import { pairKey, respelt, spellingKey, spellingsIn } from "../../core/symbol-spelling.ts";
+import { rulesOf } from "../../core/rules.ts";
+import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
+import type { BarOptions } from "../../data/bar-types.ts";
+import { spooledBars, type SpooledBars } from "../../data/series/spooled-bars.ts";
+import type { BacktestOptions } from "../engine/stage.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { readingNote } from "../../data/checks/data-findings.ts";
+import { bareSymbolOf } from "../venues/venue-names.ts";
+
+/** Gives each series the spelling by which the strategy names it, so that its code can compare symbols. */
+export function namedAsWanted(
+  series: readonly SpooledBars[],
+  options: BarOptions & { readonly findings: Finding[] },
+): SpooledBars[] {
+  const { wantedSymbols = [] } = options;
+  if (wantedSymbols.length === 0 || !rulesOf(options)["files-as-meant"]) return [...series];
+  const names = respelt(
+    series.map(({ symbol }) => symbol),
+    wantedSymbols,
+  );
+  for (const [at, { symbol }] of series.entries()) {
+    const isTakenForPerpetual = spellingKey(names[at]) !== pairKey(symbol) && spellingKey(symbol) === pairKey(symbol);
+    if (isTakenForPerpetual)
+      options.findings.push(
+        readingNote(`The data of ${symbol} stands for the perpetual ${names[at]}: --funding takes its rates.`),
+      );
+  }
+  return series.map((bars, at) =>
+    names[at] === bars.symbol
+      ? bars
+      : spooledBars({ ...bars.source, facts: { ...bars.source.facts, symbol: names[at] } }),
+  );
+}
+
+/** Spells the symbols of a backtest's descriptions and of its benchmark as its bars do. */
+export function speltAsBars<Options extends Omit<BacktestOptions, "agent">>(options: Options): Options {
+  const { bars, others = [], instruments, benchmark } = options;
+  if (!rulesOf(options)["files-as-meant"]) return options;
+  const symbols = [bars, ...others].map(({ symbol }) => symbol);
+  const bareSymbols = [bars, ...others].map((each) => bareSymbolOf(each));
+  return {
+    ...options,
+    ...(instruments !== undefined && { instruments: respeltDescriptions(instruments, bareSymbols) }),
+    ...(benchmark !== undefined && { benchmark: spellingsIn(symbols)(benchmark) ?? benchmark }),
+  };
+}

@@ -1,0 +1,223 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { FAILURES, NO_USAGE } from "../../agents/ai/model-protocol.ts";
+import type { ModelAnswer, ModelRequest, TokenUsage } from "../../agents/ai/model-protocol.ts";
+import { knownCostMicroUsd, tokensOf, worstUsage } from "../../agents/ai/prices.ts";
+import type { ModelSettings } from "../../agents/ai/settings.ts";
+import { ExitCode } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import { AnswerCache, requestKeyOf } from "../../llm/answer-cache.ts";
+import { loadClient, modelService } from "../../llm/model-service.ts";
+import { requireModel } from "../../llm/probe.ts";
+import { moneyText, numberText, plural } from "../../runs/performance/figure-text.ts";
+import { type Bill, billFor } from "../../agents/ai/model-budget.ts";
+import { ModelStop } from "./model-stop.ts";
+
+const RETRIES_MAX = 5;
+const RETRY_MS = 1_000;
+/** Requests at a time. More would meet the rate limits of a new account. */
+const UNDER_WAY_MAX = 4;
+/** A request that is under way will be billed, so it is never given up. */
+const NEVER = new AbortController().signal;
+
+/** The caps of a command that states none. */
+export const USD_MAX = 10;
+export const UNPRICED_TOKENS_MAX = 5_000_000;
+/** Below the folder of runs. */
+export const CACHE_FILE = "model-answers.jsonl";
+
+type Asker = "trader" | "adviser";
+
+export interface CappedModelOptions {
+  readonly cacheFile: string;
+  /** Both count cached answers too, so that repeating a command never spends more. */
+  readonly usdMax: number;
+  readonly tokensMax: number;
+  /** Stops the run before its next paid request. */
+  readonly signal: AbortSignal;
+  readonly log: (text: string) => void;
+  /** Whether an answer of an earlier command is to be bought again. */
+  readonly isUnwanted?: ((request: ModelRequest, answer: ModelAnswer) => boolean) | undefined;
+  /** Called as a request leaves. What it returns is called once the answer is on disk. */
+  readonly onBuying?: (() => () => void) | undefined;
+}
+
+/** Answers a command's requests from the cache, and else from the model while the cap allows. */
+export class CappedModel {
+  readonly paid = { requests: 0, microUsd: 0, tokens: 0 };
+  readonly cached = { requests: 0, microUsd: 0, tokens: 0 };
+  readonly #options: CappedModelOptions;
+  readonly #probed = new Set<string>();
+  /** Traders that are compared share answers until they differ. */
+  readonly #counted = new WeakSet<ModelAnswer>();
+  /** The worst that the requests under way may take. */
+  readonly #reserved = { requests: 0, microUsd: 0, tokens: 0 };
+  /** Purchases that wait for one of those to end. */
+  readonly #waiting: (() => void)[] = [];
+  /** Advisers' questions that are being bought. */
+  readonly #buying = new Map<string, Promise<ModelAnswer>>();
+  /** Those that have failed. If the cache does not keep a failure, such as a timeout, the next command asks again. */
+  readonly #failed = new Map<string, ModelAnswer>();
+  /** The advisers that have had a reply, by model and prompt. */
+  readonly #working = new Set<string>();
+  readonly #warnings = new Set<string>();
+  /** Once it is set, nothing more is bought. */
+  #stop: ModelStop | undefined;
+  #cache: Promise<AnswerCache> | undefined;
+  #isPriceUnknown = false;
+
+  constructor(options: CappedModelOptions) {
+    this.#options = options;
+  }
+
+  get spending(): string {
+    const text = ({ requests, microUsd, tokens }: typeof this.paid, noun: string): string =>
+      `${plural(requests, noun)} (${this.#isPriceUnknown ? plural(tokens, "token") : `${moneyText(microUsd / 1e6)} USD`})`;
+    return `${text(this.paid, "new request")}, ${text(this.cached, "cached answer")}`;
+  }
+
+  /** For an AI trader. @throws {ModelStop} at the cap, at an interrupt, or if the provider keeps failing */
+  async answer(request: ModelRequest): Promise<ModelAnswer> {
+    if (request.model.provider === "standIn") return modelService(request, NEVER);
+    return (await this.known(request)) ?? this.#buyAndKeep(request, "trader");
+  }
+
+  /** For advisers, of which many may ask at a time. They need no tools, and hear of a timeout. @throws {ModelStop} */
+  readonly advise = async (request: ModelRequest): Promise<ModelAnswer> => {
+    const key = requestKeyOf(request);
+    const earlier = this.#failed.get(key) ?? this.#buying.get(key);
+    if (earlier !== undefined) return earlier;
+    const coming = this.known(request).then((known) => known ?? this.#buyAndKeep(request, "adviser"));
+    this.#buying.set(key, coming);
+    try {
+      const answer = await coming;
+      if ("failure" in answer) this.#failed.set(key, answer);
+      else this.#working.add(request.model.name + request.system);
+      return answer;
+    } finally {
+      this.#buying.delete(key);
+    }
+  };
+
+  /** Buys nothing more, and waits until the answers that are under way are on disk. */
+  async close(): Promise<void> {
+    this.#stop ??= new ModelStop("the command has ended");
+    await Promise.allSettled(this.#buying.values());
+  }
+
+  /** The cached answer, which counts towards the cap from now on. */
+  async known(request: ModelRequest): Promise<ModelAnswer | undefined> {
+    const known = (await this.#open()).get(request);
+    if (known === undefined || this.#counted.has(known)) return known;
+    if (this.#options.isUnwanted?.(request, known) === true) return undefined;
+    this.#count(this.cached, request.model, known.usage ?? worstUsage(request));
+    this.#counted.add(known);
+    return known;
+  }
+
+  #open(): Promise<AnswerCache> {
+    return (this.#cache ??= AnswerCache.open(this.#options.cacheFile));
+  }
+
+  /** Probes a model once. @throws {UserError} */
+  async #probe(model: ModelSettings): Promise<void> {
+    const key = JSON.stringify(model);
+    if (!this.#probed.has(key)) await requireModel(model, this.#options.log);
+    this.#probed.add(key);
+  }
+
+  async #buyAndKeep(request: ModelRequest, asker: Asker): Promise<ModelAnswer> {
+    const cache = await this.#open();
+    const onKept = this.#options.onBuying?.();
+    try {
+      const answer = cache.keep(request, await this.#buy(request, asker));
+      this.#counted.add(answer);
+      return answer;
+    } finally {
+      onKept?.();
+    }
+  }
+
+  /** Today's outage is no part of history: the agent never hears of it, and so a resumed run takes the same path. */
+  async #buy(request: ModelRequest, asker: Asker): Promise<ModelAnswer> {
+    const { signal, log } = this.#options;
+    const { model } = request;
+    const worst = worstUsage(request);
+    for (let retries = 0; ; retries++) {
+      // A pause keeps its place, so that a provider which asks for one gets no other requests instead.
+      using _ = await this.#reserve(billFor(model, worst));
+      if (asker === "trader") await this.#probe(model);
+      else await loadClient(model);
+      if (signal.aborted) throw this.#stopWith("interrupted; the same command goes on from here", ExitCode.interrupted);
+      const answer = await modelService(request, NEVER);
+      this.#count(this.paid, model, answer.usage ?? worst);
+      if ("reply" in answer) return answer;
+      const { kind, message, retryAfterMs = RETRY_MS << retries } = answer.failure;
+      const problem = `${model.name}: ${printable(message)}`;
+      // One headline that a content filter refuses must not stop the run for good.
+      const isOfFacts = kind === "badRequest" && this.#working.has(model.name + request.system);
+      if (asker === "adviser" && (kind === "tooSlow" || isOfFacts)) {
+        if (!this.#warnings.has(kind)) log(`warning: ${problem}; the adviser's otherwise holds`);
+        this.#warnings.add(kind);
+        return answer;
+      }
+      // The cache keeps only failures that took tokens.
+      if (kind === "refused" || (kind === "brokenAnswer" && (answer.usage !== null || retries === RETRIES_MAX)))
+        return tokensOf(answer.usage ?? NO_USAGE) > 0
+          ? answer
+          : { ...answer, usage: answer.usage ? { ...NO_USAGE, input: 1 } : worst };
+      if (FAILURES[kind] === "lasting" || retries === RETRIES_MAX)
+        throw this.#stopWith(
+          `${problem}; the same command goes on from here`,
+          kind === "spendingCap" ? ExitCode.inconclusive : ExitCode.failed,
+        );
+      log(`warning: ${problem}; trying again in ${Math.ceil(retryAfterMs / 1_000)} s`);
+      await sleep(retryAfterMs, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  /** Waits until a request's worst bill fits under the cap, beside those that are under way. @throws {ModelStop} */
+  async #reserve(worst: Bill): Promise<Disposable> {
+    const reserved = this.#reserved;
+    for (;;) {
+      if (this.#stop !== undefined) throw this.#stop;
+      const shortfall = this.#shortfall(worst);
+      if (shortfall === undefined && reserved.requests < UNDER_WAY_MAX) break;
+      if (shortfall !== undefined && reserved.requests === 0) throw this.#stopWith(shortfall, ExitCode.inconclusive);
+      await new Promise<void>((wake) => void this.#waiting.push(wake));
+    }
+    const change = (sign: 1 | -1): void => {
+      reserved.requests += sign;
+      reserved.microUsd += sign * (worst.microUsd ?? 0);
+      reserved.tokens += sign * worst.tokens;
+    };
+    change(1);
+    return {
+      [Symbol.dispose]: () => {
+        change(-1);
+        for (const wake of this.#waiting.splice(0)) wake();
+      },
+    };
+  }
+
+  #shortfall({ tokens, microUsd = 0 }: Bill): string | undefined {
+    const { usdMax, tokensMax } = this.#options;
+    const taken = (unit: "microUsd" | "tokens"): number => this.paid[unit] + this.cached[unit] + this.#reserved[unit];
+    const text = (cap: string, flag: string): string =>
+      `the cap of ${cap} is reached, as the next request could pass it; the same command with a higher ${flag} goes on from here`;
+    if (taken("microUsd") + microUsd > usdMax * 1e6) return text(`${moneyText(usdMax)} USD`, "--max-cost");
+    if (taken("tokens") + tokens > tokensMax) return text(`${numberText(tokensMax, 0)} tokens`, "--max-tokens");
+    return undefined;
+  }
+
+  #stopWith(message: string, exitCode: ExitCode): ModelStop {
+    return (this.#stop ??= new ModelStop(message, { exitCode }));
+  }
+
+  #count(sum: typeof this.paid, model: ModelSettings, usage: TokenUsage): void {
+    const microUsd = knownCostMicroUsd(model, usage);
+    this.#isPriceUnknown ||= microUsd === undefined;
+    sum.requests++;
+    sum.microUsd += microUsd ?? 0;
+    sum.tokens += tokensOf(usage);
+  }
+}

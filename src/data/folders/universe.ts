@@ -1,0 +1,75 @@
+import { namesText } from "../../core/names-text.ts";
+import { UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import { rulesOf } from "../../core/rules.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import type { BarOptions } from "../bar-types.ts";
+import { openSeries } from "../bars.ts";
+import { dataFinding, dataFindings } from "../checks/data-findings.ts";
+import { instrumentsOf } from "../series/join-readings.ts";
+import { openLegacyUniverse } from "./legacy-universe.ts";
+import { readFiles } from "../formats/read-files.ts";
+import type { Reading } from "../formats/readings.ts";
+import { NoBars, settleSeries } from "../series/settle-series.ts";
+import type { SpooledBars } from "../series/spooled-bars.ts";
+
+/**
+ * Reads the instruments in files and folders, in any form of docs/backtesting/data.md, and in the order of the files.
+ * @returns at least one series, and all that the user should know about them
+ * @throws {UserError} where a file cannot be understood, or no instrument has a bar in the period
+ */
+export async function openUniverse(
+  paths: readonly string[],
+  options: BarOptions = {},
+): Promise<{ series: SpooledBars[]; findings: Finding[] }> {
+  const warnings: string[] = [];
+  const open = rulesOf(options)["separate-symbols"] ? openAllSeries : openLegacyUniverse;
+  const series = await open(paths, options, warnings);
+  if (series[0].kind === "funding") throw new UserError(`${paths[0]}: holds funding rates, expected candles or trades`);
+  return {
+    series,
+    findings: [...warnings.map((sentence) => dataFinding("warning", sentence)), ...dataFindings(series)],
+  };
+}
+
+/** Gives funding rates only where the files hold nothing else. Adds a warning for whatever it leaves out. */
+export async function openAllSeries(
+  paths: readonly string[],
+  options: BarOptions,
+  warnings: string[],
+): Promise<SpooledBars[]> {
+  if (options.symbol !== undefined) return [await openSeries(paths, options)];
+  const readings = await readFiles(paths, { ...options, isSingle: false });
+  const all = instrumentsOf(readings, options);
+  const hasPrices = all.some(({ columns }) => columns.kind !== "funding");
+  const settled = new Map<Reading, SpooledBars>();
+  const absent = new Map<string, NoBars>();
+  const intervals = new Map<number, number>();
+  for (const reading of all.toSorted((a, b) => b.rows.count - a.rows.count)) {
+    if (hasPrices && reading.columns.kind === "funding") {
+      readings.skipped.push(`${reading.places[0]}: holds funding rates, which --funding takes`);
+      continue;
+    }
+    const tables = [...reading.tables.keys()];
+    const files = [...new Set(tables.map((table) => readings.files[table]))];
+    try {
+      const bars = settleSeries(reading, { ...options, files, tableIntervalMs: intervals.get(tables[0]) });
+      if (!intervals.has(tables[0])) intervals.set(tables[0], bars.intervalMs);
+      settled.set(reading, bars);
+    } catch (error) {
+      if (!(error instanceof NoBars)) throw error;
+      absent.set(printable(reading.symbol), error);
+    }
+  }
+  const [first] = absent.values();
+  if (settled.size === 0) throw first;
+  if (readings.skipped.length > 0)
+    warnings.push(`Passed over ${plural(readings.skipped.length, "input")}: ${namesText(readings.skipped, "; ")}.`);
+  if (absent.size > 0) {
+    const what =
+      absent.size === 1 ? "has no bars in the period, and is left out" : "have no bars in the period, and are left out";
+    warnings.push(`${namesText([...absent.keys()])} ${what} (${first.message.split("\n")[0]}).`);
+  }
+  return all.flatMap((reading) => settled.get(reading) ?? []);
+}

@@ -1,0 +1,42 @@
+// The venue of a file of market data, as the user states it or as `data download` has named the file.
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { USUAL_EXCHANGES } from "../../connectors/connector.ts";
+
+const AT_VENUE = /^([a-z][\w-]*)=(.+)$/is;
+const DOWNLOAD_NAME = /^([^a-z]+)-([a-z][a-z\d-]*)-(\d+[a-z]+|trades|aggTrades|fundingRate)\.parquet$/;
+const OTHER_NAMES = new Map([
+  ["spot", "binance"],
+  ["usdm", "binance-usdm"],
+  ["binance-spot", "binance"],
+]);
+
+export interface Download {
+  readonly symbol: string;
+  readonly venue: string;
+  readonly isFunding: boolean;
+  /** Where its funding rates are, if those were downloaded too. */
+  readonly fundingPath: string;
+}
+
+/** Parts `binance=spot.csv`. A path that exists, such as `year=2024`, names no venue. */
+export function splitVenuePath(text: string): { readonly venue: string | undefined; readonly path: string } {
+  const parts = AT_VENUE.exec(text);
+  if (parts === null || existsSync(text)) return { venue: undefined, path: text };
+  return { venue: parts[1].toLowerCase(), path: parts[2] };
+}
+
+export function isKnownExchange(venue: string): boolean {
+  return USUAL_EXCHANGES.includes(venue) || venue.endsWith("-perp");
+}
+
+/** Reads a name such as BTCUSDT-usdm-1h.parquet. Only known exchanges count, or BTCUSDT-train-1h would name one. */
+export function downloadOf(path: string): Download | undefined {
+  const parts = DOWNLOAD_NAME.exec(basename(path));
+  if (parts === null) return undefined;
+  const [, symbol, written, content] = parts;
+  const venue = OTHER_NAMES.get(written) ?? written;
+  if (!isKnownExchange(venue)) return undefined;
+  const fundingPath = join(dirname(path), `${symbol}-${written}-fundingRate.parquet`);
+  return { symbol, venue, isFunding: content === "fundingRate", fundingPath };
+}

@@ -1,0 +1,108 @@
+import { UserError } from "../../core/errors.ts";
+import { rulesOf } from "../../core/rules.ts";
+import { LineReader, OVERLONG, pushLines, type TextSource } from "../../store/import/line-reader.ts";
+import type { LineHandler } from "../../store/import/line-splitter.ts";
+import { excerpt } from "../../store/import/quarantine.ts";
+import { dataFields } from "../../store/import/table-layout.ts";
+import type { BarOptions } from "../bar-types.ts";
+import { DateOrderFinder, UNORDERED_DATE } from "../time/date-order.ts";
+import { COLUMNS_ADVICE } from "../columns/named-columns.ts";
+import { noRatesError } from "../funding/rate-columns.ts";
+import { NoMarketData, type Readings } from "./readings.ts";
+import { readersOf } from "./table-reader.ts";
+import { type TextTable, textTable } from "./text-table.ts";
+import { type SettledMark, settleDecimalMark } from "./decimal-mark.ts";
+import { nameNote } from "../folders/symbol-names.ts";
+
+/** How vendors sign an export. */
+const FOOTER = /^#? ?(?:downloaded|source|data (?:source|provided)|copyright|©|数据来源)/i;
+
+/**
+ * `symbol` names the rows that name none.
+ * @throws {UserError} where the text holds something else, or its packing is damaged
+ */
+export async function readText(
+  text: TextSource & { readonly symbol: string },
+  readings: Readings,
+  options: BarOptions,
+): Promise<void> {
+  const table = await textTable(text, options);
+  if (table === undefined) {
+    const { format, name } = await (await import("../recordings/recognise-format.ts")).recogniseFormat(text);
+    if (options.wantsRates === true && name !== "no text that can be read") throw noRatesError(text, name, options);
+    if (format === "candles")
+      throw new UserError(
+        `${text.place}: holds candles in an unknown layout, expected a table with a time and four prices: ${COLUMNS_ADVICE}`,
+      );
+    const expected =
+      format === "other"
+        ? "expected candles (time, open, high, low, close) or trades (time, price, quantity)"
+        : "which must be imported first: run tradeswarm data import";
+    const header = /begins with "[[\d]/.test(name) ? "add a header row, or " : "";
+    const advice = name.includes("begins with") ? `: ${header}${COLUMNS_ADVICE}` : "";
+    throw new NoMarketData(`${text.place}: holds ${name}, ${expected}${advice}`);
+  }
+  const { source, omissions = [] } = table;
+  const isAsMeant = rulesOf(options)["files-as-meant"];
+  const mark: SettledMark =
+    isAsMeant || options.decimalMark !== undefined ? await settleDecimalMark(table, options) : table.layout;
+  const layout = { ...table.layout, decimalMark: mark.decimalMark };
+  const notes = [mark.note, isAsMeant ? nameNote(text, options) : undefined].filter((note) => note !== undefined);
+  readings.skipped.push(...omissions.map((omission) => `${source.place}: ${omission}`));
+  const finder = new DateOrderFinder(source.place, options);
+  const dateOrder = options.dateOrder ?? (await findDateOrder(table, finder));
+  const sets = table.sets.map((columns) => ({ ...columns, ...finder.note, notes }));
+  const { at } = sets[0];
+  // Binance's archive names the instrument only in the file's name.
+  const ticker =
+    table.ticker ?? /(?:^|\/)([A-Z\d_]+)-\w+-\d{4}-\d\d(?:-\d\d)?\.csv$/.exec(at.symbol < 0 ? source.name : "")?.[1];
+  const name = { symbol: ticker ?? text.symbol, isNamed: ticker !== undefined };
+  const readers = readersOf(
+    readings,
+    { place: source.place, ...name, names: table.names, firstRow: layout.firstRow, sets, dialect: layout },
+    { ...options, dateOrder },
+  );
+  const [reader] = readers;
+  const columnsMax = Math.max(
+    ...sets.map((columns) => Math.max(...Object.values({ ...columns.at, split: 0, dividend: 0 }))),
+  );
+  // A row may end before its rate where that is left blank between payments.
+  const fieldsMin = sets[0].rates?.isBesidePrices === true ? 1 : Math.min(layout.firstRow.length, columnsMax + 1);
+  const mayScan = readers.length === 1 && options.takeRow === undefined;
+  // MOEX adds a table about its pages: a title, a blank line, a header and a row.
+  let pagingEnd = 0;
+  const handler: LineHandler = {
+    onBytes: (bytes, start, end, number) =>
+      number <= layout.linesAbove || (mayScan && reader.addBytes(bytes, start, end, number)),
+    onOverlongLine: (_, number) => reader.reject(number, OVERLONG.reason),
+    onLine: (line, number) => {
+      const fields = dataFields({ text: line, number }, layout);
+      if (fields === undefined || (fields.length === 1 && FOOTER.test(fields[0]))) return;
+      const isCut = fields.length < fieldsMin && line.split(layout.separator, fieldsMin).length < fieldsMin;
+      if (isAsMeant && isCut && fields[0].endsWith(".cursor")) pagingEnd = number + 3;
+      if (isCut && number <= pagingEnd) return;
+      if (isCut) reader.reject(number, `expected ${fieldsMin} fields, found ${excerpt(line)}`);
+      else for (const each of readers) each.addFields(fields, number);
+    },
+  };
+  let done = 0;
+  const onBytesRead = (bytes: number): void => options.onProgress?.((done += bytes) / source.bytes);
+  const damage = await pushLines(source, handler, { signal: options.signal, onBytesRead });
+  if (damage !== undefined) throw new UserError(`${source.place}: is damaged or incomplete: ${damage}`);
+  for (const each of readers) each.finish();
+}
+
+async function findDateOrder(
+  { source, layout, sets: [{ at }] }: TextTable,
+  finder: DateOrderFinder,
+): Promise<BarOptions["dateOrder"]> {
+  if (!UNORDERED_DATE.test(layout.firstRow[at.time] ?? "")) return undefined;
+  const lines = new LineReader(source, {});
+  try {
+    for (let line = await lines.next(); line !== undefined; line = lines.take() ?? (await lines.next()))
+      if (finder.add(dataFields(line, layout)?.[at.time] ?? "", line.number)) break;
+  } finally {
+    await lines.close();
+  }
+  return finder.finish();
+}
