@@ -6,24 +6,29 @@ import type { DefaultTheme } from "vitepress";
 import { ROOT } from "./folders.ts";
 import { publicModules, REFERENCE } from "./modules.ts";
 
-/** The sections and links of the manual's index, and then every module. */
+/** The guide and the reference, as the manual's index lists them, and then every module. */
 export function sidebar(): DefaultTheme.SidebarItem[] {
   const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
-  const sections = index.split(/^## /m).slice(1);
-  const groups = sections.map((section) => {
-    const [title, ...lines] = section.split("\n");
-    return { text: title, collapsed: true, items: lines.flatMap(itemOf) };
-  });
+  const books = sectionsOf(index, "##").map((book) => ({
+    text: book.title,
+    items: sectionsOf(book.text, "###").map(({ title, text }) => ({
+      text: title,
+      collapsed: true,
+      items: text.split("\n").flatMap(itemOf),
+    })),
+  }));
   const modules = publicModules().map(({ name }) => ({ text: `tradeswarm/${name}`, link: `/${REFERENCE}/${name}` }));
-  return [...groups.filter(({ items }) => items.length > 0), { text: "Modules", collapsed: true, items: modules }];
+  return [...books, { text: "Modules", collapsed: true, items: modules }];
 }
 
-/** A list item's first link. Its further links, such as "its rules", go below that one. */
+/** @param mark the number signs that begin the headings of one level */
+function sectionsOf(page: string, mark: string): { title: string; text: string }[] {
+  const sections = page.split(new RegExp(`^${mark} `, "m")).slice(1);
+  return sections.map((text) => ({ title: text.slice(0, text.indexOf("\n")), text }));
+}
+
 function itemOf(line: string): DefaultTheme.SidebarItem[] {
-  if (!line.startsWith("- [")) return [];
-  const [first, ...further] = Array.from(line.matchAll(/\[([^\]]+)\]\(([^)]+)\)/g), ([, text, path]) => ({
-    text: text.replaceAll("`", ""),
-    link: posix.join("/docs", path).replace("README.md", ""),
-  }));
-  return [further.length === 0 ? first : { ...first, items: further }];
+  const [, text, path] = /^- \[([^\]]+)\]\(([^)]+)\)/.exec(line) ?? [];
+  if (path === undefined) return [];
+  return [{ text: text.replaceAll("`", ""), link: posix.join("/docs", path).replace("README.md", "") }];
 }

@@ -38,6 +38,7 @@ jobs:
           - exchanges
           - modes
           - languages
+          - guide
           - tools
           - package
           - wheel

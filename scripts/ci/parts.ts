@@ -112,6 +112,11 @@ export const PARTS: readonly Part[] = [
     runs: [".ts", ".py"],
     own: ["python/src", "src/cli/notebook", "src/runs/python", "src/agents/strategy/remote", "test/python"],
   },
+  {
+    name: "guide",
+    tier: "full",
+    own: ["test/guide", "docs/start", "docs/strategies", "docs/backtesting", "docs/ai", "docs/simulation", "docs/live"],
+  },
   { name: "tools", tier: "full", own: ["bench", "soak", "scripts/soak", "scripts/lint", "oxlint.config.ts"] },
 
   // These need a registry, or programs beyond Node and Python.
