@@ -49,7 +49,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "docs/internals/desk-ingest.md", region: "feed-rules", render: renderFeedRules },
   { path: "docs/internals/desk-ingest.md", region: "reject-reasons", render: renderRejectReasons },
   { path: "docs/reference/alerts.md", region: "alerts", render: renderAlerts },
-  { path: "docs/live/not-trading.md", region: "blocks", render: renderBlocks },
+  { path: "docs/live/desk-monitor.md", region: "blocks", render: renderBlocks },
   { path: "docs/live/desk-monitor.md", region: "breaker-measures", render: renderBreakerMeasures },
   { path: "docs/reference/alerts.md", region: "metrics", render: renderMetrics },
   { path: "docs/reference/risk-limits.md", region: "denied-reasons", render: renderDeniedReasons },

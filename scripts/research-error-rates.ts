@@ -1,4 +1,4 @@
-/** Measures how often `research` with the stand-in reports an edge, for docs/ai/research.md. */
+/** Measures how often `research` with the stand-in reports an edge, for docs/reference/research.md. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -8,7 +8,7 @@ from notebook_parts import QUICK, walk
 
 from tradeswarm import backtest
 
-PAGE = Path(__file__).parents[2] / "docs/strategies/carry.md"
+PAGE = Path(__file__).parents[2] / "docs/reference/hedges.md"
 WEEKS = 12
 HOURS = pd.date_range("2024-01-01", periods=WEEKS * 168, freq="h", tz="UTC")
 TIMES = {
