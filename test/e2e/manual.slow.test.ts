@@ -2,6 +2,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { stepsOf } from "../guide/pages.ts";
 import { examplesOf, readPage } from "../manual-examples.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
@@ -20,20 +21,18 @@ test.each(["backtesting/backtests", "strategies/bars"])(
 );
 
 test("the strategy that is ported from Freqtrade makes the same trades in Python and in TypeScript", async () => {
-  const page = "start/coming-from";
-  place.write("rebound.py", examplesOf(page, "python")[1].code);
-  place.write("rebound.ts", examplesOf(page, "ts")[0].code);
+  for (const step of stepsOf("start/coming-from")) if (step.kind === "file") place.write(step.name, step.text);
+  place.write("ported.ts", examplesOf("reference/freqtrade", "ts")[0].code);
   const candles = "user_data/data/binance/BTC_USDT-1h.parquet";
   await succeed(
     `data download BTCUSDT --exchange local --from 2024-01-01 --to 2024-07-01 --interval 1h --out ${candles}`,
   );
-  const [backtest, sweep] = commandsOf(page);
+  const backtest = "backtest ported.py --data user_data/data/binance --limit positionsMax=3";
 
   const inPython = await tradesOf(backtest);
   expect(inPython).toContain("overbought");
   expect(inPython).toContain("trailingStop");
-  expect(await tradesOf(backtest.replace("rebound.py", "rebound.ts"))).toBe(inPython);
-  expect(await succeed(sweep)).toContain("3 runs");
+  expect(await tradesOf(backtest.replace("ported.py", "ported.ts"))).toBe(inPython);
 });
 
 const MISTAKES = [

@@ -28,7 +28,7 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
   );
   const [create, first, planted, random, stricter, compare, download, backtest, rehearse, paper, live, status, kill] =
     commands;
-  const [ofFirst, ofPlanted, ofRandom, terms] = Array.from(PAGE.matchAll(/```text\n([^`]+)/g), ([, text]) => text);
+  const [, ofFirst, ofPlanted, ofRandom, terms] = Array.from(PAGE.matchAll(/```text\n([^`]+)/g), ([, text]) => text);
   expect((await place.run(...create)).stdout).toContain(`tradeswarm ${first.join(" ")}\n`);
   const onSample = (await place.run(...first)).stdout;
   expect(onSample).toContain(ofFirst);

@@ -21,7 +21,7 @@ type Recipe = (agent: RunningAgent, market?: Market, bar?: Bar) => void;
 const PAGES = [
   "strategies/bars",
   "strategies/exits",
-  "strategies/budget",
+  "reference/strategies",
   "strategies/desk-orders",
   "strategies/portfolios",
   "strategies/state",
@@ -53,9 +53,13 @@ const CASES: [string[], number[], string][] = [
   [["Take-profit by age"], [100, 100, 105], "1: buy 100 at 100, 3: takeProfit 100 at 101"],
   [["Trailing stop"], [101.9, 90], "1: buy 100 at 100, 2: stop 100 at 95"],
   [["Trailing stop"], [110, 90], "1: buy 100 at 100, 2: trailingStop 100 at 108.9"],
-  [["Partial targets and break-even"], [102, 104], "1: buy 100 at 100, 1: target1 50 at 101, 2: target2 50 at 103"],
   [
-    ["Partial targets and break-even"],
+    ["Partial take-profits and break-even"],
+    [102, 104],
+    "1: buy 100 at 100, 1: target1 50 at 101, 2: target2 50 at 103",
+  ],
+  [
+    ["Partial take-profits and break-even"],
     [100.5, 102, 97],
     "1: buy 100 at 100, 2: target1 50 at 101, 3: breakEven 50 at 100",
   ],
