@@ -1,6 +1,6 @@
 // Watches a desk on the flight deck, and measures frames, latency and memory:
 // node scripts/dashboard-frames.ts [MINUTES] [CLOSED,PANELS | control]
-// docs/simulation/dashboard.md explains the method.
+// docs/internals/dashboard.md explains the method.
 import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";

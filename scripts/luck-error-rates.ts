@@ -1,4 +1,4 @@
-/** Measures how often `--luck` sees an edge, by family of strategy, for docs/backtesting/luck.md. */
+/** Measures how often `--luck` sees an edge, by family of strategy, for docs/reference/histories.md. */
 import { parseArgs } from "node:util";
 import { backtest } from "../src/api/lab.ts";
 import { loadData } from "../src/backtest/inputs/backtest-data.ts";

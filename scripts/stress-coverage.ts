@@ -1,4 +1,4 @@
-/** Counts the real months that were worse than `stress` foresaw from the years before, for docs/backtesting/stress.md. */
+/** Counts the real months that were worse than `stress` foresaw from the years before, for docs/reference/histories.md. */
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { loadInputs } from "../src/backtest/inputs/backtest-inputs.ts";
