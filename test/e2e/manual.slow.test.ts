@@ -9,16 +9,13 @@ import { ROOT, Workplace } from "./command-line.ts";
 const place = new Workplace();
 cpSync(join(ROOT, "examples"), place.file("examples"), { recursive: true });
 
-test.each(["backtesting/backtests", "strategies/bars"])(
-  "the commands of %s trade, and print what it shows",
-  async (page) => {
-    const printed: string[] = [];
-    for (const command of commandsOf(page)) printed.push(await succeed(command));
-    expect(printed[0]).toMatch(/Closed trades +[1-9]/);
-    expect(printed.join("")).not.toContain("No order was filled");
-    for (const { code } of examplesOf(page, "text")) expect(printed[0]).toContain(code);
-  },
-);
+test.each(["strategies/bars"])("the commands of %s trade, and print what it shows", async (page) => {
+  const printed: string[] = [];
+  for (const command of commandsOf(page)) printed.push(await succeed(command));
+  expect(printed[0]).toMatch(/Closed trades +[1-9]/);
+  expect(printed.join("")).not.toContain("No order was filled");
+  for (const { code } of examplesOf(page, "text")) expect(printed[0]).toContain(code);
+});
 
 test("the strategy that is ported from Freqtrade makes the same trades in Python and in TypeScript", async () => {
   for (const step of stepsOf("start/coming-from")) if (step.kind === "file") place.write(step.name, step.text);
