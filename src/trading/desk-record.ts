@@ -113,7 +113,9 @@ export class DeskRecord implements DeskObserver {
     this.lastDenials[agent] = outcome.kind === "denied" ? outcome.reason : undefined;
     this.lastRefusals[agent] = undefined;
     if (outcome.kind === "denied" && outcome.reason === "positionCount")
-      this.notice(`an entry was left out, because all slots were taken (positionsMax=${outcome.finding.limit})`);
+      this.notice(
+        `an entry was skipped, because the most positions allowed were already open (positionsMax=${outcome.finding.limit})`,
+      );
     if (outcome.kind === "denied") countUp(this.denials[agent], outcome.reason);
     // A reduce-only order asks to be cut to the position.
     else if (outcome.clampedBy !== undefined && outcome.clampedBy !== "reducingOnly")

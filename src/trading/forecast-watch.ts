@@ -53,7 +53,7 @@ export class ForecastWatch {
     const detail =
       state === "decayed"
         ? `its recent squared error is ${(-100 * skillOf(forecaster.learner.skill)).toFixed(1)} % above that of a constant forecast`
-        : `it makes no forecasts, for want of ${forecaster.missing.join(", ")}`;
+        : `it makes no forecasts, because these features have no value: ${forecaster.missing.join(", ")}`;
     this.#raise({ name: "skillDecayed", subject, detail, isOver: () => watched.state === "working" });
   }
 }

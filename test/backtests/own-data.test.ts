@@ -127,7 +127,7 @@ test("the command prints the rule and what was not checked, and its run replays 
     "--runs",
     runs,
   );
-  expect(stderr).toContain("mood.csv: A row counts from the end of its day, plus a delay of 3h.");
+  expect(stderr).toContain("mood.csv: The strategy sees each row from the end of its day, plus a delay of 3h.");
   expect(stdout).toMatch(/not checked +Look-ahead could not be checked in the making of mood/);
   expect(readFileSync(join(runs, "latest/report.html"), "utf8")).toContain(">not checked</em><b>look-ahead");
   expect((await cli("replay", join(runs, "latest"))).code).toBe(0);

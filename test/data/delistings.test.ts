@@ -73,7 +73,7 @@ test.each(["binance", "binance-usdm"])(
     expect(result.fills.slice(2)).toMatchObject([0, 1].map(() => ({ timeMs: SETTLED_MS, price: 90, qty: 10 })));
     expect(result.carry).toMatchObject({ funding: RECEIVED, basis: 0, unhedged: 0 });
     expect(said(result)).toContain("1 hedged pair was ended by the delisting of one leg");
-    expect(said(result)).not.toContain("complete that leg's data");
+    expect(said(result)).not.toContain("fill the gaps in that market's data");
   },
 );
 

@@ -196,7 +196,7 @@ test("many symbols give one finding of each kind, and take only the memory of th
     expect.stringMatching(/^Passed over 2 inputs: .*sectors.csv.*more.xls/),
     expect.stringMatching(/^LATE has no bars in the period/),
     expect.stringMatching(/^S0: 1 unexplained jump.* line 5 of .*S0.csv.* 17 more in .*`splits`/),
-    expect.stringMatching(/^Taken as holidays: 1 weekday .* 2024-01-03.$/),
+    expect.stringMatching(/^These days were taken as holidays, not as gaps in the data: 1 weekday .* 2024-01-03.$/),
   ]);
   expect([...series[0].chunks()][0].close.buffer.byteLength).toBe(5 * 7 * 8);
 });

@@ -109,7 +109,7 @@ test.concurrent.each([
   place.write("mood.csv", HISTORY);
   place.write("echo.csv", "time,echo\n2024-01-01T10:00Z,0\n");
   const first = start(place, line);
-  await first.waitForLog("mood.csv: A row counts from its time, plus a delay of 1s");
+  await first.waitForLog("mood.csv: The strategy sees each row from its time, plus a delay of 1s");
   await first.waitForLog("ownDataStale");
   await first.waitForLog("sees 7");
   append(place, FOR_EVER);

@@ -78,7 +78,7 @@ test("a backtest names the day from which live's default limits deny its entries
     JSON.stringify(
       (await place.json("backtest", "adds.mjs", "--data", "BTCUSDT.csv", "--no-check", ...more))["findings"],
     );
-  expect(await findings()).toMatch(/stopped its entries on 2024-01-06 .* at least 2 days .* --limit drawdownMax=29%/);
+  expect(await findings()).toMatch(/stopped new entries on 2024-01-06 .* at least 2 days .* --limit drawdownMax=29%/);
   expect(await findings("--limit", "drawdownMax=25%")).toMatch(/for drawdown;[^"]*2024-01-06/);
   expect(await findings("--limit", "drawdownMax=29%")).not.toContain("for drawdown");
   place.write(

@@ -133,7 +133,9 @@ test("a feature that is always missing is named, in a backtest and on a desk", (
   const prices = zigzag(123, 120);
   expect(inBacktest(agent, prices).findings?.[0].sentence).toContain("no value for empty, and");
   const { alerts } = deskView(new CandleDesk(agent, prices).start().runTo().desk, 0);
-  expect(alerts.map(({ detail }) => detail)).toContain("it makes no forecasts, for want of empty");
+  expect(alerts.map(({ detail }) => detail)).toContain(
+    "it makes no forecasts, because these features have no value: empty",
+  );
 });
 
 test("the shipped example learns a pattern, and trades it at a profit", async () => {

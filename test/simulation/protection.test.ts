@@ -44,7 +44,7 @@ describe.each([
     const [holding] = holdingsOf(long({ kind }).kill("halt", "shutdown").run(1).desk, true);
     expect(holdingText(holding, "is canceled").split("3000.10")[1]).toBe(
       kind === "spot"
-        ? ", target 3050.00; its stop 2970.00 rests in the paper account"
+        ? ", take-profit 3050.00; its stop 2970.00 rests in the paper account"
         : "; its stop 2970.00 rests in the paper account; its target 3050.00 is canceled",
     );
   });

@@ -174,7 +174,7 @@ test("full slots are one note, and no warning or alert", () => {
   expect(aboutOrders[0].sentence).toContain("10 orders were left out");
   const { desk } = deskOf(buyWhenFlat, setup).runTo();
   expect([...desk.record.notices].filter(([text]) => text.includes("slots"))).toEqual([
-    ["an entry was left out, because all slots were taken (positionsMax=2)", 12],
+    ["an entry was skipped, because the most positions allowed were already open (positionsMax=2)", 12],
   ]);
   expect([...desk.monitor.alerts.counts]).toEqual([]);
 });

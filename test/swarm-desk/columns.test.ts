@@ -30,7 +30,9 @@ test("a late publisher costs its reader one wait, and its value counts from the 
   expect(between(rig.read["a"], 20, 20)).toEqual([]);
   rig.until(22.5).lateSeconds.clear();
   expect(between(rig.until(27).read["a"], 15, 25)).toEqual([10, 10, 20]);
-  expect(rig.notices).toContain("a.ETHUSDT-1: m.ETHUSDT-1 was late for a close, so its older values were used");
+  expect(rig.notices).toContain(
+    "a.ETHUSDT-1: m.ETHUSDT-1 had not finished that bar in time, so the values that it plotted earlier were used",
+  );
 });
 
 test("a handler that fails publishes nothing, and the others trade on", () => {

@@ -38,7 +38,10 @@ export class Lessons {
     const json = JSON.stringify(given);
     if (enabled && given !== undefined && json !== state.given) Object.assign(state, { given: json, lessons: given });
     const hidden = enabled ? state.lessons.filter((lesson) => !this.#isKnown(lesson)).length : 0;
-    if (hidden > 0) account.port.notice(`lessons that stay hidden until their outcomes are known: ${hidden}`);
+    if (hidden > 0)
+      account.port.notice(
+        `notes from its memory that the model does not see yet, because their outcomes still lie in the future: ${hidden}`,
+      );
   }
 
   get texts(): readonly string[] {

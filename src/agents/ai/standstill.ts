@@ -48,7 +48,7 @@ export class Standstill {
     if (settings.leases.length > 0 && !isDeskHalted) return this.#end();
     const cause = CAUSES[verdicts[0].rule ?? "reconciling"] ?? undefined;
     if (cause !== undefined && cause !== this.#told) {
-      account.port.notice(`its model is not asked until an order could pass again: ${cause}`);
+      account.port.notice(`its model is not asked while no order would be allowed, and now ${cause}`);
       this.#told = cause;
     }
     return true;

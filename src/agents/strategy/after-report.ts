@@ -258,7 +258,8 @@ function afterAttempt(
     ? reduces(scene, own) && (isWorthAnOrder || goal.leavesLots >= closableLots(scene, own))
     : isWorthAnOrder && (goal.awaitsSale || passes || lacksPrices);
   if (!goesOn) {
-    const why = status === "filled" ? "a limit or the free cash has cut it" : `it was ${status} as ${reason}`;
+    const why =
+      status === "filled" ? "a risk limit or a lack of free cash made it smaller" : `it was ${status} as ${reason}`;
     const isShort = own.filledLots < (1 - TRIM_MAX) * goal.qtyLots && (!isSale || reduces(scene, own));
     return { changes: { goal }, alert: isShort && !findsNoSlot({ reason }) ? givenUp(own, why) : undefined };
   }

@@ -70,7 +70,9 @@ function verdictOn(scene: Scene, own: OwnOrder, staleMs: number): Verdict {
   if (status !== undefined) {
     const isLostEntry = own.isUnwanted !== true && own.order.reduceOnly !== true && own.order.orderType === "market";
     const why =
-      status === "expired" ? "it could not trade in time and near its price" : "a halt or a loss limit has ended it";
+      status === "expired"
+        ? "it could not be filled soon enough at a price near the one that it was sent at"
+        : "a halt or a loss limit has ended it";
     return ending(own, status, isLostEntry ? why : undefined);
   }
   if (!isOnDesk(scene)) return { kind: "send" };

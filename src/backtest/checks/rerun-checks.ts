@@ -98,7 +98,7 @@ async function checkDelay(subject: CheckSubject): Outcome {
   const prompt = returnOf(record);
   const late = await returnWith(slower, subject);
   const [delay, advice] = model === undefined ? ["one bar", "test on finer data"] : ["100 ms", "measure your latency"];
-  const figures = `Acting ${delay} later, the return is ${percentText(late)} instead of ${percentText(prompt)}`;
+  const figures = `If each order came ${delay} later, the return would be ${percentText(late)} instead of ${percentText(prompt)}`;
   if (prompt > 0 && late < prompt / 2) return { severity: "warning", sentence: `${figures}: ${advice}.` };
   if (Math.abs(late - prompt) <= Math.abs(prompt) / 5) return { severity: "passed", sentence: `${figures}.` };
   return { severity: "note", sentence: `${figures}: treat differences of that size as noise.` };

@@ -30,10 +30,11 @@ export function liveLimitFindings(record: BacktestRecord): Finding[] {
   if (breach >= 0 && !isStatedIn(findings, "drawdown")) {
     const clock = new ReportClock(record);
     const refusedMs = firstEntryBelowPeak(record, drawdownPercent / 100);
-    const refusal = refusedMs === undefined ? "" : `; a new trade is refused around ${clock.brief(refusedMs)}`;
+    const refusal =
+      refusedMs === undefined ? "" : `; the first refused trade would be around ${clock.brief(refusedMs)}`;
     const roomyPercent = Math.floor(-100 * record.drawdowns[0].depth) + 1;
     effects.push(
-      `stopped its entries on ${clock.closing(timeMs[breach])} (${drawdownPercent}% below the peak${refusal})`,
+      `stopped new entries on ${clock.closing(timeMs[breach])} (${drawdownPercent}% below the peak${refusal})`,
     );
     options.push(`--limit drawdownMax=${roomyPercent < 100 ? `${roomyPercent}%` : "none"}`);
   }
@@ -41,14 +42,14 @@ export function liveLimitFindings(record: BacktestRecord): Finding[] {
   // The record has no low of each day, so a loss that was earned back before the close is missed.
   const badDays = equity.filter((close, day) => day > 0 && close <= equity[day - 1] * (1 - dailyPercent / 100)).length;
   if (badDays > 0 && !isStatedIn(findings, "dailyLoss")) {
-    effects.push(`paused it on at least ${plural(badDays, "day")} (${dailyPercent}% lost)`);
+    effects.push(`paused trading on at least ${plural(badDays, "day")} (${dailyPercent}% lost in a day)`);
     options.push("--limit dailyLossMax=none");
   }
 
   if (effects.length === 0) return [];
   // A strategy that loses needs no more room.
   const advice = netProfit(record) > 0 ? `: ${options.join(" ")} changes that` : "";
-  const sentence = `Live's default limits would have ${effects.join(" and ")}${advice}.`;
+  const sentence = `In live trading, the default loss limits would have ${effects.join(" and ")}${advice}.`;
   return [{ check: "live limits", severity: "warning", sentence }];
 }
 

@@ -65,8 +65,9 @@ const HINTS: Readonly<Record<string, string>> = {
   restricted: "the symbol was restricted, or outside of its inUniverse",
   outsideWindow: "the trading window, which is in UTC, was closed or about to close",
   flattening: "the trading window was closed or about to close, and its end closes positions itself",
-  hedgeRoom: "an entry is cut so that its hedge fits",
-  hedgeOnly: "only agent.hedge adds to a hedge, so trade the first leg",
+  hedgeRoom: "an entry is made smaller when its hedge could not be as large",
+  hedgeOnly:
+    "the strategy may not add to the hedging position itself, so trade the first market and let agent.hedge follow",
   maxQty: "use a larger --lot",
   invalidIntent: "check for quantities below one lot and for missing prices, or exits on the wrong side",
 };
@@ -259,7 +260,7 @@ function* orderFindings({ record, counts, venues, stage }: Backtest): Iterable<F
     yield { check: "liquidation", severity: "critical", sentence };
   }
   if (counts.trims > 0) {
-    const sentence = `Targets were cut by up to ${rateText(TRIM_MAX)} of the buying power (${counts.trims} of ${counts.orders} orders, ${incidents.placeOf("trim")}), to cover fees and price moves: slightly smaller weights avoid it.`;
+    const sentence = `Orders for target weights were made smaller by up to ${rateText(TRIM_MAX)} of the buying power (${counts.trims} of ${counts.orders} orders, ${incidents.placeOf("trim")}), to cover fees and price moves: slightly smaller weights avoid it.`;
     yield { check: "targets", severity: "note", sentence };
   }
   // Full slots have a note of their own.
@@ -282,7 +283,7 @@ function* orderFindings({ record, counts, venues, stage }: Backtest): Iterable<F
   yield {
     check: "orders",
     severity: record.fills.length === 0 ? "critical" : severity,
-    sentence: `Orders were cut or refused (${reasons}; ${counts.orders} sent), ${incidents.placeOf("refusal")}: ${hint}.`,
+    sentence: `Orders were cut or refused (${reasons}; ${counts.orders} sent in all), ${incidents.placeOf("refusal")}: ${hint}.`,
   };
 }
 

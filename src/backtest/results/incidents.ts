@@ -14,14 +14,14 @@ interface Kind {
 }
 
 export const DELISTING_ADVICE =
-  "a bankrupt share brings less; if it was renamed, say so with --instrument NEW:formerly=OLD";
+  "a bankrupt company's shares would bring less; if the symbol was renamed, say so with --instrument NEW:formerly=OLD";
 
 const KINDS = {
   volume: {
     check: "volume",
     severity: "warning",
     noun: "order",
-    what: "held back by a bar's volume",
+    what: "limited to a share of a bar's volume",
     advice:
       "--volume-share sets the share that may fill; use 0 where volumes count ticks or lots, as in files of currencies",
   },
@@ -29,7 +29,7 @@ const KINDS = {
     check: "postponed",
     severity: "note",
     noun: "purchase",
-    what: "put off by a bar, until a market with other hours had sold",
+    what: "delayed by one bar, to wait for the cash from a sale in a market with other trading hours",
     advice: "with --leverage above 1, the cash is borrowed instead",
   },
   unhedged: {
@@ -37,7 +37,7 @@ const KINDS = {
     severity: "warning",
     noun: "position",
     what: "unwound wholly or in part, because the hedge lacked cash or would have slipped too far",
-    advice: "give its venue more of --cash, or agent.hedge a slippage above --slippage",
+    advice: "give the hedge's venue a larger part of --cash, or set agent.hedge's slippage higher than --slippage",
   },
   hedgeLate: {
     check: "hedges",
@@ -71,28 +71,28 @@ const KINDS = {
     check: "hedges",
     severity: "warning",
     noun: "candle",
-    what: "sat out by a hedged pair and its stops, because the other leg had none",
-    advice: "complete that leg's data",
+    what: "skipped by a hedged pair and its stops, because the pair's other market had no candle then",
+    advice: "fill the gaps in that market's data",
   },
   noSlot: {
     check: "slots",
     severity: "note",
     noun: "order",
-    what: "left out, because all slots were taken",
-    advice: "--limit positionsMax sets their number",
+    what: "skipped, because the most positions allowed were already open",
+    advice: "--limit positionsMax allows more",
   },
   unheededSplit: {
     check: "own prices",
     severity: "warning",
     noun: "split",
-    what: "met by an agent that declares no indicators and no warm-up",
-    advice: "to prices that it keeps for itself a split looks like a crash, unless it applies bar.adjustment",
+    what: "applied while the strategy used no indicators and no warm-up, so it may keep past prices itself",
+    advice: "in such prices a split looks like a crash, unless the strategy applies bar.adjustment to them",
   },
   rounded: {
     check: "lots",
     severity: "warning",
-    noun: "wanted amount",
-    what: "cut by more than 5% to fit whole lots",
+    noun: "order",
+    what: "made more than 5% smaller by rounding to the lot size",
     advice: "use a smaller --lot, or more --cash",
   },
   dust: {
@@ -156,7 +156,7 @@ const KINDS = {
     severity: "warning",
     noun: "order",
     what: "canceled because the instrument has no more bars",
-    advice: "leave out the symbols of agent.late",
+    advice: "send no orders for the symbols that agent.late lists",
   },
   stale: {
     check: "stale prices",
@@ -211,7 +211,7 @@ const KINDS = {
     check: "adjusted orders",
     severity: "warning",
     noun: "order",
-    what: "canceled at a split or a roll, being below a lot or worked by an algorithm",
+    what: "canceled at a split or a roll, because less than a lot was left or an execution algorithm was running",
     advice: "send it again when a bar has an adjustment",
   },
 } as const satisfies Record<string, Kind>;

@@ -131,7 +131,7 @@ function refusedRows({ refusedMessages }: DeskStatus): string[][] {
 export function killText({ grade, scope, name, by, gone, pending, unknown, open }: KillProgress): string {
   const what = scope === "portfolio" || scope === "swarm" ? "everything" : `${scope} ${name}`;
   const held = open.length === 0 ? "" : `; holds ${open.join(", ")}`;
-  return `${grade} ${what} (${by}): ${gone} orders gone, ${pending} pending${unknownText(unknown)}${held}`;
+  return `${grade} ${what} (${by}): ${gone} orders canceled or ended, ${pending} pending${unknownText(unknown)}${held}`;
 }
 
 /** Fills that match no order, with the numbers by which they are claimed. */

@@ -91,7 +91,7 @@ export function holidayNotes(series: readonly BarFacts[]): string[] {
       ? ""
       : ` On ${lonely.length} of them other symbols traded, so rows may be missing: ${namesText(lonely)}.`;
   return [
-    `Taken as holidays: ${plural(days.length, "weekday")} without bars or with an early close, from ${dayText(days[0][0], "UTC")}.${doubt}`,
+    `These days were taken as holidays, not as gaps in the data: ${plural(days.length, "weekday")} without bars or with an early close, from ${dayText(days[0][0], "UTC")}.${doubt}`,
   ];
 }
 

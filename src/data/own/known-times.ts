@@ -28,7 +28,9 @@ export function knownTimes({ times, knownAt, areCandles, delayMs }: TableTimes):
 
   const byTime = candleMs > 0 ? `the close of its candle of ${intervalText(candleMs)}` : momentText(times, "its");
   const moment = knownAt === undefined ? byTime : momentText(knownAt, "its known_at");
-  const sentences = [`A row counts from ${moment}${delayMs > 0 ? `, plus a delay of ${intervalText(delayMs)}` : ""}.`];
+  const sentences = [
+    `The strategy sees each row from ${moment}${delayMs > 0 ? `, plus a delay of ${intervalText(delayMs)}` : ""}.`,
+  ];
   if (knownAt !== undefined && unstated > 0)
     sentences.push(`Rows with an empty known_at (${unstated}) count from ${byTime.replaceAll("its", "their")}.`);
   sentences.push(...new Set([...times.assumptions, ...(knownAt?.assumptions ?? [])]));

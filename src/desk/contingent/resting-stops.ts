@@ -188,7 +188,7 @@ export class RestingStops {
       return "the exchange takes no more stops, and the limits of these stop-limits are too tight to merge them";
     if (exits.every((exit) => restingStopOf(exit) === undefined)) return "the exchange has no such order";
     if (lotsForStops(this.#host.path.execution, this.#desk, holder, side) < exposure.closable(agent, market, side))
-      return "other orders of the agent hold the lots";
+      return "the strategy's other open orders have reserved this quantity";
     const isDue =
       this.#wanted(holder, side).reduce((sum, { lots }) => sum + lots, 0) >
       openLotsOf(this.#host.path.execution.orders.stopsOf(agent, market).filter(isSettled));

@@ -184,7 +184,7 @@ export class PairWorker {
     const own = working.filter(({ plan }) => isOfHedgeRule(plan));
     const isInDoubt = own.some(({ sentNs }) => sentNs !== undefined);
     const why = this.#obstacle(leg) ?? gap.failure ?? "an order is not answered";
-    const next = isInDoubt ? "Once the fate of its order is known, the excess" : "The excess";
+    const next = isInDoubt ? "Once it is known whether that order has filled, the excess" : "The excess";
     const { qty, asset } = netAmountOf(desk, pair);
     this.#host.raise({
       name: "unhedged",

@@ -256,7 +256,7 @@ const table = {
     cause: "The last entry found all slots taken, which is normal",
     scope: "order",
     waitsFor: "nextOrder",
-    end: "A slot comes free when a position is closed or an entry is canceled; --limit positionsMax sets their number",
+    end: "A slot comes free when a position is closed or an entry is canceled; --limit positionsMax allows more",
     denials: ["positionCount"],
   },
   unfitOrder: {

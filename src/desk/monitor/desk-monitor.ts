@@ -195,7 +195,8 @@ export class DeskMonitor implements DeskObserver {
       case "agentFailed": {
         const { agent, message, restartsNs } = alarm;
         this.agentFailures.set(agent, { message: message.split("\n")[0], untilNs: nowNs() + (restartsNs ?? Infinity) });
-        const next = restartsNs === undefined ? "it stays out" : `it starts again after ${formatDuration(restartsNs)}`;
+        const next =
+          restartsNs === undefined ? "it is not started again" : `it starts again after ${formatDuration(restartsNs)}`;
         const subject = path.risk.desk.roster.agents[agent];
         this.#raise({ name: alarm.kind, subject, detail: `${message}; ${next}` });
       }
@@ -225,7 +226,7 @@ export class DeskMonitor implements DeskObserver {
       this.#raise({
         name: isReached ? "lossLimitReached" : "lossNearLimit",
         subject: `${scopeText(scope)} ${LOSS_LIMITS[kind].money}`,
-        detail: `${Math.floor((use.found / Math.max(1, use.limit)) * 100)} % of it`,
+        detail: `${Math.floor((use.found / Math.max(1, use.limit)) * 100)} % of this limit is used`,
         isOver: () => (lossUse(desk, scope, kind)?.found ?? 0) < from,
       });
     }
@@ -234,7 +235,7 @@ export class DeskMonitor implements DeskObserver {
   #onStrayFill(isRefused: boolean): void {
     const { quarantine } = this.#dependencies.path.portfolio;
     if (!isRefused) {
-      const detail = `${quarantine.count} wait`;
+      const detail = `fills without an owner: ${quarantine.count}; assign them with tradeswarm claim`;
       this.#raise({ name: "fillQuarantined", subject: "portfolio", detail, isOver: () => quarantine.count === 0 });
       return;
     }
@@ -256,7 +257,7 @@ export class DeskMonitor implements DeskObserver {
     this.#raise({
       name,
       subject: venues[venue],
-      detail: `orders: ${left()}, the latest ${order.clientOrderId}`,
+      detail: `orders in doubt: ${left()}, of which the latest is ${order.clientOrderId}`,
       isOver: () => left() === 0,
     });
   }

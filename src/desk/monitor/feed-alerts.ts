@@ -22,7 +22,7 @@ export class FeedAlerts {
     if (this.#isExcused(alarm, nowNs)) return;
     switch (alarm.kind) {
       case "providerDown":
-        this.#begin("providerDown", this.#down, alarm.provider, "it is opened again by itself");
+        this.#begin("providerDown", this.#down, alarm.provider, "the desk reconnects by itself");
         break;
       case "providerUp":
         this.#down.delete(alarm.provider);

@@ -111,7 +111,7 @@ export class HealthWatch {
     const lagNs = this.#journal.lagNs(nowNs);
     this.isJournalBehind = lagNs > journalLagNsMax;
     if (!this.isJournalBehind) return;
-    const detail = `${milliseconds(lagNs)} until an entry is durable, ${this.#journal.waiting} wait`;
+    const detail = `${milliseconds(lagNs)} for a write to reach the disk; writes that wait: ${this.#journal.waiting}`;
     const isOver = (): boolean => this.#journal.lagNs(this.#lookedNs ?? nowNs) <= journalLagNsMax;
     this.#raise({ name: "journalBehind", subject: "desk", detail, isOver });
   }
@@ -131,7 +131,7 @@ export class HealthWatch {
       }
       if (health.isAwaited || silenceNs <= venueSilenceNsMax) continue;
       const isOver = (): boolean => this.silenceNs(venue, this.#lookedNs ?? nowNs) <= venueSilenceNsMax;
-      const detail = `no account for ${seconds(silenceNs)}${health.fault === undefined ? "" : `: ${health.fault}`}`;
+      const detail = `no answer about the account for ${seconds(silenceNs)}${health.fault === undefined ? "" : `: ${health.fault}`}`;
       this.#raise({ name: "venueSilent", subject, detail, isOver });
     }
   }
@@ -174,7 +174,12 @@ export class HealthWatch {
       if (isStarting && swaps !== undefined) continue;
       if (!references[number].isDegraded || nowNs < dueSinceNs(listing.markets[number], nowNs)) continue;
       const isOver = (): boolean => !references[number].isDegraded;
-      this.#raise({ name: "feedDegraded", subject, detail: "its quality is below its limits", isOver });
+      this.#raise({
+        name: "feedDegraded",
+        subject,
+        detail: "too many of its price updates are late, missing or invalid",
+        isOver,
+      });
     }
   }
 
@@ -197,7 +202,7 @@ export class HealthWatch {
       };
       const orders = left();
       if (orders === 0) continue;
-      const detail = `${orders} orders are not known to be gone`;
+      const detail = `${orders} orders may still be open at the exchange`;
       this.#raise({ name: "killUnfinished", subject, detail, isOver: () => left() === 0 });
     }
   }

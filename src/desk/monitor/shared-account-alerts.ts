@@ -59,7 +59,7 @@ export class SharedAccountAlerts implements DeskObserver {
     this.#uncovered.add(subject);
     const { code, decimals } = listing.assets.assets[valuation.reportingAsset];
     const amount = unitsText(BigInt(Math.round(missingUnits)), decimals);
-    const detail = `the account lacks ${amount} ${code} of the budget, so entries may be cut`;
+    const detail = `the account has ${amount} ${code} less than the desk's budget, so new orders may be made smaller`;
     this.#raise({ name: "budgetUncovered", subject, detail, isOver: () => !this.#uncovered.has(subject) });
   }
 }

@@ -48,7 +48,7 @@ export function obstacleAt(desk: RiskDesk, holder: Pick<Intent, "agent" | "marke
   const { venue } = desk.listing.markets[market];
   const health = desk.health[venue];
   const reference = desk.references[market];
-  if (!health.isAnswering(nowNs)) return "the exchange is out";
+  if (!health.isAnswering(nowNs)) return "the exchange cannot be used just now";
   if (health.hasUnknownPast || (desk.isReconciling[venue] && !desk.arePositionsKnown[venue]))
     return "its account is being reconciled";
   if (reference.isHalted || desk.rules[market]?.haltedAs !== undefined) return "the market is suspended";

@@ -1,3 +1,4 @@
+import { ALERT_KINDS } from "../../desk/monitor/alert-kinds.ts";
 import type { Notification } from "../../desk/monitor/escalation.ts";
 
 /** An alert as a webhook or a command gets it. */
@@ -42,11 +43,12 @@ export function alertMessage(desk: string, { atNs, state, alert }: Notification,
   };
 }
 
-/** The same as a line for people. */
+/** The same as a line for people, with what the alert means. */
 export function alertLine({ desk, state, alert, severity, subject, detail, count, runbook }: AlertMessage): string {
   // The first line told only the first move of a balance.
   const total = alert === "balanceMoved" && count > 1 ? `: in ${count} moves, ${detail}` : "";
-  const what = state === "resolved" ? `is over${total}` : `${detail}; see ${runbook}`;
+  const meaning = ALERT_KINDS.find(({ name }) => name === alert)?.meaning ?? "";
+  const what = state === "resolved" ? `is over${total}` : `${detail.replace(/\.$/, "")}. ${meaning} See ${runbook}`;
   return `${severity}: ${alert}, ${desk}, ${subject}: ${what}`;
 }
 

@@ -54,7 +54,14 @@ function sender(closingMs = 60_000): { sender: AlertSender; lines: string[]; out
 
 function notice(to: AlertChannel, change: Partial<Notification> = {}): Notification {
   const kind = alertKind("venueSilent");
-  const alert = { kind, subject: "ALPHA", detail: "no account for 61 s", sinceNs: 5e9, count: 1, endedNs: undefined };
+  const alert = {
+    kind,
+    subject: "ALPHA",
+    detail: "no answer about the account for 61 s",
+    sinceNs: 5e9,
+    count: 1,
+    endedNs: undefined,
+  };
   return { atNs: 6e9, state: "firing", alert, to, ...change };
 }
 
@@ -64,7 +71,7 @@ test("the log gets a line that names the runbook", async () => {
   alerts.send("alpha", notice({ kind: "log" }, { state: "resolved" }));
   await alerts.close();
   expect(lines).toEqual([
-    "critical: venueSilent, alpha, ALPHA: no account for 61 s; see docs/runbooks/venue-silent.md",
+    "critical: venueSilent, alpha, ALPHA: no answer about the account for 61 s. The desk cannot read its account at an exchange. See docs/runbooks/venue-silent.md",
     "critical: venueSilent, alpha, ALPHA: is over",
   ]);
 });
@@ -107,7 +114,7 @@ describe("a webhook", () => {
       alert: "venueSilent",
       severity: "critical",
       subject: "ALPHA",
-      detail: "no account for 61 s",
+      detail: "no answer about the account for 61 s",
       count: 1,
       sinceSeconds: 5,
       atSeconds: 6,

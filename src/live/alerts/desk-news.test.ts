@@ -53,7 +53,7 @@ describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
     const { rig, told, results, profit } = session(kind);
     rig.submit(BRACKET).run(2).crash().move(ticks).run(2).start().run(12).crash().start().run(3);
     expect(told("ENTRY")).toEqual([
-      `LIVE alpha: ENTRY a-1 bought 0.1000 ETHUSDT at 3000.10 on X; now holds ${kind === "spot" ? "0.0999" : "0.1000"}; stop 2970.00; target 3050.00; tag: dip (2026-03-02 23:59:31 UTC)`,
+      `LIVE alpha: ENTRY a-1 bought 0.1000 ETHUSDT at 3000.10 on X; now holds ${kind === "spot" ? "0.0999" : "0.1000"}; stop 2970.00; take-profit 3050.00; tag: dip (2026-03-02 23:59:31 UTC)`,
     ]);
     expect(told("EXIT")).toEqual([
       expect.stringContaining(`from 3000.10; now flat; reason: ${reason} (2026-03-02 23:59:33`),

@@ -222,7 +222,7 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   } = holdings.find(
     (each) => each.agent === first.agent && each.venue === first.venue && each.symbol === first.instrument,
   ) ?? {};
-  const exits = [...stopPrices.map((price) => `stop ${price}`), ...targetPrices.map((price) => `target ${price}`)];
+  const exits = [...stopPrices.map((price) => `stop ${price}`), ...targetPrices.map((price) => `take-profit ${price}`)];
   if (stopQty !== undefined) exits.push(`only ${stopQty} have a stop`);
   return [`ENTRY ${deal}`, held, ...exits, ...(first.tag === undefined ? [] : [`tag: ${first.tag}`])].join("; ");
 }

@@ -151,7 +151,7 @@ export function holdingText(holding: HoldingStatus, loneTarget?: string): string
 
 function positionText(holding: HoldingStatus): string {
   const { agent, qty, symbol, venue, entryPrice, stopPrices, targetPrices, restingQty, problem } = holding;
-  const target = targetPrices.length === 0 ? "" : `, target ${targetPrices.join(" and ")}`;
+  const target = targetPrices.length === 0 ? "" : `, take-profit ${targetPrices.join(" and ")}`;
   const held = `${agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
   if (stopPrices.length === 0) return `${held}, with no stop`;
   const stop = `stop ${stopPrices.join(" and ")}${holding.stopQty === undefined ? "" : `, for only ${holding.stopQty},`}`;

@@ -13,7 +13,7 @@ export function exchangeText(spec: ExchangeSpec, account = ""): string {
   const host = spec.fix?.host ?? (address === undefined ? "" : new URL(address).hostname);
   const place = exchange === "fix" ? `${host}:${spec.fix?.port}` : address;
   const where = `${brokerFile === undefined ? exchange : basename(brokerFile)}${testnet === true ? " testnet" : ""}${place === undefined ? "" : ` at ${place}`}`;
-  if (spec.paper !== undefined) return `${name}: ${where}, which gets no order`;
+  if (spec.paper !== undefined) return `${name}: ${where}, for prices only: no orders are sent`;
   if (hasPlayMoney(spec)) return `${name}: ${where}, with play money`;
   const money = testnet === true ? "test money" : address === undefined ? "REAL MONEY" : "money";
   const key = brokerFile === undefined ? ` (key ${keyPrefixOf(spec)}_API_KEY)` : "";

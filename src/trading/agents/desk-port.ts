@@ -331,7 +331,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
         this.isStarting = false;
         return run();
       }
-      if (isLate && !hasTold) this.notice("it does not start until its account and its orders are reconciled");
+      if (isLate && !hasTold)
+        this.notice("it starts only once the desk has compared its balances and orders with the exchange's");
       hasTold = isLate;
       this.after(LOOK_MS, look);
     };

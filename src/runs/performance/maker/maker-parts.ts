@@ -14,7 +14,7 @@ export const PART_NAMES = [
   "unexplained",
 ] as const;
 
-/** The parts of a maker's profit, which add up to it. Costs are negative. docs/backtesting/maker-report.md defines each. */
+/** The parts of a maker's profit, which add up to it. Costs are negative. docs/reference/makers.md defines each. */
 export type MakerParts = Readonly<Record<(typeof PART_NAMES)[number], number>>;
 
 /** A meter's state, with what it takes to turn that into money. */

@@ -6,7 +6,7 @@ const PARTS = [
   ["basis", "Basis", "from the gap between the legs' prices"],
   ["fees", "Fees", "of all fills"],
   ["slippage", "Slippage", "with spread and impact"],
-  ["unhedged", "Unhedged", "rests, and all else without an opposite leg"],
+  ["unhedged", "Unhedged", "the gain on positions while they had no hedge"],
   ["other", "Other", "interest, borrowing, dividends and model calls"],
 ] as const;
 
