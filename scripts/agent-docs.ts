@@ -93,7 +93,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
     fields: {} as never,
   },
   onBook: {
-    when: "For a [strategy that exports `books`](../strategies/makers.md#the-book): at each change of its books, or at its interval.",
+    when: "For a [strategy that exports `books`](makers.md#the-book): at each change of its books, or at its interval.",
     fields: {},
   },
   onQuote: {

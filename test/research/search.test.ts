@@ -52,7 +52,7 @@ test("what the researcher reads does not depend on the hold-out", async () => {
     await search.runTrial(proposing(/^import[^]*^\}\);/m.exec(briefOf(search))?.[0] ?? ""));
     texts.push(briefOf(search) + progressOf(search) + JSON.stringify(search.state.trials));
   }
-  expect(texts[0]).toContain("Acting one bar later");
+  expect(texts[0]).toContain("If each order came one bar later");
   expect(texts[0]).not.toContain("no gaps");
   expect(texts[1]).toBe(texts[0]);
 });

@@ -10,7 +10,7 @@ export const STYLES = [
 ] as const;
 export type Style = (typeof STYLES)[number];
 
-/** How an agent or a group has traded (docs/backtesting/behaviour.md). A measure without data is null. */
+/** How an agent or a group has traded (docs/reference/results.md). A measure without data is null. */
 export interface Profile {
   readonly fills: number;
   /** Bought plus sold, by quote asset, in ordinary units. */

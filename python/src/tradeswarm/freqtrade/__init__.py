@@ -1,1 +1,1 @@
-"""Runs a strategy that was written for Freqtrade as a table. docs/strategies/freqtrade.md has the rules."""
+"""Runs a strategy that was written for Freqtrade as a table. docs/reference/freqtrade.md has the rules."""

@@ -56,7 +56,7 @@ class Strategy:
     """A strategy on bars, books or messages. `__init__` takes its parameters, and declares its indicators.
 
     Each handler is a transaction: if it raises, none of its orders leave and the saved state stays. A call that the
-    engine refuses raises ValueError. docs/strategies/bars.md has the rules of each call.
+    engine refuses raises ValueError. docs/reference/strategies.md has the rules of each call.
     """
 
     bars: ClassVar[Bars] = Bars()

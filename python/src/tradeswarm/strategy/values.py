@@ -19,7 +19,7 @@ FLAT = (0.0, 0.0, 0.0, None, None)
 
 @dataclass(frozen=True)
 class Bars:
-    """A strategy's settings. docs/strategies/bars.md has their meanings and defaults."""
+    """A strategy's settings. docs/reference/strategies.md has their meanings and defaults."""
 
     interval: str | None = None
     warm_up: int | None = None
@@ -43,7 +43,7 @@ class Target(_TargetLevel, total=False):
 
 
 class Exits(TypedDict, total=False):
-    """Percentages and durations are text, such as "2%" and "2d". docs/strategies/exits.md has the rules."""
+    """Percentages and durations are text, such as "2%" and "2d". docs/reference/exits.md has the rules."""
 
     stop_price: Amount
     stop_loss: str
