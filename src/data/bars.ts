@@ -4,12 +4,13 @@ import { printable } from "../core/printable.ts";
 import { rulesOf } from "../core/rules.ts";
 import type { BarOptions, Funding } from "./bar-types.ts";
 import { inherited } from "./checks/defects.ts";
+import { symbolOfDownload } from "./folders/venue-files.ts";
 import { rateRowsOf, settleRates } from "./funding/settle-rates.ts";
 import { instrumentsOf, joined } from "./series/join-readings.ts";
 import { readFiles } from "./formats/read-files.ts";
-import { type Reading, type Readings, withoutOtherKind } from "./formats/readings.ts";
+import { type Reading, type Readings, wantedSymbolsOf, withoutOtherKind } from "./formats/readings.ts";
 import { blocksOf, RowSlot } from "./series/row-spool.ts";
-import { settleSeries, sortedRows } from "./series/settle-series.ts";
+import { FilesDisagree, settleSeries, sortedRows } from "./series/settle-series.ts";
 import type { SpooledBars } from "./series/spooled-bars.ts";
 
 export type { BarChunk, BarFacts, BarOptions, Bars, Funding } from "./bar-types.ts";
@@ -30,7 +31,16 @@ export async function openBars(path: string | readonly string[], options: BarOpt
 /** Like `openBars`, and also reads funding rates. */
 export async function openSeries(paths: readonly string[], options: BarOptions): Promise<SpooledBars> {
   const { reading, files } = await readOne(paths, options);
-  return settleSeries(reading, { ...options, files });
+  try {
+    return settleSeries(reading, { ...options, files });
+  } catch (error) {
+    if (!(error instanceof FilesDisagree) || options.symbol === undefined) throw error;
+    // Downloads are chosen by name only now, because those of a renamed coin agree, and make one series.
+    const isWanted = wantedSymbolsOf(options);
+    const own = reading.places.filter((path) => isWanted(symbolOfDownload(path) ?? ""));
+    if (own.length === 0 || own.length === reading.places.length) throw error;
+    return openSeries(own, options);
+  }
 }
 
 /** Reads a table with a time and a funding rate. @throws {UserError} where the files hold something else */

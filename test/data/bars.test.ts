@@ -8,7 +8,7 @@ import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { type Bars, openBars, openFunding } from "../../src/data/bars.ts";
 import { resample } from "../../src/data/series/resample.ts";
 import { zipOf } from "../import/made-up-zip.ts";
-import { fileOf, HEADER, hoursCsv, rowsOf, START_MS as T } from "./files.ts";
+import { fileOf, folderOf, HEADER, hoursCsv, rowsOf, START_MS as T } from "./files.ts";
 
 const PLAIN = `${HEADER}\n${T},2,4.5,1,3,5\n`;
 const CANDLE = { time: T, open: 2, high: 4.5, low: 1, close: 3, volume: 5 };
@@ -120,6 +120,17 @@ test("merges overlapping files, but not those of two instruments", async () => {
   const [short, long] = [hoursCsv(range(6)), hoursCsv(range(9))];
   expect(await openBars([fileOf(short), fileOf(long)])).toMatchObject({ count: 9 });
   await expect(openBars([fileOf(short), fileOf(long.replaceAll(",4,", ",7,"))])).rejects.toThrow("disagree in 6 rows");
+});
+
+test("of downloads that disagree, reads those of the symbol, and joins those of a renamed coin", async () => {
+  const [short, long] = [hoursCsv(range(6)), hoursCsv(range(9))];
+  const coins = folderOf({ "BTCUSDT-spot-1h.csv": short, "ETHUSDT-spot-1h.csv": long.replaceAll(",4,", ",7,") });
+  expect(await openBars(coins, { symbol: "BTCUSDT" })).toMatchObject({ count: 6 });
+  expect(await openBars(coins, { symbol: "ETHUSDT" })).toMatchObject({ count: 9 });
+  await expect(openBars(coins, { symbol: "SOLUSDT" })).rejects.toThrow("disagree in 6 rows");
+
+  const renamed = folderOf({ "MATICUSDT-spot-1h.csv": short, "POLUSDT-spot-1h.csv": long });
+  expect(await openBars(renamed, { symbol: "MATICUSDT" })).toMatchObject({ count: 9 });
 });
 
 test("an hour missing from a session is a gap, but nights, weekends, holidays and half days are not", async () => {

@@ -30,6 +30,11 @@ export function isKnownExchange(venue: string): boolean {
   return USUAL_EXCHANGES.includes(venue) || venue.endsWith("-perp");
 }
 
+/** BTCUSDT of BTCUSDT-spot-1h.parquet, whichever exchange the name has. */
+export function symbolOfDownload(path: string): string | undefined {
+  return DOWNLOAD_NAME.exec(basename(path))?.[1];
+}
+
 /** Reads a name such as BTCUSDT-usdm-1h.parquet. Only known exchanges count, or BTCUSDT-train-1h would name one. */
 export function downloadOf(path: string): Download | undefined {
   const parts = DOWNLOAD_NAME.exec(basename(path));

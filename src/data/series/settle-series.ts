@@ -40,6 +40,9 @@ const RATES_ADVICE =
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
 
+/** Files that were taken for one instrument have different prices at the same times. */
+export class FilesDisagree extends UserError {}
+
 export interface SeriesOptions extends BarOptions {
   /** Those that its rows came from. */
   readonly files: Readings["files"];
@@ -172,7 +175,7 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
   const sorted = sortRows(spool, { isTrades: columns.kind === "trades", log });
   const conflicts = log.count("conflict");
   if (places.length > 1 && conflicts > SEAM_ROWS_PER_FILE * places.length) {
-    throw new UserError(
+    throw new FilesDisagree(
       `${namesText(places)}: the files disagree in ${conflicts} rows: expected one instrument and one interval, so give one file, or choose by its name with --symbol. For a backtest at several venues, name each, as in --data binance=FILE`,
     );
   }
