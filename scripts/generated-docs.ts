@@ -14,6 +14,7 @@ import { renderLayerTable } from "./layers.ts";
 import { renderLogKinds } from "./log-docs.ts";
 import { renderAlerts, renderBreakerMeasures, renderMetrics } from "./monitor-docs.ts";
 import { renderBookKinds, renderExample, renderReasons, renderRecordLayouts } from "./matching-docs.ts";
+import { renderHeadlineRatios } from "./performance-docs.ts";
 import { renderRules } from "./rule-docs.ts";
 import { renderScenarioReference } from "./scenario-docs.ts";
 import { renderFeatures, renderSwitchReasons } from "./signal-docs.ts";
@@ -30,6 +31,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "ARCHITECTURE.md", region: "layers", render: renderLayerTable },
   { path: "README.md", region: "agent", render: () => renderExample("strategies/dip.ts") },
   { path: "README.md", region: "python", render: () => renderExample("strategies/dip_table.py") },
+  { path: "README.md", region: "ratios", render: renderHeadlineRatios },
   { path: "docs/reference/agent-events.md", region: "events", render: renderAgentEvents },
   { path: "docs/backtesting/backtests.md", region: "strategy", render: () => renderExample("strategies/trend.ts") },
   { path: "docs/strategies/bars.md", region: "example", render: () => renderExample("strategies/rsi-bollinger.ts") },
