@@ -70,9 +70,11 @@ test("a loss leads to a sweep, and nothing proposes a looser limit", async () =>
   const { stdout, next } = await run(`backtest loser.ts ${DATA}`);
   expect(stdout).toContain("Verdict: Do not rely on it");
   const report = readFileSync(place.file("runs/latest/report.html"), "utf8");
-  expect(report).toContain("default limits would have stopped");
+  expect(report).toContain("default loss limits would have stopped");
   expect(report).not.toContain("--limit");
-  expect((await run("report runs/latest")).stdout).toMatch(/^loser on .*Verdict: .*Live's default limits.*passed /s);
+  expect((await run("report runs/latest")).stdout).toMatch(
+    /^loser on .*Verdict: .*default loss limits would have stopped /s,
+  );
   expect(next).toBe("sweep loser.ts --data BTCUSDT.csv --vary start=7,10,12,14,17");
   expect((await run(`${next} --workers 1`)).stdout).toMatch(/5 variants/);
 });

@@ -105,7 +105,7 @@ test.each([
     instruments: { "*": { fees } },
   });
   expect(result.fills.map(({ fee }) => fee)).toEqual(expected);
-  expect(said(result, "volume")).toMatch(/^1 order was held back .*AAA at 2024-01-02.*--volume-share/);
+  expect(said(result, "volume")).toMatch(/^1 order was limited .*AAA at 2024-01-02.*--volume-share/);
 });
 
 test("fixed fees are paid from the cash too, and whole shares that cut an order are named", async () => {
@@ -113,7 +113,7 @@ test("fixed fees are paid from the cash too, and whole shares that cut an order 
   const result = await scripted({ AAA: days([100, 100, 100]) }, [[buy(100)], [sell(1.5)]], { instruments });
   expect(fillsOf(result)).toEqual(["01-02 buy 98 at 100", "01-03 sell 1 at 100"]);
   expect(said(result, "orders")).toContain("in AAA at 2024-01-02");
-  expect(said(result, "lots")).toMatch(/^1 wanted amount .*--lot/);
+  expect(said(result, "lots")).toMatch(/^1 order was made more than 5% smaller .*--lot/);
 });
 
 test("a symbol is seen and traded only while it is in the universe, and sold when it leaves", async () => {

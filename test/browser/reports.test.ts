@@ -57,7 +57,7 @@ function boxesOf(page: Page, selector: string): Promise<Record<"left" | "right" 
 test.each([
   ["luck", { "Best and worst trades": "P&L", "Monthly returns": "Year" }],
   ["swarm", { Members: "Profit", "By side": "P&L", "Open at the end": "P&L" }],
-  ["stress", { "Struck at its largest": "loss", "Redrawn histories": "real worst" }],
+  ["stress", { "Shocks to its largest": "loss", "Redrawn histories": "real worst" }],
   ["maker", { Markouts: "sales", "By agent": "P&L" }],
 ] as const)(
   "the %s report fits a phone with its main figures in sight, and fills a desktop's rows",

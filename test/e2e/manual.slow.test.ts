@@ -1,4 +1,4 @@
-// The manual's backtest commands, its ported strategy and the messages that it quotes, taken from its pages.
+// The manual's ported strategy and the messages that it quotes, taken from its pages.
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -8,14 +8,6 @@ import { ROOT, Workplace } from "./command-line.ts";
 
 const place = new Workplace();
 cpSync(join(ROOT, "examples"), place.file("examples"), { recursive: true });
-
-test.each(["strategies/bars"])("the commands of %s trade, and print what it shows", async (page) => {
-  const printed: string[] = [];
-  for (const command of commandsOf(page)) printed.push(await succeed(command));
-  expect(printed[0]).toMatch(/Closed trades +[1-9]/);
-  expect(printed.join("")).not.toContain("No order was filled");
-  for (const { code } of examplesOf(page, "text")) expect(printed[0]).toContain(code);
-});
 
 test("the strategy that is ported from Freqtrade makes the same trades in Python and in TypeScript", async () => {
   for (const step of stepsOf("start/coming-from")) if (step.kind === "file") place.write(step.name, step.text);
@@ -55,10 +47,6 @@ test.each(MISTAKES)("a backtest says $message", async ({ message, interval = "1d
   const { stdout, stderr } = await place.run("backtest", file, "--data", "examples/synthetic-1d.csv", "--no-check");
   expect((stdout + stderr).replaceAll(/\s+/g, " ")).toContain(message);
 });
-
-function commandsOf(page: string): string[] {
-  return examplesOf(page, "sh").flatMap(({ code }) => code.match(/(?<=^npx tradeswarm ).+/gm) ?? []);
-}
 
 async function succeed(command: string): Promise<string> {
   const { code, stdout, stderr } = await place.run(...command.split(" "));

@@ -89,7 +89,7 @@ test("a backtest names the day from which live's default limits deny its entries
 } });`,
   );
   expect((await run("backtest again.mjs --data BTCUSDT.csv --no-check --json")).stdout).toContain(
-    "refused around 2024-01-08",
+    "the first refused trade would be around 2024-01-08",
   );
 });
 

@@ -148,7 +148,7 @@ test("a stop waits while the other leg has no candle", async () => {
   const entry: Call = (agent, spot) => agent.buy(spot, { qty: 10, exits: { stopPrice: 95 } });
   const { fills, said } = await run([entry], { data: pair([100, 100, 90, 90, 90], [101, 101, NaN, 91, 91]) });
   expect(fills).toEqual([...OPENED, "4: sell 10 spot at 90", "4: buy 10 perp at 91"]);
-  expect(said).toContain("1 candle was sat out");
+  expect(said).toContain("1 candle was skipped by a hedged pair");
 });
 
 test("the first leg fills no faster than the hedge's volume allows", async () => {

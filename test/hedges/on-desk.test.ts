@@ -145,7 +145,10 @@ describe("what cannot be hedged in time", () => {
 
   test("is neither repeated nor unwound while its order's fate is unknown", () => {
     const rig = bidding().trouble(PERP, "lostAnswers").fill(1).run(30);
-    expect([rig.holds, rig.raised("unhedged")]).toEqual([PAIR, [expect.stringContaining("fate of its order")]]);
+    expect([rig.holds, rig.raised("unhedged")]).toEqual([
+      PAIR,
+      [expect.stringContaining("whether that order has filled")],
+    ]);
     expect(rig.trouble(PERP, "none").run(60).holds).toEqual(PAIR);
   });
 

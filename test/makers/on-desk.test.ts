@@ -288,7 +288,7 @@ test("a hedge in the wrong direction is refused before it sells the given coins"
 });
 
 test.each<[string, Call]>([
-  ["setExits has set nothing", (agent, _, perp) => agent.setExits(perp, { stopLoss: "1%" })],
+  ["setExits did nothing", (agent, _, perp) => agent.setExits(perp, { stopLoss: "1%" })],
   ["more than 1% beyond", (agent, _, perp) => agent.quote(perp, { bids: [at(3300)] })],
 ])("a likely mistake is named: %s", (text, call) => {
   expect(new MakerRig().call(call).notices.join()).toContain(text);

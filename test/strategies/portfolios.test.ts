@@ -116,7 +116,7 @@ test("walk-forward pays for moving from one instrument to another", () => {
 
 const FLAT = { closes: { A: [10, 10, 10, 10], B: [20, 20, 20, 20] }, past: 0 };
 const aboutOrders = ({ findings = [] }: BacktestRecord): string[] =>
-  findings.flatMap(({ severity, sentence }) => (sentence.includes(" cut ") ? `${severity}: ${sentence}` : []));
+  findings.flatMap(({ severity, sentence }) => (/ cut | smaller /.test(sentence) ? `${severity}: ${sentence}` : []));
 
 test.each([
   [false, ["price,benchmark", "10,100", "10,100", "15,125"], 0.25],

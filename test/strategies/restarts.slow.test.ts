@@ -177,7 +177,9 @@ test.each([
     .runTo(3.5);
   expect(stateOf(rig)).toMatchObject({ closes: [1, 2, 3], late: [late], history: [[1, 2, 3]] });
   expect(rig.trades).toEqual([["2: buy 291"], trades, []]);
-  expect([...rig.desk.record.notices.keys()].join().includes("a target left B as it was")).toBe(late.length > 0);
+  expect([...rig.desk.record.notices.keys()].join().includes("B was not moved to its target weight")).toBe(
+    late.length > 0,
+  );
 });
 
 test("too little history is named, and the first decision waits for the rest", () => {

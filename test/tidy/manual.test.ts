@@ -39,7 +39,8 @@ test("every npm script in the docs exists", () => {
 
 test("every shipped file that a command in the docs takes exists", () => {
   const paths = /(?<= )(?:scenarios|examples|scripts|ops)\/[\w/-]+\.\w+/g;
-  expect(problems(paths, (path) => existsSync(join(ROOT, path)))).toEqual([]);
+  const isWrittenByReader = (path: string): boolean => SNIPPETS.some(({ code }) => code.endsWith(` > ${path}`));
+  expect(problems(paths, (path) => existsSync(join(ROOT, path)) || isWrittenByReader(path))).toEqual([]);
 });
 
 function accepts(command: Command, words: readonly string[]): boolean {

@@ -39,7 +39,7 @@ export function stressTables(stress: CandleStress): ReportTable[] {
   const margins = (stress.margins ?? []).map((margin) => rallyTable(margin, clock, stress.record.currency));
   if (stress.worst === null) return margins;
   const struck = stress.struck.map(({ held, ordered, blows }) => ({
-    title: `Struck at its largest ${positionText(held)}`,
+    title: `Shocks to its largest ${positionText(held)}`,
     remark: [
       `On ${clock.brief(held.atMs - 1)} it held ${heldText(held)}.`,
       ...(percentText(ordered.exposure) === percentText(held.exposure)
@@ -165,7 +165,7 @@ function limitsTable({ redrawn: { month, year, whole } }: CandleStress): ReportT
     ...[month, year, whole].map((spread) => percentText(spread?.chances[chance] ?? null)),
   ];
   return {
-    title: "Chance of meeting live's limits",
+    title: "Chance of reaching the loss limits of live trading",
     remark: "In the redrawn histories, without shocks. By default, paper and live stop new entries at the first two.",
     head: ["", "in a month", "in a year", "in the whole run"],
     rows: [

@@ -1,3 +1,4 @@
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { Results } from "../../runs/performance/results.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
@@ -13,7 +14,7 @@ export function summaryText(summary: Summary, wallMs: number, results?: Results)
   const seconds = wallMs / 1000;
   const speed = summary.simulatedNs / 1e9 / seconds;
   const title = `${summary.scenario}: ${timeText(summary.simulatedNs)} simulated in ${seconds.toFixed(2)} s`;
-  const pace = `${grouped(String(summary.agents))} agents, ${grouped(String(summary.events))} events, ${compact(summary.events / seconds)} events/s, ${compact(speed)} x real time`;
+  const pace = `${plural(summary.agents, "agent")}, ${grouped(String(summary.events))} events, ${compact(summary.events / seconds)} events/s, ${compact(speed)} x real time`;
   const verdict = results === undefined || summary.rivals !== undefined ? [] : [resultsText(results)];
   return [
     // A verdict begins with this sentence itself.

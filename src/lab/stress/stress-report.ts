@@ -19,7 +19,7 @@ export function worstDayText(result: StressResult): string {
     strike === undefined
       ? ""
       : ` When the stress began, its position was ${amountText(strike.heldQty)} ${result.symbol}.`;
-  return `The worst day was seed ${seed} (${condition}), with ${moneyText(profit)} ${result.asset}.${held} To fly it again and watch:`;
+  return `The worst day was seed ${seed} (${condition}), with ${moneyText(profit)} ${result.asset}.${held} To run it again and watch:`;
 }
 
 /** The tables of the terminal and of the page, with a column for each condition. */
