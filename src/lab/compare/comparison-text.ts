@@ -16,7 +16,7 @@ export function comparisonTable(measures: readonly Compared[]): TextTable {
       verdict === "higher" || verdict === "lower" ? verdict : "",
     ];
   });
-  return { head: ["mean of", "A", "B", "B - A", "95 % interval", ""], rows, terminalRows: Infinity };
+  return { head: ["mean of", "A", "B", "difference", "95 % interval", ""], rows, terminalRows: Infinity };
 }
 
 /** A sentence for each difference that can be told from chance. */
