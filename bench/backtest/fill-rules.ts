@@ -1,7 +1,7 @@
 import { HOUR_MS } from "../../src/data/time/bar-time.ts";
 import { type Candle, FEE, type Plan, type Trade, type Trial } from "./random-trades.ts";
 
-/** The ways in which a peer departs from tradeswarm, under their names in docs/backtesting/peers.md. */
+/** How the other backtesters depart from tradeswarm, by the names in docs/backtesting/other-backtesters.md. */
 export const PEER_RULES = {
   backtesting: ["touch", "gap in a session", "stop first", "late exits"],
   vectorbt: ["touch", "gap in a session", "stop first", "no exits at entry", "exits before orders"],

@@ -18,7 +18,7 @@ export interface FeeDescription {
   readonly minimum?: number;
 }
 
-/** What a user states about an instrument (docs/backtesting/instruments.md). Days are YYYY-MM-DD in its time zone. */
+/** What a user states about an instrument (docs/reference/instruments.md). Days are YYYY-MM-DD in its time zone. */
 export interface InstrumentDescription {
   readonly kind?: InstrumentKind;
   readonly base?: string;

@@ -22,7 +22,6 @@ const PAGES = [
   "strategies/bars",
   "strategies/exits",
   "reference/strategies",
-  "strategies/desk-orders",
   "strategies/portfolios",
   "strategies/state",
   "backtesting/backtests",
