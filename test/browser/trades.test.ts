@@ -43,7 +43,10 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
     .first()
     .click();
   await shows(panel(page, "Trade"), /Long 1 OTHER.*1 d bars of the strategy.*sma\(3\).*<i>gap<\/i>/s);
-  await shows(panel(page, "Entry and exit"), /Tag\s+<b>up<\/b>\s+Stop\s+\d.*Target\s+\d.*Exit reason\s+(Stop|Target)/s);
+  await shows(
+    panel(page, "Entry and exit"),
+    /Tag\s+<b>up<\/b>\s+Stop\s+\d.*Take-profit\s+\d.*Exit reason\s+(Stop|Take-profit)/s,
+  );
   expect(await violations(page)).toEqual([]);
 
   const client = new DashboardClient(url);
@@ -70,7 +73,8 @@ test("a fill of a portfolio's backtest leads to its trade, on the strategy's own
   await page.goto(`${url}&view=deck&market=1&time=${timeNs}`);
   await shows(legend, new RegExp(`close ${entry.close.toLocaleString("en")}\\s`));
   const figures = (await legend.innerText()).replaceAll(",", "");
-  const [mean, stopPrice, targetPrice] = /sma\(3\) (\S+).*Stop (\S+)\s+Target (\S+)/s.exec(figures)?.slice(1) ?? [];
+  const [mean, stopPrice, targetPrice] =
+    /sma\(3\) (\S+).*Stop (\S+)\s+Take-profit (\S+)/s.exec(figures)?.slice(1) ?? [];
   expect(Number(mean)).toBeCloseTo((before.close + signal.close + entry.close) / 3);
   expect(Number(stopPrice)).toBeCloseTo(signal.close * 0.97, 1);
   expect(Number(targetPrice)).toBeCloseTo(signal.close * 1.05, 1);
@@ -98,7 +102,7 @@ test("the deck of a swarm has each member's own chart, on paper from the start, 
   expect(await panel(page, "Book").count()).toBe(0);
   expect(await page.getByRole("banner").innerText()).not.toMatch(/Seed/);
   await page.getByLabel("Chart", { exact: true }).selectOption("fast");
-  await shows(price, /1 s bars of.*sma\(3\) [\d,]+.*Stop [\d,.]+\s+Target [\d,.]+/s);
+  await shows(price, /1 s bars of.*sma\(3\) [\d,]+.*Stop [\d,.]+\s+Take-profit [\d,.]+/s);
   await shows(panel(page, "Positions"), /fast long 0\.0/);
   expect(await page.getByRole("main").innerText()).not.toMatch(/\.BTCUSDT-1/);
   await page.getByLabel("Chart", { exact: true }).selectOption("the market");
@@ -136,13 +140,13 @@ test("the first screen has stops and limits, and one position is closed with the
   writeFileSync(scenario, text.replace("../examples", resolve("examples")));
   const { url, stop } = await harness.fly(scenario, 10);
   const page = await harness.open(url);
-  await shows(panel(page, "Positions"), /dip-1 long 1 ACME.*\s+Stop [\d.]+ waits at the desk · Target/);
+  await shows(panel(page, "Positions"), /dip-1 long 1 ACME.*\s+Stop [\d.]+ waits at the desk · Take-profit/);
   await shows(panel(page, "Agents"), /analyst-1 AI.*of 5,000\.00/s);
   expect(await panel(page, "Tour").count()).toBe(0);
   // Among other agents in a simulated market, a strategy's chart is a choice.
   await page.getByRole("img", { name: /^Price of ACME/ }).waitFor();
   await page.getByLabel("Chart", { exact: true }).selectOption("dip");
-  await shows(panel(page, "Price"), /10 s bars of.*sma\(3\) 7\d\d.*Stop 7[\d.]+\s+Target 7/s);
+  await shows(panel(page, "Price"), /10 s bars of.*sma\(3\) 7\d\d.*Stop 7[\d.]+\s+Take-profit 7/s);
   const close = { key: "1", kind: "close", desk: "alpha", agent: "dip-1", market: 0 };
   expect((await new DashboardClient(new URL(url).origin).post(close)).error).toMatch(/token/);
   expect((await new DashboardClient(url).post({ ...close, market: 3 })).error).toMatch(/market: expected 0 to 2/);

@@ -52,7 +52,7 @@ function Protection({
 }): ReactNode {
   const { run } = useFlight();
   if (isClosing === true) return <small className="warning">Being closed</small>;
-  const target = targetTicks !== null && ` · Target\u00a0${priceText(run, market, targetTicks)}`;
+  const target = targetTicks !== null && ` · Take-profit\u00a0${priceText(run, market, targetTicks)}`;
   if (stopTicks === null) return <small>No stop{target}</small>;
   const stop = `Stop ${priceText(run, market, stopTicks)}`;
   if (cover === undefined)
@@ -96,8 +96,8 @@ function CloseDialog({ chosen: { agent, market }, onClose }: { chosen: HoldingVi
           {held && <Protection holding={held} />}
         </p>
         <p>
-          The desk closes the position at the market, within its limits, and cancels its stop and target. The strategy
-          keeps running and may enter again.
+          The desk closes the position at the market, within its limits, and cancels its stop and take-profit. The
+          strategy keeps running and may enter again.
         </p>
         <button
           className="button primary"

@@ -76,8 +76,13 @@ function levelsOf({ run, now, desk, market }: Flight, { positionLots }: AgentVie
   // A swarm's backtest has no desk that lists what is held.
   if (desk === undefined) {
     const exits = positionLots[market] === 0 ? undefined : chart.exits.at(-1);
-    return { Last, Stop: exits?.stop, Target: exits?.target };
+    return { Last, Stop: exits?.stop, "Take-profit": exits?.target };
   }
   const held = desk.holdings?.find((each) => each.agent === chart.agent && each.market === market);
-  return { Last, Entry: priceOf(held?.costTicks), Stop: priceOf(held?.stopTicks), Target: priceOf(held?.targetTicks) };
+  return {
+    Last,
+    Entry: priceOf(held?.costTicks),
+    Stop: priceOf(held?.stopTicks),
+    "Take-profit": priceOf(held?.targetTicks),
+  };
 }

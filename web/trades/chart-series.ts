@@ -26,7 +26,7 @@ import {
 const QUIET = { priceLineVisible: false, lastValueVisible: false, crosshairMarkerVisible: false } as const;
 const CLICK_PX = 16;
 /** The colours of the prices that can hold at present. */
-export const LEVEL_COLOURS = { Last: "text", Entry: "text-2", Stop: "loss", Target: "gain" } as const;
+export const LEVEL_COLOURS = { Last: "text", Entry: "text-2", Stop: "loss", "Take-profit": "gain" } as const;
 
 export type Levels = Readonly<Partial<Record<keyof typeof LEVEL_COLOURS, number | undefined>>>;
 
@@ -40,7 +40,7 @@ export interface DrawnFill {
 /** It has at least one candle. */
 export interface Drawing extends Pick<TradeChart, "candles" | "exits"> {
   readonly fills: readonly DrawnFill[];
-  /** Stops and targets are drawn only during it. */
+  /** Stops and take-profits are drawn only during it. */
   readonly trade?: Pick<TradeView, "entryMs" | "exitMs" | "entryPrice">;
   /** The indexes of the candles to show at first; the latest if left out. */
   readonly firstSight?: IRange<number>;
@@ -54,7 +54,7 @@ export class ChartSeries {
   readonly #candles: ISeriesApi<"Candlestick">;
   readonly #volume: ISeriesApi<"Histogram">;
   readonly #lines: ReadonlyMap<string, ISeriesApi<"Line">>;
-  readonly #steps: Readonly<Record<"Stop" | "Target" | "Entry", ISeriesApi<"Line">>>;
+  readonly #steps: Readonly<Record<"Stop" | "Take-profit" | "Entry", ISeriesApi<"Line">>>;
   readonly #anchor: ISeriesApi<"Line">;
   readonly #fillMarkers: ISeriesMarkersPluginApi<Time>;
   readonly #startMarker: ISeriesMarkersPluginApi<Time>;
@@ -104,7 +104,7 @@ export class ChartSeries {
         lineStyle: LineStyle.Dashed,
         lineType: LineType.WithSteps,
       });
-    this.#steps = { Stop: steps("Stop"), Target: steps("Target"), Entry: steps("Entry") };
+    this.#steps = { Stop: steps("Stop"), "Take-profit": steps("Take-profit"), Entry: steps("Entry") };
     // A marker needs a value of its series at its time, which a fill in the open candle finds in no other.
     this.#anchor = api.addSeries(LineSeries, { ...QUIET, priceFormat, lineVisible: false });
     this.#fillMarkers = createSeriesMarkers(this.#anchor, []);
@@ -135,11 +135,11 @@ export class ChartSeries {
     const exitsIn = ({ timeMs, lengthMs }: Slot): (typeof exits)[number] | undefined =>
       exits.findLast((each) => each.timeMs < timeMs + lengthMs);
     this.#steps.Stop.setData(withGaps(during, (slot) => exitsIn(slot)?.stop));
-    this.#steps.Target.setData(withGaps(during, (slot) => exitsIn(slot)?.target));
+    this.#steps["Take-profit"].setData(withGaps(during, (slot) => exitsIn(slot)?.target));
     this.#steps.Entry.setData(withGaps(during, () => trade?.entryPrice));
     if (trade !== undefined) {
       const final = exitsIn(during.findLast((slot) => exitsIn(slot)?.stop ?? exitsIn(slot)?.target) ?? slots[0]);
-      this.#reach.levels = namedLevels({ Stop: final?.stop, Target: final?.target });
+      this.#reach.levels = namedLevels({ Stop: final?.stop, "Take-profit": final?.target });
     }
     this.#fillMarkers.setMarkers(fills.map((fill) => markerOf(fill, slots[candleAt(slots, fill.timeMs)].time)));
     const lastOfWarmUp = closed.findLast(({ isWarmUp }) => isWarmUp);

@@ -76,7 +76,7 @@ export function Candles({ label, drawing, timeText, levels, onFill }: Subject): 
             </Swatch>
           </button>
         ))}
-        {(["Stop", "Target"] as const).map(
+        {(["Stop", "Take-profit"] as const).map(
           (name) =>
             levels?.[name] !== undefined && (
               <Swatch key={name} colour={LEVEL_COLOURS[name]}>

@@ -15,7 +15,7 @@ export const RENEW_MS = 2_000;
 const EXIT_REASONS = new Map(
   Object.entries({
     stop: "Stop",
-    takeProfit: "Target",
+    takeProfit: "Take-profit",
     order: "An order without a tag",
     operator: "Closed by the operator",
     outside: "Closed outside the desk",
@@ -102,7 +102,7 @@ export function TradeDetails({
             Entry: `${plainText(paid ?? trade.entryPrice)} at ${timeText(entryMs)}${paid === undefined ? "" : `, ${plainText(trade.entryPrice)} after splits`}`,
             Tag: trade.tag ?? "None",
             Stop: levels("stop"),
-            Target: levels("target"),
+            "Take-profit": levels("target"),
             Exit: exitReason === undefined ? "Still open" : `${plainText(trade.exitPrice)} at ${timeText(exitMs)}`,
             "Exit reason": exitReason === undefined ? UNKNOWN : (EXIT_REASONS.get(exitReason) ?? exitReason),
             [`P&L after costs of ${moneyText(String(trade.fees + trade.funding))}`]: (
