@@ -5,7 +5,7 @@ import { recordingPath } from "../test/recordings.ts";
 import type { TradeList } from "../src/runs/dashboard/trades/trade-views.ts";
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 
-// Renews the pictures in the docs from real runs.
+// Renews the pictures of the dashboard in the docs from real runs.
 
 const PICTURES = [
   { name: "dashboard-trades", scenario: "scenarios/start.yaml", address: "view=trades", colorScheme: "dark" },
@@ -62,6 +62,18 @@ try {
     await settled(page);
     await page.screenshot({ path: pathOf(name) });
   }
+  // The paper desk of docs/live/paper.md, while it holds a position. It runs in real time, so its entry price varies.
+  const local = ["--exchange", "local", "--interval", "1s", "--desks", join(harness.folder, "desks")];
+  const paper = await harness.serve(["paper", "examples/strategies/dip.ts", ...local]);
+  const desk = await harness.open(paper.url);
+  await desk
+    .getByRole("group", { name: "Legend" })
+    .getByText(/^\s*Take-profit/)
+    .waitFor();
+  await desk.getByText("rests in the paper account").waitFor();
+  await settled(desk);
+  await desk.screenshot({ path: pathOf("dashboard-paper"), clip: { x: 0, y: 0, width: 1440, height: 574 } });
+  await paper.stop();
   // The kill switch is there only while a run goes on.
   const { url } = await harness.serve(["run", "scenarios/start.yaml", "--demo", "--pace", "100"]);
   const client = new DashboardClient(url);
