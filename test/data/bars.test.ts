@@ -124,12 +124,15 @@ test("merges overlapping files, but not those of two instruments", async () => {
 
 test("of downloads that disagree, reads those of the symbol, and joins those of a renamed coin", async () => {
   const [short, long] = [hoursCsv(range(6)), hoursCsv(range(9))];
-  const coins = folderOf({ "BTCUSDT-spot-1h.csv": short, "ETHUSDT-spot-1h.csv": long.replaceAll(",4,", ",7,") });
+  const coins = folderOf({
+    "BTCUSDT-spot-1h.parquet": short,
+    "ETHUSDT-spot-1h.parquet": long.replaceAll(",4,", ",7,"),
+  });
   expect(await openBars(coins, { symbol: "BTCUSDT" })).toMatchObject({ count: 6 });
   expect(await openBars(coins, { symbol: "ETHUSDT" })).toMatchObject({ count: 9 });
   await expect(openBars(coins, { symbol: "SOLUSDT" })).rejects.toThrow("disagree in 6 rows");
 
-  const renamed = folderOf({ "MATICUSDT-spot-1h.csv": short, "POLUSDT-spot-1h.csv": long });
+  const renamed = folderOf({ "MATICUSDT-spot-1h.parquet": short, "POLUSDT-spot-1h.parquet": long });
   expect(await openBars(renamed, { symbol: "MATICUSDT" })).toMatchObject({ count: 9 });
 });
 

@@ -171,7 +171,7 @@ test("full slots are one note, and no warning or alert", () => {
   const { findings = [] } = backtestOf(buyWhenFlat, setup);
   const aboutOrders = findings.filter(({ check }) => check === "slots" || check === "orders");
   expect(aboutOrders).toMatchObject([{ check: "slots", severity: "note" }]);
-  expect(aboutOrders[0].sentence).toContain("10 orders were left out");
+  expect(aboutOrders[0].sentence).toContain("10 orders were skipped");
   const { desk } = deskOf(buyWhenFlat, setup).runTo();
   expect([...desk.record.notices].filter(([text]) => text.includes("slots"))).toEqual([
     ["an entry was skipped, because the most positions allowed were already open (positionsMax=2)", 12],
