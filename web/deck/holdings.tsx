@@ -52,7 +52,12 @@ function Protection({
 }): ReactNode {
   const { run } = useFlight();
   if (isClosing === true) return <small className="warning">Being closed</small>;
-  const target = targetTicks !== null && ` · Take-profit\u00a0${priceText(run, market, targetTicks)}`;
+  const target = targetTicks !== null && (
+    <>
+      {" · "}
+      <span style={{ whiteSpace: "nowrap" }}>Take-profit {priceText(run, market, targetTicks)}</span>
+    </>
+  );
   if (stopTicks === null) return <small>No stop{target}</small>;
   const stop = `Stop ${priceText(run, market, stopTicks)}`;
   if (cover === undefined)
