@@ -48,7 +48,7 @@ export function setHedge(host: Host, given: HedgeRule): boolean {
   const isNewOnSpot = known?.hedge !== rule.hedge && host.canShort?.(rule.hedge) === false;
   if (isNewOnSpot && host.hedges.isExposed(rule.hedge) && !host.hedges.isExposed(rule.lead))
     throw new TypeError(
-      `hedge: if ${pairText(rule)}, the coins held there are sold at once: check the order of the venues, in which spot usually comes first`,
+      `hedge: refused, because if ${pairText(rule)}, the coins held there would be sold at once: check the order of the venues, in which spot usually comes first`,
     );
   if (known?.hedge !== rule.hedge && !endHedge(host, rule.lead)) return false;
   host.hedges.set(rule);

@@ -39,7 +39,9 @@ const tags = z
       if (!/^[1-9]\d{0,8}$/.test(tag)) refuse(`expected the number of a tag in place of ${tag}`);
       else if (OWN_TAGS.has(Number(tag))) refuse(`tag ${tag} cannot be set here`);
       else if (SECRET_TAGS.has(Number(tag)) && !/^(\$(KEY|SECRET|PASSPHRASE))?$/.test(value))
-        refuse(`tag ${tag} is a secret: expected $KEY, $SECRET or $PASSPHRASE`);
+        refuse(
+          `tag ${tag} is a secret, which must not stand in the file: write $KEY, $SECRET or $PASSPHRASE in its place`,
+        );
     }
   });
 

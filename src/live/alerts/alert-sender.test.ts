@@ -71,7 +71,7 @@ test("the log gets a line that names the runbook", async () => {
   alerts.send("alpha", notice({ kind: "log" }, { state: "resolved" }));
   await alerts.close();
   expect(lines).toEqual([
-    "critical: venueSilent, alpha, ALPHA: no answer about the account for 61 s. The desk cannot read its account at an exchange. See docs/runbooks/venue-silent.md",
+    "critical: venueSilent, alpha, ALPHA: no answer about the account for 61 s. The desk cannot read its account at an exchange, so orders may fill there without its knowledge. See docs/runbooks/venue-silent.md",
     "critical: venueSilent, alpha, ALPHA: is over",
   ]);
 });

@@ -70,7 +70,9 @@ export class AgentGroups {
     const original = isRenewal ? running.original : this.parameter(group, parameter);
     const timer = this.#desk.timers.after(durationNs, () => {
       if (!wasOverruled(value) && watch?.isUnread(parameter) === true)
-        this.#tellOnce(`the lease on ${group}.${parameter} has had no effect: the strategy did not read it meanwhile`);
+        this.#tellOnce(
+          `the lease on ${group}.${parameter} has had no effect: the strategy did not read the temporary value before it ended`,
+        );
       if (!wasOverruled(value)) parameters[parameter] = original;
       leases.delete(parameter);
       if (watch?.keptValue(parameter) !== undefined)

@@ -222,7 +222,7 @@ export class DeskOwnData {
         continue;
       }
       this.#desk.record.notice(
-        `${loading.agent} starts without the history of its own data, to look after its position`,
+        `${loading.agent} starts without the history of its own data (--extra-data), because its open position cannot wait for that to load`,
       );
       this.#start(loading);
     }

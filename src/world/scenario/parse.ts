@@ -130,6 +130,8 @@ function schemaFindings(issues: readonly z.core.$ZodIssue[], source: YamlSource)
     if (mayHoldKey(path)) return [{ path, message }];
     const found = issue.code === "invalid_key" ? String(path.at(-1)) : source.textAt(path);
     if (found === undefined) return [{ path, message: `missing; ${message}` }];
+    // A rule of our own objects to what a mapping holds, and not to its being a mapping.
+    if (issue.code === "custom" && found === "a mapping") return [{ path, message }];
     return [{ path, message: `${message}, found ${found}${suggestionFor(issue, valueAt(source.value, path))}` }];
   });
 }

@@ -96,7 +96,10 @@ export function checkFees({ record, performance: { totalReturn } }: Evidence): O
 export function checkBorrowing({ record: { trades, openTrades, costs, mode } }: Evidence): Outcome {
   const shorts = [...trades, ...openTrades].filter(({ side, isPair }) => side === "short" || isPair === true).length;
   if (mode !== "backtest" || shorts === 0 || costs.borrow !== 0 || costs.funding !== 0) return undefined;
-  return ["note", `${plural(shorts, "short trade")} paid neither borrowing costs nor funding: add your venue's rates.`];
+  return [
+    "note",
+    `${plural(shorts, "short trade")} paid neither borrowing costs nor funding: add your exchange's rates with --borrow or --funding.`,
+  ];
 }
 
 export function checkBenchmark({
