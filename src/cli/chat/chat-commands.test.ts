@@ -87,7 +87,9 @@ test("a flatten takes only its owner's code, in time, and none that a later comm
   expect(await say("/flatten BTCUSDT")).not.toContain("/confirm");
   expect(grades()).toEqual([]);
 
-  expect(await say(await propose(), { atMs: 60_000 })).toMatch(/NOT HALTED: .*venues.json is missing/);
+  const answer = await say(await propose(), { atMs: 60_000 });
+  expect(answer).toMatch(/NOT HALTED: .*venues.json is missing.*\nNOT CLOSED: all venues: /);
+  expect(answer).not.toContain("is flat");
   expect(grades()).toEqual(["flatten"]);
 });
 

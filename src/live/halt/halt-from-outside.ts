@@ -64,10 +64,15 @@ export async function haltFromOutside(
   const halt = { venues: await Promise.all(halts), notLatched, peerNotHalted };
   if (grade === "halt") return halt;
   if (flatten !== undefined) return { ...halt, flatten };
-  const problems = halt.venues
-    .filter((each) => each.kind === "canceled" && each.positions.size > 0)
-    .map(({ venue }) => `${venue}: in a served market only the desk closes positions, so start it`);
-  return { ...halt, flatten: { positions: [], problems } };
+  return { ...halt, flatten: { positions: [], problems: halt.venues.flatMap(reasonsNotFlat) } };
+}
+
+/** For a venue at which nothing was closed. One that has not said what it holds does not count as flat. */
+function reasonsNotFlat(halt: VenueHalt): string[] {
+  if (halt.kind === "failed" || halt.resting === undefined)
+    return [`${halt.venue}: it is not known whether positions are open there`];
+  if (halt.positions.size === 0) return [];
+  return [`${halt.venue}: in a served market only the desk closes positions, so start it`];
 }
 
 /** Begins at all venues at once. @returns the outcomes by venue, so that none need wait for another */
