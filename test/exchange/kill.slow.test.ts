@@ -135,7 +135,9 @@ test("the journal's status names a target that rests apart from its stop", async
     qtyLots: 100,
     exits: { stopTicks: 290_000, profitTicks: 305_000 },
   });
-  await eventually(() => expect(statusOf(rig)).toContain("its target 3050.00 rests unless a halt has canceled it"));
+  await eventually(() =>
+    expect(statusOf(rig)).toContain("its take-profit 3050.00 rests unless a halt has canceled it"),
+  );
 });
 
 test("a flatten names the dust that a coarser lot leaves", async () => {

@@ -45,7 +45,7 @@ describe.each([
     expect(holdingText(holding, "is canceled").split("3000.10")[1]).toBe(
       kind === "spot"
         ? ", take-profit 3050.00; its stop 2970.00 rests in the paper account"
-        : "; its stop 2970.00 rests in the paper account; its target 3050.00 is canceled",
+        : "; its stop 2970.00 rests in the paper account; its take-profit 3050.00 is canceled",
     );
   });
 

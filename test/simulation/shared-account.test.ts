@@ -76,7 +76,7 @@ describe.each([
     ["stop", "first", [999]],
     ["stop", "last", [1_000]],
     ["stop", "first", [400, 300, 250]],
-    ["target", "last", [999]],
+    ["take-profit", "last", [999]],
   ] as const)("someone who cancels its %s %s and sells %j is told, and can give it up", (exit, when, parts) => {
     const exits = exit === "stop" ? { stopTicks: 297_000 } : { profitTicks: 305_000 };
     const rig = disturb(long({ othersLots: 20_000, exits }).byHand(Side.sell, 5_000).run(1));

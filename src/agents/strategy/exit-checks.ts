@@ -47,7 +47,7 @@ export function doubtsAbout(exits: ExitChange, market: Market, direction: Direct
       );
     if (direction * (ticks - earlierTicks) < 0)
       doubts.push(
-        `a target in ${market.symbol} is nearer than the one before it, and waits for that: list the nearest first`,
+        `a take-profit in ${market.symbol} is nearer than the one before it, and waits for that: list the nearest first`,
       );
     earlierTicks = ticks;
   }

@@ -34,7 +34,7 @@ interface SoldOrder extends Sale {
 
 /** A position of which somebody else has canceled a resting exit. */
 interface Disturbed extends Holder {
-  readonly exit: "stop" | "target";
+  readonly exit: "stop" | "take-profit";
   /** The position's size at that time. */
   readonly lots: Lots;
   readonly atNs: Nanos;
@@ -110,7 +110,7 @@ export class SalesByHand implements DeskObserver, DurableStage {
     const heldLots = this.#path.risk.desk.exposure.held(agent, market);
     if (isUnwanted || heldLots <= 0 || !isForExit(plan) || (stop === undefined && !mayRest(plan))) return;
     const before = this.#disturbed.get(keyOf(plan));
-    const exit = stop !== undefined || before?.exit === "stop" ? "stop" : "target";
+    const exit = stop !== undefined || before?.exit === "stop" ? "stop" : "take-profit";
     // A sale that has reached the desk's own coins may have been booked first.
     const lots = Math.max(heldLots, plan.qtyLots - filledLots);
     this.#disturbed.set(keyOf(plan), { agent, market, exit, lots, atNs, sale: before?.sale });

@@ -106,7 +106,7 @@ export class RoundTrip {
       );
       await this.cancel();
     }
-    return `rested at ${triggerPrice}${stops.length > 1 ? `, also with a target at ${targetPrice}` : ""}; found by a new connection, and canceled`;
+    return `rested at ${triggerPrice}${stops.length > 1 ? `, also with a take-profit at ${targetPrice}` : ""}; found by a new connection, and canceled`;
   }
 
   /** Leaves a stop for the flight's position, or for the planned one if it has none. @returns its trigger price */

@@ -146,7 +146,7 @@ export function holdingText(holding: HoldingStatus, loneTarget?: string): string
   const { loneTargetPrices: lone = [] } = holding;
   if (loneTarget === undefined || lone.length === 0) return positionText(holding);
   const targetPrices = holding.targetPrices.filter((price) => !lone.includes(price));
-  return `${positionText({ ...holding, targetPrices })}; its target ${lone.join(" and ")} ${loneTarget}`;
+  return `${positionText({ ...holding, targetPrices })}; its take-profit ${lone.join(" and ")} ${loneTarget}`;
 }
 
 function positionText(holding: HoldingStatus): string {
