@@ -65,7 +65,7 @@ def test_own_columns_come_as_they_were_known_and_are_plotted() -> None:
     result = tradeswarm.backtest(table(signals(returned)), candles, extra_data=mood)
     assert [str(each) for each in result.fills["time"]] == ["2024-01-06 00:00:00+00:00", "2024-01-11 00:00:00+00:00"]
     assert sorted(set(pd.read_csv(result.run / "plots.csv")["value"])) == [14, 16]
-    assert "making of mood: " in finding(result, "look-ahead")["sentence"]
+    assert "how you computed mood: " in finding(result, "look-ahead")["sentence"]
 
 
 def test_a_member_of_a_swarm_plots_for_the_others_and_is_checked_by_its_name() -> None:

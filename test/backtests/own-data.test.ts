@@ -128,7 +128,7 @@ test("the command prints the rule and what was not checked, and its run replays 
     runs,
   );
   expect(stderr).toContain("mood.csv: The strategy sees each row from the end of its day, plus a delay of 3h.");
-  expect(stdout).toMatch(/not checked +Look-ahead could not be checked in the making of mood/);
+  expect(stdout).toMatch(/not checked +The look-ahead check cannot see how you computed mood/);
   expect(readFileSync(join(runs, "latest/report.html"), "utf8")).toContain(">not checked</em><b>look-ahead");
   expect((await cli("replay", join(runs, "latest"))).code).toBe(0);
   appendFileSync(extraData, "2024-01-01,5\n");
@@ -187,7 +187,7 @@ test.each<[string, string, string[]?]>([
     "not checked: .*node:child_process",
     strategyOn("bar.close", { top: 'import { execSync } from "node:child_process";' }),
   ],
-  ["not checked: .*the making of mood", ON_COLUMN],
+  ["not checked: .*how you computed mood", ON_COLUMN],
   ["passed: No order.*By cut frames", ON_COLUMN, TESTED("passed")],
   ["critical: By cut frames", ON_COLUMN, [...TESTED("critical"), "--no-check"]],
 ])("look-ahead is %s", async (expected, code, more = []) => {

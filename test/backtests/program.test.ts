@@ -82,7 +82,7 @@ test("what was inferred is printed, an option overrides the file, and a symbol t
   );
   expect(stderr).toContain("AAA: share in USD (assumed), weekdays in UTC, tick 0.01, lot 1, fee 0.1%");
   expect(stderr).toContain("multiplier 20, fee 5 a contract");
-  expect(stderr).toContain("What is stated about AAB was not used");
+  expect(stderr).toContain("Your instrument settings for AAB were not used");
 });
 
 test("each mistake in a file of instruments has its line", async () => {

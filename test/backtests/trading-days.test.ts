@@ -140,7 +140,7 @@ test("a stated opening that lies inside a row is named", async () => {
     path,
     "--interval 2h --instrument timeZone=America/New_York --instrument opens=09:30",
   );
-  expect(text).toMatch(/The rows of AAA lie across the bars that count from 09:30/);
+  expect(text).toMatch(/The candles of AAA do not line up with bars that start at 09:30/);
 });
 
 test("the bars of one exchange close together, also with a thin share and one that is only there in winter", async () => {

@@ -116,7 +116,9 @@ test("a perpetual pays funding under the strategy's spelling, and its spot marke
     data: join(spot, "A_USDT-1h.json"),
     strategy: holder(["A/USDT:USDT"]),
   });
-  expect(findings.map(({ sentence }) => sentence).join()).toContain("A_USDT stands for the perpetual A/USDT:USDT");
+  expect(findings.map(({ sentence }) => sentence).join()).toContain(
+    "A_USDT is used as that of the perpetual A/USDT:USDT",
+  );
 });
 
 test("an unknown volume is noted and blocks no fill, and reading options are stored for the replay", async () => {

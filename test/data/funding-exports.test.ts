@@ -108,7 +108,7 @@ describe("a table that was filled forward", () => {
 
   test.each([
     ["4h", CLEAN],
-    ["8h", "Funding of ORCAUSDT: In the original file: 1 ill-fitting interval"],
+    ["8h", "Funding of ORCAUSDT: In the original file: 1 mismatched interval"],
   ])("is converted a market at a time, and keeps its doubts: %s", async (ofOrca, expected) => {
     const [file, funding, data] = [fileOf(FOUR_HOURLY), scratch(), coins()];
     await expect(run({ data, funding: file })).rejects.toThrow(/BTCUSDT: it repeats.*convert each alone/);

@@ -50,7 +50,7 @@ test.each(["", "_"].flatMap((file) => MARKS.map((declared, at) => [file, declare
     expect(fills).toMatchObject([{ instrument: `BTC${declared}USDT`, qty: 49 }]);
     expect(benchmark).toBe(`ETH${declared}USDT`);
     expect(instruments).toHaveLength(1);
-    expect(findings.map(({ sentence }) => sentence).join()).not.toContain("was not used");
+    expect(findings.map(({ sentence }) => sentence).join()).not.toContain("not used");
     expect(await cli("replay", join(runs, "latest"))).toMatchObject({ code: 0 });
   },
 );

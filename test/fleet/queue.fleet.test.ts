@@ -62,7 +62,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     const expected = await local(line);
     worker();
     expect(await resultOf(submit(line))).toEqual(expected);
-    expect(JSON.stringify(expected)).toContain("the making of mood, score");
+    expect(JSON.stringify(expected)).toContain("how you computed mood, score");
   });
 
   test("a worker gets all members of a swarm", async () => {

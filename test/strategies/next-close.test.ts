@@ -238,14 +238,14 @@ describe("a desk that restarts", () => {
     const rig = new CandleDesk(scripted(enter), prices).start().runTo(1.3).crash().runTo(4.3).start().runTo();
     expect(rig.trades).toEqual([[]]);
     expect(rig.desk.monitor.alerts.counts.has("orderGivenUp")).toBe(true);
-    expect(noticesOf(rig)).toContain("order 1 in A has missed its close: it is not sent");
+    expect(noticesOf(rig)).toContain("order 1 in A came too late for the close: it is not sent");
   });
 
   test("still closes a position, and says that it is late", () => {
     const agent = scripted({ ...enter, 2: (self) => self.close("A", { at }) });
     const rig = new CandleDesk(agent, prices).start().runTo(2.3).crash().runTo(5.3).start().runTo();
     expect(rig.trades).toEqual([["1: buy 10", "5: sell 10"]]);
-    expect(noticesOf(rig)).toContain("order 2 in A has missed its close: it reduces the position");
+    expect(noticesOf(rig)).toContain("order 2 in A came too late for the close: it reduces the position");
   });
 
   test("gives up an entry after a person has halted trading, even for a moment", () => {

@@ -173,7 +173,7 @@ test("full slots are one note, and no warning or alert", () => {
   expect(aboutOrders).toMatchObject([{ check: "slots", severity: "note" }]);
   expect(aboutOrders[0].sentence).toContain("10 orders were skipped");
   const { desk } = deskOf(buyWhenFlat, setup).runTo();
-  expect([...desk.record.notices].filter(([text]) => text.includes("slots"))).toEqual([
+  expect([...desk.record.notices].filter(([text]) => text.includes("positionsMax"))).toEqual([
     ["an entry was skipped, because the most positions allowed were already open (positionsMax=2)", 12],
   ]);
   expect([...desk.monitor.alerts.counts]).toEqual([]);

@@ -240,7 +240,9 @@ export class StrategyAdvisers implements AdvisersLayer {
     this.#port.report?.({
       rung: this.#failing.size > 0 ? "abstain" : "normal",
       ...budgetShareOf(this.#port.payer),
-      ...(failure && { failure: `the adviser ${adviser.name} has answered with otherwise: ${failure.message}` }),
+      ...(failure && {
+        failure: `the adviser ${adviser.name} got no usable answer, so your strategy got its fallback (otherwise): ${failure.message}`,
+      }),
     });
   }
 }

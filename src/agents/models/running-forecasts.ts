@@ -57,7 +57,8 @@ export class RunningForecasts {
       if (caveat !== undefined) host.port.notice(caveat);
       const learned = saved.find((each) => each.name === name);
       if (learned?.key === keyOf(forecaster)) learner.restore(learned);
-      else if (learned !== undefined) host.port.notice(`the model ${name} has changed, so it starts afresh`);
+      else if (learned !== undefined)
+        host.port.notice(`the model ${name} has changed, so what it had learned is dropped`);
       if (!forecaster.readsBook) continue;
       for (const sampler of samplers.values()) sampler.followBook(host.desk);
       this.#setTimer(place);

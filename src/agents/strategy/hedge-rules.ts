@@ -77,7 +77,8 @@ export function endHedge(host: Host, lead: Market): boolean {
 
 export function hedgeText(rule: HedgeRule): string {
   const { slippageMillionths, withinMs, size = 1 } = rule.terms;
-  return `${pairText(rule)}${size === 1 ? "" : ` at ${size} to 1`}, within ${intervalText(withinMs)} and a slippage of ${slippageMillionths / 1e4}%`;
+  const inFull = size === 1 ? "" : `, in full (1 of the second stands for ${size} of the first)`;
+  return `${pairText(rule)}${inFull}, within ${intervalText(withinMs)} and a slippage of ${slippageMillionths / 1e4}%`;
 }
 
 export function pairText({ lead, hedge }: ByLeg<Market>): string {

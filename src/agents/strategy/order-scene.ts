@@ -43,7 +43,7 @@ export function givenUp({ market, order, goal, delay, filledLots, leavesLots }: 
   const priceTicks = order.triggerTicks ?? order.priceTicks;
   const at = order.orderType === "market" || priceTicks === undefined ? "" : ` at ${priceOf(market, priceTicks)}`;
   const done = `${qtyOf(market, filledLots)} of ${qtyOf(market, qtyLots)}`;
-  const last = reason === "none" ? "" : `; the last attempt failed with the reason ${reason}`;
+  const last = reason === "none" ? "" : `; before that, an attempt had failed as ${reason}`;
   return { name: "orderGivenUp", detail: `an order to ${order.side}${at} has filled ${done}: ${why}${last}` };
 }
 

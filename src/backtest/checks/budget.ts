@@ -10,7 +10,7 @@ export const UNBUDGETED_CANDLES_MAX = 100_000;
 const SAMPLES = 512;
 
 /** Ends the finding of a check that was cut down. */
-export const BUDGET_ADVICE = "on this much data, only --check does more";
+export const BUDGET_ADVICE = "that saves time on this much data, and --check covers more";
 
 export interface Period {
   /** By default the backtest's own. */

@@ -43,7 +43,8 @@ export async function checkWarmUp(subject: CheckSubject): Promise<Omit<Finding, 
   if (starts.length === 0)
     return {
       severity: "not checked",
-      sentence: "On this much data, a later start with its history is too long a rerun: --check tests the warm-up.",
+      sentence:
+        "The warm-up check was skipped, because it would take too long on this much data: --check runs it anyway.",
     };
   const covered = isCut ? ` ${coverageText(starts)}` : "";
   if (traded === 0 && !isCut) return undefined;

@@ -158,7 +158,12 @@ function isTakenFor(symbol: string, reading: Reading, { findings }: FundingOptio
   if (isMarketName(own))
     findings.push(otherMarketFinding(fitOf(other, own) === Fit.none ? "critical" : "warning", reading, other, symbol));
   else if (mayBeTicker(own)) findings.push(otherMarketFinding("warning", reading, other, symbol));
-  else findings.push(readingNote(`The rates of ${other} are paid on ${symbol}, whose name tells no market.`));
+  else
+    findings.push(
+      readingNote(
+        `The rates of ${other} are applied to ${symbol}, whose name does not show which market it is: check that they belong together.`,
+      ),
+    );
   return true;
 }
 

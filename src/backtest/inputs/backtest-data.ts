@@ -216,6 +216,6 @@ function unusedFindings(
     return Object.keys(all).filter((key) => !used.has(key));
   });
   if (unused.length === 0) return [];
-  const sentence = `What is stated about ${namesText([...new Set(unused)])} was not used: the data's symbols are ${namesText([...new Set(symbols)])}.`;
+  const sentence = `Your instrument settings for ${namesText([...new Set(unused)])} were not used: the data's symbols are ${namesText([...new Set(symbols)])}.`;
   return [{ check: "instruments", severity: "warning", sentence }];
 }

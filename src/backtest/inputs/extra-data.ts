@@ -64,7 +64,7 @@ export function isPrintedNote({ check, severity }: Finding): boolean {
 
 /** What no check can tell about columns that were computed beforehand. */
 export function makingText(names: readonly string[]): string {
-  return `Look-ahead could not be checked in the making of ${namesText(names)}: no value was shown before it counted, but make sure that none was computed from later data.`;
+  return `The look-ahead check cannot see how you computed ${namesText(names)}: the strategy saw no value before its time, but make sure that none was computed from later data.`;
 }
 
 /** What no check can tell about texts. */

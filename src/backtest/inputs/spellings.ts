@@ -23,7 +23,9 @@ export function namedAsWanted(
     const isTakenForPerpetual = spellingKey(names[at]) !== pairKey(symbol) && spellingKey(symbol) === pairKey(symbol);
     if (isTakenForPerpetual)
       options.findings.push(
-        readingNote(`The data of ${symbol} stands for the perpetual ${names[at]}: --funding takes its rates.`),
+        readingNote(
+          `The data of ${symbol} is used as that of the perpetual ${names[at]}: give its funding rates with --funding.`,
+        ),
       );
   }
   return series.map((bars, at) =>

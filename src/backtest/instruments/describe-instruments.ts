@@ -99,7 +99,7 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     "warning",
     ({ isCurrencyAssumed }) => isCurrencyAssumed && isMixed,
     (names, _, option) =>
-      `Nothing tells the currency of ${names}, so USD was assumed beside other markets: state it, as in ${option}currency=EUR.`,
+      `The currency of ${names} is not known, so USD was assumed: state it, as in ${option}currency=EUR.`,
   );
   about(
     "pence",
@@ -112,7 +112,8 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     "multiplier",
     "warning",
     ({ kind, multiplier }) => kind === "future" && multiplier === undefined,
-    (names, _, option) => `A point of ${names} was counted as 1: state its value, as in ${option}multiplier=50.`,
+    (names, _, option) =>
+      `A price move of 1 in ${names} was taken to be worth 1 for each contract: state the contract's multiplier, as in ${option}multiplier=50.`,
   );
   about(
     "contract fees",
@@ -152,7 +153,7 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     "warning",
     (terms) => hasRowsAcrossBars(terms, barMs),
     (names, { bars, days }, option) =>
-      `The rows of ${names} lie across the bars that count from ${days.shortBars?.from}, so those close late: give rows shorter than ${intervalText(bars.intervalMs)}, or state a time at which one opens, as in ${option}opens=09:00.`,
+      `The candles of ${names} do not line up with bars that start at ${days.shortBars?.from}, so those bars close late: give rows shorter than ${intervalText(bars.intervalMs)}, or state a time at which one opens, as in ${option}opens=09:00.`,
   );
   const longestMs = Math.max(...all.map(({ bars }) => bars.intervalMs));
   about(
@@ -172,7 +173,7 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     lastMs - firstMs >= SURVIVORS.spanMs &&
     all.every(({ bars, membership }) => membership === undefined && bars.lastMs > lastMs - WEEK_MS)
   ) {
-    const sentence = `None of the ${all.length} symbols ever ends, so they were probably chosen with hindsight: add those that were delisted, and date them with inUniverse in --instruments.`;
+    const sentence = `None of the ${all.length} symbols was ever delisted, so the list probably has survivorship bias: add those that were delisted, and date them with inUniverse in --instruments.`;
     findings.push({ check: "survivors", severity: "warning", sentence });
   }
   return findings;

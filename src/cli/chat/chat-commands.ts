@@ -95,7 +95,10 @@ export class ChatCommands {
     // A double tap or a flood gets one answer. A confirmation works only once anyway.
     const isRepeat = command.name !== "confirm" && this.#last?.text === text && this.#last.sentMs === message.sentMs;
     this.#last = { text, sentMs: message.sentMs };
-    if (isRepeat) return journal.answered(message, ["Nothing was done: it repeats the command before."]);
+    if (isRepeat)
+      return journal.answered(message, [
+        "Nothing was done: this is the same command as the one just before, which was already handled.",
+      ]);
     const answer = isOld
       ? [oldText(command, message)]
       : await this.#obey(command, message.readMs).catch((error: unknown) => [`${text} FAILED: ${errorText(error)}`]);
@@ -140,7 +143,7 @@ export class ChatCommands {
 
     const status = await desk.status();
     if (name === "flatten") return this.#proposeFlatten(status, nowMs);
-    if (status === undefined) return [`${desk.silence} /pause and /flatten also work without it.`];
+    if (status === undefined) return [`${desk.silence} /pause and /flatten work even so.`];
     return name === "close" ? this.#proposeClose(status, words, nowMs) : chatStatus(status, desk.folder.path);
   }
 

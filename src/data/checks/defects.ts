@@ -25,7 +25,7 @@ const KINDS = {
   hole: ["hole", "in which no funding is paid"],
   scale: ["doubtful unit", "which may make funding 100 times too large or too small"],
   spacing: ["doubtful interval", "which may make funding several times too large or too small"],
-  interval: ["ill-fitting interval", "which may make funding several times too large or too small"],
+  interval: ["mismatched interval", "which may make funding several times too large or too small"],
   missing: ["missing payment", "by the table's own column of intervals"],
   rates: ["column", "read as prices although it looks like funding rates"],
   crowded: ["rate", "paid although it follows another within half an hour"],

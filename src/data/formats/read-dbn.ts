@@ -145,7 +145,9 @@ function finish({ reading, rolls }: Series, { damages, notes }: DbnDownload): vo
   reading.contract = { kind: "future", ...reading.contract, rolls };
   delete reading.contract.expiresMs;
   const days = namesText(rolls.map(({ timeMs, rollGap }) => `${timeText(timeMs).slice(0, 10)} by ${rollGap}`));
-  reading.assumptions.add(`The gap between two contracts counts as no profit: ${reading.symbol} rolls on ${days}.`);
+  reading.assumptions.add(
+    `The price jump from one contract to the next is not counted as profit or loss: ${reading.symbol} rolls on ${days}.`,
+  );
 }
 
 function columnsOf(names: readonly string[]): BarColumns {

@@ -54,7 +54,11 @@ export function textMarketsOf({ textSymbols, markets }: OwnTable): MarketRows {
 /** Says which markets a table's texts count for, unless a column such as `symbol` makes that plain. */
 export function textSymbolsNotes({ place, columns, markets, textSymbols }: OwnTable): string[] {
   if (textSymbols !== undefined && columns.has(textSymbols.column))
-    return [printable(`${place}: The column ${textSymbols.column} gives the symbols of texts, but not of numbers.`)];
+    return [
+      printable(
+        `${place}: The column ${textSymbols.column} says which market a text is about. Any columns of numbers ignore it: for those, name it symbol.`,
+      ),
+    ];
   if (markets.size !== 1 || !markets.has(EVERY_MARKET)) return [];
   const advice = "If a column has them, name it symbol.";
   return [printable(`${place}: No symbols were found, so each text counts for every market. ${advice}`)];

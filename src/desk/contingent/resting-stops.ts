@@ -192,7 +192,7 @@ export class RestingStops {
     const isDue =
       this.#wanted(holder, side).reduce((sum, { lots }) => sum + lots, 0) >
       openLotsOf(this.#host.path.execution.orders.stopsOf(agent, market).filter(isSettled));
-    return isDue ? UNCONFIRMED : "the lots are too few for the exchange, or missing there";
+    return isDue ? UNCONFIRMED : "the quantity is below the exchange's minimum order, or is not in the account";
   }
 
   onFinal(order: OrderRecord): void {

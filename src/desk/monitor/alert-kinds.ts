@@ -50,7 +50,7 @@ const table = {
   ],
   positionRemains: [
     "warning",
-    "Someone has canceled a position's exit order and sold that quantity by hand. The desk still counts the position as open, and its new exit order would sell as much again.",
+    "Someone has canceled a position's exit order and sold that quantity by hand, but the desk still counts the position as open.",
   ],
   balanceMoved: [
     "notice",
@@ -138,10 +138,16 @@ const table = {
     "A trained model forecasts clearly worse than a constant would, or lacks one of its inputs. The desk does not stop its strategy.",
   ],
   journalBehind: ["warning", "The disk is slow, so orders wait too long to be recorded before they are sent."],
-  journalFailing: ["critical", "The desk cannot record its orders on disk, so it has halted itself."],
+  journalFailing: [
+    "critical",
+    "The desk cannot record its orders on disk, so it has stopped all trading. It goes on by itself once it can write again.",
+  ],
   busDown: ["warning", "The message bus, or another desk that this one depends on, has been unreachable for too long."],
   redundancyLost: ["critical", "The standby host or its Redis server has failed, so no other host could take over."],
-  killEngaged: ["critical", "The kill switch has stopped or restricted trading until it is released."],
+  killEngaged: [
+    "critical",
+    "The kill switch is on until it is released: reduceOnly opens no positions, halt cancels orders and keeps positions, and flatten closes them too.",
+  ],
   haltedByWatcher: [
     "critical",
     "The desk hung or died, or its journal was changed, so its watchdog process has halted trading.",

@@ -39,6 +39,6 @@ test("a one-off alert names the market", () => {
   alerts.onAlarm({ kind: "tradesMissed", market: 1, first: 7, last: 9 }, 0);
   expect(causes).toEqual([
     { name: "bookLost", subject: "BTC-USD at BETA", detail: "gap" },
-    { name: "tradesMissed", subject: "ETH-USD at ALPHA", detail: "trades 7 to 9" },
+    { name: "tradesMissed", subject: "ETH-USD at ALPHA", detail: "the trades numbered 7 to 9 are missing" },
   ]);
 });

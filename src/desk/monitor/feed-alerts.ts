@@ -41,7 +41,7 @@ export class FeedAlerts {
         this.#raise({ name: "bookLost", subject: this.#marketOf(alarm.market), detail: alarm.reason });
         break;
       case "tradesMissed": {
-        const detail = `trades ${alarm.first} to ${alarm.last}`;
+        const detail = `the trades numbered ${alarm.first} to ${alarm.last} are missing`;
         this.#raise({ name: "tradesMissed", subject: this.#marketOf(alarm.market), detail });
       }
     }

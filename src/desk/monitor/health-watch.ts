@@ -126,7 +126,7 @@ export class HealthWatch {
       if (health.keyRefusal?.of === "account") continue;
       if (health.isAwaited) {
         const detail =
-          "the desk has started without it, trades at its other exchanges, and takes it in once it answers";
+          "the desk has started without it, trades at its other exchanges, and connects to it once it answers";
         this.#raise({ name: "venueSilent", subject, detail, isOver: () => !health.isAwaited, settleNs: 0 });
       }
       if (health.isAwaited || silenceNs <= venueSilenceNsMax) continue;

@@ -52,7 +52,8 @@ export class AgentGroups {
 
   leaseObstacle(group: string, name: string): string | undefined {
     const obstacle = this.#find(group).watch?.obstacleTo("lease", name);
-    if (obstacle !== undefined) this.#tellOnce(`${group}.${name} cannot be leased: ${obstacle}`);
+    if (obstacle !== undefined)
+      this.#tellOnce(`${group}.${name} cannot be leased (changed for a while by another agent): ${obstacle}`);
     return obstacle;
   }
 

@@ -28,7 +28,7 @@ export function poolNotices({ venues, markets }: DeskListing, sellsHoldings: boo
     const stops = `no stop rests at the pools of ${name}: stops, take-profits and limit orders wait at the desk, and work only while it runs. An exit may trade up to ${bound} worse than the pool's price for its size`;
     const sales =
       sellsHoldings === undefined ? ", and agents may sell them unless the desk has sellsHoldings: false" : "";
-    const coins = `the wallet's own coins count in the loss limits of ${name} and of the portfolio${sales}`;
+    const coins = `coins in the wallet that no strategy has bought also count in the loss limits of ${name} and of the portfolio${sales}`;
     return swaps.mayReorganise ? [stops, coins] : stops;
   });
 }

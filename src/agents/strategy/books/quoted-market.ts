@@ -209,7 +209,7 @@ export class QuotedMarket implements LadderScene {
     if (rungs.length === 0) return rungs;
     const obstacle = port.obstacle(this.#market, side);
     if (obstacle !== undefined) {
-      this.#tell(side, `none rests while ${obstacle}`);
+      this.#tell(side, `no quote is placed while ${obstacle}`);
       this.#wanted = { ...this.#wanted, [side]: [] };
       return [];
     }
