@@ -372,6 +372,7 @@ export const CHANGED_RULES = {
     4,
     "on a divided desk, a venue's part is covered by its own quote asset, such as USDT beside USD",
   ),
+  "refused-start": kept(4, "no strategy runs while a desk's start may still be refused for a removed agent's position"),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

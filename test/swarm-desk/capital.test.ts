@@ -3,7 +3,7 @@ import type { UserError } from "../../src/core/errors.ts";
 import { assertBalanced } from "../../src/desk/strategies/capital-steps.ts";
 import { lossBase } from "../../src/desk/risk/loss-limit.ts";
 import { Side } from "../../src/model/side.ts";
-import { type Call, SwarmRig } from "./swarm-rig.ts";
+import { type Call, type RigMember, SwarmRig } from "./swarm-rig.ts";
 import { overdrawnMembers } from "../../src/live/desk/overdrawn-members.ts";
 import { RandomStream } from "../../src/core/random.ts";
 
@@ -195,6 +195,14 @@ describe("a member that is removed with a position in the journal", () => {
     );
     expect([rig.account.open, rig.account.fills.length]).toEqual([resting, 1]);
     expect(rig.restart({ members: { a: {}, b: {} } }).each("transferred")).toEqual({ a: 0, b: 0 });
+  });
+
+  test("the others do not run in a start that is refused, so no order of that start trades at the next", () => {
+    const rig = stopped();
+    const eager = { barSeconds: 1, onBar: (agent, _, eth) => agent.buy(eth, { qty: 0.1 }) } satisfies RigMember;
+    expect(refusalOf(() => rig.restart({ members: { b: eager } }))).toContain("removed agents still have");
+    expect(rig.restart({ members: { a: {}, b: { barSeconds: 1 } } }).qtyOf("b")).toBe(0);
+    expect(rig.restart({ members: { a: {}, b: eager } }).qtyOf("b")).toBeGreaterThan(0);
   });
 
   test("is not let go on a guess while the exchange is silent", () => {
