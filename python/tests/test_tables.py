@@ -84,6 +84,22 @@ def test_a_member_of_a_swarm_plots_for_the_others_and_is_checked_by_its_name() -
     assert finding(result, "look-ahead")["sentence"].startswith("seer: The table looks ahead")
 
 
+def test_a_swarm_with_a_table_doubts_its_own_data_once_and_none_of_our_files() -> None:
+    mood = pd.DataFrame({"date": ["2024-01-05", "2024-01-10"], "mood": [1.0, -1.0]})
+    file = table(signals("{'enter_long': c.mood > 0, 'exit_long': c.mood < 0}"))
+    Path("idle.py").write_text("from tradeswarm import Strategy\nclass I(Strategy):\n    def on_bar(self, bar): pass\n")
+    sentence = finding(tradeswarm.backtest([file, "idle.py"], CANDLES, extra_data=mood), "look-ahead")["sentence"]
+    assert sentence.count("how you computed mood") == 1
+    assert "tradeswarm-table" not in sentence
+
+
+def test_a_missing_column_is_named_with_the_way_to_give_it() -> None:
+    with pytest.raises(EngineError, match=r"there is no column mood: .* give its file with"):
+        tradeswarm.backtest(table(signals("{'enter_long': c['mood'] > 0}")), CANDLES)
+    with pytest.raises(EngineError, match="KeyError: 'mood'"):
+        tradeswarm.backtest(table(signals("{'enter_long': {}['mood']}")), CANDLES)
+
+
 def test_shared_columns_are_computed_once_and_cannot_be_spoilt(capfd: pytest.CaptureFixture[str]) -> None:
     file = table(
         "def __init__(self, level=1.0): self.level = level\n"

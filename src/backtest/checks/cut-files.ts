@@ -8,6 +8,7 @@ import { Calendar } from "../../runs/performance/calendar.ts";
 import { runningOwner } from "../../runs/watchdog/watched-call.ts";
 import { unixMs } from "../../data/formats/field-text.ts";
 import { PYTHON_FILES } from "../../runs/python/awaited-python.ts";
+import { SCRATCH_PREFIX } from "../../runs/python/python-tables.ts";
 import { holdsSeries } from "./unseen-data.ts";
 
 const TABLE_NAME = /\.(?:csv|tsv|txt|json|ndjson|jsonl)(?:\.gz)?$/i;
@@ -81,6 +82,7 @@ export class FileCutter {
   }
 
   #readForPython(path: string): Buffer | undefined {
+    if (basename(path).startsWith(SCRATCH_PREFIX)) return undefined;
     const [name, { size }] = [basename(path), fs.statSync(path)];
     const past = TABLE_NAME.test(name) && size <= PIPED_BYTES_MAX ? fs.readFileSync(path) : undefined;
     this.hasSeenReading = true;

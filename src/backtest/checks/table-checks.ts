@@ -33,7 +33,9 @@ export function joinedOutcome(outcomes: readonly Outcome[]): Outcome {
   const ranked = SEVERITIES.flatMap((severity) => outcomes.filter((each) => each.severity === severity));
   const failed = ranked.filter(({ severity }) => severity !== "passed");
   const told = failed.length > 0 ? failed : ranked;
-  return { severity: ranked[0].severity, sentence: told.map(({ sentence }) => sentence).join(" ") };
+  // A table's check and the reruns of its swarm may end with the same caveat.
+  const sentence = told.reduce((text, each) => (text.endsWith(each.sentence) ? text : `${text} ${each.sentence}`), "");
+  return { severity: ranked[0].severity, sentence: sentence.trim() };
 }
 
 function verdictOn(

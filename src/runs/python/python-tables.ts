@@ -144,9 +144,12 @@ function signalTableOf({ prices, tags, plots, notice }: SignalsReply, bytes: Buf
   };
 }
 
+/** Begins the names of the files in which a table's columns travel. */
+export const SCRATCH_PREFIX = "tradeswarm-table-";
+
 /** Columns travel in a file, since as text they would take longer than the function. */
 function withScratchFile<Result>(use: (file: string) => Result): Result {
-  const file = join(tmpdir(), `tradeswarm-table-${randomUUID()}`);
+  const file = join(tmpdir(), SCRATCH_PREFIX + randomUUID());
   closeSync(openSync(file, "wx", 0o600));
   try {
     return use(file);

@@ -1,5 +1,6 @@
 """A table's class with its parameters, and the calls of its function."""
 
+import traceback
 from collections.abc import Mapping
 from typing import Any
 
@@ -64,12 +65,25 @@ class Table:
         vars(strategy)["_shared_columns"] = cut.shared
         try:
             returned = getattr(strategy, method)(cut.own_frame())
+        except KeyError as error:
+            if error.args and isinstance(error.args[0], str) and _is_about_column(error):
+                advice = "if it is a column of your own data, give its file with --extra-data"
+                error.args = (f"there is no column {error.args[0]}: {advice}",)
+            raise
         finally:
             del vars(strategy)["_shared_columns"]
         for name, value in _terms_of(strategy).items():
             if value != terms[name]:
                 raise TypeError(f"{method} has set self.{name}, which counts only in the class or in __init__")
         return returned
+
+
+def _is_about_column(error: KeyError) -> bool:
+    """Whether it comes from `frame["name"]`, and not from a dictionary or the label of a row."""
+    places = [
+        (each.f_globals.get("__name__"), each.f_code.co_name) for each, _ in traceback.walk_tb(error.__traceback__)
+    ]
+    return ("pandas.core.frame", "__getitem__") in places
 
 
 def _terms_of(strategy: TableStrategy) -> dict[str, object]:
