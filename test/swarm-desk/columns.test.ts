@@ -31,7 +31,7 @@ test("a late publisher costs its reader one wait, and its value counts from the 
   rig.until(22.5).lateSeconds.clear();
   expect(between(rig.until(27).read["a"], 15, 25)).toEqual([10, 10, 20]);
   expect(rig.notices).toContain(
-    "a.ETHUSDT-1: m.ETHUSDT-1 had not finished that bar in time, so the values that it plotted earlier were used",
+    "a.ETHUSDT-1: m.ETHUSDT-1 has failed, or had not finished that bar in time, so the values that it plotted earlier were used",
   );
 });
 

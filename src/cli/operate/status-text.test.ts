@@ -11,7 +11,7 @@ import { World } from "../../world/world.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { deskEndingText, withLastingHolds } from "../trade/desk-ending.ts";
 import { LiveScreen } from "../trade/live-screen.ts";
-import { statusText } from "./status-text.ts";
+import { killText, statusText } from "./status-text.ts";
 
 test("a desk's status shows active strategies, the sources of its profit, and unclaimed fills", () => {
   const strategies = "    strategies: [{ name: making, switches: [{ at: 30s, to: shadow }] }]\n";
@@ -128,4 +128,12 @@ test("a swarm's status is one table in cents, and calls a member by its name, ex
   expect(text).toContain("fade holds 0.01664 BTCUSDT at LOCAL from 60020.66, with no stop");
   expect(text).toContain("reduceOnly agent fade (me)");
   expect(text.match(/\S+ fade\.BTCUSDT-1/g)).toEqual([`--of ${agent}`]);
+});
+
+test("a flatten says that no position is left only once no order can open one", () => {
+  const done = { scope: "strategy", name: "a", grade: "flatten", by: "ann", gone: 0, pending: 0 } as const;
+  const textOf = (changes: object) => killText({ ...done, unknown: [], open: [], ...changes });
+  expect(textOf({})).toMatch(/; no position is left open$/);
+  for (const changes of [{ open: ["ETHUSDT"] }, { pending: 1 }, { unknown: ["a-1"] }, { grade: "halt" }])
+    expect(textOf(changes)).not.toContain("no position");
 });
