@@ -1,4 +1,5 @@
 // What stands in for the world while the guide's commands run: the local exchange, a chat, and a proxy that lets nothing out.
+import type { IncomingMessage } from "node:http";
 import { afterAll } from "vitest";
 import { LOCAL_KEYS } from "../../src/connectors/local.ts";
 import { ExchangeServer } from "../../src/exchange/exchange-server.ts";
@@ -25,8 +26,8 @@ export async function openOfflineWorld(home: Workplace): Promise<OfflineWorld> {
   const escapes: string[] = [];
   const proxy = await listen({ port: 0 });
   for (const event of ["request", "connect", "upgrade"])
-    proxy.server.on(event, (request) => {
-      escapes.push(request.url);
+    proxy.server.on(event, (request: IncomingMessage) => {
+      escapes.push(request.url ?? "");
       request.socket.destroy();
     });
   afterAll(async () => {
