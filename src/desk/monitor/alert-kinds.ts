@@ -140,7 +140,7 @@ const table = {
   journalBehind: ["warning", "The disk is slow, so orders wait too long to be recorded before they are sent."],
   journalFailing: [
     "critical",
-    "The desk cannot record its orders on disk, so it has stopped all trading. It goes on by itself once it can write again.",
+    "The desk cannot record its orders on disk, so it has stopped all trading. It goes on by itself once it can write again, but needs a restart after a disk error.",
   ],
   busDown: ["warning", "The message bus, or another desk that this one depends on, has been unreachable for too long."],
   redundancyLost: ["critical", "The standby host or its Redis server has failed, so no other host could take over."],
