@@ -1,6 +1,6 @@
 import { LIMITS } from "../desk/model/limits.ts";
 import { KILL_GRADES } from "../desk/model/kill-grade.ts";
-import { OUTSIDE_HANDS, SHUTDOWN } from "../desk/monitor/kill-switch.ts";
+import { OUTSIDE_HANDS } from "../desk/monitor/kill-switch.ts";
 import type { Scope } from "../desk/model/scope.ts";
 import { STRATEGY_STATES } from "../desk/model/strategy-state.ts";
 import type { ActorContext } from "../kernel/actor.ts";
@@ -57,7 +57,7 @@ export class DeskOperator {
         kill.release(scope);
         break;
       case DeskAction.endShutdown:
-        kill.release(scope, SHUTDOWN);
+        kill.endShutdown(scope);
         break;
       case DeskAction.switchStrategy:
         if (scope.kind === "strategy") {

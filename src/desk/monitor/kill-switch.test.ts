@@ -5,7 +5,7 @@ import { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { ANN, BEN, CEM, intentOf } from "../../testing/desk/risk-stage.ts";
 import type { Scope } from "../model/scope.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
-import type { KillSwitch } from "./kill-switch.ts";
+import { type KillSwitch, SHUTDOWN } from "./kill-switch.ts";
 
 /** A desk at calm venues, with an order of each agent resting in market 0 and one of Ann's in market 2. */
 function stage(): { rig: DeskRig; kill: KillSwitch; scope: (kind: ScopeKind, name: string) => Scope } {
@@ -112,4 +112,17 @@ test("flatten closes every position when everything has been canceled", () => {
   }
   expect(kill.status(engaged)).toMatchObject({ pending: 0, unknown: [], open: [] });
   expect(rig.path.portfolio.positions.map(({ lots }) => lots)).toEqual([0, 0, 0]);
+});
+
+test.each([
+  { seconds: 0, pending: 4 },
+  { seconds: 20, pending: 0 },
+])("a kill outlasts a shutdown, and then counts only its $pending orders that are left", ({ seconds, pending }) => {
+  const { rig, kill, scope } = stage();
+  const all = scope("portfolio", "portfolio");
+  kill.engage(all, "halt", engageBy(rig));
+  kill.engage(all, "halt", { ...engageBy(rig), by: SHUTDOWN });
+  rig.line.runUntil((40 + seconds) * NS_PER_SECOND);
+  kill.endShutdown(all);
+  expect(kill.engaged.map((each) => kill.status(each))).toMatchObject([{ kill: { by: "test" }, gone: 0, pending }]);
 });

@@ -158,6 +158,15 @@ export class KillSwitch implements DurableStage {
     return ended;
   }
 
+  /** Lifts the halt of the last shutdown. The scope's other kills stay, and count only the orders that are not yet gone. */
+  endShutdown(scope: Scope): void {
+    this.release(scope, SHUTDOWN);
+    const isLeft = (number: number): boolean => this.#path.execution.orders.find(number) !== undefined;
+    this.#kills = this.#kills.map((kill) =>
+      kill.scope === scope ? { ...kill, orders: kill.orders.filter(isLeft) } : kill,
+    );
+  }
+
   follow(entry: DeskEntry): void {
     if (entry.kind !== "killEngaged" && entry.kind !== "killReleased") return;
     const scope = this.#path.risk.desk.scopes.find(entry.scope, entry.name);
