@@ -73,7 +73,7 @@ test("a loss leads to a sweep, and nothing proposes a looser limit", async () =>
   expect(report).toContain("default loss limits would have stopped");
   expect(report).not.toContain("--limit");
   expect((await run("report runs/latest")).stdout).toMatch(
-    /^loser on .*Verdict: .*default loss limits would have stopped /s,
+    /^loser on .*Verdict: .*default loss limits would have stopped .*passed /s,
   );
   expect(next).toBe("sweep loser.ts --data BTCUSDT.csv --vary start=7,10,12,14,17");
   expect((await run(`${next} --workers 1`)).stdout).toMatch(/5 variants/);

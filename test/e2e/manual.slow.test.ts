@@ -22,6 +22,8 @@ test("the strategy that is ported from Freqtrade makes the same trades in Python
   expect(inPython).toContain("overbought");
   expect(inPython).toContain("trailingStop");
   expect(await tradesOf(backtest.replace("ported.py", "ported.ts"))).toBe(inPython);
+  const sweep = /(?<=^npx tradeswarm )sweep .+/m.exec(readPage("start/coming-from"))?.[0];
+  expect(await succeed(`${sweep} --data user_data/data/binance`)).toContain("3 runs");
 });
 
 const MISTAKES = [

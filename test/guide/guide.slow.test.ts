@@ -9,6 +9,8 @@ const DESK = /^npx tradeswarm (?:paper|live|rehearse) (\S+)(?!.*--duration)/;
 const SERVER = /^npx tradeswarm (?:exchange|serve|dashboard|.* --dashboard|.* --demo)\b|&$/;
 const DESK_TRADES = /trades, epoch \d/;
 const ADDRESS = /(?:127\.0\.0\.1|localhost):\d+/;
+/** Every backtest on these pages must trade. */
+const TRADING_PAGES = ["backtesting/backtests", "strategies/bars"];
 const ENDED_BY_CTRL_C = [0, 130, "SIGINT"];
 
 const home = new Workplace();
@@ -52,6 +54,10 @@ test.each(guidePages())("the commands of %s work, and print what it shows", asyn
   }
   for (const command of [...running.values()].toReversed()) await interrupt(command);
   expect(world.escapes.splice(0)).toEqual([]);
+  if (!TRADING_PAGES.includes(page)) return;
+  const printed = terminal.commands.map((command) => command.printed());
+  expect(printed[0]).toMatch(/Closed trades +[1-9]/);
+  expect(printed.join("")).not.toContain("No order was filled");
 });
 
 async function expectPrinted(

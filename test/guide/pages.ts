@@ -6,7 +6,7 @@ export type Step =
   | { readonly kind: "commands"; readonly lines: readonly string[] }
   /** Lines that the commands before it print. If they vary, their digits do not count. */
   | { readonly kind: "output"; readonly lines: readonly string[]; readonly varies: boolean }
-  | { readonly kind: "notRun"; readonly reason: string };
+  | { readonly kind: "notRun" };
 
 const BLOCK = /^(?:<!-- (varies|not run:.*?) -->\n+)?```(\w*)\n([^]*?)^```/gm;
 const FILE_NAME = /^(?:\/\/|#) ([\w./-]+\.\w+)\n/;
@@ -25,7 +25,7 @@ export function stepsOf(page: string): Step[] {
       .split("\n")
       .filter((line) => line.trim() !== "");
     const name = FILE_NAME.exec(text)?.[1];
-    if (mark.startsWith("not run:")) steps.push({ kind: "notRun", reason: mark.slice("not run:".length).trim() });
+    if (mark.startsWith("not run:")) steps.push({ kind: "notRun" });
     else if (language === "sh") steps.push({ kind: "commands", lines: lines.filter((line) => !line.startsWith("#")) });
     else if (language === "text") steps.push({ kind: "output", lines, varies: mark === "varies" });
     else if (name !== undefined) steps.push({ kind: "file", name, text });

@@ -18,7 +18,7 @@ export interface Command {
 export class Terminal {
   readonly place: Workplace;
   readonly #env: NodeJS.ProcessEnv;
-  readonly #commands: Command[] = [];
+  readonly commands: Command[] = [];
 
   constructor(home: Workplace, env: NodeJS.ProcessEnv) {
     const place = new Workplace({ within: home });
@@ -61,13 +61,13 @@ export class Terminal {
       if (!hasEnded && child.pid !== undefined) process.kill(-child.pid, name);
     };
     const command = { line, printed: () => printed, hasEnded: () => hasEnded, ended, signal };
-    this.#commands.push(command);
+    this.commands.push(command);
     return command;
   }
 
   /** Ends what a failed test has left running. */
   async close(): Promise<void> {
-    for (const command of this.#commands) command.signal("SIGTERM");
-    await Promise.all(this.#commands.map(({ ended }) => ended));
+    for (const command of this.commands) command.signal("SIGTERM");
+    await Promise.all(this.commands.map(({ ended }) => ended));
   }
 }
