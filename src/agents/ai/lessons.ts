@@ -40,7 +40,7 @@ export class Lessons {
     const hidden = enabled ? state.lessons.filter((lesson) => !this.#isKnown(lesson)).length : 0;
     if (hidden > 0)
       account.port.notice(
-        `notes from its memory that the model does not see yet, because their outcomes still lie in the future: ${hidden}`,
+        `lessons that the model does not see yet, because their outcomes still lie in the future: ${hidden}`,
       );
   }
 

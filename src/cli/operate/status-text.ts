@@ -130,9 +130,10 @@ function refusedRows({ refusedMessages }: DeskStatus): string[][] {
 /** How far a kill has come. */
 export function killText({ grade, scope, name, by, gone, pending, unknown, open }: KillProgress): string {
   const what = scope === "portfolio" || scope === "swarm" ? "everything" : `${scope} ${name}`;
-  const isFlat = grade === "flatten" && pending + unknown.length === 0;
-  const held = open.length > 0 ? `; holds ${open.join(", ")}` : isFlat ? "; no position is left open" : "";
-  return `${grade} ${what} (${by}): ${gone} orders canceled or ended, ${pending} pending${unknownText(unknown)}${held}`;
+  const orders = `${grade} ${what} (${by}): ${gone} orders canceled or ended, ${pending} pending${unknownText(unknown)}`;
+  if (open.length > 0) return `${orders}; holds ${open.join(", ")}`;
+  const isFlat = grade === "flatten" && pending === 0 && unknown.length === 0;
+  return isFlat ? `${orders}; no position is left open` : orders;
 }
 
 /** Fills that match no order, with the numbers by which they are claimed. */

@@ -326,7 +326,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
       const isReached = reached.length > 0 || markets.length === 0;
       const isKnown = account.isOpen && arePositionsKnown && isReached && !isInDoubt && !this.isEnding;
       const hasPrices = reached.every((market) => this.#hasPrices(market) || bars.isSuspended(market));
-      // Its orders would be saved, and sent by the next start, although this one is refused.
+      // If the desk then refused to start, the orders of a strategy that had already run would be sent at the next start.
       const mayBeRefused = desk.strategies.awaitsRemovals() && desk.options.rules?.["refused-start"] !== false;
       const isReady = isKnown && !mayBeRefused && (isLate || (hasPrices && !desk.passingHalts.isRecovering));
       if (isReady && this.#parts.holds.give(this.#agent, markets)) {
