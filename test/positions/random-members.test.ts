@@ -28,3 +28,18 @@ test("each member trades and pays funding as it would alone, and stops rest for 
   expect(paymentsThatNetted).toBeGreaterThan(0);
   expect(fundedTrades).toBeGreaterThan(SEEDS);
 });
+
+test("several stops that are due at a start wait for the first quote as long as one does", async () => {
+  const { violation, stage } = await tryMemberCase({
+    steps: [
+      { calls: [{ member: "trend", lots: 3700, stopPrice: 2960, profitPrice: 3036 }] },
+      { calls: [{ member: "carry", lots: -4700 }] },
+      { calls: [{ member: "trend", lots: 3700, stopPrice: 2960, profitPrice: 3085 }] },
+      { calls: [{ member: "trend", lots: 500, stopPrice: 2960 }] },
+      { away: [2933.5, 3000.5], by: "kill" },
+    ],
+  });
+
+  expect(violation).toBeUndefined();
+  expect(stage.accountLots).toBe(-4700);
+});

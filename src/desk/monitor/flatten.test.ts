@@ -10,6 +10,7 @@ import type { LimitName } from "../model/limits.ts";
 import type { Reference } from "../model/reference.ts";
 import type { MarketRules } from "../model/market-rules.ts";
 import { flattenIntents } from "./flatten.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
 import { ExitWatch } from "../order-path/exit-watch.ts";
 
 interface Case {
@@ -103,7 +104,7 @@ test.each<Case>([
   Object.assign(desk.references[0], reference);
   for (const [side, priceTicks] of own) desk.ownPrices[0].add(side, priceTicks);
   const scope = desk.scopes.find("agent", "ann");
-  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, {} as PoolSwaps, () => undefined) } as OrderPath;
+  const path = { risk: engine, portfolio, exits: exitsOf(desk) } as OrderPath;
   const intents = scope === undefined ? [] : [...flattenIntents(scope, path, 0, "flatten")];
   expect(intents.map(({ side, qtyLots, limitTicks }) => ({ side, qtyLots, limitTicks }))).toEqual(wanted);
   expect(intents.filter((intent) => intent.agent !== ANN || intent.market !== 0)).toEqual([]);
@@ -121,7 +122,7 @@ function deskOfThreePositions(limits: Parameters<typeof riskStage>[0] = []) {
   portfolio.subAccounts[HOUSE].positions[0].trade(5, 100);
   portfolio.subAccounts[ANN].positions[0].trade(30, 100);
   portfolio.subAccounts[ANN].positions[1].trade(-20, 100);
-  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, {} as PoolSwaps, () => undefined) } as OrderPath;
+  const path = { risk: engine, portfolio, exits: exitsOf(desk) } as OrderPath;
   const intents = () => [...flattenIntents(desk.scopes.portfolio, path, 0, "flatten")];
   return { desk, intents, closedLots: () => intents().map(({ qtyLots }) => qtyLots) };
 }
@@ -171,3 +172,7 @@ test.each([buy, sell])("in a window's last minute no order may rest in the way o
   });
   expect(engine.decide(intentOf({ side, timeInForce: TimeInForce.IOC }), 0)).toMatchObject({ kind: "allowed" });
 });
+
+function exitsOf(desk: RiskDesk): ExitWatch {
+  return new ExitWatch({ desk, swaps: {} as PoolSwaps, nowNs: () => 0, alarm: () => undefined });
+}

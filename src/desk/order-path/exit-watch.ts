@@ -1,4 +1,4 @@
-import type { Ticks } from "../../core/units.ts";
+import type { Nanos, Ticks } from "../../core/units.ts";
 import { isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { ExecutionAlarm } from "../model/alarm.ts";
@@ -27,6 +27,13 @@ interface Failures {
   wasRejected: boolean;
 }
 
+interface ExitWatchHost {
+  readonly desk: RiskDesk;
+  readonly swaps: PoolSwaps;
+  readonly nowNs: () => Nanos;
+  readonly alarm: (alarm: ExecutionAlarm) => void;
+}
+
 /** Prices exits at the market, and raises an alarm when one fails twice in a row: a single miss is an ordinary race. */
 export class ExitWatch {
   attempts = 0;
@@ -34,14 +41,16 @@ export class ExitWatch {
   isStopping: (exit: Exit) => boolean = () => false;
   readonly swaps: PoolSwaps;
   readonly #desk: RiskDesk;
+  readonly #nowNs: () => Nanos;
   readonly #alarm: (alarm: ExecutionAlarm) => void;
   readonly #failures = new Map<number, Failures>();
-  readonly #earlyAttempts = new Map<number, number>();
+  readonly #earlyAttempts = new Map<number, { readonly count: number; readonly lastNs: Nanos }>();
   readonly #overloads = new Map<number, number>();
 
-  constructor(desk: RiskDesk, swaps: PoolSwaps, alarm: (alarm: ExecutionAlarm) => void) {
+  constructor({ desk, swaps, nowNs, alarm }: ExitWatchHost) {
     this.swaps = swaps;
     this.#desk = desk;
+    this.#nowNs = nowNs;
     this.#alarm = alarm;
   }
 
@@ -152,10 +161,13 @@ export class ExitWatch {
     return this.#isEarly(exit, EARLY_ATTEMPTS_MAX);
   }
 
+  /** The stops of one position are tried in the same instant, which counts as one attempt. */
   #isEarly(exit: Exit, attemptsMax: number): boolean {
-    const attempts = (this.#earlyAttempts.get(this.#keyOf(exit)) ?? 0) + 1;
-    this.#earlyAttempts.set(this.#keyOf(exit), attempts);
-    return attempts <= attemptsMax;
+    const nowNs = this.#nowNs();
+    const { count: before = 0, lastNs } = this.#earlyAttempts.get(this.#keyOf(exit)) ?? {};
+    const count = lastNs === nowNs ? before : before + 1;
+    this.#earlyAttempts.set(this.#keyOf(exit), { count, lastNs: nowNs });
+    return count <= attemptsMax;
   }
 
   #fail(exit: Exit, reason: string, words?: string): Failures {

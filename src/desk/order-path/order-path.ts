@@ -106,7 +106,12 @@ export class OrderPath {
       quarantine: portfolio.quarantine,
       nowNs: () => options.host.nowNs,
     });
-    this.exits = new ExitWatch(risk.desk, swaps, (alarm) => options.observers.onAlarm(alarm));
+    this.exits = new ExitWatch({
+      desk: risk.desk,
+      swaps,
+      nowNs: () => options.host.nowNs,
+      alarm: (alarm) => options.observers.onAlarm(alarm),
+    });
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders, nowNs: () => options.host.nowNs });
     this.inner = new InnerTrades({ ...options, execution, books: this.#books });
     this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.inner });
