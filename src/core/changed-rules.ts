@@ -373,6 +373,10 @@ export const CHANGED_RULES = {
     "on a divided desk, a venue's part is covered by its own quote asset, such as USDT beside USD",
   ),
   "refused-start": kept(4, "no strategy runs while a desk's start may still be refused for a removed agent's position"),
+  "small-closes": explained(
+    4,
+    "a close below the exchange's minimum leaves dust once the purchase beside it has ended, and keeps no quotes away while it waits",
+  ),
 } as const satisfies Record<string, ChangedRule>;
 
 export type RuleName = keyof typeof CHANGED_RULES;

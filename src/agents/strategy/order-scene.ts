@@ -48,7 +48,7 @@ export function givenUp({ market, order, goal, delay, filledLots, leavesLots }: 
 }
 
 /** The position that an order could close; negative if it would add to that. */
-export function closableLots({ host }: Scene, own: OwnOrder): Lots {
+export function closableLots({ host }: Pick<Scene, "host">, own: OwnOrder): Lots {
   return -directionOf(own) * host.position(own.market);
 }
 
@@ -59,8 +59,14 @@ export function reduces(scene: Scene, own: OwnOrder): boolean {
 }
 
 /** Whether the position that an order is to close is below the exchange's minimum. */
-export function isTooSmall(scene: Scene, own: OwnOrder): boolean {
+export function isTooSmall(scene: Pick<Scene, "host">, own: OwnOrder): boolean {
   return closableLots(scene, own) < scene.host.port.leastLots(own.market);
+}
+
+/** Whether a close has failed, and is not tried again until its position has reached the exchange's minimum. */
+export function awaitsMinimum(scene: Pick<Scene, "host">, own: OwnOrder): boolean {
+  const hasFailed = own.phase.kind === "paused" && isWorkedSale(own) && (own.goal?.failures ?? 0) > 0;
+  return hasFailed && closableLots(scene, own) > 0 && isTooSmall(scene, own);
 }
 
 /** Unfinished sales at the market, whose proceeds or whose side of the book another order may need. */

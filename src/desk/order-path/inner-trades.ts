@@ -1,4 +1,5 @@
 import { assert } from "../../core/assert.ts";
+import type { ExplainedRule } from "../../core/changed-rules.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import type { Execution } from "../execution/execution.ts";
@@ -32,6 +33,7 @@ export interface InnerTradesOptions {
   readonly books: Bookkeeping;
   readonly host: { readonly nowNs: Nanos; write(entry: DeskEntry): number };
   readonly observers: DeskObservers;
+  readonly met: (rule: ExplainedRule) => void;
 }
 
 type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks" | "byExchange">;
@@ -44,6 +46,8 @@ export class InnerTrades {
   readonly #tradedTicks = new Map<string, Ticks>();
   /** By agent, market and side: the exchange's time of its last fill that was free to open a position. */
   readonly #openedNs = new Map<string, Nanos>();
+  /** By agent and market: the positions that were too small to close while a purchase could still add to them. */
+  readonly #unswept = new Set<string>();
 
   constructor(options: InnerTradesOptions) {
     this.#options = options;
@@ -115,8 +119,23 @@ export class InnerTrades {
 
   /** A sale that has ended half done may have left dust, too. */
   onFinal({ plan, filledLots }: OrderRecord): void {
-    if (plan.side === Side.sell && filledLots > 0 && this.#options.risk.desk.rules[plan.market] !== undefined)
+    if (plan.side === Side.buy) this.#onPurchaseEnded(plan);
+    else if (filledLots > 0 && this.#options.risk.desk.rules[plan.market] !== undefined)
       this.#sweepDust(plan.agent, plan.market, this.#lastTradedTicks(plan));
+  }
+
+  /** A strategy does not repeat a close that is too small, so the last purchase to end settles what that close has left open. */
+  #onPurchaseEnded(holder: Holder): void {
+    if (this.#unswept.size === 0) return;
+    const { agent, market } = holder;
+    const key = `${agent} ${market}`;
+    if (!this.#unswept.has(key)) return;
+    const isDust = this.#isDust(holder);
+    if (isDust && this.#mayGrow(holder)) return;
+    this.#unswept.delete(key);
+    if (!isDust) return;
+    this.#options.met("small-closes");
+    this.#sweepDust(agent, market, this.#options.risk.desk.references[market].bidTicks);
   }
 
   /**
@@ -129,10 +148,17 @@ export class InnerTrades {
     if (reduceOnly !== true || side !== Side.sell || !isTaking(intent, desk)) return false;
     const { bidTicks } = desk.references[market];
     if (!this.#isTooSmall(agent, market, bidTicks)) return false;
-    const mayGrow = desk.exposure.working(agent, market, Side.buy) > 0;
-    if (!mayGrow && this.#isTooSmall(agent, market, this.#lastTradedTicks(intent)))
-      this.#sweepDust(agent, market, bidTicks);
+    if (this.#mayGrow(intent)) this.#unswept.add(`${agent} ${market}`);
+    else if (this.#isDust(intent)) this.#sweepDust(agent, market, bidTicks);
     return true;
+  }
+
+  #isDust(holder: Holder): boolean {
+    return this.#isTooSmall(holder.agent, holder.market, this.#lastTradedTicks(holder));
+  }
+
+  #mayGrow({ agent, market }: Holder): boolean {
+    return this.#options.risk.desk.exposure.working(agent, market, Side.buy) > 0;
   }
 
   /** Leaves an agent flat if its coins are too few to sell, and no order is selling them. */

@@ -200,7 +200,11 @@ class MakerTrial {
     const houseQty = rig.desk.path.portfolio.subAccounts[0].positions[rig.venue].lots / LOTS[rig.venue];
     if (Math.abs(rig.holds[rig.venue] - houseQty - qty) > 0.0002) return "the strategy has the account's position";
     if (isHedged && Math.abs(qty + rig.holds[PERP]) > 0.008) return "the legs end equal";
-    if (member?.orders.some(({ orderType }) => orderType === "market")) return "a market order gets through";
+    const waiting = member?.orders.filter(({ orderType }) => orderType === "market") ?? [];
+    // The close of a position that has fallen below the minimum waits for a better price, with an alert.
+    const isUnsellable = rig.venue === SPOT && qty * this.#account.bidTicks < 100 * NOTIONAL_MIN[SPOT];
+    const mayWait = isUnsellable && qty > 0 && rig.alerts.includes("exitBlocked");
+    if (waiting.some(({ side }) => side === "buy" || !mayWait)) return "a market order gets through";
 
     const mid = this.#account.bidTicks / 100 + 0.5;
     const hasStop = stopPrice !== undefined && stopQty > 0.002;

@@ -4,6 +4,7 @@ import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import type { OrderEvent } from "../../port.ts";
 import { pairText } from "../hedge-rules.ts";
+import { awaitsMinimum } from "../order-scene.ts";
 import { isAtMarket, isHeld } from "../position-orders.ts";
 import { type HostedFill, WorkingOrders } from "../working-orders.ts";
 import type { BookPort } from "./book-port.ts";
@@ -107,7 +108,11 @@ export class StrategyQuotes implements Quoting {
 
   isTaking(market: Market): boolean {
     const { others } = this.#parts;
-    return others.byId.size > 0 && others.in(market).some((own) => isAtMarket(own) && !isHeld(own));
+    if (others.byId.size === 0) return false;
+    const atMarket = others.in(market).filter((own) => isAtMarket(own) && !isHeld(own));
+    if (atMarket.some((own) => !awaitsMinimum(this.agent, own))) return true;
+    if (atMarket.length > 0) this.agent.host.port.met("small-closes");
+    return false;
   }
 
   tell(market: Market, what: string): void {
