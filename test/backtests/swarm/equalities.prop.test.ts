@@ -28,8 +28,12 @@ test.each(SEEDS)("without connections a member trades and sees what it would alo
       expect(record.fills.filter(({ agent }) => track.agents.includes(agent))).toEqual(alone.fills);
       expect(together.members[track.name].seen()).toBe(seen());
       // The last point of a member that ends earlier lies within one of the swarm's days.
-      for (const [day, timeMs] of alone.daily.timeMs.slice(1, -1).entries())
-        expect(track.profit[record.daily.timeMs.indexOf(timeMs)]).toBe(alone.daily.equity[day + 1] - cash);
+      for (const [day, timeMs] of alone.daily.timeMs.slice(1, -1).entries()) {
+        const at = record.daily.timeMs.indexOf(timeMs);
+        // If another member's market opens on Sundays, the swarm's Sunday belongs to its Monday.
+        if (at === -1 && new Date(timeMs - 1).getUTCDay() === 0) continue;
+        expect(track.profit[at]).toBe(alone.daily.equity[day + 1] - cash);
+      }
       expect(track.drawdown).toBeCloseTo(alone.drawdowns.at(0)?.depth ?? 0, 9);
       profit += (alone.daily.equity.at(-1) ?? NaN) - cash;
     }

@@ -124,6 +124,8 @@ function givesWay(life: OrderLife, review: Review): boolean {
   );
   const isStopped = [...spell.exits, ...ownStops].some(({ side }) => side === life.side);
   if (isStopped || (onlyCloses && spell.hasBeenFlat)) return true;
+  // A stop cancels the order before it sells, and may then find that the order's last fill has taken its lots.
+  if (life.filledLots > life.filledBeforeLots && ledger.parcels.hasReachedStop(review.bids)) return true;
   if (!spell.crowded.has(life)) return false;
   // An order at the exchange cannot be made smaller, so it is canceled for one that ranks higher.
   const hasRested = review.sentFor(life).some(({ refusal }) => refusal === undefined);

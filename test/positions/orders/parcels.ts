@@ -61,6 +61,11 @@ export class Parcels {
       .map((parcel) => (bids.some((bid) => this.#leavesAt(parcel, bid)) ? { ...parcel, leastLots: 0 } : parcel));
   }
 
+  /** @param bids since things were last calm */
+  hasReachedStop(bids: readonly number[]): boolean {
+    return this.all?.some((parcel) => bids.some((bid) => this.#isStoppedAt(parcel, bid))) ?? false;
+  }
+
   settle(heldLots: number, bids: readonly number[]): void {
     this.gone.push(...(this.all?.filter((parcel) => this.#leavesAt(parcel, bids[bids.length - 1])) ?? []));
     this.all = this.after(bids);
@@ -85,8 +90,13 @@ export class Parcels {
     else this.all?.push({ entry, stopTicks, profitTicks, leastLots: lots, mostLots: lots });
   }
 
-  #leavesAt({ stopTicks, profitTicks }: Parcel, bidTicks: number): boolean {
-    const isStopped = this.#sign * (bidTicks - stopTicks) <= 0;
-    return isStopped || (profitTicks !== undefined && this.#sign * (bidTicks - profitTicks) >= 0);
+  #isStoppedAt({ stopTicks }: Parcel, bidTicks: number): boolean {
+    return this.#sign * (bidTicks - stopTicks) <= 0;
+  }
+
+  #leavesAt(parcel: Parcel, bidTicks: number): boolean {
+    const { profitTicks } = parcel;
+    const hasGained = profitTicks !== undefined && this.#sign * (bidTicks - profitTicks) >= 0;
+    return hasGained || this.#isStoppedAt(parcel, bidTicks);
   }
 }
