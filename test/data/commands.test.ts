@@ -90,6 +90,12 @@ test("a download resumes a partial file, names missing days and fetches nothing 
   expect(offsets).toEqual([40, 0]);
 });
 
+test("a download counts the archive's files, and does not list them", async () => {
+  const { stdout } = await cli(...(await archive()).args);
+  expect(stdout).toContain("2 files downloaded");
+  expect(stdout).not.toContain(".zip");
+});
+
 test("a day that a monthly file lacks is taken from its daily file, also of a symbol in Chinese letters", async () => {
   const args = (await archive()).args.map((word) => (word === "abc" ? "币安" : word));
   expect(await json(...args)).toMatchObject({ symbol: "币安", count: 5, downloaded: 2, defects: [] });

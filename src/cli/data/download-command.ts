@@ -12,6 +12,7 @@ import {
   NotInArchive,
   type ArchiveRequest,
 } from "../../data/download/binance-archive.ts";
+import { JOINED_FILES } from "../../data/series/settle-series.ts";
 import { TABLE_FORMATS } from "../../data/series/write-bars.ts";
 import { isSwarmFile } from "../../runs/inputs/swarm-file.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
@@ -132,7 +133,10 @@ async function fromArchive(options: Download, task: DataTask): Promise<DataAnswe
   const read = (): ReturnType<typeof openSeries> => openSeries(files.paths, { ...task.reading, symbol });
   const asFound = await read();
   const added = await addMissingDays(request, files, asFound);
-  const { json, text } = await saveBars(added.length === 0 ? asFound : await read(), options.out, task);
+  const bars = added.length === 0 ? asFound : await read();
+  // The archive always comes in many files, so their names tell nothing.
+  const assumptions = bars.assumptions.filter((sentence) => !sentence.startsWith(JOINED_FILES));
+  const { json, text } = await saveBars({ ...bars, assumptions }, options.out, task);
   const { paths, missing, downloaded } = files;
   const cached = paths.length - downloaded;
   const lines = [

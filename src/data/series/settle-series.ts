@@ -34,6 +34,9 @@ import { madeUpOfFiles } from "../samples/made-up.ts";
 /** Files of one series may differ where they meet, in a candle that was unfinished. */
 export const SEAM_ROWS_PER_FILE = 2;
 
+/** How the note on a series from several files begins. */
+export const JOINED_FILES = "Files were joined by time";
+
 const RATES_ADVICE =
   "If the rates are in per cent or basis points, say so with --funding-unit. In a backtest, --funding-columns names their columns.";
 
@@ -117,7 +120,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
       `${places[0]}: has no ${kind}${missedPeriod(settled, options)}${"settledMs" in delisting ? ", when it was delisted" : ""}`,
     );
   if (places.length > 1)
-    assumptions.add(`Files were joined by time: ${symbol} is ${plural(places.length, "file")}, ${namesText(places)}.`);
+    assumptions.add(`${JOINED_FILES}: ${symbol} is ${plural(places.length, "file")}, ${namesText(places)}.`);
   const madeUp = reading.madeUp ?? madeUpOfFiles(options.files);
   const series = {
     kind,

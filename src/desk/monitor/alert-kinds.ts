@@ -119,7 +119,10 @@ const table = {
     "warning",
     "A language model has given no usable answer to an AI trader or an adviser. Stop-losses still work.",
   ],
-  modelDown: ["critical", "An AI trader's language model does not work, so the trader opens no positions."],
+  modelDown: [
+    "critical",
+    "A language model does not work. An AI trader then opens no positions, and an adviser gives its fallback answer.",
+  ],
   modelClosing: [
     "critical",
     "An AI trader's language model has failed for so long that the trader's positions are being closed.",
