@@ -119,8 +119,8 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
       const { problem, waitingQty } = holdingsOf(rig.desk).find((each) => each.agent === `a-${agent}`) ?? {};
       expect(String(problem), `${bareLots} lots without a stop are named`).toMatch(
         bareLots <= 3 * DUST_LOTS
-          ? /no stop orders|other side|other orders|too few/
-          : /no stop orders|other side|other orders/,
+          ? /no stop orders|other side|other open orders|below the exchange/
+          : /no stop orders|other side|other open orders/,
       );
       if (waitingQty === undefined) expect(rig.alerts).toContain("stopNotResting");
       else expect(rig.desk.monitor.alerts.counts.has("stopWaits")).toBe(true);
