@@ -75,6 +75,10 @@ export class WantedPosition {
   /** An order of the strategy's trades: it reduces, adds or flips. */
   trade(sign: number, claim: Pick<Claim, "why" | "qty"> & Partial<Claim>, entry: Entry = {}): void {
     const fill = this.#take(sign, claim);
+    // A thin book may fill less than the minimum. The desk keeps that as a position, which this model would take for dust.
+    const opensCrumb =
+      this.isSpot && sign > 0 && this.qty === 0 && fill.qty > 0 && fill.qty * fill.price < NOTIONAL_MIN;
+    assume(!opensCrumb, "an entry fills more than dust");
     const closedQty = sign === this.sign ? 0 : Math.min(fill.qty, this.qty);
     if (closedQty > 0) this.#reduce(closedQty);
     if (fill.qty - closedQty > QTY_SLACK) this.#add(sign, { ...fill, qty: fill.qty - closedQty }, entry);
