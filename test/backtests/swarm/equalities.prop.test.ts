@@ -93,7 +93,13 @@ test.each(SEEDS)("an earlier end changes nothing before it, with transfers and a
     const { fills } = runBacktest({ ...options, agent, limits: { dailyLossMax: "1%" }, toMs, equityPath });
     const endMs = HISTORY_START_MS + 150 * options.bars.intervalMs;
     const equity = equityPath.equity.filter((_, at) => equityPath.timeMs[at] < endMs);
-    return { endMs, fills: fills.filter(({ timeMs }) => timeMs < endMs - 1), equity };
+    // A row that begins at half past and reaches beyond the end may belong to a bar that is not played.
+    const cutRowMs = new Map(
+      [options.bars, ...(options.others ?? [])].map((bars) => [bars.symbol, (endMs - bars.firstMs) % bars.intervalMs]),
+    );
+    const isBefore = ({ timeMs, instrument }: (typeof fills)[number]) =>
+      timeMs < endMs - (cutRowMs.get(instrument) ?? 0) - 1;
+    return { endMs, fills: fills.filter(isBefore), equity };
   };
   const whole = until(undefined);
   expect(until(whole.endMs)).toEqual(whole);
