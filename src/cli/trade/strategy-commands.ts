@@ -153,6 +153,11 @@ export async function planOfStrategy(mode: Mode, files: readonly string[], given
   const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
   const restart = { mode, path: folder.path, namesParts: typeof planOf(options).cash === "object" };
   const warnings = existing?.scenario === undefined ? [] : checkRestart(existing.scenario, scenario, restart);
+  if (existing !== undefined && existing.scenario === undefined && existsSync(folder.file(SCENARIO_FILE)))
+    warnings.push(
+      `${folder.file(SCENARIO_FILE)} cannot be read, perhaps because a later release wrote it, so the terms of the last start are unknown. ` +
+        "Check the budget and the limits. If the desk had one budget for all symbols, or loss limits in per cent, start it once with --one-budget and those limits",
+    );
   for (const last of existing?.scenario?.desks ?? []) warnings.push(...changedGuardWarnings(last, scenario.desks[0]));
   if (existing === undefined && options.desk === undefined)
     warnings.push(...earlierDeskWarnings(folder, prefix, scenario));
