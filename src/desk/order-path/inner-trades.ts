@@ -33,7 +33,6 @@ export interface InnerTradesOptions {
   readonly books: Bookkeeping;
   readonly host: { readonly nowNs: Nanos; write(entry: DeskEntry): number };
   readonly observers: DeskObservers;
-  readonly met: (rule: ExplainedRule) => void;
 }
 
 type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks" | "byExchange">;
@@ -41,6 +40,7 @@ type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks" | "byExc
 /** Moves lots between sub-accounts. At a real exchange this keeps each agent's position at what it can still close. */
 export class InnerTrades {
   readonly #options: InnerTradesOptions;
+  readonly #met: (rule: ExplainedRule) => void;
   #unmatched: VenueFill[] = [];
   /** By agent and market: the price of its last fill in this epoch. */
   readonly #tradedTicks = new Map<string, Ticks>();
@@ -49,8 +49,9 @@ export class InnerTrades {
   /** By agent and market: the positions that were too small to close while a purchase could still add to them. */
   readonly #unswept = new Set<string>();
 
-  constructor(options: InnerTradesOptions) {
+  constructor(options: InnerTradesOptions, met: (rule: ExplainedRule) => void) {
     this.#options = options;
+    this.#met = met;
   }
 
   /** Books a trade between two agents. @returns the buyer's fill and the seller's */
@@ -134,7 +135,7 @@ export class InnerTrades {
     if (isDust && this.#mayGrow(holder)) return;
     this.#unswept.delete(key);
     if (!isDust) return;
-    this.#options.met("small-closes");
+    this.#met("small-closes");
     this.#sweepDust(agent, market, this.#options.risk.desk.references[market].bidTicks);
   }
 

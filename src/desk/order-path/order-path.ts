@@ -113,7 +113,7 @@ export class OrderPath {
       alarm: (alarm) => options.observers.onAlarm(alarm),
     });
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders, nowNs: () => options.host.nowNs });
-    this.inner = new InnerTrades({ ...options, execution, books: this.#books, met: (rule) => this.met(rule) });
+    this.inner = new InnerTrades({ ...options, execution, books: this.#books }, (rule) => this.met(rule));
     this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.inner });
     risk.numberFor = (agent, market, next) => execution.ahead.numberFor(agent, market, next);
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.accounts.seen });
