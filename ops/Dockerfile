@@ -1,4 +1,4 @@
-# From the root of a checkout: docker build -f ops/Dockerfile -t tradeswarm:0.3.0 .
+# From the root of a checkout: docker build -f ops/Dockerfile -t tradeswarm:0.4.0 .
 FROM node:24-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json ./
