@@ -1,7 +1,6 @@
 import { renderColumns } from "../src/runs/events/columns.ts";
 import { renderEntryKindTable } from "../src/store/journal/entry-kind.ts";
 import { renderAgentEvents } from "./agent-docs.ts";
-import { CHANGED_RULE_DOCS } from "./changed-rule-docs.ts";
 import { renderCities } from "./city-docs.ts";
 import type { GeneratedDoc } from "./generated-doc.ts";
 import { renderCommands, renderExitCodes, renderScenario } from "./command-docs.ts";
@@ -72,6 +71,5 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "docs/reference/studies.md", region: "studies", render: renderStudies },
   { path: "ops/grafana/desk.json", render: () => renderDashboard(DESK_DASHBOARD) },
   { path: "ops/grafana/execution.json", render: () => renderDashboard(EXECUTION_DASHBOARD) },
-  ...CHANGED_RULE_DOCS,
   ...STUDY_CHARTS,
 ];

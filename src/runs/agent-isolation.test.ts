@@ -41,7 +41,7 @@ async function runBeside(bad: AgentFactory, place: keyof typeof PLACES, timeout 
     desks: desk === "" ? [] : [`{ name: alpha, cash: { USD: 1000000 }${PLACES[place]} }`],
   });
   const factories = { bad, good: acting(5e9, (agent, market) => agent.submit(market, BID)) };
-  const manifest = { ...manifestOf(scenario), guardsAgents: true };
+  const manifest = manifestOf(scenario);
   const { summary, directory } = await folder.record(scenario, { factories, manifest });
   const again = await replay(directory.journal, { factories });
   expect(again.proof).toBe("equal");

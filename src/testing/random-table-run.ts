@@ -71,7 +71,6 @@ export function randomTableRun(seed: number): TableRun {
     { borrow: 0.2 },
     { cashRate: 0.05 },
     { intervalMs: 2 * intervalMs },
-    { rules: "no-fair-start" },
     { currency: "EUR", fixedRates: { USD: 0.9 } },
   ];
   const shared = {

@@ -15,7 +15,7 @@ import { JournalWriter } from "../store/journal/journal-writer.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
 import type { SampleEntry } from "./journal-samples.ts";
 import { appendSample, readAll } from "./journal-samples.ts";
-import { simulationFieldsOf } from "../core/stored-rules.ts";
+import { EDITION } from "../core/edition.ts";
 
 /** A folder for runs, which disappears with the block that holds it. */
 export class RunsFolder implements Disposable {
@@ -65,7 +65,7 @@ export function manifestOf(scenario: Scenario): Manifest {
     startedAt: "2026-01-01T00:00:00.000Z",
     versions: { tradeswarm: "0.0.0", node: "24.0.0", v8: "13.0" },
     commit: "",
-    ...simulationFieldsOf({}),
+    edition: EDITION,
     files: [],
     command: "tradeswarm run small.yaml --seed 1",
   };

@@ -42,7 +42,7 @@ async function fly(fields: string, files: Record<string, AgentFactory | string>,
   const factories = Object.fromEntries(modules.map(([name, { create }]) => [name, create]));
   const services = Object.fromEntries(modules.flatMap(([, module]) => Object.entries(module.services)));
   const scenario = await scenarioOf(fields);
-  const manifest = { ...manifestOf(scenario), guardsAgents: true } as const;
+  const manifest = manifestOf(scenario);
   const run = await folder.record(scenario, { manifest, factories, services, inputs });
   if (run.failure !== undefined) throw run.failure;
   const { counts } = run.world.peers;

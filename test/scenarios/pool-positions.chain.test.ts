@@ -57,7 +57,7 @@ async function play(script: Script, swaps: number[], { trader = "desk: alpha", v
     desks: isOnDesk ? [`{ name: alpha, cash: { USDC: 1000000 }, limits: [${limits}] }`] : [],
   });
   const factories = { mover, trader: isOnDesk ? onBarsOf(scripted, { interval: "1s", preload: 0 }) : scripted };
-  const run = await runs.record(scenario, { factories, manifest: { ...manifestOf(scenario), guardsAgents: true } });
+  const run = await runs.record(scenario, { factories, manifest: manifestOf(scenario) });
   expect([run.failure, run.summary.setAside]).toEqual([undefined, undefined]);
   expect(run.world.desks.flatMap((desk) => compareBooks(desk, run.world))).toEqual([]);
   /** What has traded, by block. A swap may be two fills. */

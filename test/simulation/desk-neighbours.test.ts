@@ -79,7 +79,7 @@ async function run(agents: Record<string, AgentFactory>, desk = "") {
   const inside = Object.fromEntries(noting);
   const options = { inside, outside, desk, duration: "6s" };
   const [scenario, factories] = [deskScenario(options), { ...inside, ...outside }];
-  const manifest = { ...manifestOf(scenario), guardsAgents: true };
+  const manifest = manifestOf(scenario);
   const { summary, directory } = await folder.record(scenario, { factories, manifest });
   expect((await replay(directory.journal, { factories })).proof).toBe("equal");
   return { setAside: summary.setAside ?? [], denials: [...denials] };
@@ -240,7 +240,7 @@ describe.each(["", "supervise: { pause: 10s }"])("an agent that fails (%s)", (de
       3: () => expect.unreachable(),
     });
     const scenario = deskScenario({ inside: { bad }, outside: { maker }, desk, duration: "6s" });
-    const manifest = { ...manifestOf(scenario), guardsAgents: true };
+    const manifest = manifestOf(scenario);
     const { directory } = await folder.record(scenario, { factories: { bad, maker }, manifest });
     const { world } = await replay(directory.journal, { factories: { bad, maker } });
     expect([...world.desks[0].agents.durable[0].remembered()]).toEqual([]);

@@ -16,7 +16,7 @@ test.each([
     const inside = { ann: sending(perSecond, 60, timeInForce), ben: sending(10, 60) };
     const outside = { maker: scripted({ 1: quote(100_000, 10_000) }) };
     const scenario = deskScenario({ inside, outside, duration: "70s" });
-    const manifest = { ...manifestOf(scenario), guardsAgents: true };
+    const manifest = manifestOf(scenario);
     const { summary } = await folder.record(scenario, { factories: { ...inside, ...outside }, manifest });
     expect(summary.setAside?.map(({ agent }) => agent)).toEqual(["ann-1"]);
     expect(summary.setAside?.[0].reason).toContain(holds);

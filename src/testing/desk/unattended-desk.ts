@@ -24,7 +24,6 @@ import { ModelAccount } from "./model-account.ts";
 import { hearing } from "./scripted-agent.ts";
 import type { Act } from "./scripted-agent.ts";
 import { SimulatedJournal } from "./simulated-journal.ts";
-import type { Rules } from "../../core/rules.ts";
 import { laterNs } from "../../core/instants.ts";
 import { listedScenario } from "../../live/exchange-link/listed-scenario.ts";
 import { ModelFunding } from "./model-funding.ts";
@@ -57,7 +56,6 @@ export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "s
   readonly scenario?: Scenario;
   readonly agent?: AgentFactory;
   /** Those of an earlier release, as in a replay. */
-  readonly rules?: Rules | undefined;
   /** Answers the agents' questions, such as those for candles. */
   readonly serve?: (request: unknown) => unknown;
   readonly openAccount?: (...parts: ConstructorParameters<typeof ModelAccount>) => ModelAccount;
@@ -330,7 +328,6 @@ export class UnattendedDesk {
       name: this.scenario.desks[0].name,
       factories: new Map([[AGENT_FILE, this.#options.agent ?? factory]]),
       journal: this.#journal.open(),
-      rules: this.#options.rules,
     });
   }
 
