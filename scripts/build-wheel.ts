@@ -18,18 +18,24 @@ import { PACKAGE_ROOT, WHEEL_FOLDER } from "../src/store/installation.ts";
 // Builds a Python wheel that carries the engine, from dist/ and the installed dependencies.
 //   node scripts/build-wheel.ts [FOLDER]
 
-/** By the name of DuckDB's binary, the only native code. The versions are the oldest systems that run Node 24. */
-const PLATFORM_TAGS: Readonly<Record<string, string>> = {
-  "linux-x64": "manylinux_2_28_x86_64",
-  "linux-arm64": "manylinux_2_28_aarch64",
-  "linux-x64-musl": "musllinux_1_2_x86_64",
-  "linux-arm64-musl": "musllinux_1_2_aarch64",
-  "darwin-x64": "macosx_13_0_x86_64",
-  "darwin-arm64": "macosx_13_0_arm64",
-  "win32-x64": "win_amd64",
-  "win32-arm64": "win_arm64",
+interface Platform {
+  /** The wheel's tag. Its version is the oldest system that runs Node 24. */
+  readonly tag: string;
+  /** How `@node-rs/crc32` names its binary. */
+  readonly crc32: string;
+}
+
+/** By the name of DuckDB's binary. */
+const PLATFORMS: Readonly<Record<string, Platform>> = {
+  "linux-x64": { tag: "manylinux_2_28_x86_64", crc32: "linux-x64-gnu" },
+  "linux-arm64": { tag: "manylinux_2_28_aarch64", crc32: "linux-arm64-gnu" },
+  "linux-x64-musl": { tag: "musllinux_1_2_x86_64", crc32: "linux-x64-musl" },
+  "linux-arm64-musl": { tag: "musllinux_1_2_aarch64", crc32: "linux-arm64-musl" },
+  "darwin-x64": { tag: "macosx_13_0_x86_64", crc32: "darwin-x64" },
+  "darwin-arm64": { tag: "macosx_13_0_arm64", crc32: "darwin-arm64" },
+  "win32-x64": { tag: "win_amd64", crc32: "win32-x64-msvc" },
+  "win32-arm64": { tag: "win_arm64", crc32: "win32-arm64-msvc" },
 };
-const NATIVE_PREFIX = "node_modules/@duckdb/node-bindings-";
 /** Types, their sources and source maps, which Node never loads from a dependency. */
 const NEVER_LOADED = /\.(?:[cm]?ts|map)$/;
 
@@ -46,14 +52,16 @@ try {
 /** @returns the wheel's path */
 function buildWheel(folder: string): string {
   const platform = platformName();
-  if (!(platform in PLATFORM_TAGS)) throw new Error(`DuckDB has no binary for ${platform}`);
-  for (const needed of ["dist/cli/launch.js", NATIVE_PREFIX + platform])
+  if (!(platform in PLATFORMS)) throw new Error(`DuckDB has no binary for ${platform}`);
+  const { tag, crc32 } = PLATFORMS[platform];
+  const binaries = [`node_modules/@duckdb/node-bindings-${platform}`, `node_modules/@node-rs/crc32-${crc32}`];
+  for (const needed of ["dist/cli/launch.js", ...binaries])
     if (!existsSync(join(PACKAGE_ROOT, needed))) throw new Error(`${needed} is missing. Run \`npm ci\` first.`);
 
   const engine = join(stage, "engine");
   copyPackage(engine);
-  copyDependencies(engine, platform);
-  writeProject(engine, PLATFORM_TAGS[platform]);
+  copyDependencies(engine, binaries);
+  writeProject(engine, tag);
 
   const { program } = pythonCommand("");
   const built = join(stage, "built");
@@ -83,13 +91,13 @@ function copyPackage(engine: string): void {
 }
 
 /** Leaves out the packages for development, and with them npm's repackaged `node`. */
-function copyDependencies(engine: string, platform: string): void {
+function copyDependencies(engine: string, binaries: readonly string[]): void {
   const { packages } = readJson("package-lock.json") as {
     packages: Record<string, { dev?: boolean; devOptional?: boolean; optional?: boolean }>;
   };
   for (const [path, { dev = false, devOptional = false, optional = false }] of Object.entries(packages)) {
-    // Optional packages hold native code, and only DuckDB's for this platform is needed.
-    const isUnneeded = optional && path !== NATIVE_PREFIX + platform;
+    // Optional packages hold native code, and only the binaries for this platform are needed.
+    const isUnneeded = optional && !binaries.includes(path);
     if (path === "" || dev || devOptional || isUnneeded) continue;
     cpSync(join(PACKAGE_ROOT, path), join(engine, path), {
       recursive: true,
