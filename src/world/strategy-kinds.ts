@@ -78,7 +78,6 @@ export const STRATEGY_KINDS: readonly PopulationKind[] = [
       leadBps: bps.describe("It enters when the others have moved this much further"),
       holdingTime: duration.describe("How long its market takes to catch up; it holds for that long"),
       maxAge: positiveDuration.describe("How long a peer's report counts"),
-      checksLag: z.boolean().describe("Whether it trades only once its market has been seen to follow the others"),
     },
     defaults: defaultNetworkMomentumParameters,
     readOnce: ["group"],

@@ -1,4 +1,3 @@
-import { z } from "zod";
 import { defaultInformationBrokerParameters, informationBroker } from "../agents/swarm/brokers/information-broker.ts";
 import { defaultSignalBuyerParameters, signalBuyer } from "../agents/swarm/brokers/signal-buyer.ts";
 import { coalitionMember, defaultCoalitionParameters } from "../agents/swarm/coalition/coalition-member.ts";
@@ -27,9 +26,6 @@ export const SWARM_KINDS: readonly PopulationKind[] = [
       positionLotsMax: lots.describe("The position to either side at which it stops"),
       feeTicks: ticks.describe("What a lot costs it in fees"),
       defectChance: probability.describe("How often it agrees, and then neither trades nor reports"),
-      delivers: z
-        .boolean()
-        .describe("Whether those who have bought hand the lots to those who have sold, so that all end a deal flat"),
     },
     defaults: defaultCoalitionParameters,
     readOnce: ["coalition"],

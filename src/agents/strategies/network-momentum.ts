@@ -13,8 +13,6 @@ export interface NetworkMomentumParameters extends DirectionalParameters {
   readonly leadBps: number;
   readonly holdingTime: Nanos;
   readonly maxAge: Nanos;
-  /** Runs from before this check lack it. */
-  readonly checksLag?: boolean;
 }
 
 export const defaultNetworkMomentumParameters: NetworkMomentumParameters = {
@@ -25,7 +23,6 @@ export const defaultNetworkMomentumParameters: NetworkMomentumParameters = {
   leadBps: 6,
   holdingTime: 30 * NS_PER_SECOND,
   maxAge: 3 * NS_PER_SECOND,
-  checksLag: true,
 };
 
 const MOMENTUM = "momentum";
@@ -58,7 +55,7 @@ export const networkMomentum: AgentFactory<NetworkMomentumParameters> = defineAg
       const othersBps = sumBps / Math.max(1, reports.size);
       lag.add(unsentBps, reports.size > 0 ? othersBps : Number.NaN);
       if (nowNs < holdsUntilNs) return stance;
-      const leadBps = parameters.checksLag !== true || lag.isBehind ? othersBps - unsentBps : 0;
+      const leadBps = lag.isBehind ? othersBps - unsentBps : 0;
       // A node that is ahead of the others has nothing to follow.
       stance = leadBps * othersBps > 0 && Math.abs(leadBps) > parameters.leadBps ? Math.sign(leadBps) : 0;
       if (stance !== 0) holdsUntilNs = nowNs + parameters.holdingTime;

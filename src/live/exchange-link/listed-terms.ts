@@ -13,7 +13,7 @@ const OF_FUTURES: ReadonlySet<string> = new Set(["multiplier", "margin"]);
 export function withListedTerms(typed: Typed, filters: InstrumentFilters): Typed {
   const { multiplier, expiresMs, feePerContract, hours } = filters;
   if (filters.described !== undefined)
-    return { ...typed, keepsHours: true, described: withBrokerTerms(typed.described, filters.described) };
+    return { ...typed, described: withBrokerTerms(typed.described, filters.described) };
   if (multiplier === undefined) return typed;
   const fees = feePerContract !== undefined && { fees: { perContract: Number(feePerContract) } };
   const described = { ...(typed.described?.timeZone === undefined && hours), ...fees, ...typed.described };
@@ -21,7 +21,6 @@ export function withListedTerms(typed: Typed, filters: InstrumentFilters): Typed
     ...typed,
     multiplier: decimalSum(multiplier),
     expiresMs,
-    keepsHours: true,
     described: withOpening({ ...described, kind: "future" }),
   };
 }

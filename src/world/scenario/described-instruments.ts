@@ -36,7 +36,7 @@ export function describeInstruments(given: Scenario, readFile: ReadFile): { scen
         findings.push({ path: ["venues", v, "instruments", i], message });
       return (venue.exchange ?? venue.localChain) === undefined
         ? completed(typed, layers)
-        : { ...typed, described: withOpening(stated), keepsHours: true };
+        : { ...typed, described: withOpening(stated) };
     }),
   }));
   const zones: Record<string, ZoneOffsets> = {};
@@ -72,7 +72,7 @@ export function inferredDescription(layers: readonly InstrumentDescriptions[], s
   };
 }
 
-/** A market whose days end at a stated time opens then. Older stored scenarios lack this, and so keep their bars of UTC. */
+/** A market whose days end at a stated time opens then. */
 export function withOpening(described: InstrumentDescription): InstrumentDescription {
   const opens = described.opens ?? described.dayEnds;
   return opens === undefined ? described : { ...described, opens };
@@ -114,7 +114,6 @@ function completed(typed: Typed, layers: readonly InstrumentDescriptions[]): Typ
     moneyDecimals: MONEY_DECIMALS,
     isMargined: kind === "future" || margin !== undefined,
     described,
-    keepsHours: true,
   };
 }
 

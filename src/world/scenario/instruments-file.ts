@@ -21,8 +21,6 @@ export interface Described extends Pick<InstrumentSpec, "multiplier" | "moneyDec
   readonly isMargined?: boolean;
   /** As its exchange tells, in Unix milliseconds. */
   readonly expiresMs?: number | undefined;
-  /** Marks the rule `market-hours`; see `rulesOfInstrument`. */
-  readonly keepsHours?: true;
 }
 
 /** Enough for 10,000 symbols of 120 dividends each. */

@@ -64,3 +64,8 @@ export function member(value: unknown, key: PropertyKey): unknown {
     ? (value as Record<PropertyKey, unknown>)[key]
     : undefined;
 }
+
+/** What stands at a path of mappings and lists, if anything does. */
+export function valueAt(value: unknown, path: Path): unknown {
+  return path.reduce(member, value);
+}

@@ -9,7 +9,7 @@ import type { Finding, Path } from "./finding.ts";
 import { PROBLEMS_MAX, pathText } from "./finding.ts";
 import type { ReadFile } from "./graph-file.ts";
 import { inlineGraph } from "./graph-file.ts";
-import { member, unknownKeyText } from "./known-keys.ts";
+import { member, unknownKeyText, valueAt } from "./known-keys.ts";
 import { mayHoldKey, refusePastedKey } from "./pasted-keys.ts";
 import type { Scenario } from "./schema.ts";
 import { scenarioSchema } from "./schema.ts";
@@ -198,7 +198,3 @@ function withoutFields(found: object, fields: readonly Path[]): object {
 
 /** For what a scenario must have. */
 const STAND_INS = { version: 1, name: "unnamed", duration: "1s" };
-
-function valueAt(value: unknown, path: Path): unknown {
-  return path.reduce(member, value);
-}

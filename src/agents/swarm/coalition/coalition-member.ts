@@ -17,8 +17,6 @@ export interface CoalitionParameters {
   readonly positionLotsMax: Lots;
   readonly feeTicks: Ticks;
   readonly defectChance: number;
-  /** Runs from before deliveries lack it. */
-  readonly delivers?: boolean;
 }
 
 export const defaultCoalitionParameters: CoalitionParameters = {
@@ -29,7 +27,6 @@ export const defaultCoalitionParameters: CoalitionParameters = {
   positionLotsMax: 5_000,
   feeTicks: 0,
   defectChance: 0,
-  delivers: true,
 };
 
 export const COALITION_FIGURES = { deals: "deals", share: "profit share, ticks x lots" } as const;
@@ -237,7 +234,7 @@ class CoalitionMember implements AgentHandlers<RunningAgent> {
     this.#unsettled.delete(deal);
     agent.peers.tally(COALITION_FIGURES.deals, 1);
     agent.peers.tally(COALITION_FIGURES.share, deal.share);
-    if (this.#parameters.delivers === true) for (const each of deal.deliveries) agent.peers.clearing?.instruct(each);
+    for (const each of deal.deliveries) agent.peers.clearing?.instruct(each);
     for (const { to, tickLots } of deal.debts) agent.peers.pay(to, tickLots);
   }
 
